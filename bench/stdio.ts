@@ -8,7 +8,7 @@ import { runSpec } from '../src/run/perform/run-spec.ts';
 import { registry } from '../src/run/registry.ts';
 import { MessageNetwork } from '../src/worlds/stdio/message-network.ts';
 import { NodeProcess } from '../src/worlds/stdio/node-process.ts';
-import { Post } from '../src/worlds/stdio/post.ts';
+import { MessageRouter } from '../src/worlds/stdio/post.ts';
 import { Watchdog } from '../src/worlds/stdio/watchdog.ts';
 import { cpuSeconds, type Measure } from './measuring.ts';
 
@@ -105,7 +105,7 @@ async function throughput(folder: string, watchdog: Watchdog): Promise<Measure[]
       ];
     }),
   );
-  const post: Post = new Post({
+  const post: MessageRouter = new MessageRouter({
     ...{ nodes: NODES, services: () => ({}), random, network, now: () => 0, fail() {} },
     receivers: {
       write: (node, line) => processes.get(node)!.write(line),

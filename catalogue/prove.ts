@@ -1,4 +1,4 @@
-import { doubtsOf } from '../src/core/spec/blind-spots.ts';
+import { runBlindSpots } from '../src/core/spec/blind-spots.ts';
 import { resolveSpec } from '../src/core/spec/resolve.ts';
 import { shortNemesis } from '../src/core/spec/short-form.ts';
 import type { Nanos } from '../src/core/world/nanos.ts';
@@ -120,7 +120,7 @@ async function proveRight(
   }
   const judged = results.filter(isJudged);
   const vacuous: Record<string, number> = {};
-  for (const { text: reason } of judged.flatMap(({ outcome }) => doubtsOf(outcome.verdicts)))
+  for (const { text: reason } of judged.flatMap(({ outcome }) => runBlindSpots(outcome.verdicts)))
     vacuous[reason] = (vacuous[reason] ?? 0) + 1;
   const sum = (count: string) => judged.reduce((all, { outcome }) => all + (outcome.counts[count] ?? 0), 0);
   return {
@@ -177,7 +177,9 @@ function isJudged(result: RunResult): result is JudgedRun {
 
 /** Whether a run was valid, and not only because something was missing. */
 function isProof(result: RunResult): boolean {
-  return isJudged(result) && result.outcome.valid === true && doubtsOf(result.outcome.verdicts).length === 0;
+  return (
+    isJudged(result) && result.outcome.valid === true && runBlindSpots(result.outcome.verdicts).length === 0
+  );
 }
 
 function secondsSince(start: number): number {

@@ -13,7 +13,7 @@ import { describeOp, formatValue, ofKey } from './history/describe.ts';
 import { malformed } from './history/malformed.ts';
 import { type Operation, operationsByKey } from './history/operations.ts';
 import { type Phrase, phrase, type Words } from './history/phrase.ts';
-import { Rechecking } from './online.ts';
+import { PeriodicChecker } from './online.ts';
 
 /** Options of `bank`. */
 export interface BankOptions {
@@ -46,7 +46,7 @@ export function bank(options: BankOptions = {}): Checker {
 }
 
 function rechecked(this: Checker): OnlineChecker {
-  return new Rechecking(this, 'history');
+  return new PeriodicChecker(this, 'history');
 }
 
 /** Maximum number of changes of the total for which a lost transfer is searched. */

@@ -7,7 +7,7 @@ export function blindSpot(name: BlindSpotName, text: string): BlindSpot {
 }
 
 /** Returns the verdict fields (`vacuous` and `names`) that report these blind spots. */
-export function listing(spots: readonly BlindSpot[]): Pick<Verdict, 'vacuous' | 'names'> {
+export function blindSpotVerdictFields(spots: readonly BlindSpot[]): Pick<Verdict, 'vacuous' | 'names'> {
   if (spots.length === 0) return { vacuous: [] };
   const names = Object.fromEntries(spots.map(({ name, text }) => [text, name]));
   return { vacuous: [...new Set(spots.map(({ text }) => text))], names };

@@ -2,7 +2,7 @@ import type { History } from '../histories/history.ts';
 import { INVOKE, NEMESIS } from '../histories/op.ts';
 import { printable } from '../histories/text/printable.ts';
 import { withoutUnsupportedEffects } from './any-run/unsupported.ts';
-import { blindSpotsIn, listing } from './blind-spot.ts';
+import { blindSpotsIn, blindSpotVerdictFields } from './blind-spot.ts';
 import type { Checker, CheckOptions, Validity, Verdict } from './checker.ts';
 import { formatValue, list } from './history/describe.ts';
 import type { Part } from './history/phrase.ts';
@@ -25,7 +25,7 @@ export function together(validities: Iterable<Validity>): Validity {
  * `details`.
  */
 export function runChecker(checker: Checker, history: History, options: CheckOptions): Verdict {
-  return inPrint(withoutUnsupportedEffects(verdictOf(checker, history, options), history));
+  return escapeVerdict(withoutUnsupportedEffects(verdictOf(checker, history, options), history));
 }
 
 function verdictOf(checker: Checker, history: History, options: CheckOptions): Verdict {
@@ -79,7 +79,7 @@ function unhandledFunctions({ looksAt }: Checker, history: History): string[] {
 }
 
 /** Escapes unprintable characters in a verdict's messages, which include names and values from the history. */
-export function inPrint(verdict: Verdict): Verdict {
+export function escapeVerdict(verdict: Verdict): Verdict {
   const { anomalies, vacuous, names, reason, notes } = verdict;
   return {
     ...verdict,
@@ -154,7 +154,7 @@ function mergeVerdicts(name: string, verdicts: readonly Verdict[]): Verdict {
         unit: compared.every(({ unit }) => unit === compared[0]!.unit) ? compared[0]!.unit : 'observation',
       },
     }),
-    ...listing(verdicts.flatMap(blindSpotsIn)),
+    ...blindSpotVerdictFields(verdicts.flatMap(blindSpotsIn)),
     reason: reasons.length === 0 ? undefined : reasons.join('; '),
     ...(reasons.length > 0 && {
       code: verdicts

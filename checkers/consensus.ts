@@ -1,15 +1,15 @@
 import type { History } from '../histories/history.ts';
 import type { Key } from '../histories/op.ts';
 import type { Checker, OnlineChecker, Verdict } from './checker.ts';
-import { AT_ONCE, type Deadline, tooEarly } from './deadline.ts';
+import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from './deadline.ts';
 import { Findings } from './findings.ts';
 import { count, describeOp, formatValue } from './history/describe.ts';
-import { goneForGood } from './history/faulty-nodes.ts';
-import { healingOf, placeOf } from './history/final-reads.ts';
+import { permanentlyKilled } from './history/faulty-nodes.ts';
+import { healingOf, nodeOfOperation } from './history/final-reads.ts';
 import { identity } from './history/identity.ts';
 import { groupBy, type Operation, operationsByKey } from './history/operations.ts';
 import { listed, type Phrase, phrase } from './history/phrase.ts';
-import { Rechecking } from './online.ts';
+import { PeriodicChecker } from './online.ts';
 
 /** Options of `consensus`. */
 export interface ConsensusOptions {
@@ -42,14 +42,14 @@ export function consensus(options: ConsensusOptions = {}): Checker {
 }
 
 function rechecked(this: Checker): OnlineChecker {
-  return new Rechecking(this, 'key');
+  return new PeriodicChecker(this, 'key');
 }
 
 function checkConsensus(history: History, termination: Deadline | undefined): Verdict {
   const findings = new Findings(history);
   const healing = healingOf(history);
-  const due = (healing.time ?? 0) + (termination ?? AT_ONCE).within;
-  const gone = goneForGood(history);
+  const due = (healing.time ?? 0) + (termination ?? ZERO_DEADLINE).within;
+  const gone = permanentlyKilled(history);
   let early = 0;
   const counts = { decisions: 0, contested: 0, proposals: 0, answers: 0, undecided: 0 };
   for (const [, ops] of operationsByKey(history, FUNCTIONS)) {
@@ -62,7 +62,7 @@ function checkConsensus(history: History, termination: Deadline | undefined): Ve
     reportChangedDecisions(history, findings, answers);
     reportUnproposed(history, findings, ops, answers);
     const after = ops.filter((op) => !healing.faulty && op.begin > healing.index);
-    for (const [node, attempts] of groupBy(after, placeOf)) {
+    for (const [node, attempts] of groupBy(after, nodeOfOperation)) {
       if (gone.has(node)) continue;
       if (attempts.some((op) => op.outcome === 'ok' || history.pair[op.begin]! < 0)) continue;
       counts.undecided++;
@@ -72,7 +72,7 @@ function checkConsensus(history: History, termination: Deadline | undefined): Ve
   }
   const vacuous = [
     ...whyVacuous(counts, termination !== undefined),
-    ...tooEarly(early, termination ?? AT_ONCE, 'last proposal'),
+    ...earlyReadBlindSpots(early, termination ?? ZERO_DEADLINE, 'last proposal'),
   ];
   return findings.verdict('consensus', {
     compared: { count: counts.answers, unit: 'answer' },
@@ -103,7 +103,7 @@ function reportDisagreement(history: History, findings: Findings, answers: reado
     const pair = onTwoNodes(decided!, rivals);
     if (pair === undefined) continue;
     const explain = () => {
-      const [a, b] = pair.map((op) => `${formatValue(op.result)} on ${placeOf(op)}`);
+      const [a, b] = pair.map((op) => `${formatValue(op.result)} on ${nodeOfOperation(op)}`);
       return phrase`Two values were decided${forKey(pair[0].key)}, ${a} and ${b}: ${both(history, pair)}.`;
     };
     findings.add('agreement', eventsOf(pair), explain, pair[0].key);
@@ -113,7 +113,7 @@ function reportDisagreement(history: History, findings: Findings, answers: reado
 function onTwoNodes(as: readonly Operation[], bs: readonly Operation[]): [Operation, Operation] | undefined {
   const a = as[0]!;
   const b = bs[0]!;
-  const elsewhere = (op: Operation) => placeOf(op) !== placeOf(a);
+  const elsewhere = (op: Operation) => nodeOfOperation(op) !== nodeOfOperation(a);
   const otherB = bs.find(elsewhere);
   if (otherB !== undefined) return [a, otherB];
   const otherA = as.find(elsewhere);
@@ -122,7 +122,7 @@ function onTwoNodes(as: readonly Operation[], bs: readonly Operation[]): [Operat
 
 /** Reports each node that decided a second, different value. */
 function reportChangedDecisions(history: History, findings: Findings, answers: readonly Operation[]): void {
-  for (const [node, own] of groupBy(answers, placeOf)) {
+  for (const [node, own] of groupBy(answers, nodeOfOperation)) {
     const [first, ...others] = [...groupBy(own, (op) => identity(op.result)).values()];
     for (const other of others) {
       const pair = [first![0]!, other[0]!] as const;
@@ -166,7 +166,7 @@ function reportUnproposed(
 function reportUndecided(history: History, findings: Findings, attempts: readonly Operation[]): void {
   const last = attempts[attempts.length - 1]!;
   const explain = () =>
-    phrase`After the last fault, ${placeOf(last)} received ${count(attempts.length, 'proposal')}${forKey(last.key)} and returned no
+    phrase`After the last fault, ${nodeOfOperation(last)} received ${count(attempts.length, 'proposal')}${forKey(last.key)} and returned no
       decision. The last proposal was ${describeOp(history, last.event)}.`;
   findings.add('termination', [last.event], explain, last.key);
 }

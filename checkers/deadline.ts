@@ -1,10 +1,10 @@
 import type { History } from '../histories/history.ts';
 import type { Nanos } from '../histories/op.ts';
-import { blindSpotsIn, listing } from './blind-spot.ts';
+import { blindSpotsIn, blindSpotVerdictFields } from './blind-spot.ts';
 import type { Checker, CheckOptions, Verdict } from './checker.ts';
 import { propertyOf } from './glossary/anomalies.ts';
 import { count, formatTime, list } from './history/describe.ts';
-import { goneForGood } from './history/faulty-nodes.ts';
+import { permanentlyKilled } from './history/faulty-nodes.ts';
 
 /** Time limit for a liveness property. */
 export interface Deadline {
@@ -15,10 +15,10 @@ export interface Deadline {
 }
 
 /** A deadline of zero, for systems with no known bound: any read after the last update counts as final. */
-export const AT_ONCE: Deadline = { within: 0 };
+export const ZERO_DEADLINE: Deadline = { within: 0 };
 
 /** Returns a blind spot for `early` reads that came before the deadline, or nothing if there are none. */
-export function tooEarly(early: number, { within }: Deadline, what: string): string[] {
+export function earlyReadBlindSpots(early: number, { within }: Deadline, what: string): string[] {
   if (early === 0) return [];
   return [
     `${count(early, what)} came too early to be checked: the system may take ${formatTime(within)} after the last update ` +
@@ -94,11 +94,11 @@ export function livenessVerdict(
 
 /** Whether the property is required: at most `tolerates` nodes have crashed permanently. */
 export function isDemanded(history: History, tolerates: number | undefined): boolean {
-  return tolerates === undefined || goneForGood(history).size <= tolerates;
+  return tolerates === undefined || permanentlyKilled(history).size <= tolerates;
 }
 
 function exemptionNote(history: History, tolerates: number): string {
-  const gone = list([...goneForGood(history)].sort());
+  const gone = list([...permanentlyKilled(history)].sort());
   const nodes = tolerates === 0 ? 'a node has' : `${tolerates + 1} nodes have`;
   return `not guaranteed where ${nodes} crashed for good, as ${gone} had`;
 }
@@ -111,5 +111,5 @@ function half(verdict: Verdict, property: 'safety' | 'liveness'): Verdict {
   );
   const valid = verdict.valid === 'unknown' ? 'unknown' : anomalies.length === 0;
   // Both halves have the same blind spots, so one name must accept them in both.
-  return { ...verdict, valid, anomalies, counts, ...listing(blindSpotsIn(verdict)) };
+  return { ...verdict, valid, anomalies, counts, ...blindSpotVerdictFields(blindSpotsIn(verdict)) };
 }

@@ -25,7 +25,7 @@ interface Part {
  * again. It reruns after the history has grown by about 1/32, so all runs together cost about 30 times one
  * check.
  */
-export class Rechecking implements OnlineChecker {
+export class PeriodicChecker implements OnlineChecker {
   private readonly checker: Checker;
   private readonly scope: 'key' | 'history';
   private readonly parts = new Map<Key | undefined, Part>();

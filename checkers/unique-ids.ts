@@ -5,7 +5,7 @@ import { describeOp, formatValue } from './history/describe.ts';
 import { identity } from './history/identity.ts';
 import { type Operation, operationsOf } from './history/operations.ts';
 import { phrase } from './history/phrase.ts';
-import { Rechecking } from './online.ts';
+import { PeriodicChecker } from './online.ts';
 
 /**
  * Checks that generated ids are unique (Jepsen's `unique-ids`). Operations: `generate` (completion value: the
@@ -18,7 +18,7 @@ export function uniqueIds(): Checker {
     looksAt: ['generate'],
     check: checkIds,
     online() {
-      return new Rechecking(this, 'history');
+      return new PeriodicChecker(this, 'history');
     },
   };
 }

@@ -43,9 +43,9 @@ export function isEvent(value: unknown): value is EventLine {
 
 /**
  * Normalizes the variant spellings of other tools: times as strings or dates, names as keywords, and null for missing
- * fields. Any other mistake is left for `whyNoEvent` to report.
+ * fields. Any other mistake is left for `explainInvalidEvent` to report.
  */
-export function spelledOut(fields: unknown): unknown {
+export function normalizeFields(fields: unknown): unknown {
   if (typeof fields !== 'object' || fields === null || Array.isArray(fields) || isEvent(fields))
     return fields;
   const { index, time, process, type, f } = fields as Record<string, unknown>;
@@ -83,7 +83,7 @@ function nanosecondsOf(time: unknown): unknown {
 const DATE = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)(?:[.,](\d+))?(Z|[+-]\d\d:?\d\d|)$/;
 
 /** Explains why a value is not a valid event, for error messages. */
-export function whyNoEvent(value: unknown): string {
+export function explainInvalidEvent(value: unknown): string {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return `an event must be an object like {"process":0,"type":"invoke","f":"read","value":null}, not ${shown(value)}`;
   const tooNew = whyTooNew('history', value);

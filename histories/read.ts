@@ -15,7 +15,7 @@ import { parseDbcop } from './sessions/dbcop.ts';
 import { parseDbcopText } from './sessions/dbcop-text.ts';
 import { SessionsDecoder } from './sessions/decoder.ts';
 import { parsePlume } from './sessions/plume.ts';
-import { withMeaning } from './shapes/meaning.ts';
+import { normalizeValues } from './shapes/meaning.ts';
 import { readText } from './text/file-text.ts';
 
 /** Options of `readHistory`. */
@@ -85,7 +85,7 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
   decoder ??= decoderOf(format, name, calls);
   const read = withFormatHint(() => decoder!.end(cutShort));
   // Values in Porcupine's logs are never key-value tuples, although some look like them.
-  const { history, warnings } = withMeaning(read, format === 'porcupine-kv' ? false : tuples);
+  const { history, warnings } = normalizeValues(read, format === 'porcupine-kv' ? false : tuples);
   const message = 'the gzip data ends early, so the events after the last one are missing';
   return { format, history, warnings: [...copied.warnings, ...warnings, ...(cutShort ? [{ message }] : [])] };
 }

@@ -7,7 +7,7 @@ import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
-import { drawTargets, feasible, nodesForTarget, TARGETS } from './shared/targets.ts';
+import { drawTargets, feasibleChoices, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 /** The maximum drift of a healthy quartz clock in ppm, which Spanner also assumes (Corbett et al. 2012, section 3). */
 export const SOUND_PPM = 200;
@@ -81,8 +81,8 @@ export const clock = episodic({
     { mayFail: nodes, primaries, random, model },
     { kinds, targets, duration, spread, bump, strobe, drift },
   ) {
-    const feasibleTargets = feasible(targets, nodes.length, nodesForTarget, 'nemesis clock: targets');
-    const feasibleKinds = feasible(kinds, nodes.length, () => 1, 'nemesis clock: kinds');
+    const feasibleTargets = feasibleChoices(targets, nodes.length, nodesForTarget, 'nemesis clock: targets');
+    const feasibleKinds = feasibleChoices(kinds, nodes.length, () => 1, 'nemesis clock: kinds');
     if (bump < MILLISECOND) throw new UsageError('nemesis clock: bump must be at least 1ms');
     if (strobe < MILLISECOND) throw new UsageError('nemesis clock: strobe must be at least 1ms');
 

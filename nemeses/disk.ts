@@ -2,14 +2,14 @@ import type { NodeId } from '../src/core/faults/fault.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
-import { BENIGN, wilder } from '../src/core/world/system-model.ts';
+import { BENIGN, combineModels } from '../src/core/world/system-model.ts';
 import { type Strength, TROUBLES, type Trouble } from './disk-troubles.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { type Episodes, episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
 import type { Move, Script } from './shared/script.ts';
-import { drawTargets, feasible, minority, nodesForTarget, TARGETS } from './shared/targets.ts';
+import { drawTargets, feasibleChoices, minority, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 const parameters = {
   kinds: {
@@ -57,7 +57,7 @@ export const disk = episodic({
   name: 'disk',
   about: 'loses unsynced data, tears writes, fails, fills up, slows down or corrupts disks',
   parameters,
-  permits: ({ kinds }) => kinds.map((kind) => TROUBLES[kind]!.needs).reduce(wilder, BENIGN),
+  permits: ({ kinds }) => kinds.map((kind) => TROUBLES[kind]!.needs).reduce(combineModels, BENIGN),
   uses: ({ kinds }) => kinds.flatMap((kind) => [...TROUBLES[kind]!.uses, ...TROUBLES[kind]!.repair]),
   episodes: diskEpisodes,
 });
@@ -65,8 +65,8 @@ export const disk = episodic({
 function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof parameters>): Episodes {
   const { mayFail: nodes, primaries, random, semantics } = options;
   const { kinds, targets, duration, spread, eio, share, slow, overlap, files } = values;
-  const feasibleTargets = feasible(targets, nodes.length, nodesForTarget, 'nemesis disk: targets');
-  const troubles = feasible(kinds, nodes.length, () => 1, 'nemesis disk: kinds').map(
+  const feasibleTargets = feasibleChoices(targets, nodes.length, nodesForTarget, 'nemesis disk: targets');
+  const troubles = feasibleChoices(kinds, nodes.length, () => 1, 'nemesis disk: kinds').map(
     (kind) => TROUBLES[kind]!,
   );
   const processes = trackProcesses();

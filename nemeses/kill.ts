@@ -5,7 +5,7 @@ import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
-import { drawTargets, feasible, minority, nodesForTarget, TARGETS } from './shared/targets.ts';
+import { drawTargets, feasibleChoices, minority, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 const parameters = {
   targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'which nodes to kill' },
@@ -36,7 +36,7 @@ export const kill = episodic({
       );
     }
     const minNodes = restart ? nodesForTarget : () => 3;
-    const feasibleTargets = feasible(choices, nodes.length, minNodes, 'nemesis kill: targets');
+    const feasibleTargets = feasibleChoices(choices, nodes.length, minNodes, 'nemesis kill: targets');
     const processes = trackProcesses();
     let killsLeft = restart ? Number.POSITIVE_INFINITY : minority(nodes.length);
     return {

@@ -11,7 +11,7 @@ import { around, lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
 import { untilAcknowledged } from './shared/progress.ts';
 import type { Move, Script } from './shared/script.ts';
-import { drawTargets, feasible } from './shared/targets.ts';
+import { drawTargets, feasibleChoices } from './shared/targets.ts';
 
 /** The ways to hold a node back: a fault and its repair. */
 const DELAYS: Readonly<Record<string, (node: NodeId, nodes: readonly NodeId[]) => readonly [Fault, Fault]>> =
@@ -60,24 +60,28 @@ const parameters = {
   ...PACE,
 } as const satisfies Parameters;
 
-/** How long a killed node stays down if it is only restarted. */
+/** The default time between the kill and the start of a node that is restarted. */
 const DOWNTIME: Nanos = 50 * MILLISECOND;
 
 /** The range of the delay added to each sync, so that catching up lasts long enough to overlap with maintenance. */
 const SLOW_SYNC = [10 * MILLISECOND, 80 * MILLISECOND] as const;
 
-/** An interruption follows one of the first few syncs or renames that the node makes while it stores the missed data. */
+/** An interruption is triggered by the nth sync or rename of the node that catches up. This is the largest n for each event. */
 const MAX_NTH = { 'after-sync': 6, rename: 2 } as const;
 
-/** Renames are listed twice: a rename usually completes one of several steps, so a race is more likely there. */
+/**
+ * The events that can trigger an interruption. `rename` is listed twice to double its weight: it usually ends one step of a multi-step
+ * file update, such as installing a snapshot, so a crash there is more likely to expose a bug.
+ */
 const EVENTS = ['rename', 'rename', 'after-sync'] as const;
 
 /** The number of acknowledged changes that shows that a majority is working. */
 const PROGRESS_CHANGES = 3;
 
 /**
- * Lets one node fall behind, and interrupts it while it catches up. Independent faults seldom line up in this order. After a restart the
- * other nodes are in a new term and have dropped the log that they kept in memory, so the node often needs a snapshot.
+ * Lets one node fall behind, and interrupts it while it catches up. This needs its own nemesis, because independent random faults
+ * seldom occur in this order. The other nodes may restart meanwhile. They are then in a new term and have dropped their in-memory log,
+ * so the lagging node often needs a snapshot.
  */
 export const lag = episodic({
   name: 'lag',
@@ -104,8 +108,14 @@ export const lag = episodic({
 function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof parameters>): Episodes {
   const { nodes, mayFail, primaries, random, operations = [], acknowledged = () => 0 } = options;
   const { duration } = values;
-  const kinds = feasible(values.kinds, nodes.length, () => 2, 'nemesis lag: kinds');
-  const interruptions = feasible(values.interruptions, nodes.length, () => 2, 'nemesis lag: interruptions');
+  // Every kind of delay and interruption needs at least two nodes.
+  const kinds = feasibleChoices(values.kinds, nodes.length, () => 2, 'nemesis lag: kinds');
+  const interruptions = feasibleChoices(
+    values.interruptions,
+    nodes.length,
+    () => 2,
+    'nemesis lag: interruptions',
+  );
   const processes = trackProcesses();
   const up = (): NodeId[] => mayFail.filter(processes.isUp);
   const otherUpNodes = (node: NodeId): NodeId[] => up().filter((other) => other !== node);

@@ -2,7 +2,7 @@ import type { Parameters } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
-import { drawTargets, feasible, nodesForTarget } from './shared/targets.ts';
+import { drawTargets, feasibleChoices, nodesForTarget } from './shared/targets.ts';
 
 const parameters = {
   targets: {
@@ -25,7 +25,12 @@ export const membership = episodic({
   permits: () => BENIGN,
   uses: () => ['members/leave', 'members/join'],
   episodes({ nodes, aim = nodes, primaries, random }, { targets, duration, spread }) {
-    const feasibleTargets = feasible(targets, aim.length, nodesForTarget, 'nemesis membership: targets');
+    const feasibleTargets = feasibleChoices(
+      targets,
+      aim.length,
+      nodesForTarget,
+      'nemesis membership: targets',
+    );
     return {
       *episode() {
         const leaving = drawTargets(random.pick(feasibleTargets), aim.length, aim, primaries(), random);

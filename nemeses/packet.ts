@@ -2,10 +2,10 @@ import type { FaultKind, Link, NodeId } from '../src/core/faults/fault.ts';
 import type { LinkPolicy } from '../src/core/faults/link.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
-import { BENIGN, type SystemModel, wilder } from '../src/core/world/system-model.ts';
+import { BENIGN, combineModels, type SystemModel } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
-import { drawTargets, feasible, nodesForTarget } from './shared/targets.ts';
+import { drawTargets, feasibleChoices, nodesForTarget } from './shared/targets.ts';
 
 const LATE: SystemModel = { ...BENIGN, timing: 'partially-synchronous' };
 const LOSSY: SystemModel = { ...BENIGN, network: 'fair-loss' };
@@ -15,7 +15,7 @@ const REQUIRED_MODELS: Readonly<Record<string, SystemModel>> = {
   delay: LATE,
   loss: LOSSY,
   duplicate: LOSSY,
-  reorder: wilder(LOSSY, LATE),
+  reorder: combineModels(LOSSY, LATE),
 };
 
 const parameters = {
@@ -55,15 +55,15 @@ export const packet = episodic({
   name: 'packet',
   about: 'delays, loses, duplicates and reorders packets between nodes',
   parameters,
-  permits: ({ kinds }) => kinds.map((kind) => REQUIRED_MODELS[kind]!).reduce(wilder, BENIGN),
+  permits: ({ kinds }) => kinds.map((kind) => REQUIRED_MODELS[kind]!).reduce(combineModels, BENIGN),
   uses: (): FaultKind[] => ['network/shape', 'network/unshape'],
   shapes: (values) => policyOf(values.kinds, values),
   episodes({ nodes, aim, random }, values) {
     const { kinds, targets, duration, spread } = values;
-    feasible(kinds, nodes.length, () => 2, 'nemesis packet: kinds');
+    feasibleChoices(kinds, nodes.length, () => 2, 'nemesis packet: kinds');
     const candidates = aim ?? nodes;
     const minNodes = aim === undefined ? nodesForLinks : nodesForTarget;
-    const feasibleTargets = feasible(targets, candidates.length, minNodes, 'nemesis packet: targets');
+    const feasibleTargets = feasibleChoices(targets, candidates.length, minNodes, 'nemesis packet: targets');
     return {
       *episode() {
         const chosenKinds = random.shuffle(kinds).slice(0, random.between(1, kinds.length));

@@ -8,10 +8,10 @@ import { BENIGN } from '../src/core/world/system-model.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { someOf } from './shared/aim.ts';
 import { episodic } from './shared/episodes.ts';
-import { bridge, cutOff, halves, isolate, oneWay, ring } from './shared/grudges.ts';
+import { bridge, halves, isolate, isolateGroup, oneWay, ring } from './shared/grudges.ts';
 import { around, lasting, PACE } from './shared/pace.ts';
 import type { Script } from './shared/script.ts';
-import { drawTargets, feasible } from './shared/targets.ts';
+import { drawTargets, feasibleChoices } from './shared/targets.ts';
 
 interface Cut {
   /** The minimum number of nodes for this kind of cut. */
@@ -45,8 +45,8 @@ const CUTS: Readonly<Record<string, Cut>> = {
 
 /** The variant of each cut for a fault that targets certain nodes, which are then cut off from the others. */
 const AIMED_CUTS: Readonly<Record<string, (aim: readonly NodeId[], options: NemesisOptions) => Grudge>> = {
-  halves: (aim, { nodes }) => cutOff(aim.slice(0, nodes.length - 1), nodes),
-  'random-halves': (aim, options) => cutOff(someOf(aim, options), options.nodes),
+  halves: (aim, { nodes }) => isolateGroup(aim.slice(0, nodes.length - 1), nodes),
+  'random-halves': (aim, options) => isolateGroup(someOf(aim, options), options.nodes),
   one: (aim, { nodes, random }) => isolate(nodes, random.pick(aim)),
   leader: (aim, { nodes, primaries, random }) =>
     isolate(nodes, drawTargets('leader', nodes.length, aim, primaries(), random)[0]!),
@@ -55,7 +55,7 @@ const AIMED_CUTS: Readonly<Record<string, (aim: readonly NodeId[], options: Neme
     const others = options.nodes.filter((node) => !isolated.includes(node));
     return options.random.chance(0.5) ? oneWay(isolated, others) : oneWay(others, isolated);
   },
-  flapping: (aim, options) => cutOff(someOf(aim, options), options.nodes),
+  flapping: (aim, options) => isolateGroup(someOf(aim, options), options.nodes),
 };
 
 /** Whether a kind of cut can target certain nodes. A bridge or a ring always involves all nodes. */
@@ -106,7 +106,7 @@ export const partition = episodic({
     const choices = aim === undefined ? kinds : kinds.filter(canBeAimed);
     if (choices.length === 0 && kinds.length > 0)
       throw new UsageError(`nemesis partition: kinds=${kinds.join('+')} cannot target specific nodes`);
-    const feasibleKinds = feasible(choices, nodes.length, nodesForCut, 'nemesis partition: kinds');
+    const feasibleKinds = feasibleChoices(choices, nodes.length, nodesForCut, 'nemesis partition: kinds');
     if (flap < MILLISECOND) throw new UsageError('nemesis partition: flap must be at least 1ms');
 
     function* cutFor(grudge: Grudge, lasts: number): Script {

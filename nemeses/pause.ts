@@ -3,7 +3,7 @@ import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
-import { drawTargets, feasible, nodesForTarget, TARGETS } from './shared/targets.ts';
+import { drawTargets, feasibleChoices, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 const parameters = {
   targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'which nodes to pause' },
@@ -22,7 +22,7 @@ export const pause = episodic({
   permits: () => ({ ...BENIGN, timing: 'partially-synchronous' }),
   uses: () => ['process/pause', 'process/resume'],
   episodes({ mayFail: nodes, primaries, random }, { targets, duration, spread }) {
-    const feasibleTargets = feasible(targets, nodes.length, nodesForTarget, 'nemesis pause: targets');
+    const feasibleTargets = feasibleChoices(targets, nodes.length, nodesForTarget, 'nemesis pause: targets');
     const processes = trackProcesses();
     return {
       observe: processes.observe,

@@ -11,7 +11,7 @@ import { episodic } from './shared/episodes.ts';
 import { oneWay } from './shared/grudges.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import type { Script } from './shared/script.ts';
-import { feasible } from './shared/targets.ts';
+import { feasibleChoices } from './shared/targets.ts';
 
 const parameters = {
   between: {
@@ -45,7 +45,7 @@ export const reconnect = episodic({
     if (available.length === 0 && between.length > 0)
       throw new UsageError('nemesis reconnect: between=clients: in this test, clients are ordinary nodes');
     const minNodes = (kind: string) => (kind === 'nodes' ? 2 : 1);
-    const feasibleKinds = feasible(available, nodes.length, minNodes, 'nemesis reconnect: between');
+    const feasibleKinds = feasibleChoices(available, nodes.length, minNodes, 'nemesis reconnect: between');
     return {
       *episode() {
         const targetsClients = random.pick(feasibleKinds) === 'clients';

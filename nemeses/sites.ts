@@ -1,4 +1,4 @@
-import { USUAL_WAIT } from '../src/core/faults/aim.ts';
+import { DEFAULT_TRIGGER_WAIT } from '../src/core/faults/aim.ts';
 import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
 import type { Generator, GeneratorContext, Step } from '../src/core/generator/generator.ts';
 import { logScale } from '../src/core/world/log-scale.ts';
@@ -121,7 +121,7 @@ function trials(options: NemesisOptions, { kinds, interval, longest }: Values): 
   }
 
   function* perform({ site, node, kind, lead }: Trial): Script {
-    const aim = { site: site.name, within: 2 * lead + USUAL_WAIT };
+    const aim = { site: site.name, within: 2 * lead + DEFAULT_TRIGGER_WAIT };
     switch (kind) {
       case 'process/kill':
       case 'disk/lose-unsynced':

@@ -4,7 +4,7 @@ import type { Key } from '../histories/op.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { ActiveKeys, readTouchedKeys } from './shared/active-keys.ts';
-import { promisedModel } from './shared/promises.ts';
+import { guaranteedModel } from './shared/promises.ts';
 import { drawSkewed, SKEW } from './shared/skew.ts';
 import type { Workload } from './shared/workload.ts';
 
@@ -61,5 +61,5 @@ export const append: Workload = {
     });
   },
   finale: readTouchedKeys,
-  checkers: ({ guarantees }) => [listAppend({ model: promisedModel(guarantees) }), stats()],
+  checkers: ({ guarantees }) => [listAppend({ model: guaranteedModel(guarantees) }), stats()],
 };

@@ -4,7 +4,7 @@ import { BROADCAST_LEVELS } from '../checkers/broadcast/levels.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { judgedInTime } from './shared/promises.ts';
+import { splitSafetyAndLiveness } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -36,7 +36,7 @@ export const broadcast: Workload = {
   checkers(options) {
     const levels = BROADCAST_LEVELS.filter((level) => options.guarantees.includes(`${level}-broadcast`));
     const levelCheckers = levels.flatMap((level) =>
-      judgedInTime(options, 'delivery', (deadline) => delivering({ level, deadline })),
+      splitSafetyAndLiveness(options, 'delivery', (deadline) => delivering({ level, deadline })),
     );
     return [...levelCheckers, stats()];
   },

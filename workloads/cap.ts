@@ -5,7 +5,7 @@ import { linearizable } from '../checkers/linearizable/linearizable.ts';
 import { convergence } from '../checkers/replicated/convergence.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import { register } from './register.ts';
-import { deadlineFor, judgedInTime, promisesLinearizability } from './shared/promises.ts';
+import { deadlineFor, guaranteesLinearizability, splitSafetyAndLiveness } from './shared/promises.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -26,10 +26,10 @@ export const cap: Workload = {
   finale: (options) => register.finale(singleRegisterOptions(options)),
   checkers(options) {
     const { guarantees } = options;
-    const consistent = promisesLinearizability(guarantees);
+    const consistent = guaranteesLinearizability(guarantees);
     return [
       consistent ? linearizable() : measured(linearizable()),
-      ...(guarantees.includes('eventual') ? judgedInTime(options, 'convergence', convergence) : []),
+      ...(guarantees.includes('eventual') ? splitSafetyAndLiveness(options, 'convergence', convergence) : []),
       availability({ demanded: deadlineFor(options, 'availability') !== undefined }),
       stats(),
     ];

@@ -5,7 +5,7 @@ import { linearizable } from '../checkers/linearizable/linearizable.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { judgedInTime, promisesLinearizability } from './shared/promises.ts';
+import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -30,8 +30,8 @@ export const counter: Workload = {
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),
   checkers(options) {
     const { guarantees } = options;
-    if (promisesLinearizability(guarantees)) return [linearizable({ model: 'counter' }), bounds(), stats()];
+    if (guaranteesLinearizability(guarantees)) return [linearizable({ model: 'counter' }), bounds(), stats()];
     if (!guarantees.includes('eventual')) return [stats()];
-    return [...judgedInTime(options, 'convergence', pnCounter), stats()];
+    return [...splitSafetyAndLiveness(options, 'convergence', pnCounter), stats()];
   },
 };

@@ -6,7 +6,7 @@ import { type Draft, operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { ActiveKeys } from './shared/active-keys.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { promisesLinearizability } from './shared/promises.ts';
+import { guaranteesLinearizability } from './shared/promises.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -45,7 +45,7 @@ export const likes: Workload = {
   },
   finale: readAllLikes,
   checkers: ({ guarantees }) =>
-    promisesLinearizability(guarantees) ? [linearizable({ model: 'set' }), stats()] : [stats()],
+    guaranteesLinearizability(guarantees) ? [linearizable({ model: 'set' }), stats()] : [stats()],
 };
 
 function valuesOf(parameters: WorkloadOptions['parameters']): ParameterValues<typeof PARAMETERS> {

@@ -5,7 +5,7 @@ import type { Key } from '../histories/op.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readTouchedKeys } from './shared/active-keys.ts';
-import { promisedModel, promisesSnapshots } from './shared/promises.ts';
+import { guaranteedModel, promisesSnapshots } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -58,7 +58,7 @@ export const longFork: Workload = {
   checkers: ({ guarantees }) => [
     ...(promisesSnapshots(guarantees) ? [forks()] : []),
     // Also run the register checker: lost and stale writes are not forks, but the system's model may forbid them.
-    rwRegister({ model: promisedModel(guarantees) }),
+    rwRegister({ model: guaranteedModel(guarantees) }),
     stats(),
   ],
 };

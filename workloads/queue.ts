@@ -8,7 +8,7 @@ import { delay } from '../src/core/generator/pace.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { FINALE_BOUND, persistent } from './shared/final-reads.ts';
-import { promisesLinearizability } from './shared/promises.ts';
+import { guaranteesLinearizability } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -37,7 +37,7 @@ export const queue: Workload = {
   finale: ({ functions }) =>
     functions.includes('drain') ? persistent({ f: 'drain', value: null }) : dequeueAll(),
   checkers(options) {
-    const inOrder = promisesLinearizability(options.guarantees);
+    const inOrder = guaranteesLinearizability(options.guarantees);
     if (!inOrder) return [totalQueue(), stats()];
     return [linearizable({ model: 'queue' }), totalQueue({ duplicates: false }), stats()];
   },

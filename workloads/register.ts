@@ -12,7 +12,7 @@ import type { AnyParameterValues, Parameters, ParameterValues } from '../src/cor
 import type { RandomStream } from '../src/core/world/random.ts';
 import type { Guarantee } from '../src/core/world/system.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { judgedInTime, promisesLinearizability } from './shared/promises.ts';
+import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/promises.ts';
 import { RecentValues } from './shared/recent-values.ts';
 import { drawSkewed, SKEW } from './shared/skew.ts';
 import type { Workload } from './shared/workload.ts';
@@ -81,11 +81,11 @@ export const register: Workload = {
     if (isOnlyEventual(guarantees) && !functions.includes('delete'))
       checkers.unshift(measured(sessionGuarantees()));
     if (guarantees.includes('eventual'))
-      checkers.unshift(...judgedInTime(options, 'convergence', convergence));
+      checkers.unshift(...splitSafetyAndLiveness(options, 'convergence', convergence));
     if (guarantees.includes('causal'))
       checkers.unshift(sessionGuarantees(), causal({ level: 'causal-convergence' }));
     if (guarantees.includes('regular')) checkers.unshift(regular());
-    if (promisesLinearizability(guarantees)) checkers.unshift(linearizable());
+    if (guaranteesLinearizability(guarantees)) checkers.unshift(linearizable());
     return checkers;
   },
 };

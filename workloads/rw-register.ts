@@ -4,7 +4,7 @@ import type { Key } from '../histories/op.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { ActiveKeys, readTouchedKeys } from './shared/active-keys.ts';
-import { promisedModel, promisesLinearizability } from './shared/promises.ts';
+import { guaranteedModel, guaranteesLinearizability } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -54,7 +54,7 @@ export const rwRegister: Workload = {
   },
   finale: readTouchedKeys,
   checkers({ guarantees }) {
-    const model = promisedModel(guarantees);
-    return [registers({ model, linearizableKeys: promisesLinearizability(guarantees) }), stats()];
+    const model = guaranteedModel(guarantees);
+    return [registers({ model, linearizableKeys: guaranteesLinearizability(guarantees) }), stats()];
   },
 };

@@ -5,7 +5,7 @@ import { spreading } from '../checkers/sets/spreading.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { judgedInTime, promisesLinearizability } from './shared/promises.ts';
+import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -36,9 +36,9 @@ export const set: Workload = {
     const { guarantees, parameters } = options;
     const { latencies } = parameters as ParameterValues<typeof PARAMETERS>;
     const latencyCheckers = latencies ? [spreading()] : [];
-    const linearizable = promisesLinearizability(guarantees);
+    const linearizable = guaranteesLinearizability(guarantees);
     if (guarantees.includes('eventual') && !linearizable)
-      return [...judgedInTime(options, 'convergence', convergence), ...latencyCheckers, stats()];
+      return [...splitSafetyAndLiveness(options, 'convergence', convergence), ...latencyCheckers, stats()];
     return [setFull({ linearizable }), ...latencyCheckers, stats()];
   },
 };

@@ -6,7 +6,7 @@ import { type Draft, operations } from '../src/core/generator/operations.ts';
 import type { AnyParameterValues, Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { promisedModel } from './shared/promises.ts';
+import { guaranteedModel } from './shared/promises.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 import { finalSelects, MemberSource } from './sql-members.ts';
 
@@ -96,7 +96,7 @@ export const sql: Workload = {
     return operations(({ random }) => ({ f: 'txn', value: draw(random) }));
   },
   finale: readWrittenRows,
-  checkers: ({ guarantees }) => [sqlTransactions({ model: promisedModel(guarantees) }), stats()],
+  checkers: ({ guarantees }) => [sqlTransactions({ model: guaranteedModel(guarantees) }), stats()],
 };
 
 /** Returns a function that draws the next transaction. Each element is appended to its key only once. */

@@ -8,7 +8,7 @@ import type { Verdict } from '../../checkers/checker.ts';
 import { withoutGuarantee } from '../../checkers/glossary/guarantees.ts';
 import type { Op } from '../../histories/op.ts';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
-import type { RunLine } from '../../src/run/campaign/chunk.ts';
+import type { RunSummary } from '../../src/run/campaign/chunk.ts';
 import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
 import { ofChildren, statOf } from '../as-user.ts';
 import type { Failure, Find, Search } from './outcome.ts';
@@ -104,7 +104,7 @@ function commandIn(checkout: string): string {
   return join(checkout, 'bin/momus.mjs');
 }
 
-function linesIn(store: string): RunLine[] {
+function linesIn(store: string): RunSummary[] {
   const campaigns = join(store, 'campaigns');
   const [name] = existsSync(campaigns) ? readdirSync(campaigns) : [];
   return name === undefined ? [] : jsonLines(join(campaigns, name, 'runs.jsonl'));

@@ -4,7 +4,7 @@ import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { count, describeOp } from '../history/describe.ts';
 import { type FaultSpan, faultsOf } from '../history/fault-spans.ts';
-import { goneForGood } from '../history/faulty-nodes.ts';
+import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 
@@ -49,7 +49,7 @@ function checkAvailability(history: History, demanded: boolean): Verdict {
   const findings = new Findings(history);
   const { spans } = faultsOf(history);
   const sideOf = sidesOf(history, spans);
-  const gone = goneForGood(history);
+  const gone = permanentlyKilled(history);
   const nodeFaults = spans
     .filter(({ kind }) => kind.startsWith('process/') || kind.startsWith('disk/'))
     // A permanent kill never ends.

@@ -1,10 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import { FAIL, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
-import { blindSpot, listing } from '../blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { count, formatTime } from '../history/describe.ts';
 import { faultsOf } from '../history/fault-spans.ts';
-import { goneForGood } from '../history/faulty-nodes.ts';
+import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
 import { ANSWERS, YIELDED } from './progress.ts';
 import { writes } from './reads.ts';
@@ -36,11 +36,13 @@ export function finalState({ finalReads, lenient = false }: FinalStateOptions): 
         return { ...verdict, valid: true };
       const errors = new CommonErrors();
       for (const read of reads) errors.add(history, read);
-      if (lenient || goneForGood(history).size > 0)
+      if (lenient || permanentlyKilled(history).size > 0)
         return {
           ...verdict,
           valid: true,
-          ...listing([blindSpot('unverified-writes', `every final read failed; ${errors.describe()}`)]),
+          ...blindSpotVerdictFields([
+            blindSpot('unverified-writes', `every final read failed; ${errors.describe()}`),
+          ]),
         };
       const failed = reads.length === 1 ? 'the final read failed' : `all ${reads.length} final reads failed`;
       const reason = `${failed}; ${errors.describe()}. ${conclusion(history, errors, reads)}`;

@@ -6,7 +6,7 @@ import { faultsOf } from '../history/fault-spans.ts';
 import { killedForGood } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
 import { ANSWERS, YIELDED } from './progress.ts';
-import { PROMISE, type Said } from './promises.ts';
+import { INVARIANT_EVENT, type InvariantRecord } from './promises.ts';
 import { isObservation } from './reads.ts';
 
 /**
@@ -55,7 +55,7 @@ function pollsOfEventually(history: History): Set<number> {
   for (let i = 0; i < history.length; i++) {
     const [f, end] = [history.fName(i), history.pair[i]!];
     if (history.process[i] === NEMESIS) {
-      const invariant = f === PROMISE ? (history.value(i) as Said) : undefined;
+      const invariant = f === INVARIANT_EVENT ? (history.value(i) as InvariantRecord) : undefined;
       if (invariant?.promise === 'eventually' && invariant.held)
         for (const poll of recentFailures.splice(0)) polls.add(poll);
     } else if (history.type[i] === INVOKE && end >= 0) {

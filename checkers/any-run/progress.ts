@@ -5,7 +5,7 @@ import { type Deadline, livenessVerdict } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import { count, describeOp, formatTime, formatValue } from '../history/describe.ts';
 import { faultsOf } from '../history/fault-spans.ts';
-import { goneForGood } from '../history/faulty-nodes.ts';
+import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { healingOf } from '../history/final-reads.ts';
 import { groupBy } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
@@ -100,7 +100,7 @@ function checkProgress(history: History, { within, tolerates, faultsExpected }: 
 }
 
 function attemptsAfter(history: History, healed: number): Attempt[] {
-  const gone = goneForGood(history);
+  const gone = permanentlyKilled(history);
   const out: Attempt[] = [];
   for (let begin = healed + 1; begin < history.length; begin++) {
     if (history.type[begin] !== INVOKE || history.process[begin] === NEMESIS) continue;

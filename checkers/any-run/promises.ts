@@ -6,7 +6,7 @@ import { formatTime } from '../history/describe.ts';
 import { operationsAbout } from '../history/subjects.ts';
 
 /** Event name (`f`) that records an invariant of a function test. The stored format calls an invariant a "promise". */
-export const PROMISE = 'promise';
+export const INVARIANT_EVENT = 'promise';
 
 /** For each kind of invariant, the message to show if no run reaches it. Null if it should never be reached. */
 const UNREACHED_TEXT = {
@@ -25,7 +25,7 @@ const VIOLATION_TEXT = {
 } as const;
 
 /** The value of an invariant's event. `held` is absent if the invariant was only declared, not evaluated. */
-export interface Said {
+export interface InvariantRecord {
   readonly promise: keyof typeof UNREACHED_TEXT;
   readonly name: string;
   readonly held?: boolean;
@@ -64,8 +64,8 @@ function checkPromises(history: History): Verdict {
   const names = new Map<string, string>();
   const lastHeldAt = new Map<string, number>();
   for (let i = 0; i < history.length; i++) {
-    if (history.process[i] !== NEMESIS || history.fName(i) !== PROMISE) continue;
-    const record = history.value(i) as Said;
+    if (history.process[i] !== NEMESIS || history.fName(i) !== INVARIANT_EVENT) continue;
+    const record = history.value(i) as InvariantRecord;
     const { promise, name } = record;
     const unreached = UNREACHED_TEXT[promise];
     if (unreached !== null) {
@@ -121,19 +121,19 @@ function valuesIn(details: string): string[] {
 function watchPromises(): OnlineChecker {
   return {
     observe(op) {
-      if (op.process !== 'nemesis' || op.f !== PROMISE) return null;
-      const record = op.value as Said;
+      if (op.process !== 'nemesis' || op.f !== INVARIANT_EVENT) return null;
+      const record = op.value as InvariantRecord;
       return isViolated(record) ? anomalyOf(record, op) : null;
     },
   };
 }
 
-function isViolated({ promise, held }: Said): boolean {
+function isViolated({ promise, held }: InvariantRecord): boolean {
   return held === false && promise !== 'sometimes';
 }
 
 function anomalyOf(
-  { promise, name, details, at }: Said,
+  { promise, name, details, at }: InvariantRecord,
   { index, time, node }: Pick<Op, 'index' | 'time' | 'node'>,
 ): Anomaly {
   const when = formatTime(time);

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import { parseUnsupportedUse } from '../../histories/recorded-texts.ts';
-import { blindSpot, listing } from '../blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { list } from '../history/describe.ts';
 
@@ -66,7 +66,7 @@ function unsupportedFeature(use: string): BlindSpot {
 }
 
 function passWithBlindSpots(checker: string, spots: readonly BlindSpot[]): Verdict {
-  return { checker, valid: true, anomalies: [], counts: {}, ...listing(spots) };
+  return { checker, valid: true, anomalies: [], counts: {}, ...blindSpotVerdictFields(spots) };
 }
 
 /** Returns the values of the world's events named `f`. */

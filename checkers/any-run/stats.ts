@@ -1,5 +1,5 @@
 import type { History } from '../../histories/history.ts';
-import { blindSpot, listing } from '../blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { operationsOf } from '../history/operations.ts';
 import { isSomething, valuesRead } from './reads.ts';
@@ -49,7 +49,7 @@ function checkStats(history: History): Verdict {
     valid: true,
     anomalies: [],
     counts,
-    ...listing(spots),
+    ...blindSpotVerdictFields(spots),
     details: { byFunction: Object.fromEntries(byFunction) },
   };
 }

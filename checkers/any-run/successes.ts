@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
-import { blindSpot, listing } from '../blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import type { BlindSpotName } from '../glossary/blind-spots.ts';
 import { killedForGood } from '../history/faulty-nodes.ts';
@@ -34,7 +34,7 @@ export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOpt
       if (!lenient || verdict.valid === true) return verdict;
       const { reason, code, ...rest } = verdict;
       const spot = blindSpot(code as BlindSpotName, reason!.replace(PROVES_NOTHING, ''));
-      return { ...rest, valid: true, ...listing([spot]) };
+      return { ...rest, valid: true, ...blindSpotVerdictFields([spot]) };
     },
   };
 }
@@ -98,7 +98,7 @@ function checkSuccesses(history: History, least: number): Verdict {
         ),
       ]
     : mostlyFailed(history, true);
-  return { ...verdict, valid: true, ...listing(spots) };
+  return { ...verdict, valid: true, ...blindSpotVerdictFields(spots) };
 }
 
 /** Minimum number of successful reads, and of writes, before it is suspicious that no read saw a write. */

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
-import { blindSpot, listing } from '../blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { type FaultSpan, type Faults, faultsOf } from '../history/fault-spans.ts';
 import { setUpNotes } from './setup.ts';
@@ -62,7 +62,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
     valid: true,
     anomalies: [],
     counts,
-    ...listing(spots),
+    ...blindSpotVerdictFields(spots),
     ...(notes.length > 0 && { notes }),
   };
 }

@@ -1,11 +1,11 @@
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
-import { AT_ONCE, type Deadline, isDemanded, tooEarly } from '../deadline.ts';
+import { type Deadline, earlyReadBlindSpots, isDemanded, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
 import { count, describeOp, formatTime, formatValue } from '../history/describe.ts';
-import { placeOf } from '../history/final-reads.ts';
+import { nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { entriesAbout, type LastLog } from '../history/node-logs.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
@@ -63,7 +63,7 @@ interface Subject {
 
 function checkAtomicCommit(history: History, termination: Deadline | undefined): Verdict {
   const demanded = termination !== undefined && isDemanded(history, termination.tolerates);
-  const deadline = termination ?? AT_ONCE;
+  const deadline = termination ?? ZERO_DEADLINE;
   let early = 0;
   const findings = new Findings(history);
   const counts = { transactions: 0, committed: 0, aborted: 0, logs: 0, inDoubt: 0, needlessAborts: 0 };
@@ -98,7 +98,7 @@ function checkAtomicCommit(history: History, termination: Deadline | undefined):
   const verdict = findings.verdict('atomic-commit', {
     compared: { count: counts.transactions, unit: 'transaction' },
     counts,
-    vacuous: [...whyVacuous(counts), ...tooEarly(early, deadline, 'final log')],
+    vacuous: [...whyVacuous(counts), ...earlyReadBlindSpots(early, deadline, 'final log')],
     details: { blockingTime },
   });
   return { ...verdict, notes: blockingTime === null ? [] : [blockingNote(blockingTime, counts.inDoubt)] };
@@ -251,5 +251,5 @@ function sourceText(history: History, op: Operation, txn: unknown): Words {
   const events = op.result as readonly (readonly [what: string, txn: unknown])[];
   const own = events.filter((event) => identity(event[1]) === identity(txn)).map(([what]) => what);
   const said = own.length === 0 ? 'no entry for the transaction' : own.join(', ');
-  return `${placeOf(op)}'s log (${said}; read at ${formatTime(op.endTime)})`;
+  return `${nodeOfOperation(op)}'s log (${said}; read at ${formatTime(op.endTime)})`;
 }

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, LogEntry, Verdict } from '../checker.ts';
-import { AT_ONCE, type Deadline, tooEarly } from '../deadline.ts';
+import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
 import { steadiness } from '../history/log-consistency.ts';
@@ -53,7 +53,7 @@ export function broadcast(options: BroadcastOptions = {}): Checker {
     name: `${level}-broadcast`,
     about: `${level} broadcast: ${LEVELS[level].map((kind) => ABOUT[kind]).join(', ')}`,
     looksAt: ['broadcast', 'log'],
-    check: (history) => checkBroadcast(history, level, options.deadline ?? AT_ONCE),
+    check: (history) => checkBroadcast(history, level, options.deadline ?? ZERO_DEADLINE),
   };
 }
 
@@ -137,7 +137,7 @@ function whyVacuous(runs: readonly Run[], required: readonly string[], deadline:
   const out: string[] = [];
   if (logs.every(({ deliveredAt }) => deliveredAt.size === 0)) out.push('no message was ever delivered');
   const early = logs.filter((log) => log.early).length;
-  out.push(...tooEarly(early, deadline, 'final log'));
+  out.push(...earlyReadBlindSpots(early, deadline, 'final log'));
   if (early === 0 && logs.filter(({ final }) => final).length < 2)
     out.push('fewer than two logs were read after all broadcasts and faults had ended');
   const sent = logs.flatMap((log) => log.sent);

@@ -1,5 +1,5 @@
 import { describeOp, formatValue, list } from '../history/describe.ts';
-import { placeOf } from '../history/final-reads.ts';
+import { nodeOfOperation } from '../history/final-reads.ts';
 import { phrase } from '../history/phrase.ts';
 import { type Message, type NodeLog, type Run, seeLogs } from './logs.ts';
 import type { Report } from './report.ts';
@@ -46,7 +46,7 @@ export function checkDelivery(run: Run, report: Report): void {
 function* acknowledgedBroadcasts({ requests, messageOf, logs }: Run) {
   const finals = new Map(logs.filter(({ final }) => final).map((log) => [log.node, log]));
   for (const request of requests) {
-    const log = request.outcome === 'ok' ? finals.get(placeOf(request)) : undefined;
+    const log = request.outcome === 'ok' ? finals.get(nodeOfOperation(request)) : undefined;
     if (log !== undefined) yield { request, message: messageOf(request.argument), log };
   }
 }

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import { formatTime, formatValue, list } from '../history/describe.ts';
-import { placeOf } from '../history/final-reads.ts';
+import { nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { supersededLogs } from '../history/log-consistency.ts';
 import { MalformedOp, malformed } from '../history/malformed.ts';
@@ -72,7 +72,7 @@ export function readRun(history: History, ops: readonly Operation[], within: Nan
   const requests = ops.filter((op) => op.f === 'broadcast' && op.outcome !== 'fail');
   const logs = lastLogs(history, ops, within).map((log) => readLog(history, log, messageOf));
   const nodesWithFinalLog = new Set(logs.filter(({ final }) => final).map(({ node }) => node));
-  const silent = [...new Set(ops.map(placeOf))].filter((node) => !nodesWithFinalLog.has(node)).sort();
+  const silent = [...new Set(ops.map(nodeOfOperation))].filter((node) => !nodesWithFinalLog.has(node)).sort();
   const superseded = supersededLogs(ops, logs);
   const hasFutureMessage = (read: Operation) =>
     Array.isArray(read.result) &&
@@ -82,7 +82,9 @@ export function readRun(history: History, ops: readonly Operation[], within: Nan
   );
   const earlier = [
     ...new Set([...superseded.map(([read]) => read), ...earlierReads.filter(hasFutureMessage)]),
-  ].map((read) => readLog(history, { node: placeOf(read), read, final: false, early: false }, messageOf));
+  ].map((read) =>
+    readLog(history, { node: nodeOfOperation(read), read, final: false, early: false }, messageOf),
+  );
   return { history, requests, messageOf, logs, superseded, earlier, silent };
 }
 

@@ -1,6 +1,6 @@
 import type { AnomalyName } from '../glossary/anomalies.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
-import { placeOf } from '../history/final-reads.ts';
+import { nodeOfOperation } from '../history/final-reads.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { phrase, type Words } from '../history/phrase.ts';
 import { type Message, type NodeLog, type Run, seeLogs } from './logs.ts';
@@ -84,8 +84,8 @@ function checkPrecedence(
  */
 function* requestsInTurn({ requests, logs }: Run): Generator<readonly [Operation, Operation]> {
   const known = new Set(logs.map(({ node }) => node));
-  const unknown = requests.filter((op) => !known.has(placeOf(op)));
-  for (const own of groupBy(unknown, placeOf).values()) {
+  const unknown = requests.filter((op) => !known.has(nodeOfOperation(op)));
+  for (const own of groupBy(unknown, nodeOfOperation).values()) {
     const byEnd = own.filter((op) => op.outcome === 'ok').sort((a, b) => a.end - b.end);
     let done = 0;
     let latestBegin = -1;

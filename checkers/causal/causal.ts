@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Budget, Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 import { arbitrationCycles } from './arbitration.ts';
 import { type CausalOrder, causalOrderOf } from './causal-order.ts';
 import { RecentWrites } from './recent-writes.ts';
@@ -48,7 +48,7 @@ export function causal(options: { readonly level?: CausalLevel } = {}): Checker 
     check: (history, { budget }) =>
       judge(level, history, (sessions, findings) => checkCausal(level, sessions, findings, budget)),
     online() {
-      return new Rechecking(this, 'history');
+      return new PeriodicChecker(this, 'history');
     },
   };
 }
@@ -70,7 +70,7 @@ export function pram(): Checker {
         return undefined;
       }),
     online() {
-      return new Rechecking(this, 'history');
+      return new PeriodicChecker(this, 'history');
     },
   };
 }

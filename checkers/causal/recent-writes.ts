@@ -1,5 +1,5 @@
 import { lowerBound } from '../../src/core/binary-search.ts';
-import { Settled } from '../history/settled.ts';
+import { WriteFrontier } from '../history/settled.ts';
 import type { CausalOrder } from './causal-order.ts';
 import type { WritesByKey } from './writes-by-key.ts';
 
@@ -7,7 +7,7 @@ import type { WritesByKey } from './writes-by-key.ts';
  * A causal past as a vector clock: the first `clock[offset + s]` operations of each session `s`, and all of
  * session `own`.
  */
-export interface Sight {
+export interface CausalPast {
   clock: Int32Array;
   offset: number;
   own: number;
@@ -62,7 +62,7 @@ export class RecentWrites {
     this.indexOf = new Int32Array(size);
     const end = this.first.slice(0, keys);
     const firstUnstable = this.first.slice(0, keys);
-    const frontier = new Settled(
+    const frontier = new WriteFrontier(
       { count, start },
       {
         known: (op, s) => order.known(op, s),
@@ -98,7 +98,13 @@ export class RecentWrites {
    * Scans entries `begin` to `end` for each session's last write that the clock covers. Adds that write to `found`,
    * unless it is in the causal past of `write`.
    */
-  unknownTo(write: number, begin: number, end: number, { clock, offset, own }: Sight, found: number[]): void {
+  unknownTo(
+    write: number,
+    begin: number,
+    end: number,
+    { clock, offset, own }: CausalPast,
+    found: number[],
+  ): void {
     const { order, sessions, positions, lastQuery } = this;
     const { start } = order.sessions;
     const query = ++this.query;

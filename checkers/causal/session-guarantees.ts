@@ -2,7 +2,7 @@ import type { Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { NO_FUTURE_READS } from '../glossary/guarantees.ts';
 import { joined, phrase, type Words } from '../history/phrase.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 import { judge } from './causal.ts';
 import { edgesOf, type Step } from './edges.ts';
 import { describe, eventsOf, writeName } from './explain.ts';
@@ -62,7 +62,7 @@ export function sessionGuarantees(guarantees: readonly SessionGuarantee[] = SESS
         return undefined;
       }),
     online() {
-      return new Rechecking(this, 'history');
+      return new PeriodicChecker(this, 'history');
     },
   };
 }

@@ -1,6 +1,6 @@
 import { Edges } from '../structures/digraph.ts';
 import type { CausalOrder } from './causal-order.ts';
-import type { RecentWrites, Sight } from './recent-writes.ts';
+import type { CausalPast, RecentWrites } from './recent-writes.ts';
 import { INITIAL } from './sessions.ts';
 import type { WritesByKey } from './writes-by-key.ts';
 
@@ -71,7 +71,7 @@ class Comparison implements CausalFindings {
   private readonly recent: RecentWrites;
   /** Writes in the causal past of the current read, but not of the write that it returned. */
   private readonly found: number[] = [];
-  private readonly sight: Sight;
+  private readonly sight: CausalPast;
   /** Vector clocks of the current read and of the write that it returned. */
   private readonly readClock: Int32Array;
   private readonly writeClock: Int32Array;

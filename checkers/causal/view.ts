@@ -1,7 +1,7 @@
 import type { Budget } from '../checker.ts';
 import { groupBy } from '../history/operations.ts';
 import { cyclicComponents, Edges, shortCycle } from '../structures/digraph.ts';
-import type { RecentWrites, Sight } from './recent-writes.ts';
+import type { CausalPast, RecentWrites } from './recent-writes.ts';
 import { INITIAL, type Sessions } from './sessions.ts';
 import { type Constraint, type Order, ViewConstraints } from './view-constraints.ts';
 import { type Applied, covers, stepOf, type ViewStep, whyApplied } from './view-proof.ts';
@@ -56,7 +56,7 @@ export class Views {
   private readonly last: Int32Array;
   private readonly lastPositions: Int32Array;
   /** V(i), and its writes that do not precede the current write. */
-  private readonly sight: Sight = { clock: new Int32Array(0), offset: 0, own: -1 };
+  private readonly sight: CausalPast = { clock: new Int32Array(0), offset: 0, own: -1 };
   private readonly found: number[] = [];
   /** Vector clock of the current write. */
   private readonly writeClock: Int32Array;

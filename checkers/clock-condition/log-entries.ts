@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Findings } from '../findings.ts';
-import { placeOf } from '../history/final-reads.ts';
+import { nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { checkLogged, checkLogsGrow, steadiness, supersededLogs } from '../history/log-consistency.ts';
 import { lastLogs } from '../history/node-logs.ts';
@@ -33,7 +33,7 @@ export function checkLogEntries(
   const isComplete = (node: string) =>
     logs.some((log) => log.node === node && log.final) && isSteady(node, 0, history.length);
   // Without `send` operations, the history does not show which nodes exist.
-  if (!ops.some(({ f }) => f === 'send') || ![...new Set(ops.map(placeOf))].every(isComplete)) return;
+  if (!ops.some(({ f }) => f === 'send') || ![...new Set(ops.map(nodeOfOperation))].every(isComplete)) return;
   for (const event of [...events.values()].flat()) {
     if (event.what !== 'receive' || event.sending !== null) continue;
     const explain = () => `${describeEvent(event)} received a message that no node sent.`;

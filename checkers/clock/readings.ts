@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
-import { placeOf } from '../history/final-reads.ts';
+import { nodeOfOperation } from '../history/final-reads.ts';
 import { malformed } from '../history/malformed.ts';
 import type { Operation } from '../history/operations.ts';
 
@@ -24,7 +24,7 @@ export function readingsOf(history: History, operations: readonly Operation[]): 
     .map((op) => {
       const { result } = op;
       if (!isReading(result)) throw malformed(history, op.event, '{ time, error, life, steps }');
-      return { op, node: placeOf(op), ...result };
+      return { op, node: nodeOfOperation(op), ...result };
     });
 }
 

@@ -3,7 +3,7 @@ import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, livenessVerdict } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatTime } from '../history/describe.ts';
-import { healingOf, placeOf } from '../history/final-reads.ts';
+import { healingOf, nodeOfOperation } from '../history/final-reads.ts';
 import { operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { readingsOf } from './readings.ts';
@@ -30,7 +30,7 @@ function checkClocks(history: History, { within }: Deadline): Verdict {
   for (const { op, error } of due) {
     if (error !== null) continue;
     const explain = () =>
-      phrase`The clock of ${placeOf(op)} still had no error bound ${formatTime(op.startTime - healedAt)} after the last fault ended:
+      phrase`The clock of ${nodeOfOperation(op)} still had no error bound ${formatTime(op.startTime - healedAt)} after the last fault ended:
         ${describeOp(history, op.event)}.`;
     findings.add('unsynchronized', [op.event], explain);
   }

@@ -7,7 +7,7 @@ import { finalReadsOf, healingOf } from '../history/final-reads.ts';
 import { malformed } from '../history/malformed.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { joined, phrase } from '../history/phrase.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 
 /** Functions that change a counter, with their signs. All but `add` default to an amount of 1. */
 const SIGNS: Readonly<Record<string, number>> = { add: 1, inc: 1, increment: 1, dec: -1, decrement: -1 };
@@ -34,7 +34,7 @@ export function counter({ initial = 0 }: CounterOptions = {}): Checker {
     looksAt: FUNCTIONS,
     check: (history) => checkCounter(history, initial),
     online() {
-      return new Rechecking(this, 'key');
+      return new PeriodicChecker(this, 'key');
     },
   };
 }

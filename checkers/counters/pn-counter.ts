@@ -1,10 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
-import { AT_ONCE, type Deadline, tooEarly } from '../deadline.ts';
+import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import { count, describeOp, list } from '../history/describe.ts';
-import { finalReadsOf, healingOf, markedFinalReads, placeOf } from '../history/final-reads.ts';
+import { finalReadsOf, healingOf, markedFinalReads, nodeOfOperation } from '../history/final-reads.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { isSumOfSome } from '../structures/sums.ts';
@@ -22,7 +22,7 @@ const FUNCTIONS = [...CHANGES, 'read'];
  * A final read must equal the sum of all acknowledged adds and some indeterminate ones (*wrong-sum*), and be
  * the same on every node (*unconverged*). As in Maelstrom, marked reads may differ by indeterminate adds.
  */
-export function pnCounter(deadline: Deadline = AT_ONCE, { initial = 0 }: CounterOptions = {}): Checker {
+export function pnCounter(deadline: Deadline = ZERO_DEADLINE, { initial = 0 }: CounterOptions = {}): Checker {
   return {
     name: 'pn-counter',
     about: 'final reads of a counter agree and hold every acknowledged add',
@@ -58,7 +58,7 @@ function checkCounter(history: History, deadline: Deadline, initial: number): Ve
   }
   const vacuous: string[] = [];
   if (healing.faulty && !hasMarks) vacuous.push('faults were never healed, so convergence was not checked');
-  else if (tooSoon > 0) vacuous.push(...tooEarly(tooSoon, deadline, 'final read'));
+  else if (tooSoon > 0) vacuous.push(...earlyReadBlindSpots(tooSoon, deadline, 'final read'));
   else if (counts.finalReads === 0)
     vacuous.push(
       hasMarks
@@ -92,7 +92,7 @@ function checkSum(
   const explain = () => {
     const some =
       possible.length === 0 ? '' : `, plus any subset of ${count(possible.length, 'indeterminate add')}`;
-    return phrase`${describeOp(history, read.event)}, a final read on ${placeOf(read)}, should have returned ${certain}, the sum of the acknowledged adds${some}.`;
+    return phrase`${describeOp(history, read.event)}, a final read on ${nodeOfOperation(read)}, should have returned ${certain}, the sum of the acknowledged adds${some}.`;
   };
   findings.add('wrong-sum', [read.event], explain, key);
 }
@@ -110,7 +110,7 @@ function checkAgreement(
   const [a, b] = [most[1][0]!, other[1][0]!];
   const explain = () => {
     const answers = groups.map(
-      ([sum, same]) => `${list(same.map(placeOf))} ${same.length === 1 ? 'says' : 'say'} ${sum}`,
+      ([sum, same]) => `${list(same.map(nodeOfOperation))} ${same.length === 1 ? 'says' : 'say'} ${sum}`,
     );
     return phrase`The final reads differ: ${list(answers)}. See ${describeOp(history, a.event)} and ${describeOp(history, b.event)}.`;
   };

@@ -1,11 +1,11 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
-import { AT_ONCE, type Deadline, tooEarly } from '../deadline.ts';
+import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
 import { faultyNodes } from '../history/faulty-nodes.ts';
-import { placeOf } from '../history/final-reads.ts';
+import { nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
@@ -25,7 +25,7 @@ const DEFAULT = 'retreat';
  * *agreement*: two honest nodes decided differently. *validity*: an honest node decided otherwise than an
  * honest commander had ordered.
  */
-export function byzantineAgreement({ within }: Deadline = AT_ONCE): Checker {
+export function byzantineAgreement({ within }: Deadline = ZERO_DEADLINE): Checker {
   return {
     name: 'byzantine-agreement',
     about: 'Byzantine agreement: honest nodes decide the same, and what an honest commander ordered',
@@ -42,7 +42,7 @@ function checkAgreement(history: History, within: Nanos): Verdict {
   for (const [id, council] of councils) reportDisagreement(findings, honest, id, council);
 
   const commands = operationsOf(history).filter(({ f, outcome }) => f === 'command' && outcome === 'ok');
-  const loyal = commands.filter((op) => !faulty.has(placeOf(op)));
+  const loyal = commands.filter((op) => !faulty.has(nodeOfOperation(op)));
   for (const command of loyal) reportDisobedience(history, findings, honest, command);
 
   const counts = {
@@ -51,7 +51,7 @@ function checkAgreement(history: History, within: Nanos): Verdict {
     honest: honest.length,
     faulty: faulty.size,
   };
-  const early = tooEarly(honest.filter((log) => log.early).length, { within }, 'final log');
+  const early = earlyReadBlindSpots(honest.filter((log) => log.early).length, { within }, 'final log');
   return findings.verdict('byzantine-agreement', {
     compared: { count: counts.honest, unit: 'log' },
     counts,

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
-import { AT_ONCE, type Deadline, tooEarly } from '../deadline.ts';
+import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
 import { healingOf } from '../history/final-reads.ts';
@@ -28,7 +28,7 @@ export function coordinatedAttack(deadline?: Deadline): Checker {
 
 function checkAttacks(history: History, given: Deadline | undefined): Verdict {
   const findings = new Findings(history);
-  const deadline = given ?? AT_ONCE;
+  const deadline = given ?? ZERO_DEADLINE;
   const logs = decisionsOf(history, deadline.within);
   const plans = operationsOf(history).filter(({ f, outcome }) => f === 'plan' && outcome !== 'fail');
   const planned = new Map<unknown, number>();
@@ -55,7 +55,7 @@ function checkAttacks(history: History, given: Deadline | undefined): Verdict {
       reportNoAttack(history, findings, finals, plan);
 
   const early = logs.filter((log) => log.early).length;
-  const vacuous = tooEarly(early, deadline, 'final log');
+  const vacuous = earlyReadBlindSpots(early, deadline, 'final log');
   if (battles.size === 0) vacuous.push('no node decided to attack');
   if (early === 0 && finals.length < 2) vacuous.push('fewer than two nodes reported their decisions');
   const counts = { plans: plans.length, battles: battles.size };

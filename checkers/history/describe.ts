@@ -45,7 +45,7 @@ function abbreviate(values: readonly unknown[]): string {
  * The part of a response that is worth displaying. For a replicated object, this is its state without the
  * update metadata.
  */
-export function essence(answer: unknown): unknown {
+export function displayedValue(answer: unknown): unknown {
   if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) return answer;
   if ('state' in answer && ('updates' in answer || 'update' in answer)) return answer.state;
   return 'update' in answer && 'saw' in answer ? null : answer;
@@ -89,7 +89,7 @@ function describeCall(history: History, begin: number, end: number): string {
   const argument = begin < 0 ? undefined : history.value(begin);
   const argumentText = argument === undefined || argument === null ? undefined : formatValue(argument);
   const resultText =
-    end >= 0 && history.type[end] === OK ? formatValue(essence(history.value(end))) : undefined;
+    end >= 0 && history.type[end] === OK ? formatValue(displayedValue(history.value(end))) : undefined;
   const parts = key === undefined ? [] : [formatValue(key)];
   if (argumentText !== undefined) parts.push(argumentText);
   const result = resultText === undefined || resultText === argumentText ? '' : ` = ${resultText}`;

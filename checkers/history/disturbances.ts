@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
-import { faultCalled } from '../../src/core/faults/kinds.ts';
+import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import { type FaultSpan, faultsOf } from './fault-spans.ts';
 
 /** The longest retransmission timeout of Linux's TCP. */
@@ -19,14 +19,16 @@ export function disturbancesOf(history: History): Disturbance[] {
   return faultsOf(history).spans.map((span) => {
     const { kind, begin, end } = span;
     const kills =
-      faultCalled(kind)?.process === 'killed' || /kill$|^maintenance\/(restart|upgrade)$/.test(kind);
+      findFaultDeclaration(kind)?.process === 'killed' || /kill$|^maintenance\/(restart|upgrade)$/.test(kind);
     // Damage to files is never repaired.
     if (kind === 'disk/bit-flip' || kind === 'disk/corrupt')
       return { ...span, until: Number.POSITIVE_INFINITY, kills };
     // TCP doubles its retransmission timeout, so after a partition heals, a connection can stay silent for as long as the
     // partition lasted.
     const backoff =
-      kind.startsWith('network/') || faultCalled(kind) === undefined ? Math.min(end - begin, MAX_BACKOFF) : 0;
+      kind.startsWith('network/') || findFaultDeclaration(kind) === undefined
+        ? Math.min(end - begin, MAX_BACKOFF)
+        : 0;
     return { ...span, until: end + backoff, kills };
   });
 }

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS } from '../../histories/op.ts';
-import { faultCalled } from '../../src/core/faults/kinds.ts';
+import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import { REPAIRS } from '../../src/core/faults/repair.ts';
 
 /** One fault, from its injection to its repair. */
@@ -86,7 +86,7 @@ function readFaults(history: History): Faults {
       for (const span of ended) close(span, done);
     } else {
       const span = { kind: f, from: i, begin: history.time[i]!, value };
-      if (faultCalled(f)?.repair === null) close(span, done);
+      if (findFaultDeclaration(f)?.repair === null) close(span, done);
       else open.push(span);
     }
   }

@@ -1,13 +1,13 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
-import { faultCalled } from '../../src/core/faults/kinds.ts';
+import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 
 /** The nodes that the nemesis ever made Byzantine or otherwise faulty. All other nodes are honest. */
 export function faultyNodes(history: History): Set<string> {
   const out = new Set<string>();
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.type[i] !== INVOKE) continue;
-    if (!faultCalled(history.fName(i))?.isFaulty) continue;
+    if (!findFaultDeclaration(history.fName(i))?.isFaulty) continue;
     const value = history.value(i);
     if (typeof value === 'object' && value !== null && 'node' in value) out.add(String(value.node));
   }
@@ -15,7 +15,7 @@ export function faultyNodes(history: History): Set<string> {
 }
 
 /** The nodes that were killed permanently. */
-export function goneForGood(history: History): Set<string> {
+export function permanentlyKilled(history: History): Set<string> {
   const out = new Set<string>();
   for (let i = 0; i < history.length; i++) {
     const node = killedForGood(history, i);

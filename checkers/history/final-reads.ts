@@ -60,7 +60,7 @@ export function finalReadsOf(
   const earliestStart = (after < 0 ? 0 : history.time[after]!) + within;
   const laterReads = ops.filter((op) => op.f === 'read' && op.outcome === 'ok' && op.begin > after);
   const all = laterReads.filter((op) => op.startTime >= earliestStart);
-  const byNode = new Map(all.map((read) => [placeOf(read), read]));
+  const byNode = new Map(all.map((read) => [nodeOfOperation(read), read]));
   return { all, byNode, after, early: laterReads.length - all.length };
 }
 
@@ -73,6 +73,6 @@ export function markedFinalReads(history: History, ops: readonly Operation[]): O
 }
 
 /** Returns the node that an operation ran on. If the history names no node, each process counts as a node. */
-export function placeOf(op: Operation): string {
+export function nodeOfOperation(op: Operation): string {
   return op.node ?? `process ${op.process}`;
 }

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import type { Findings } from '../findings.ts';
 import { describeOp, formatTime, formatValue } from './describe.ts';
-import { placeOf } from './final-reads.ts';
+import { nodeOfOperation } from './final-reads.ts';
 import { identity } from './identity.ts';
 import type { LastLog } from './node-logs.ts';
 import { groupBy, type Operation } from './operations.ts';
@@ -44,7 +44,7 @@ export function steadiness(history: History): IsSteady {
 export function supersededLogs(ops: readonly Operation[], logs: readonly LastLog[]): [Operation, LastLog][] {
   const reads = groupBy(
     ops.filter(({ f, outcome }) => f === 'log' && outcome === 'ok'),
-    placeOf,
+    nodeOfOperation,
   );
   return logs.flatMap((last) =>
     reads
@@ -99,7 +99,7 @@ export function checkLogged(
   isSteady: IsSteady,
 ): void {
   for (const op of missing) {
-    if (op.outcome !== 'ok' || placeOf(op) !== node || op.end > read.begin) continue;
+    if (op.outcome !== 'ok' || nodeOfOperation(op) !== node || op.end > read.begin) continue;
     if (!isSteady(node, op.begin, read.end)) continue;
     const explain = () =>
       phrase`${describeOp(history, op.event)} was acknowledged, but is not in ${node}'s log at ${formatTime(read.endTime)},

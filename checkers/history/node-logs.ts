@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { LogEntry } from '../checker.ts';
-import { healingOf, placeOf } from './final-reads.ts';
+import { healingOf, nodeOfOperation } from './final-reads.ts';
 import type { Operation } from './operations.ts';
 
 /** The last log read from a node, which lists everything that the node did. */
@@ -39,7 +39,7 @@ export function lastLogs(history: History, ops: readonly Operation[], within: Na
   const last = new Map<string, Operation>();
   for (const op of ops) {
     if (op.f !== 'log') quietFrom = Math.max(quietFrom, op.begin, history.pair[op.begin]!);
-    else if (op.outcome === 'ok') last.set(placeOf(op), op);
+    else if (op.outcome === 'ok') last.set(nodeOfOperation(op), op);
   }
   const earliestStart =
     (Number.isFinite(quietFrom) && quietFrom >= 0 ? history.time[quietFrom]! : 0) + within;

@@ -23,7 +23,7 @@ export interface Causality {
  * Example: the writes are at indexes 0, 3 and 7, and every unfinished session has seen the first two. The frontier is
  * 7.
  */
-export class Settled {
+export class WriteFrontier {
   private readonly sessions: InSessions;
   private readonly causality: Causality;
   private readonly interval: number;

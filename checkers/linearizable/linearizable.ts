@@ -1,6 +1,6 @@
 import { OK } from '../../histories/op.ts';
 import type { Budget, Checker, Compared, Verdict } from '../checker.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 import { inWhole } from '../renumbered.ts';
 import { type Intervals, intervalsOf } from './intervals.ts';
 import { screenModel } from './model-screen.ts';
@@ -52,7 +52,7 @@ export function linearizable<S = unknown>({
       return { ...conclude(intervals, screened, budget), compared };
     },
     online() {
-      return new Rechecking(this, 'key');
+      return new PeriodicChecker(this, 'key');
     },
   };
 }

@@ -5,7 +5,7 @@ import { Findings } from '../findings.ts';
 import { describeOp, formatTime, ofKey } from '../history/describe.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 import { checkFences, checkTokens } from './lock-tokens.ts';
 
 /** Options of `lock`. */
@@ -48,7 +48,7 @@ export function lock(options: LockOptions = {}): Checker {
     looksAt: options.fencing ? FUNCTIONS : ['acquire', 'release'],
     check: (history) => checkLocks(history, kind),
     online() {
-      return new Rechecking(this, 'key');
+      return new PeriodicChecker(this, 'key');
     },
   };
 }

@@ -5,7 +5,7 @@ import { Findings } from '../findings.ts';
 import { count, describeOp, formatValue } from '../history/describe.ts';
 import { operationsByKey } from '../history/operations.ts';
 import { joined, phrase } from '../history/phrase.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 import { QUEUE_FUNCTIONS, type QueueElement, queueElements } from './queue-elements.ts';
 
 /**
@@ -24,7 +24,7 @@ export function queue(): Checker {
     looksAt: QUEUE_FUNCTIONS,
     check: checkQueue,
     online() {
-      return new Rechecking(this, 'key');
+      return new PeriodicChecker(this, 'key');
     },
   };
 }

@@ -6,7 +6,7 @@ import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { edge, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 
 const FUNCTIONS = ['write', 'read'];
 
@@ -25,7 +25,7 @@ export function causalReverse(): Checker {
     looksAt: FUNCTIONS,
     check: checkCausalReverse,
     online() {
-      return new Rechecking(this, 'key');
+      return new PeriodicChecker(this, 'key');
     },
   };
 }

@@ -7,7 +7,7 @@ import { identity } from '../history/identity.ts';
 import { MalformedOp, malformed } from '../history/malformed.ts';
 import { edge, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase, type Words } from '../history/phrase.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 import { type InitialValues, isInitial } from '../transactions/input/initial-values.ts';
 
 /**
@@ -28,7 +28,7 @@ export function longFork(initial: InitialValues = {}): Checker {
     looksAt: FUNCTIONS,
     check: (history) => checkLongForks(history, initial),
     online() {
-      return new Rechecking(this, 'history');
+      return new PeriodicChecker(this, 'history');
     },
   };
 }

@@ -6,7 +6,7 @@ import { identity } from '../history/identity.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { written } from '../history/overwritten.ts';
 import { phrase } from '../history/phrase.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 
 /**
  * Checks that keyed registers are regular: a read returns the last write that completed before it began, or a
@@ -27,7 +27,7 @@ export function regular(): Checker {
     covers: FUNCTIONS,
     check: checkRegular,
     online() {
-      return new Rechecking(this, 'key');
+      return new PeriodicChecker(this, 'key');
     },
   };
 }

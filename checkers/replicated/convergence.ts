@@ -1,11 +1,17 @@
 import type { History } from '../../histories/history.ts';
 import type { Key, Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
-import { AT_ONCE, type Deadline, tooEarly } from '../deadline.ts';
+import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatTime, formatValue, list, ofKey } from '../history/describe.ts';
-import { goneForGood } from '../history/faulty-nodes.ts';
-import { type FinalReads, finalReadsOf, type Healing, healingOf, placeOf } from '../history/final-reads.ts';
+import { permanentlyKilled } from '../history/faulty-nodes.ts';
+import {
+  type FinalReads,
+  finalReadsOf,
+  type Healing,
+  healingOf,
+  nodeOfOperation,
+} from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { byKey, groupBy, type Operation, operationsOf } from '../history/operations.ts';
@@ -24,7 +30,7 @@ import { phrase } from '../history/phrase.ts';
  * acknowledged; *lost* if no node has it. *lost-update*: the winning write causally precedes an acknowledged
  * one. The verdict also gives the time from the heal until all reads agreed.
  */
-export function convergence(deadline: Deadline = AT_ONCE): Checker {
+export function convergence(deadline: Deadline = ZERO_DEADLINE): Checker {
   return {
     name: 'convergence',
     about: 'eventual consistency: final reads agree on every node and no acknowledged update is lost',
@@ -51,9 +57,9 @@ function checkConvergence(history: History, deadline: Deadline): Verdict {
   const findings = new Findings(history);
   const healing = healingOf(history);
   const operations = operationsOf(history).filter((op) => FUNCTIONS.has(op.f));
-  const nodes = new Set(operations.map(placeOf));
+  const nodes = new Set(operations.map(nodeOfOperation));
   const answered = new Set<string>();
-  const gone = goneForGood(history);
+  const gone = permanentlyKilled(history);
   const counts = { keys: 0, keysRead: 0, finalReads: 0 };
   let slowest = 0;
   let early = 0;
@@ -83,7 +89,9 @@ function checkConvergence(history: History, deadline: Deadline): Verdict {
     silentNodes: silent,
   };
   const vacuous =
-    early > 0 ? tooEarly(early, deadline, 'final read') : whyVacuous(healing, counts, answered.size, silent);
+    early > 0
+      ? earlyReadBlindSpots(early, deadline, 'final read')
+      : whyVacuous(healing, counts, answered.size, silent);
   return findings.verdict('convergence', {
     compared: { count: counts.finalReads, unit: 'final read' },
     counts,
@@ -140,7 +148,7 @@ function agree({ history, findings, key, finals }: Subject, content: Content, is
       const shown = isSet
         ? `${elementsOf(history, reads[0]!).length} elements`
         : formatValue(reads[0]!.result);
-      return `${list(reads.map(placeOf))} ${reads.length === 1 ? 'answers' : 'answer'} ${shown}`;
+      return `${list(reads.map(nodeOfOperation))} ${reads.length === 1 ? 'answers' : 'answer'} ${shown}`;
     });
     const difference = isSet ? `; ${oneDifference(history, most[0]!, fewer[0]!)}` : '';
     return phrase`The final reads${ofKey(key)} differ:
@@ -158,7 +166,7 @@ function oneDifference(history: History, a: Operation, b: Operation): string {
     const known = new Set(elementsOf(history, lacks).map(identity));
     const extra = elementsOf(history, has).find((element) => !known.has(identity(element)));
     if (extra !== undefined)
-      return `${placeOf(has)} has ${formatValue(extra)}, which ${placeOf(lacks)} lacks`;
+      return `${nodeOfOperation(has)} has ${formatValue(extra)}, which ${nodeOfOperation(lacks)} lacks`;
   }
   return 'they differ';
 }
@@ -210,16 +218,16 @@ function reportThinAir({ history, findings, key, ops }: Subject, isSet: boolean)
 function reportMissingElements({ history, findings, key, ops, finals, isComplete }: Subject): void {
   const held = new Map<Operation, Set<unknown>>();
   // An element added on a permanently crashed node may be lost with that node.
-  const gone = goneForGood(history);
+  const gone = permanentlyKilled(history);
   for (const read of finals.byNode.values()) held.set(read, new Set(elementsOf(history, read).map(identity)));
   for (const add of ops) {
-    if (add.f !== 'add' || add.outcome !== 'ok' || gone.has(placeOf(add))) continue;
+    if (add.f !== 'add' || add.outcome !== 'ok' || gone.has(nodeOfOperation(add))) continue;
     const id = identity(add.argument);
     const without = [...held.keys()].filter((read) => held.get(read)!.has(id) === false);
     if (without.length === 0) continue;
     const explain = () =>
       phrase`${describeOp(history, add.event)} was acknowledged, but the element is missing from the final read
-        on ${list(without.map(placeOf))}: see ${describeOp(history, without[0]!.event)}.`;
+        on ${list(without.map(nodeOfOperation))}: see ${describeOp(history, without[0]!.event)}.`;
     const isLost = isComplete && without.length === held.size;
     findings.add(isLost ? 'lost' : 'missing', [add.event, without[0]!.event], explain, key);
   }
@@ -236,7 +244,7 @@ function reportRegister(subject: Subject): void {
     if (id === null && winners.length === 0 && acknowledged !== undefined) {
       const explain = () =>
         phrase`${describeOp(history, acknowledged.event)} was acknowledged, but the final read returned no value
-      on ${list(reads.map(placeOf))}: see ${describeOp(history, read.event)}.`;
+      on ${list(reads.map(nodeOfOperation))}: see ${describeOp(history, read.event)}.`;
       const isLost = isComplete && reads.length === finals.byNode.size;
       findings.add(isLost ? 'lost' : 'missing', [acknowledged.event, read.event], explain, key);
     }

@@ -1,10 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
-import { AT_ONCE, type Deadline, tooEarly } from '../deadline.ts';
+import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatValue, list, ofKey } from '../history/describe.ts';
-import { goneForGood } from '../history/faulty-nodes.ts';
-import { finalReadsOf, healingOf, placeOf } from '../history/final-reads.ts';
+import { permanentlyKilled } from '../history/faulty-nodes.ts';
+import { finalReadsOf, healingOf, nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
@@ -13,16 +13,19 @@ import { type Delivered, deliveredOf } from './delivered.ts';
 
 /**
  * Checks strong eventual consistency (Shapiro, Preguiça, Baquero and Zawirski, Conflict-free replicated data
- * types, 2011). The key identifies the object. `read` returns `{ updates, state }`. `updates` lists the names
- * of the delivered updates in any order, or is a version vector: `{ n1: 5, n2: 0 }` means `n1:1` to `n1:5`.
- * Equal states must have equal JSON apart from field order, so a set must be a sorted array. Every other
- * operation is an update, which returns its unique name, null, or an object with the name in `update`.
+ * types, 2011). An operation's key identifies the replicated object.
+ *
+ * `read` returns `{ updates, state }`. `updates` lists the names of the delivered updates in any order, or is a
+ * version vector: `{ n1: 5, n2: 0 }` means `n1:1` to `n1:5`. Equal states must have equal JSON apart from field
+ * order, so a set must be a sorted array.
+ *
+ * Every other operation is an update. Its result is the update's unique name, `{ update: name }`, or null.
  *
  * *divergence* (safety): two reads have the same updates but different states. *undelivered* (liveness):
  * after all updates and faults have ended, a replica's last read lacks an update that was acknowledged or
- * that another replica has. *lost* (safety): no replica has it.
+ * that another replica has. *lost* (safety): no replica has an acknowledged update.
  */
-export function strongEventual(deadline: Deadline = AT_ONCE): Checker {
+export function strongEventual(deadline: Deadline = ZERO_DEADLINE): Checker {
   return {
     name: 'strong-eventual',
     about: 'strong eventual consistency: replicas with the same updates have the same state, at all times',
@@ -43,7 +46,7 @@ function checkStrongEventual(history: History, deadline: Deadline): Verdict {
   const findings = new Findings(history);
   const healing = healingOf(history);
   const counts = { reads: 0, updates: 0, comparable: 0 };
-  const silent = new Set<string>();
+  const unreadNodes = new Set<string>();
   let tooSoon = 0;
   for (const ops of byKey(operationsOf(history)).values()) {
     const reads = ops.filter((op) => op.f === 'read' && op.outcome === 'ok');
@@ -53,12 +56,12 @@ function checkStrongEventual(history: History, deadline: Deadline): Verdict {
     counts.comparable += reportDivergence(history, findings, [...observations.values()]);
     const { byNode, early } = finalReadsOf(history, ops, healing, deadline.within);
     if (byNode.size === 0) tooSoon += early;
-    for (const node of ops.map(placeOf)) if (!byNode.has(node)) silent.add(node);
+    for (const node of ops.map(nodeOfOperation)) if (!byNode.has(node)) unreadNodes.add(node);
     const finals = healing.faulty ? [] : [...byNode.values()].map((read) => observations.get(read)!);
     reportUndelivered(history, findings, ops, finals);
   }
-  const details = { silentNodes: [...silent].sort() };
-  const vacuous = [...whyVacuous(counts), ...tooEarly(tooSoon, deadline, 'final read')];
+  const details = { silentNodes: [...unreadNodes].sort() };
+  const vacuous = [...whyVacuous(counts), ...earlyReadBlindSpots(tooSoon, deadline, 'final read')];
   return findings.verdict('strong-eventual', {
     compared: { count: counts.reads, unit: 'read' },
     counts,
@@ -77,8 +80,9 @@ function whyVacuous({ reads, updates, comparable }: Readonly<Record<string, numb
 
 function observationOf(history: History, read: Operation): Observation {
   const value = read.result;
-  const isLabelled = typeof value === 'object' && value !== null && 'updates' in value && 'state' in value;
-  const updates = isLabelled ? deliveredOf(value.updates) : undefined;
+  const hasExpectedFields =
+    typeof value === 'object' && value !== null && 'updates' in value && 'state' in value;
+  const updates = hasExpectedFields ? deliveredOf(value.updates) : undefined;
   if (updates === undefined) throw malformed(history, read.event, 'an object { updates: [...], state }');
   return { read, updates, state: (value as { state: unknown }).state };
 }
@@ -106,7 +110,7 @@ function reportDivergence(
       first.set(observation.updates.key, observation);
       continue;
     }
-    if (placeOf(other.read) !== placeOf(observation.read)) comparable++;
+    if (nodeOfOperation(other.read) !== nodeOfOperation(observation.read)) comparable++;
     if (canonical(other.state) === canonical(observation.state)) continue;
     const explain = () => {
       const n = observation.updates.size;
@@ -121,7 +125,7 @@ function reportDivergence(
 }
 
 function nodesOf(a: Observation, b: Observation): string {
-  const [one, two] = [placeOf(a.read), placeOf(b.read)];
+  const [one, two] = [nodeOfOperation(a.read), nodeOfOperation(b.read)];
   return one === two ? `At the time of two reads, ${one} had` : `${one} and ${two} had each`;
 }
 
@@ -143,9 +147,9 @@ function reportUndelivered(
 ): void {
   const sources = new Map<unknown, { readonly update: unknown; readonly op: Operation }>();
   // An update made on a permanently crashed replica may be lost with it. Only survivors must deliver.
-  const gone = goneForGood(history);
+  const gone = permanentlyKilled(history);
   for (const op of ops) {
-    const kept = op.f !== 'read' && op.outcome === 'ok' && !gone.has(placeOf(op));
+    const kept = op.f !== 'read' && op.outcome === 'ok' && !gone.has(nodeOfOperation(op));
     const update = kept ? nameOf(op) : null;
     if (update !== null) sources.set(identity(update), { update, op });
   }
@@ -155,13 +159,13 @@ function reportUndelivered(
       if (!sources.has(id)) sources.set(id, { update, op: read });
     }
   }
-  const read = new Set(finals.map((observation) => placeOf(observation.read)));
-  const replicas = [...history.columns.nodeNames, ...ops.map(placeOf)];
+  const read = new Set(finals.map((observation) => nodeOfOperation(observation.read)));
+  const replicas = [...history.columns.nodeNames, ...ops.map(nodeOfOperation)];
   const isComplete = replicas.every((node) => read.has(node) || gone.has(node));
   for (const [id, { update, op }] of sources) {
     const without = finals.filter(({ updates }) => !updates.has(id));
     if (without.length === 0) continue;
-    const nodes = list(without.map(({ read }) => placeOf(read)));
+    const nodes = list(without.map(({ read }) => nodeOfOperation(read)));
     const last = without[0]!.read;
     const explain = () => {
       const known =

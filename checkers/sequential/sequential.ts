@@ -9,7 +9,7 @@ import type { Findings } from '../findings.ts';
 import { joined, phrase } from '../history/phrase.ts';
 import { type ModelName, namedModel } from '../linearizable/models/named.ts';
 import { type OwnModel, wholeModel } from '../linearizable/own-model.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 import { illegalCore } from './core.ts';
 import { findInterleaving } from './interleaving.ts';
 import { type Must, mustPrecede } from './must-precede.ts';
@@ -45,7 +45,7 @@ export function sequential<S = unknown>({ model = 'register' }: SequentialOption
         return undefined;
       }),
     online() {
-      return new Rechecking(this, 'history');
+      return new PeriodicChecker(this, 'history');
     },
   };
 }

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Anomaly, Checker, CheckOptions, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 import { type AnomalyKind, REFUTES, readsProveCommits, refutedBy } from '../transactions/anomalies.ts';
 import { listAppend } from '../transactions/list-append.ts';
 import { type ConsistencyModel, impliedBy } from '../transactions/models.ts';
@@ -66,7 +66,7 @@ export function sqlTransactions(options: SqlTransactionsOptions = {}): Checker {
     looksAt: ['txn'],
     check: (history, checkOptions) => checkSql(history, model, checkOptions),
     online() {
-      return new Rechecking(this, 'history');
+      return new PeriodicChecker(this, 'history');
     },
   };
 }

@@ -1,7 +1,7 @@
 import type { Checker } from '../checker.ts';
 import { type CounterOptions, counter } from '../counters/counter.ts';
 import { pnCounter } from '../counters/pn-counter.ts';
-import { AT_ONCE } from '../deadline.ts';
+import { ZERO_DEADLINE } from '../deadline.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
 import type { ModelName } from '../linearizable/models/named.ts';
 import { longFork } from '../registers/long-fork.ts';
@@ -26,7 +26,7 @@ export const WITH_INITIAL = {
   serializable,
   'long-fork': longFork,
   counter: counterWithInitial(counter),
-  'pn-counter': counterWithInitial((options) => pnCounter(AT_ONCE, options)),
+  'pn-counter': counterWithInitial((options) => pnCounter(ZERO_DEADLINE, options)),
 } as const satisfies Readonly<Record<string, WithInitial>>;
 
 const isEmpty = (value: unknown): boolean => value === '' || (Array.isArray(value) && value.length === 0);

@@ -1,7 +1,7 @@
 import type { SessionGuarantee } from '../causal/guarantee-violations.ts';
 import type { Checker } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { Rechecking } from '../online.ts';
+import { PeriodicChecker } from '../online.ts';
 import { analyse } from './analysis.ts';
 import { readsProveCommits } from './anomalies.ts';
 import type { Chains } from './graph/chains.ts';
@@ -61,7 +61,7 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
       return analyse(resolved, model, budget);
     },
     online() {
-      return new Rechecking(this, 'history');
+      return new PeriodicChecker(this, 'history');
     },
   };
 }

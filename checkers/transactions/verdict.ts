@@ -4,13 +4,15 @@ import { type AnomalyKind, refutedBy } from './anomalies.ts';
 import type { Transactions } from './input/micro-operations.ts';
 import { CONSISTENCY_MODELS, type ConsistencyModel, impliedBy, strongest, weakest } from './models.ts';
 
-export interface Searched {
+export interface AnomalySearchResult {
   /** Every kind of anomaly that was found, whether or not it is reported. */
   readonly found: ReadonlySet<AnomalyKind>;
   /** Anomaly kinds that could be neither found nor ruled out, with the reason. */
   readonly undecided: ReadonlyMap<AnomalyKind, string>;
   readonly vacuous: readonly string[];
+  /** The number of transactions known to have committed, including those with an unknown outcome whose writes were read. */
   readonly committed: number;
+  /** The number of transactions that the client saw succeed. */
   readonly acknowledged: number;
 }
 
@@ -20,7 +22,7 @@ export function transactionVerdict(
   model: ConsistencyModel,
   txns: Transactions,
   findings: Findings,
-  searched: Searched,
+  searched: AnomalySearchResult,
 ): Verdict {
   const anomalies = findings.anomalies();
   const refuted = new Set<ConsistencyModel>();
@@ -65,7 +67,7 @@ function reasonOf(model: ConsistencyModel, undecided: ReadonlyMap<AnomalyKind, s
     if (!refutedBy(kind).has(model)) continue;
     byReason.set(reason, [...(byReason.get(reason) ?? []), kind]);
   }
-  // A kind that refutes a superset of another kind's models is a more severe form of it.
+  // Only the mildest kinds are named. A kind is worse than another if it refutes all of that kind's models, and more.
   const isWorse = (kind: AnomalyKind, other: AnomalyKind): boolean =>
     refutedBy(kind).size > refutedBy(other).size &&
     [...refutedBy(other)].every((each) => refutedBy(kind).has(each));

@@ -1,7 +1,7 @@
 import type { Calls } from '../calls.ts';
 import { Collector } from '../collector.ts';
 import type { Decoded, Decoder } from '../decoder.ts';
-import { isEvent, spelledOut, whyNoEvent } from '../event.ts';
+import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
 import { LeftOut } from '../json/left-out.ts';
 import { NemesisPairs } from './nemesis-pairs.ts';
@@ -83,8 +83,8 @@ export class EdnDecoder implements Decoder {
       reader.position++;
     } else {
       const from = reader.position;
-      const event = this.leftOut.fill(spelledOut(reader.value()));
-      if (!isEvent(event)) throw new EdnSyntaxError(from, whyNoEvent(event));
+      const event = this.leftOut.fill(normalizeFields(reader.value()));
+      if (!isEvent(event)) throw new EdnSyntaxError(from, explainInvalidEvent(event));
       const paired =
         event.process === 'nemesis' && event.type === 'info'
           ? { ...event, type: this.nemesis.typeOfInfo(event.f) }

@@ -1,7 +1,7 @@
 import type { Calls } from '../calls.ts';
 import { Collector } from '../collector.ts';
 import type { Decoded, Decoder } from '../decoder.ts';
-import { isEvent, spelledOut, whyNoEvent } from '../event.ts';
+import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
 import { ExactJson, whyNotJson } from './exact-json.ts';
 import { LeftOut } from './left-out.ts';
@@ -59,8 +59,8 @@ export class JsonArrayDecoder implements Decoder {
         line,
         `this is not JSON (${whyNotJson(text)}); repair or delete the event`,
       );
-    const event = this.leftOut.fill(spelledOut(parsed));
-    if (!isEvent(event)) throw new HistoryFileError(this.collector.path, line, whyNoEvent(event));
+    const event = this.leftOut.fill(normalizeFields(parsed));
+    if (!isEvent(event)) throw new HistoryFileError(this.collector.path, line, explainInvalidEvent(event));
     this.collector.add(event, line);
   }
 }

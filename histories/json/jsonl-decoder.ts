@@ -1,7 +1,7 @@
 import type { Calls } from '../calls.ts';
 import { Collector } from '../collector.ts';
 import type { Decoded, Decoder } from '../decoder.ts';
-import { isEvent, spelledOut, whyNoEvent } from '../event.ts';
+import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
 import { Lines } from '../text/lines.ts';
 import { TORN } from '../text/torn-end.ts';
@@ -59,8 +59,8 @@ export class JsonlDecoder implements Decoder {
   }
 
   private add(fields: unknown, line: number): void {
-    const event = spelledOut(fields);
-    if (!isEvent(event)) throw new HistoryFileError(this.collector.path, line, whyNoEvent(event));
+    const event = normalizeFields(fields);
+    if (!isEvent(event)) throw new HistoryFileError(this.collector.path, line, explainInvalidEvent(event));
     this.collector.add(event, line);
   }
 }

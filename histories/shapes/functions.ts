@@ -23,7 +23,7 @@ const STANDARD_NAMES: readonly (readonly string[])[] = [
 ];
 
 /** Renames the clients' functions to their standard names, for example `GET` and `SET` to `read` and `write`. */
-export function withUsualNames(read: Decoded): Decoded {
+export function withStandardNames(read: Decoded): Decoded {
   const { history, warnings } = read;
   const actual = clientFunctions(history);
   const standard = standardNames(actual);

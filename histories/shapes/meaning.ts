@@ -1,6 +1,6 @@
 import type { Decoded } from '../decoder.ts';
 import { withEmptyQueues } from './empty-queues.ts';
-import { withUsualNames } from './functions.ts';
+import { withStandardNames } from './functions.ts';
 import { withKeys } from './keys.ts';
 import { withNumbers } from './numbers.ts';
 import { withRefusals } from './refusals.ts';
@@ -9,8 +9,8 @@ import { withRefusals } from './refusals.ts';
  * Normalizes another tool's history, in any format. It renames functions, moves keys out of values, marks calls that returned
  * `false` as failed, and normalizes empty-queue markers and numeric strings. `tuples` is as in `withKeys`.
  */
-export function withMeaning(read: Decoded, tuples?: boolean): Decoded {
+export function normalizeValues(read: Decoded, tuples?: boolean): Decoded {
   // Nothing is guessed in a file that Momus wrote. Keys are extracted only on request.
   if (read.byMomus) return tuples ? withKeys(read, tuples) : read;
-  return withNumbers(withEmptyQueues(withRefusals(withKeys(withUsualNames(read), tuples))));
+  return withNumbers(withEmptyQueues(withRefusals(withKeys(withStandardNames(read), tuples))));
 }

@@ -21,11 +21,11 @@ export function halves(nodes: readonly NodeId[]): Grudge {
 
 /** Separates one node from all others. */
 export function isolate(nodes: readonly NodeId[], node: NodeId): Grudge {
-  return cutOff([node], nodes);
+  return isolateGroup([node], nodes);
 }
 
 /** Separates a group of nodes from all others. */
-export function cutOff(group: readonly NodeId[], nodes: readonly NodeId[]): Grudge {
+export function isolateGroup(group: readonly NodeId[], nodes: readonly NodeId[]): Grudge {
   return split([group, nodes.filter((node) => !group.includes(node))]);
 }
 

@@ -41,7 +41,7 @@ export function drawTargets(
  * Returns the choices for which there are enough nodes, so that a nemesis's defaults also work on small clusters. Throws a
  * `UsageError` if no choice is possible.
  */
-export function feasible(
+export function feasibleChoices(
   choices: readonly string[],
   nodes: number,
   minNodes: (choice: string) => number,

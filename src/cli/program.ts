@@ -8,7 +8,7 @@ import { VERSION } from '../version.ts';
 import { runAgainAsRoot } from '../worlds/local/ordinary-user.ts';
 import { EXIT } from './exit-codes.ts';
 import { choose } from './flags/choose.ts';
-import { type Finish, IN_CONTAINER_FLAG } from './flags/flags.ts';
+import { IN_CONTAINER_FLAG, type SetExitCode } from './flags/flags.ts';
 import { fitted } from './terminal/fitted.ts';
 import { NeedsRoot } from './terminal/need-root.ts';
 import { guarded, type Terminal } from './terminal/terminal.ts';
@@ -28,7 +28,7 @@ Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 crash, 130 interru
 /** The accepted ways to ask for the version, including those that other programs use. */
 const VERSION_FLAGS: readonly string[] = ['-v', '-V', '--version', 'version'];
 
-type AddCommand = (program: Command, terminal: Terminal, finish: Finish) => void;
+type AddCommand = (program: Command, terminal: Terminal, finish: SetExitCode) => void;
 
 /** Commands are loaded on demand, because loading all of them takes longer than some take to run. */
 const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
@@ -83,7 +83,7 @@ export async function run(line: readonly string[], output: Terminal, delegate?: 
     return EXIT.valid;
   }
   let code: number = EXIT.valid;
-  const finish: Finish = (exitCode) => {
+  const finish: SetExitCode = (exitCode) => {
     code = exitCode;
   };
   const program = await programFor(argv, terminal, finish);
@@ -117,7 +117,7 @@ export async function run(line: readonly string[], output: Terminal, delegate?: 
 export async function programFor(
   argv: readonly string[],
   terminal: Terminal,
-  finish: Finish,
+  finish: SetExitCode,
 ): Promise<Command> {
   const program = new Command('momus')
     .description('Tests distributed systems under faults and checks their histories for consistency.')

@@ -13,11 +13,11 @@ const INLINE_COMMAND = /##(?=\w*\[)/g;
  * Makes untrusted text safe for a terminal, a log or a file: escapes control characters other than line breaks, and
  * anything that a CI system would interpret as a command. Valid JSON stays valid and keeps its value.
  */
-export function harmless(text: string): string {
+export function escapeForOutput(text: string): string {
   return withoutCommands(printableLines(text));
 }
 
-/** Like `harmless`, but keeps Momus's own colour sequences. */
+/** Like `escapeForOutput`, but keeps Momus's own colour sequences. */
 export function harmlessPainted(text: string): string {
   return withoutCommands(text.split('\n').map(harmlessLine).join('\n'));
 }

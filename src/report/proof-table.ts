@@ -1,4 +1,4 @@
-import { essence } from '../../checkers/history/describe.ts';
+import { displayedValue } from '../../checkers/history/describe.ts';
 import type { Key } from '../../histories/op.ts';
 import { printable } from '../../histories/text/printable.ts';
 import { grouped } from '../core/text/counts.ts';
@@ -143,7 +143,7 @@ export function answerOf({ outcome, asked: value, answered, error }: ProofRow): 
       // A write just echoes its value, and a transaction's results already appear in the operation column.
       return isPresent(value) && (isTransaction(value) || plain(value) === plain(answered))
         ? 'ok'
-        : plain(essence(answered));
+        : plain(displayedValue(answered));
   }
 }
 

@@ -2,7 +2,7 @@ import type { Verdict } from '../../checkers/checker.ts';
 import { BlindSpots, evidenceOf, type Strictness, strictVerdicts } from '../core/spec/blind-spots.ts';
 import type { Seed } from '../core/world/random.ts';
 import { BLIND_SPOTS, blindSpotLine, remarkLines } from './blind-spots.ts';
-import { harmless } from './harmless.ts';
+import { escapeForOutput } from './harmless.ts';
 
 /** Aggregates the blind spots of all seeds of a test, and prints them once. It is for test runners, where each seed is a separate test. */
 export class SeedsOfTest {
@@ -34,6 +34,6 @@ export class SeedsOfTest {
     const output = [...(lines.length > 0 ? [`${this.name}: ${BLIND_SPOTS}`] : []), ...lines, ...remarks];
     this.spots = new BlindSpots();
     // Bypass `console`, whose output reporters may hide for passing tests.
-    if (output.length > 0) process.stderr.write(`${harmless(output.join('\n'))}\n`);
+    if (output.length > 0) process.stderr.write(`${escapeForOutput(output.join('\n'))}\n`);
   };
 }

@@ -9,7 +9,7 @@ import { eachLine } from './each-line.ts';
 import { type FileLock, lockFile } from './file-lock.ts';
 import { makeFolders } from './make-folders.ts';
 import { ensureFile, hasFile, textIn } from './plain-file.ts';
-import { storing } from './store-error.ts';
+import { withStoreErrors } from './store-error.ts';
 
 const CAMPAIGN_FILE = 'campaign.json';
 const RUNS_FILE = 'runs.jsonl';
@@ -55,7 +55,7 @@ export class CampaignFolder {
   /** Locks the directory for this process. Throws a `UsageError` if another process holds the lock. */
   open(): void {
     const file = join(this.path, LOCK_FILE);
-    storing(this.store, () => {
+    withStoreErrors(this.store, () => {
       makeFolders(this.path);
       this.lock = lockFile(file, `${process.pid} ${hostname()}`);
       if (this.lock !== undefined) return;
@@ -86,7 +86,7 @@ export class CampaignFolder {
 
   /** Replaces the record. */
   write(record: CampaignRecord): void {
-    storing(this.store, () =>
+    withStoreErrors(this.store, () =>
       writeAtomically(
         join(this.path, CAMPAIGN_FILE),
         `${JSON.stringify({ ...versionOf('campaign'), ...record }, null, 2)}\n`,
@@ -103,7 +103,7 @@ export class CampaignFolder {
         return 'enough';
       });
     }
-    storing(this.store, () => removeFile(file));
+    withStoreErrors(this.store, () => removeFile(file));
   }
 
   /** Appends lines. If the write fails, none of them is kept. */
@@ -111,7 +111,7 @@ export class CampaignFolder {
     const text = lines.map((line) => `${JSON.stringify({ ...line, ...versionOf('campaign') })}\n`).join('');
     const file = join(this.path, RUNS_FILE);
     ensureFile(file, { orDevice: true });
-    storing(this.store, () => {
+    withStoreErrors(this.store, () => {
       const previousSize = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
       try {
         appendFileSync(file, text);
@@ -126,10 +126,10 @@ export class CampaignFolder {
   read(onLine: (line: unknown) => void): void {
     const file = join(this.path, RUNS_FILE);
     if (!hasFile(file)) return;
-    const completeLength = storing(this.store, () =>
+    const completeLength = withStoreErrors(this.store, () =>
       eachLine(file, 0, (text) => parseLine(file, text, onLine)),
     );
-    storing(this.store, () => truncateSync(file, completeLength));
+    withStoreErrors(this.store, () => truncateSync(file, completeLength));
   }
 
   /** Whether a process holds the lock, or was killed while holding it. */

@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, ftruncateSync, openSync, statSync, writeSync } from 'node:fs';
-import { refuseWithoutLibrary } from '../core/errors/without-library.ts';
+import { rethrowLibcError } from '../core/errors/without-library.ts';
 import { openKoffi } from '../core/runtime/koffi.ts';
 import { removeFile } from '../core/runtime/remove.ts';
 
@@ -100,7 +100,7 @@ function loadKoffi(): ReturnType<typeof openKoffi> {
   try {
     return openKoffi();
   } catch (error) {
-    return refuseWithoutLibrary(error);
+    return rethrowLibcError(error);
   }
 }
 

@@ -5,7 +5,7 @@ import { UsageError } from '../core/errors/usage-error.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { makeFolders } from './make-folders.ts';
 import { textIn } from './plain-file.ts';
-import { storing } from './store-error.ts';
+import { withStoreErrors } from './store-error.ts';
 
 /** A fault site's statistics, which persist across campaigns. */
 export interface StoredSite {
@@ -49,7 +49,7 @@ export class SiteFile {
   }
 
   write(sites: Readonly<Record<string, StoredSite>>): void {
-    storing(this.store, () => {
+    withStoreErrors(this.store, () => {
       makeFolders(join(this.store, 'sites'));
       writeAtomically(this.path, `${JSON.stringify({ ...versionOf('campaign'), sites }, null, 1)}\n`);
     });

@@ -23,7 +23,7 @@ export class StoreError extends UsageError {
 }
 
 /** Runs an action on the store's files, and converts any system error to a one-line `StoreError`. */
-export function storing<T>(path: string, action: () => T): T {
+export function withStoreErrors<T>(path: string, action: () => T): T {
   try {
     return action();
   } catch (cause) {

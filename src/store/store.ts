@@ -37,7 +37,7 @@ import {
   writeRate,
 } from './run-folder.ts';
 import { runId } from './run-id.ts';
-import { storing } from './store-error.ts';
+import { withStoreErrors } from './store-error.ts';
 
 /** Where runs are stored unless the user says otherwise. */
 export const DEFAULT_STORE = '.momus';
@@ -78,7 +78,7 @@ export class Store {
 
   /** Makes sure that runs can be stored, before time is spent on one. */
   prepare(): void {
-    storing(this.folder, () => {
+    withStoreErrors(this.folder, () => {
       // Keep the default store out of the project's version control.
       if (this.folder === DEFAULT_STORE && !existsSync(this.folder)) createGitIgnored(this.folder);
       makeFolders(this.runs);
@@ -89,7 +89,7 @@ export class Store {
 
   /** Creates the directory for a run that is about to start. */
   begin(spec: TestSpec): RunFolder {
-    return storing(this.folder, () => beginRun(this.runs, runId(spec), spec));
+    return withStoreErrors(this.folder, () => beginRun(this.runs, runId(spec), spec));
   }
 
   /** Stores a finished run and returns its ID. An identical run is stored only once. `history` may be given as JSON Lines. */
@@ -104,7 +104,7 @@ export class Store {
     }: KeepOptions = {},
   ): string {
     const id = runId(outcome.spec) + (suffix === undefined ? '' : `-${suffix}`);
-    return storing(this.folder, () => {
+    return withStoreErrors(this.folder, () => {
       const storedId = keepRun(this.runs, this.unfinished, id, { ...outcome, replay }, history);
       writeLogs(this.folderOf(storedId), logs);
       return storedId;
@@ -114,13 +114,13 @@ export class Store {
   /** Stores the spec of a run that produced nothing else, and returns its ID. */
   keepSpec(spec: TestSpec): string {
     const folder = this.begin(spec);
-    storing(this.folder, () => folder.close());
+    withStoreErrors(this.folder, () => folder.close());
     return folder.id;
   }
 
   /** Records, with a failed run, the failure rate of the runs that were started with it. */
   noteRate(id: string, rate: FailureRate): void {
-    storing(this.folder, () => writeRate(this.folderOf(id), rate));
+    withStoreErrors(this.folder, () => writeRate(this.folderOf(id), rate));
   }
 
   /** Returns the directory for a run ID, whether or not it exists. */
@@ -156,7 +156,7 @@ export class Store {
     const file = join(this.folder, 'index.jsonl');
     ensureFile(file);
     // Terminate a partial line left by a killed process or a full disk, so that it does not corrupt the next line.
-    storing(this.folder, () =>
+    withStoreErrors(this.folder, () =>
       appendFileSync(file, `${hasPartialLastLine(file) ? '\n' : ''}${text.join('')}`),
     );
   }
@@ -192,7 +192,7 @@ export class Store {
   ids(): string[] {
     if (!existsSync(this.runs)) return [];
     // Skip entries that were deleted meanwhile or are not directories.
-    const ages = storing(this.folder, () => readdirSync(this.runs)).flatMap((id) => {
+    const ages = withStoreErrors(this.folder, () => readdirSync(this.runs)).flatMap((id) => {
       const stats = statsAt(join(this.runs, id));
       return stats?.isDirectory() ? [{ id, age: stats.mtimeMs }] : [];
     });

@@ -1,6 +1,6 @@
 import { EdnDecoder } from '../../histories/edn/decoder.ts';
 import type { History } from '../../histories/history.ts';
-import { withMeaning } from '../../histories/shapes/meaning.ts';
+import { normalizeValues } from '../../histories/shapes/meaning.ts';
 
 /** A workload of Jepsen or Maelstrom: a right history and a wrong one, and the kind of violation in that. */
 export interface Workload {
@@ -21,7 +21,7 @@ export function recorded(operations: readonly string[]): History {
       `{:process ${process}, :type :${kind}, :f :${f}, :value ${held}, ${more}}\n`;
     decoder.push(event('invoke', value!) + event(type, answer!));
   }
-  return withMeaning(decoder.end()).history;
+  return normalizeValues(decoder.end()).history;
 }
 
 const locked = (client: number, fence: number) => `{:client "c${client}" :fence ${fence} :uid "u"}`;

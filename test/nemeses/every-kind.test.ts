@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
-import { FAULT_KINDS, type FaultKind, faultCalled } from '../../src/core/faults/kinds.ts';
+import { FAULT_KINDS, type FaultKind, findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import { valuesOf } from './schedule.ts';
 
 // What the compiler can't see when a kind of fault is added: see "Add a fault" in CONTRIBUTING.md.
@@ -19,8 +19,8 @@ test('every kind of fault and repair is used by a nemesis, with all that it can 
 
 test('a repair is no fault itself', () => {
   for (const kind of FAULT_KINDS) {
-    const repair = faultCalled(kind)?.repair;
-    if (repair) expect(faultCalled(repair), kind).toBeUndefined();
+    const repair = findFaultDeclaration(kind)?.repair;
+    if (repair) expect(findFaultDeclaration(repair), kind).toBeUndefined();
   }
 });
 

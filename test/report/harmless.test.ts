@@ -1,13 +1,13 @@
 import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
 import { printable } from '../../histories/text/printable.ts';
-import { harmless, harmlessPainted } from '../../src/report/harmless.ts';
+import { escapeForOutput, harmlessPainted } from '../../src/report/harmless.ts';
 import { table } from '../../src/report/layout.ts';
 
 const EVIL = 'a\u001b]0;x\u0007\u001b[2J\r\u009b31m\u007f\u202eb\u2028\u2066\uFEFF\ud800';
 
 test('what a terminal would obey is written as in JSON', () => {
-  expect(harmless(EVIL)).toBe(
+  expect(escapeForOutput(EVIL)).toBe(
     'a\\u001b]0;x\\u0007\\u001b[2J\\r\\u009b31m\\u007f\\u202eb\\u2028\\u2066\\ufeff\\ud800',
   );
   expect(printable('a\n\tb')).toBe('a\\n\\tb');
@@ -28,7 +28,7 @@ test.each([
   ['##vso[task.setvariable]x', '#\\u0023vso[task.setvariable]x'],
   ['n1::x ### [a]', 'n1::x ### [a]'],
 ])('no CI system takes %j for a command', (text, shown) => {
-  expect(harmless(text)).toBe(shown);
+  expect(escapeForOutput(text)).toBe(shown);
 });
 
 test('a colour before a command hides it from nobody', () => {
@@ -36,13 +36,13 @@ test('a colour before a command hides it from nobody', () => {
 });
 
 test('where nothing is painted, every colour is somebody else’s', () => {
-  expect(harmless('\u001b[31mred\u001b[39m')).toBe('\\u001b[31mred\\u001b[39m');
+  expect(escapeForOutput('\u001b[31mred\u001b[39m')).toBe('\\u001b[31mred\\u001b[39m');
 });
 
 test('JSON says the same afterwards', () => {
   const data = { [EVIL]: ['::error::x', '##[error]x', '\n::y'] };
   for (const indent of [0, 2]) {
-    const shown = harmless(JSON.stringify(data, null, indent));
+    const shown = escapeForOutput(JSON.stringify(data, null, indent));
     expect(JSON.parse(shown)).toEqual(data);
     expect(shown).not.toMatch(/\u009b|\u202e|##\[/);
   }

@@ -1,7 +1,7 @@
 import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
 import { historyOf } from '../../histories/builder.ts';
-import { manyRuns, type RunDescriptions } from '../../src/cli/reports/many-runs.ts';
+import { formatManyRuns, type RunDescriptions } from '../../src/cli/reports/many-runs.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { judgedOf } from '../../src/report/record/judged.ts';
 import { recordOf } from '../../src/report/record/record.ts';
@@ -34,7 +34,7 @@ const crashed: CrashedRun = {
   run: undefined,
 };
 const report = (...runs: (JudgedRun | CrashedRun)[]) =>
-  manyRuns(runs, runs.length, DESCRIPTIONS, STYLE).split('\n');
+  formatManyRuns(runs, runs.length, DESCRIPTIONS, STYLE).split('\n');
 
 test('the first violation is shown, then the totals, then each failure with its replay', () => {
   const lines = report(judged(1, true), judged(2, false), judged(3, false), crashed);
@@ -74,7 +74,7 @@ test('passes that prove little are told with the first seed', () => {
 
 test('runs that were stopped are left out of the count', () => {
   const stopped = { state: 'stopped', seed: 2, run: undefined } as const;
-  const text = manyRuns([judged(1, true), stopped], 5, DESCRIPTIONS, STYLE);
+  const text = formatManyRuns([judged(1, true), stopped], 5, DESCRIPTIONS, STYLE);
   expect(text).toBe('stopped after 1 of 5 runs: ✓ 1 valid · 1,000 operations, 2 faults');
 });
 

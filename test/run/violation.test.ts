@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import { historyOf } from '../../histories/builder.ts';
-import { refuseMissingModule } from '../../src/run/why/missing-module.ts';
+import { throwIfModuleMissing } from '../../src/run/why/missing-module.ts';
 import { violationOf } from '../../src/run/why/violation.ts';
 
 test('a contradiction between logs is as old as the decision that it is about', () => {
@@ -32,6 +32,6 @@ test('a run that failed because a package was missing has no moment to look for'
   const missing = outcomeOf(
     "Error: Cannot find package 'express' imported from api.mjs at api.test.mjs:3:53",
   );
-  expect(() => refuseMissingModule(missing)).toThrow('"express" is missing');
-  expect(() => refuseMissingModule(outcomeOf('AssertionError: 1 == 2'))).not.toThrow();
+  expect(() => throwIfModuleMissing(missing)).toThrow('"express" is missing');
+  expect(() => throwIfModuleMissing(outcomeOf('AssertionError: 1 == 2'))).not.toThrow();
 });

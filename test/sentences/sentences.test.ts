@@ -9,7 +9,7 @@ import { describeOp } from '../../checkers/history/describe.ts';
 import type { History } from '../../histories/history.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { symptomsOf } from '../../src/run/campaign/findings/symptoms.ts';
-import { likeFirst } from '../../src/run/shrink/shrink-run.ts';
+import { firstFailureOf } from '../../src/run/shrink/shrink-run.ts';
 import { prepare, readExamples } from './examples.ts';
 
 const CHECKED = readExamples().map((example) => {
@@ -87,7 +87,7 @@ test('rewording a counterexample changes neither the symptoms that identify find
       isSpecific,
       follows,
     ]),
-    target: likeFirst({ verdicts: [verdict] }),
+    target: firstFailureOf({ verdicts: [verdict] }),
   });
   for (const { verdict } of CHECKED.filter(({ verdict }) => verdict.valid === false)) {
     const anomalies = verdict.anomalies.map((anomaly) => ({

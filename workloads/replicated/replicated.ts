@@ -2,7 +2,7 @@ import type { Checker } from '../../checkers/checker.ts';
 import { strongEventual } from '../../checkers/replicated/strong-eventual.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Parameter } from '../../src/core/world/parameters.ts';
-import { judgedInTime } from '../shared/promises.ts';
+import { splitSafetyAndLiveness } from '../shared/promises.ts';
 import type { WorkloadOptions } from '../shared/workload.ts';
 
 /** The `reads` parameter of the workloads for replicated data types. */
@@ -19,5 +19,5 @@ export function keysOf(count: number): Key[] {
 
 /** Checks strong eventual consistency: replicas with the same updates have the same state, and every update is delivered in time. */
 export function strongEventualCheckers(options: WorkloadOptions): readonly Checker[] {
-  return judgedInTime(options, 'delivery', strongEventual);
+  return splitSafetyAndLiveness(options, 'delivery', strongEventual);
 }

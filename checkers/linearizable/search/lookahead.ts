@@ -7,7 +7,8 @@ import { OVERWRITE, type SearchProblem } from './problem.ts';
 const WINDOW = 3;
 
 /**
- * Prunes configurations from which an upcoming observer's value is unreachable, when no overwrite can happen in time.
+ * Prunes the search. An observer is an operation that returns the state without changing it. A configuration is dropped if
+ * its state cannot lead to the value that an upcoming observer returned, and no overwrite can come before that observer.
  * Applies only to models that define `rulesOut`.
  *
  * Example: the state is "ab", an upcoming `get` returns "ba", and no `put` can come first. No append turns "ab" into
@@ -23,8 +24,8 @@ export class Lookahead {
   private readonly overwrites: readonly number[];
   private next = 0;
   /** Upcoming observers that complete before the next overwrite begins. Their values must be reachable now. */
-  private guards: number[] = [];
-  /** For each state, a bit mask of the guards that it rules out. */
+  private urgentObservers: number[] = [];
+  /** For each state, a bit mask of the `urgentObservers` whose values cannot be reached from that state. */
   private readonly ruledOut = new Map<number, number>();
 
   constructor(problem: SearchProblem, layout: Layout, open: OpenOperations) {
@@ -44,7 +45,7 @@ export class Lookahead {
     while (this.next > 0 && ret[this.observers[this.next - 1]!]! >= time) this.next--;
     while (this.next < this.observers.length && ret[this.observers[this.next]!]! < time) this.next++;
     const nextOverwrite = this.firstOverwriteAfter(time);
-    this.guards = [...this.observers.subarray(this.next, this.next + WINDOW)].filter(
+    this.urgentObservers = [...this.observers.subarray(this.next, this.next + WINDOW)].filter(
       (op) => ret[op]! < nextOverwrite,
     );
   }
@@ -55,7 +56,7 @@ export class Lookahead {
     if (ruledOut === 0) return false;
     const { word, bit } = this.layout;
     const isSet = (op: number) => (config[word[op]!]! & bit[op]!) !== 0;
-    const hopeless = this.guards.some(
+    const hopeless = this.urgentObservers.some(
       (op, i) => (ruledOut & (1 << i)) !== 0 && (op >= this.open.invoked || !isSet(op)),
     );
     return hopeless && this.open.overwrites.every(isSet);
@@ -66,7 +67,7 @@ export class Lookahead {
     if (bits === undefined) {
       const { kind, automaton } = this.problem;
       bits = 0;
-      this.guards.forEach((op, i) => {
+      this.urgentObservers.forEach((op, i) => {
         if (automaton.rulesOut?.(kind[op]!, state)) bits! |= 1 << i;
       });
       this.ruledOut.set(state, bits);

@@ -18,7 +18,7 @@ export interface SearchTask<P extends SearchProblem = SearchProblem> {
   refute?(): Anomaly | undefined;
 }
 
-export interface Searched {
+export interface SearchResults {
   readonly anomalies: readonly Anomaly[];
   /** Number of undecided objects, because the budget ran out or another object's violation ended the search. */
   readonly undecided: number;
@@ -42,7 +42,7 @@ interface Waiting {
  * Searches all objects in rounds with growing step limits, so that a hard object does not starve the others.
  * Stops after the first round that finds a violation.
  */
-export function searchAll(tasks: readonly SearchTask[], budget: Budget): Searched {
+export function searchAll(tasks: readonly SearchTask[], budget: Budget): SearchResults {
   const anomalies: Anomaly[] = [];
   let waiting: readonly Waiting[] = tasks.map((task) => ({ task, problems: undefined }));
   const givenUp = new Set<SearchTask>();

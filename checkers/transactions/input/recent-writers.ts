@@ -1,4 +1,4 @@
-import { Settled } from '../../history/settled.ts';
+import { WriteFrontier } from '../../history/settled.ts';
 import type { Chains } from '../graph/chains.ts';
 import type { Clocks } from '../graph/clocks.ts';
 import type { KeyAccesses } from './key-accesses.ts';
@@ -39,7 +39,7 @@ export class RecentWriters {
     this.end = new Int32Array(opKind.length);
     const orderOf = new Int32Array(txns.size);
     for (let i = 0; i < order.length; i++) orderOf[order[i]!] = i;
-    const frontier = new Settled(
+    const frontier = new WriteFrontier(
       { count: clocks.width, start: first },
       {
         known: (m, c) =>

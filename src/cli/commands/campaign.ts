@@ -4,7 +4,7 @@ import type { Campaign } from '../../core/spec/campaign/campaign.ts';
 import { readCampaignFile } from '../../core/spec/campaign/campaign-file.ts';
 import { formatSeeds } from '../../core/spec/campaign/seed-plan.ts';
 import { plainSpec } from '../../core/spec/file/format.ts';
-import { strictly } from '../../core/spec/resolve.ts';
+import { withStrictMode } from '../../core/spec/resolve.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { Pointer } from '../../report/judged-run.ts';
@@ -27,13 +27,13 @@ import type { CampaignFlags } from '../flags/flags.ts';
 import {
   namesServer,
   readGeneralCampaign,
-  refuseMistypedServer,
-  refuseServerFlags,
+  rejectMistypedServer,
+  rejectServerFlags,
 } from '../flags/general-campaign.ts';
 import { knownFindingsOf, updateKnownFindings } from '../flags/known-findings.ts';
 import { readCount } from '../flags/read-count.ts';
 import { poolFor } from '../flags/threads.ts';
-import { liveView, progressLine, rateText, spokenTime } from '../reports/campaign-progress.ts';
+import { formatCoarseDuration, liveView, progressLine, rateText } from '../reports/campaign-progress.ts';
 import { asExpected, campaignReport } from '../reports/campaign-report.ts';
 import { type Failure, writeFailurePages } from '../reports/failure-pages.ts';
 import {
@@ -65,7 +65,11 @@ export async function campaign(
   const cells = declared.cells.map((cell) => {
     if (!flags.strict) return cell;
     const { resolved, draw } = cell;
-    return { ...cell, resolved: strictly(resolved), draw: draw && ((seed: Seed) => strictly(draw(seed))) };
+    return {
+      ...cell,
+      resolved: withStrictMode(resolved),
+      draw: draw && ((seed: Seed) => withStrictMode(draw(seed))),
+    };
   });
   const planned = { ...declared, cells };
   const knownFindings = knownFindingsOf(flags, planned);
@@ -124,8 +128,8 @@ async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Ca
 
 async function readCampaign(file: string | undefined, flags: CampaignFlags): Promise<Campaign> {
   if (file !== undefined && namesServer(file)) return readGeneralCampaign(file, flags);
-  if (file !== undefined) refuseMistypedServer(file);
-  refuseServerFlags(flags);
+  if (file !== undefined) rejectMistypedServer(file);
+  rejectServerFlags(flags);
   if (file !== undefined) {
     if (flags.seeds !== undefined) throw new UsageError('--seeds: a campaign file sets its own seeds');
     return readCampaignFile(file, registryWithAll);
@@ -195,7 +199,7 @@ function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Terminal
   const rate = (total.runs - run.resumed) / (run.elapsedNow / 1e3);
   const workSummary =
     `${counted(total.operations, 'operation')}, ${counted(total.faults, 'fault')}, ` +
-    `${spokenTime(total.nanos)} simulated, ${rateText(rate)}`;
+    `${formatCoarseDuration(total.nanos)} simulated, ${rateText(rate)}`;
   const lines = [wrap(verdict(run, ending, paint), width), paint.dim(wrap(workSummary, width, '  '))];
   if (ENDINGS[ending] !== '') lines.push(`  ${paint.yellow(ENDINGS[ending])}`);
   if (run.known !== undefined) {

@@ -1,16 +1,16 @@
 import { Chalk } from 'chalk';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
-import { strictly } from '../../core/spec/resolve.ts';
+import { withStrictMode } from '../../core/spec/resolve.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { BLIND_SPOTS, blindSpotTexts } from '../../report/blind-spots.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from '../../report/formats/suite-case.ts';
 import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
 import { columnAfter, nameText, wrap } from '../../report/layout.ts';
-import { ofRun } from '../../report/record/commands.ts';
+import { commandForRun } from '../../report/record/commands.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { searchInPool } from '../../run/crash-points/in-pool.ts';
-import { USUAL_LIMIT } from '../../run/crash-points/search.ts';
+import { DEFAULT_STATE_LIMIT } from '../../run/crash-points/search.ts';
 import { acrossRuns } from '../../run/judging/across-runs.ts';
 import { describeError, isUsage } from '../../run/perform/describe-error.ts';
 import { otherRuns, performExtraRuns } from '../../run/pool/other-runs.ts';
@@ -86,7 +86,7 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
 async function open(file: string, { strict }: RegressFlags): Promise<Opened> {
   try {
     const { resolved, past } = await openSaved(file);
-    return { file, past, resolved: strict ? strictly(resolved) : resolved };
+    return { file, past, resolved: strict ? withStrictMode(resolved) : resolved };
   } catch (error) {
     if (error instanceof InvariantError) throw error;
     return { file, mistake: isUsage(error) ? error.message : `${file}: ${describeError(error)}` };
@@ -112,7 +112,7 @@ async function runSavedTest(
     return {
       result: await searchInPool(
         { ...resolved, spec: test },
-        { pool, store: store.folder, limit: USUAL_LIMIT },
+        { pool, store: store.folder, limit: DEFAULT_STATE_LIMIT },
       ),
     };
   const storage = { store: store.folder, keep: 'failures' } as const;
@@ -143,7 +143,7 @@ function recordFrom(
   store: Store,
   { momus }: Terminal,
 ): (run: JudgedRun) => RunRecord {
-  const replay = ofRun('replay', { momus, run: file });
+  const replay = commandForRun('replay', { momus, run: file });
   return ({ outcome, judged, run, seed }) => {
     const location = run === undefined ? {} : store.place(run);
     return recordOf(outcome, judged, {

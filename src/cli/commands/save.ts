@@ -10,14 +10,14 @@ import { pastFailureOf } from '../../run/stored-runs/past-failure-of.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { openRun } from '../../store/recorded-run.ts';
 import { Store } from '../../store/store.ts';
-import { storing } from '../../store/store-error.ts';
+import { withStoreErrors } from '../../store/store-error.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { SaveFlags } from '../flags/flags.ts';
 import { confirmationOf } from '../reports/confirmation.ts';
 import { warnOfNewerRun } from '../reports/newer-run.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { type ExtraRuns, extraRunsAsked, performConfirming } from './replay/confirm.ts';
+import { type ExtraRuns, extraRunLimits, performConfirmationRuns } from './replay/confirm.ts';
 import { openSaved } from './replay/open-spec.ts';
 
 /** `momus save`: writes a run's spec and its failure rate to a directory of regression tests. Returns the exit code. */
@@ -26,17 +26,18 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   const { resolved, past: pastFromFile } = await openSaved(recorded?.specFile ?? run);
   const past = recorded === undefined ? pastFromFile : await pastFailureOf(recorded);
   if (isSimulated(resolved.spec.world)) warnOfNewerRun(new Store(flags.store), run, terminal);
-  const extra = extraRunsAsked(flags, resolved);
+  const extraRuns = extraRunLimits(flags, resolved);
   const name = isFile(run) ? basename(run).replace(/\.ya?ml$/, '') : basename(run);
-  const { file, isNew } = storing(dir, () => {
+  const { file, isNew } = withStoreErrors(dir, () => {
     mkdirSync(dir, { recursive: true });
     return chooseFile(dir, name, formatSpec(resolved.spec, { anomalies: past.anomalies }));
   });
   const write = (rate: FailureRate | undefined) =>
-    storing(dir, () => writeFileSync(file, formatSpec(resolved.spec, { ...past, rate })));
+    withStoreErrors(dir, () => writeFileSync(file, formatSpec(resolved.spec, { ...past, rate })));
   // Save the test before measuring its failure rate, because the user may kill the slow measurement.
   if (isNew) write(past.rate);
-  const measured = isNew && extra.most > 0 ? await measure(resolved, past, extra, terminal) : undefined;
+  const measured =
+    isNew && extraRuns.most > 0 ? await measure(resolved, past, extraRuns, terminal) : undefined;
   const isStopped = measured?.interrupted === true;
   const usesMeasurement =
     measured !== undefined && (!isStopped || measured.rate.runs > (past.rate?.runs ?? 0));
@@ -65,17 +66,24 @@ function chooseFile(
   }
 }
 
-/** Measures the current program's failure rate. Returns undefined if the program no longer fails or the run cannot be replayed. */
+/** Measures how often the system under test fails now. Returns undefined if it no longer fails or the run cannot be replayed. */
 async function measure(
   resolved: ResolvedSpec,
   past: PastFailure,
-  extra: ExtraRuns,
+  extraRuns: ExtraRuns,
   terminal: Terminal,
 ): Promise<{ readonly rate: FailureRate; readonly interrupted: boolean } | undefined> {
   if (past.anomalies.length === 0 || !isSimulated(resolved.spec.world)) return undefined;
   if ((await runJudgedInThread(resolved)).outcome.valid !== false) return undefined;
+  // With `brought`, nothing is stored: a failed run returns its history in its result.
   const storage = { store: '', keep: 'brought' } as const;
-  const { results, interrupted } = await performConfirming(resolved, past, extra, storage, terminal);
+  const { results, interrupted } = await performConfirmationRuns(
+    resolved,
+    past,
+    extraRuns,
+    storage,
+    terminal,
+  );
   const { failed, runs } = confirmationOf(results, undefined);
   return { rate: { failed, runs }, interrupted };
 }

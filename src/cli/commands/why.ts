@@ -3,7 +3,7 @@ import type { Validity } from '../../../checkers/checker.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { counted } from '../../core/text/counts.ts';
 import { inevitableText } from '../../report/inevitable.ts';
-import { ofRun } from '../../report/record/commands.ts';
+import { commandForRun } from '../../report/record/commands.ts';
 import { trailText } from '../../report/trail/trail-text.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import { RunBudget } from '../../run/pool/run-budget.ts';
@@ -36,7 +36,12 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   warnOfNewerRun(store, run, terminal);
   const replayed = await replay(resolved, recorded);
   const { outcome, history, readyAt, needsWholeRun, turns, repeats, isFromSnapshot } = replayed;
-  requireSameFailure(run, outcome.valid, repeats, ofRun('replay', { momus, run, store: store.named }));
+  requireSameFailure(
+    run,
+    outcome.valid,
+    repeats,
+    commandForRun('replay', { momus, run, store: store.named }),
+  );
 
   const folder = recorded && dirname(recorded.specFile);
   const trail = replayed.trail();

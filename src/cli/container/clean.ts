@@ -1,5 +1,5 @@
 import { runClient } from '../../worlds/compose/images/engines/engine.ts';
-import { OUR_NAME } from './image.ts';
+import { IMAGE_NAME } from './image.ts';
 
 /**
  * Removes the images and volumes that Momus created. Returns the removed names, and the engine's error for each item
@@ -11,7 +11,9 @@ export async function removeImagesAndVolumes(
   const cleaned: string[] = [];
   const failures: string[] = [];
   // Podman puts `localhost/` before the names of images.
-  const ownNamePattern = new RegExp(`^(localhost/)?${OUR_NAME}(:[0-9a-f]+|-packages-[0-9a-f]+|-cache-\\d+)$`);
+  const ownNamePattern = new RegExp(
+    `^(localhost/)?${IMAGE_NAME}(:[0-9a-f]+|-packages-[0-9a-f]+|-cache-\\d+)$`,
+  );
   for (const [kind, format] of [
     ['volume', '{{.Name}}'],
     ['image', '{{.Repository}}:{{.Tag}}'],

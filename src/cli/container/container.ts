@@ -4,7 +4,7 @@ import { execa, type Options } from 'execa';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { EngineAnswer, EngineRequest } from '../../worlds/compose/images/engines/outside.ts';
 import { lastLines } from '../../worlds/servers/last-words.ts';
-import { OUR_NAME } from './image.ts';
+import { IMAGE_NAME } from './image.ts';
 import { type FromKeeper, type KeeperTask, keep, type ToKeeper } from './keeper.ts';
 
 /** A tmpfs directory for the keeper (see `keeper.ts`). */
@@ -27,7 +27,7 @@ export interface ContainerOptions extends Partial<Pick<KeeperTask, 'reads' | 'ha
 /** A running container in which commands can be started. It is removed when this process ends. */
 export class Container {
   readonly client: string;
-  readonly name = `${OUR_NAME}-${randomBytes(6).toString('hex')}`;
+  readonly name = `${IMAGE_NAME}-${randomBytes(6).toString('hex')}`;
   /** The contents of the files in `reads`, with null for a missing file. */
   texts: readonly (string | null)[] = [];
   private readonly run: ReturnType<typeof runDetached>;

@@ -4,7 +4,7 @@ import type { Engine, EngineImage } from '../../worlds/compose/images/engines/en
 import { hashOf, type ImageSettings } from './projects.ts';
 
 /** The name of the images that Momus builds, and the prefix of its volume names. */
-export const OUR_NAME = 'momus-container';
+export const IMAGE_NAME = 'momus-container';
 
 /** The mount point of the cache volume, which outlives the container. It is world-writable. */
 export const CACHE = '/momus/cache';
@@ -52,7 +52,7 @@ export async function imageWith(
 ): Promise<string> {
   const allPackages = [...new Set([...BASE_PACKAGES, ...packages])].sort();
   const recipe = dockerfile(node.name, allPackages);
-  const name = `${OUR_NAME}:${hashOf(node.id, recipe)}`;
+  const name = `${IMAGE_NAME}:${hashOf(node.id, recipe)}`;
   if ((await engine.find(name)) !== undefined) return name;
   note(`building an image from ${node.name} with ${allPackages.join(', ')}; later runs reuse it`);
   await orUsageError(

@@ -8,7 +8,7 @@ import { lastLines } from '../../worlds/servers/last-words.ts';
 import { type Computer, type User, userFlag } from './computer.ts';
 import { Container } from './container.ts';
 import { variableFlags } from './environment.ts';
-import { type Note, OUR_NAME } from './image.ts';
+import { IMAGE_NAME, type Note } from './image.ts';
 import { bindFlag, bindFlags, volumeFlag } from './mounts.ts';
 import { containerPath, pathsOf } from './paths.ts';
 import { BASE_SECURITY_FLAGS } from './privileges.ts';
@@ -53,7 +53,7 @@ export function packageFlags({ moduleDirectories }: Project, { computer, owner }
     // Create the mount point here, or the engine would create it as root.
     mkdirSync(directory, { recursive: true });
     return volumeFlag(
-      `${OUR_NAME}-packages-${hashOf(directory, owner)}`,
+      `${IMAGE_NAME}-packages-${hashOf(directory, owner)}`,
       containerPath(directory, computer.platform),
     );
   });
@@ -195,7 +195,7 @@ function npmVariables({ env }: Computer): string[] {
 
 /** Waits for the project's lock, because concurrent installations would corrupt the volume. */
 async function acquireLock({ root }: Project, { owner }: InstallTarget, note: Note): Promise<FileLock> {
-  const file = join(tmpdir(), `${OUR_NAME}-${hashOf(root, owner)}.lock`);
+  const file = join(tmpdir(), `${IMAGE_NAME}-${hashOf(root, owner)}.lock`);
   for (let attempts = 0; ; attempts++) {
     const lock = lockFile(file, String(process.pid));
     if (lock !== undefined) return lock;

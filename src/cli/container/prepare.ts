@@ -2,7 +2,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { VERSION } from '../../version.ts';
 import type { Computer } from './computer.ts';
 import { Container } from './container.ts';
-import { CACHE, imageWith, type Note, nodeImage, nodeImageName, OUR_NAME } from './image.ts';
+import { CACHE, IMAGE_NAME, imageWith, type Note, nodeImage, nodeImageName } from './image.ts';
 import { lendEngine } from './lend-engine.ts';
 import { bindFlags, type Shared, volumeFlag } from './mounts.ts';
 import { type InstallTarget, installPackages, packageFlags, stampOf } from './packages.ts';
@@ -88,7 +88,7 @@ export async function prepareContainer(
         ...privilegeFlags(requirements, owner),
         ...binds,
         ...installed.flatMap((project) => packageFlags(project, target)),
-        ...volumeFlag(`${OUR_NAME}-cache-${user.uid}`, CACHE),
+        ...volumeFlag(`${IMAGE_NAME}-cache-${user.uid}`, CACHE),
       ],
       reads: [`${folder}/package.json`, ...stamps.map(({ file }) => file)],
       handsBack:

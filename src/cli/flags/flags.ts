@@ -1,7 +1,7 @@
 import type { Typed } from './flag.ts';
 
 /** Sets the exit code of the process. */
-export type Finish = (code: number) => void;
+export type SetExitCode = (code: number) => void;
 
 export const THREADS = 'worker threads (default: usually one per core)';
 const ONE_LINE = 'print one line of JSON';

@@ -24,7 +24,7 @@ export function namesServer(argument: string): boolean {
 }
 
 /** Throws a `UsageError` with a suggestion if the argument is not a file but resembles the name of a server. */
-export function refuseMistypedServer(argument: string): void {
+export function rejectMistypedServer(argument: string): void {
   const servers = Object.values(registry.systems).filter((system) => worldsOf(system).includes('virtual'));
   const similar = servers.filter(
     ({ name }) => name.includes(argument) || didYouMean(argument, [name]) !== '',
@@ -69,7 +69,7 @@ function whyTooOld({ resolved }: Cell): string | undefined {
 }
 
 /** Throws a `UsageError` for a flag that applies only to the general campaign of a server. */
-export function refuseServerFlags(flags: CampaignFlags): void {
+export function rejectServerFlags(flags: CampaignFlags): void {
   const flag = (['seed', 'budget', 'workload', 'param'] as const).find((name) => flags[name] !== undefined);
   if (flag !== undefined)
     throw new UsageError(`--${flag}: applies only to a campaign for a server, as in momus campaign etcd`);

@@ -45,9 +45,9 @@ function progress(run: CampaignRun, where: string): string[] {
       : []),
     Number.isFinite(total) ? `${grouped(runs)} of ${counted(total, 'run')}` : counted(runs, 'run'),
     runs > run.resumed ? `${rateText(rate)} on ${where}` : `starting on ${where}`,
-    `${spokenTime(tally.total.nanos)} simulated`,
+    `${formatCoarseDuration(tally.total.nanos)} simulated`,
     failuresText(tally),
-    ...(left === undefined ? [] : [`${spokenTime(left)} left`]),
+    ...(left === undefined ? [] : [`${formatCoarseDuration(left)} left`]),
   ];
 }
 
@@ -110,7 +110,7 @@ function packLines(parts: readonly string[], width: number): string[] {
 }
 
 /** Formats a duration with its two largest units: `10 h 12 min`. */
-export function spokenTime(time: Nanos): string {
+export function formatCoarseDuration(time: Nanos): string {
   const seconds = Math.round(time / SECOND) * SECOND;
   const first = UNITS.findIndex(([size]) => seconds >= size);
   if (first < 0) return '0 s';

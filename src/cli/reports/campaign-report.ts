@@ -8,7 +8,7 @@ import { formatModel } from '../../core/world/system-model.ts';
 import { BLIND_SPOTS, blindSpotLine, remarkLines } from '../../report/blind-spots.ts';
 import { cut, nameText, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import type { RunLine } from '../../run/campaign/chunk.ts';
+import type { RunSummary } from '../../run/campaign/chunk.ts';
 import type { CellCounts, Tally } from '../../run/campaign/tally.ts';
 import { type FindingReport, findingList, findingTable } from './finding-list.ts';
 
@@ -136,7 +136,7 @@ function foundColumn({ runs, kinds }: CellCounts, isExpected: boolean, { paint, 
 }
 
 function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): string {
-  const nameOf = ({ cell }: RunLine) => cellName(cells.get(cell)!.resolved);
+  const nameOf = ({ cell }: RunSummary) => cellName(cells.get(cell)!.resolved);
   const unreached = [...tally.cells.values()]
     .flatMap((cell) => cell.blindSpots.all.filter(({ isUnreached }) => isUnreached))
     .map((spot) => (cells.size === 1 ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` }));

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { anomalyKinds } from '../../core/spec/outcome.ts';
-import { ofRun } from '../../report/record/commands.ts';
+import { commandForRun } from '../../report/record/commands.ts';
 import { trailText } from '../../report/trail/trail-text.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
@@ -64,7 +64,7 @@ export async function writeFailurePages(
     const trail = json || isTrailShown || isQuiet ? undefined : trailIn(folder);
     if (trail !== undefined) terminal.out(`\n${trailText(trail, terminal)}\n`);
     if (problem !== undefined) {
-      const retryCommand = `${ofRun('replay', { momus, run, store: store.named })} --report`;
+      const retryCommand = `${commandForRun('replay', { momus, run, store: store.named })} --report`;
       terminal.err(paintErr.yellow(`no report of ${run}: ${problem}; ${retryCommand} tries again`));
     } else if (json) terminal.err(`report  ${file}`);
     else if (!isQuiet) terminal.out(`  ${paint.dim('report')}  ${file}`);

@@ -25,7 +25,7 @@ export interface RunDescriptions {
  * Formats the report of many runs: the first violation in full, the first crash, the totals, and a replay command for
  * each failure.
  */
-export function manyRuns(
+export function formatManyRuns(
   results: readonly RunResult[],
   requested: number,
   { record, replay }: RunDescriptions,

@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import { spokenTime } from '../../cli/reports/campaign-progress.ts';
+import { formatCoarseDuration } from '../../cli/reports/campaign-progress.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import { cut, nameText, wrap } from '../../report/layout.ts';
@@ -25,7 +25,7 @@ function paragraph(system: string, coverage: SiteCoverage, elapsed: number, { pa
   const sinceLastNew = Math.floor((elapsed - lastNew) / 1_000) * 1_000;
   const headline =
     `${nameText(system)}: crashed at ${grouped(crashed)} of ${counted(reached, 'site')}, ${counted(trials, 'trial')} in all` +
-    (sinceLastNew === 0 ? '' : `; no new site for ${spokenTime(sinceLastNew * MILLISECOND)}`);
+    (sinceLastNew === 0 ? '' : `; no new site for ${formatCoarseDuration(sinceLastNew * MILLISECOND)}`);
   const listed = untried.slice(0, MAX_UNTRIED).map((name) => cut(`  no crash yet: ${nameText(name)}`, width));
   const omitted = untried.length - listed.length;
   const rest = omitted > 0 ? [`  and ${grouped(omitted)} more in ${nameText(relative('.', file))}`] : [];

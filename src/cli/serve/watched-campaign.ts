@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { RunLine } from '../../run/campaign/chunk.ts';
+import type { RunSummary } from '../../run/campaign/chunk.ts';
 import type { Reduction } from '../../run/campaign/findings/findings.ts';
 import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts';
 import { Tally } from '../../run/campaign/tally.ts';
@@ -52,13 +52,13 @@ export class WatchedCampaign {
         this.tally.findings.addReduction(id, reduction as Reduction);
     }
     this.readOffset = this.folder.follow(this.readOffset, (line) =>
-      this.count(line as RunLine & { readonly at: number }),
+      this.count(line as RunSummary & { readonly at: number }),
     );
     const { specs, tally, took } = this;
     return { record, specs, tally, took, last: this.folder.touched(), isOpen: this.folder.isOpen() };
   }
 
-  private count({ at, seen: _, ...line }: RunLine & { readonly at: number }): void {
+  private count({ at, seen: _, ...line }: RunSummary & { readonly at: number }): void {
     if (!this.specs.has(line.cell)) return;
     this.tally.add(line);
     this.took = Math.max(this.took, at);

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { AT, type AtFlags, type Finish } from '../flags/flags.ts';
+import { AT, type AtFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** Adds `momus at`. */
-export function atCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function atCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('at'), AT)
     .description('Run a command on a host at any moment of a stored run, without changing the run')
     .argument('<run>', "a run's id or directory, or a spec file with a seed")

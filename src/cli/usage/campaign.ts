@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { CAMPAIGN, type CampaignFlags, type Finish } from '../flags/flags.ts';
+import { CAMPAIGN, type CampaignFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const HELP = `
@@ -17,7 +17,7 @@ A campaign file:
   stop: { distinct: 3 }`;
 
 /** Adds `momus campaign`. */
-export function campaignCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function campaignCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('campaign'), CAMPAIGN)
     .description('Run many tests, from a campaign file, for one server, or for every built-in system')
     .argument('[file]', 'a campaign file (YAML), or a server; see docs/ci-and-campaigns.md')

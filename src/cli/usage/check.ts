@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { CHECK, type CheckFlags, type Finish } from '../flags/flags.ts';
+import { CHECK, type CheckFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const EXAMPLES = `
@@ -17,7 +17,7 @@ Examples:
   zcat old.log.gz | momus check -`;
 
 /** Adds `momus check`. */
-export function checkCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function checkCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('check'), CHECK)
     .description('Check a history recorded by Momus, Jepsen or another tool')
     .argument(

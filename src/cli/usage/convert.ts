@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { CONVERT, type ConvertFlags, type Finish } from '../flags/flags.ts';
+import { CONVERT, type ConvertFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** Adds `momus convert`. */
-export function convertCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function convertCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('convert'), CONVERT)
     .description('Convert a history to another format')
     .argument('<from>', 'input file: JSON Lines, Jepsen EDN, Porcupine or etcd log; may be gzipped')

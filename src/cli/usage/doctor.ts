@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { DOCTOR, type DoctorFlags, type Finish } from '../flags/flags.ts';
+import { DOCTOR, type DoctorFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** Adds `momus doctor`. */
-export function doctorCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function doctorCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('doctor'), DOCTOR)
     .description('Check what this machine supports in the linux world, and fix what is missing')
     .argument('[systems...]', 'check only these real servers')

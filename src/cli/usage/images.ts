@@ -1,10 +1,16 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { type Finish, IMAGES, type ImagesFlags, LOAD_IMAGES, type LoadImagesFlags } from '../flags/flags.ts';
+import {
+  IMAGES,
+  type ImagesFlags,
+  LOAD_IMAGES,
+  type LoadImagesFlags,
+  type SetExitCode,
+} from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** Adds `momus images`. */
-export function imagesCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function imagesCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   const images = program.command('images').description('Manage cached container images');
   withFlags(images.command('list', { isDefault: true }), IMAGES)
     .description('List the cached images')

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { type Finish, INIT, type InitFlags } from '../flags/flags.ts';
+import { INIT, type InitFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** Adds `momus init`. */
-export function initCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function initCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('init'), INIT)
     .description('Create a starter test that runs as it is and finds a bug')
     .argument(

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { type Finish, LIST, type ListFlags } from '../flags/flags.ts';
+import { LIST, type ListFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** Adds `momus list`. */
-export function listCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function listCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('list'), LIST)
     .description('List systems, bugs, workloads, nemeses, checkers, or the stored runs')
     .argument('[what]', 'systems, bugs, workloads, nemeses, checkers, runs, or a test file')

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { type Finish, MAELSTROM, type MaelstromFlags } from '../flags/flags.ts';
+import { MAELSTROM, type MaelstromFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const EXAMPLES = `
@@ -13,7 +13,7 @@ Examples:
   momus maelstrom test -w lin-kv --bin ./raft --concurrency 4n --nemesis kill,partition --seed 7`;
 
 /** Adds `momus maelstrom`. */
-export function maelstromCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function maelstromCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   const maelstrom = program
     .command('maelstrom')
     .description("Test nodes in any language that speak Maelstrom's protocol");

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { type Finish, REGRESS, type RegressFlags } from '../flags/flags.ts';
+import { REGRESS, type RegressFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const EXAMPLES = `
@@ -13,7 +13,7 @@ Exit codes: 1 unexpected result, 70 a run crashed, 64 invalid spec file, 2 unkno
 any spec is used; otherwise 0.`;
 
 /** Adds `momus regress`. */
-export function regressCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function regressCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('regress'), REGRESS)
     .description('Run every saved spec in a directory')
     .argument('<dir>', 'directory of spec files written by momus save')

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { type Finish, REPLAY, type ReplayFlags } from '../flags/flags.ts';
+import { REPLAY, type ReplayFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** Adds `momus replay`. */
-export function replayCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function replayCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('replay'), REPLAY)
     .description('Replay a stored run; after a fix, also try other seeds')
     .argument('<run>', "a run's id or directory, or a spec file")

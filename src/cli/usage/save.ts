@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import { type Finish, SAVE, type SaveFlags } from '../flags/flags.ts';
+import { SAVE, type SaveFlags, type SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** Adds `momus save`. */
-export function saveCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function saveCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('save'), SAVE)
     .description('Save the spec of a run as a regression test')
     .argument('<run>', "a run's id or directory, or a spec file with a seed")

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { EXIT } from '../exit-codes.ts';
 import { choose } from '../flags/choose.ts';
-import type { Finish } from '../flags/flags.ts';
+import type { SetExitCode } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const FILES = ['spec', 'campaign'] as const;
@@ -12,7 +12,7 @@ To get validation and completion in a YAML editor, begin the file with
 and write the schema beside it: momus schema campaign > campaign.schema.json`;
 
 /** Adds `momus schema`. */
-export function schemaCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function schemaCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   program
     .command('schema')
     .description('Print the JSON Schema of spec or campaign files, for editors')

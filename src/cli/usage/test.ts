@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { withFlags } from '../flags/flag.ts';
-import type { Finish } from '../flags/flags.ts';
+import type { SetExitCode } from '../flags/flags.ts';
 import { TEST, type TestFlags } from '../flags/test-flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
@@ -20,7 +20,7 @@ Examples:
 const SOURCE_FILE = /\.[cm]?[jt]s$/;
 
 /** Adds `momus test`. */
-export function testCommand(program: Command, terminal: Terminal, finish: Finish): void {
+export function testCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('test'), TEST)
     .description('Run a test with one or many seeds, and check the histories')
     .argument('[system]', 'the system under test (see momus list systems), or a test file')

@@ -7,7 +7,7 @@ import type { World } from '../world/world.ts';
  * Throws a `UsageError` if the world cannot inject one of the fault kinds; otherwise the run would pass for lack of
  * faults. `source` names the nemesis or script, and `policy` lists every packet effect that it may apply to a link.
  */
-export function refuseFaults(
+export function requireSupportedFaults(
   source: string,
   kinds: Iterable<FaultKind>,
   world: World,

@@ -2,15 +2,21 @@ import type { Watch } from './watch.ts';
 
 /** Per-thread state. It is shared by all copies of Momus in the thread, since a program and a test runner may each import a copy. */
 interface ThreadState {
-  /** Guard state of the running simulation. Null while host code (the real Node.js process, outside any simulation) is running. */
+  /**
+   * The running simulation's `Watch`, the state of the guard against real clocks, randomness and I/O. Null while host code (the real
+   * Node.js process, outside any simulation) is running.
+   */
   watch: Watch | null;
-  /** The thread lock: settles when the most recently started simulation has finished. */
+  /** The tail of the queue for `lockThread`: settles when the most recently started simulation has finished. */
   turn: Promise<void>;
   /** Whether `guardThread` has patched this thread's globals. */
   installed: boolean;
-  /** Shared memory for watchdog threads: the event count (`EVENTS`), and whether a checker is running (`CHECKING`). */
+  /**
+   * Progress counters in shared memory, which another thread polls to detect a hang: the event count (`EVENTS`), and whether a
+   * checker is running (`CHECKING`).
+   */
   signs: Int32Array;
-  /** Returns the name of the simulated machine whose code runs now, if there is one. */
+  /** Returns the name of the simulated machine whose code runs now, if there is one. Unrelated to "host code". */
   host: () => string | null;
 }
 
@@ -44,8 +50,8 @@ export function enter(watch: Watch): void {
 }
 
 /**
- * Runs one turn of the host's event loop, for its timers, signals and I/O. The unhandled rejections that Node reports
- * during that turn go only to `watch`.
+ * Runs one iteration of the real event loop, for its timers, signals and I/O. The unhandled rejections that Node reports
+ * during that iteration go only to `watch`.
  */
 export async function yieldToHost(watch: Watch): Promise<void> {
   const savedListeners = process.listeners('unhandledRejection');
@@ -63,7 +69,7 @@ export async function yieldToHost(watch: Watch): Promise<void> {
 // Captured at load time, since a program may replace the global.
 const setHostImmediate = setImmediate;
 
-/** Resolves after one turn of the host's event loop. */
+/** Resolves after one iteration of the real event loop. */
 export function hostEvents(): Promise<void> {
   return new Promise((resolve) => setHostImmediate(resolve));
 }
@@ -91,7 +97,7 @@ export function outside<T>(action: () => T): T {
 }
 
 /** Wraps a listener so that it runs as host code, for example to write a record to the real disk. */
-export function outsider<A extends unknown[], R>(listener: (...args: A) => R): (...args: A) => R {
+export function wrapAsHostCode<A extends unknown[], R>(listener: (...args: A) => R): (...args: A) => R {
   // Listeners run for every event, so this avoids the closure that `outside` needs.
   return (...args) => {
     const previous = THREAD.watch;

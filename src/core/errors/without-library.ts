@@ -12,7 +12,7 @@ export function withoutLibrary(error: unknown): string | null {
 }
 
 /** Rethrows the error, as a `UsageError` with advice if it means that libc cannot be called. */
-export function refuseWithoutLibrary(error: unknown): never {
+export function rethrowLibcError(error: unknown): never {
   const advice = withoutLibrary(error);
   throw advice === null ? error : new UsageError(advice);
 }

@@ -21,14 +21,14 @@ export type Aim = {
   readonly site?: string | undefined;
   /** Which occurrence of the event, counting from 1. Default: the first. */
   readonly nth?: number | undefined;
-  /** The fault strikes after this time (ns) if the event has not happened. Default: `USUAL_WAIT`. */
+  /** The fault strikes after this time (ns) if the event has not happened. Default: `DEFAULT_TRIGGER_WAIT`. */
   readonly within?: number | undefined;
   /** Set if the nemesis, rather than the user, chose the event. No blind spot is then reported if the event never happens. */
   readonly optional?: boolean | undefined;
 };
 
 /** Default of `Aim.within`: 200 ms. */
-export const USUAL_WAIT = 200_000_000;
+export const DEFAULT_TRIGGER_WAIT = 200_000_000;
 
 /** Whether a fault waits for an event or a site. */
 export function isAimed(fault: unknown): boolean {

@@ -1,4 +1,4 @@
-import type { Carrier, FaultKind, FieldType, KINDS } from './kinds.ts';
+import type { FaultInjector, FaultKind, FieldType, KINDS } from './kinds.ts';
 import type { Lie } from './lie.ts';
 import type { LinkPolicy } from './link.ts';
 
@@ -77,12 +77,12 @@ export type RepairKind = {
     : never;
 }[FaultKind];
 
-type KindIn<World extends Carrier> = {
+type KindIn<World extends FaultInjector> = {
   [K in FaultKind]: (typeof KINDS)[K]['worlds'][World] extends true ? K : never;
 }[FaultKind];
 
 /** The faults and repairs that a world declares it supports. */
-export type FaultIn<World extends Carrier> = Extract<Fault, { readonly kind: KindIn<World> }>;
+export type FaultIn<World extends FaultInjector> = Extract<Fault, { readonly kind: KindIn<World> }>;
 
 /** Converts a nemesis operation to a fault: `f` is the kind, and `value` holds the other fields. */
 export function faultOfOp(f: string, value: unknown): Fault {

@@ -21,14 +21,14 @@ export type FieldType =
   | 'lies';
 
 /** The world implementations that inject faults. `simulator` also covers the virtual world. */
-export type Carrier = 'simulator' | 'linux' | 'stdio' | 'running';
+export type FaultInjector = 'simulator' | 'linux' | 'stdio' | 'running';
 
 interface Declaration {
   /** The effect, as a sentence without a subject. */
   readonly about: string;
   readonly fields: Readonly<Record<string, Field>>;
   /** For each world: true if it supports this kind, otherwise the reason why not. */
-  readonly worlds: Readonly<Record<Carrier, true | string>>;
+  readonly worlds: Readonly<Record<FaultInjector, true | string>>;
 }
 
 interface FaultDeclaration<Kind> extends Declaration {
@@ -295,7 +295,7 @@ export type FaultKind = keyof typeof KINDS;
 export const FAULT_KINDS = Object.keys(KINDS) as FaultKind[];
 
 /** Returns the declaration of a fault kind. Returns undefined for repairs and for unknown kinds, such as those in imported histories. */
-export function faultCalled(kind: string): FaultDeclaration<FaultKind> | undefined {
+export function findFaultDeclaration(kind: string): FaultDeclaration<FaultKind> | undefined {
   if (!Object.hasOwn(KINDS, kind)) return undefined;
   const declared: FaultDeclaration<FaultKind> | RepairDeclaration = KINDS[kind as FaultKind];
   return declared.label === undefined ? undefined : declared;

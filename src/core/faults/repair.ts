@@ -1,8 +1,8 @@
-import { FAULT_KINDS, type FaultKind, faultCalled } from './kinds.ts';
+import { FAULT_KINDS, type FaultKind, findFaultDeclaration } from './kinds.ts';
 
 const repaired: Partial<Record<FaultKind, FaultKind[]>> = {};
 for (const kind of FAULT_KINDS) {
-  const repair = faultCalled(kind)?.repair;
+  const repair = findFaultDeclaration(kind)?.repair;
   if (repair) (repaired[repair] ??= []).push(kind);
 }
 

@@ -17,7 +17,7 @@ import {
   notify,
 } from './storage/disk-event.ts';
 import type { DiskSpace } from './storage/disk-space.ts';
-import { drawPlan } from './storage/draw-plan.ts';
+import { chooseCrashPlan } from './storage/draw-plan.ts';
 import { applyPlan, lossesOf } from './storage/file-plan.ts';
 import { after, type FlushEntry, Journal, type NameChange } from './storage/journal.ts';
 import { RecentWrites } from './storage/recent-writes.ts';
@@ -290,7 +290,7 @@ export class UnsyncedChanges<File> {
     const numbers = this.unsyncedNumbers();
     const sabotage = this.sabotage();
     const crash = { fate, state, numbers, sabotage, latest: this.lastNumber, spared: this.spared };
-    const { plan, isTorn } = drawPlan(this, crash, dice);
+    const { plan, isTorn } = chooseCrashPlan(this, crash, dice);
     const losses = [...this.files].flatMap(([id, file]) =>
       lossesOf(file, plan.files.get(id)!).map((loss) => ({ id, ...loss })),
     );

@@ -7,9 +7,9 @@ import {
   UNSUPPORTED,
   withoutUnsupportedEffects,
 } from '../../../checkers/any-run/unsupported.ts';
-import { blindSpot, listing } from '../../../checkers/blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot, Verdict } from '../../../checkers/checker.ts';
-import { inPrint } from '../../../checkers/compose.ts';
+import { escapeVerdict } from '../../../checkers/compose.ts';
 import { FailFast } from '../../../checkers/fail-fast.ts';
 import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import type { History } from '../../../histories/history.ts';
@@ -174,11 +174,14 @@ export class Ledger {
       valid: anomalies.length === 0,
       anomalies,
       counts: {},
-      ...listing(spots),
+      ...blindSpotVerdictFields(spots),
       notes,
     };
     const undecided = ledgerVerdict.valid &&
       unsupported && { valid: 'unknown' as const, reason: unsupported.message, code: UNSUPPORTED };
-    return [...verdicts, inPrint(withoutUnsupportedEffects({ ...ledgerVerdict, ...undecided }, history))];
+    return [
+      ...verdicts,
+      escapeVerdict(withoutUnsupportedEffects({ ...ledgerVerdict, ...undecided }, history)),
+    ];
   }
 }

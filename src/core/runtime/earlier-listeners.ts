@@ -29,7 +29,7 @@ export interface TraceEvent {
 }
 
 /** Adapts the listeners of Momus 0.1.0 to a `HappeningListener`. Returns undefined if none is given. */
-export function forEarlier({
+export function adaptLegacyListeners({
   onStep,
   onTravel,
   onTrace,

@@ -45,6 +45,6 @@ export function processStat(id: number | string): ProcessStat | null {
 }
 
 /** Whether a process is running, or waiting only for a CPU or a disk. */
-export function isAtWork(stat: ProcessStat | null): boolean {
+export function isProcessBusy(stat: ProcessStat | null): boolean {
   return stat?.state === 'R' || stat?.state === 'D';
 }

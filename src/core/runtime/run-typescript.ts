@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { UsageError } from '../errors/usage-error.ts';
-import { shownFile } from '../text/place.ts';
+import { pathForDisplay } from '../text/place.ts';
 
 let registered = false;
 
@@ -20,7 +20,7 @@ export async function runTypeScript(file: string): Promise<void> {
     registered = true;
   } else if (!NODE_STRIPS_TYPES) {
     throw new UsageError(
-      `${shownFile(file)}: Node ${process.version} can't import TypeScript by itself; run npm install tsx in its project, or compile it to .mjs`,
+      `${pathForDisplay(file)}: Node ${process.version} can't import TypeScript by itself; run npm install tsx in its project, or compile it to .mjs`,
     );
   }
 }

@@ -40,7 +40,7 @@ export function misspellingOf(name: string, accept: Accept): string | undefined 
 }
 
 /** Merges several `accept` maps into a spec setting, which is omitted if empty. Later reasons win. */
-export function accepting(...sources: readonly (Accept | undefined)[]): { readonly accept?: Accept } {
+export function mergeAccept(...sources: readonly (Accept | undefined)[]): { readonly accept?: Accept } {
   const accept: Accept = Object.assign({}, ...sources);
   return Object.keys(accept).length === 0 ? {} : { accept };
 }

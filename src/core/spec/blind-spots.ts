@@ -1,4 +1,4 @@
-import { blindSpotsIn, listing, nameIn, unreachedIn } from '../../../checkers/blind-spot.ts';
+import { blindSpotsIn, blindSpotVerdictFields, nameIn, unreachedIn } from '../../../checkers/blind-spot.ts';
 import type { AcceptedBlindSpot, BlindSpot, Verdict } from '../../../checkers/checker.ts';
 import { printable } from '../../../histories/text/printable.ts';
 import { type Accept, misspellingOf, reasonFor } from './accept.ts';
@@ -25,12 +25,13 @@ export interface Evidence {
  */
 export function evidenceOf(verdicts: readonly Verdict[]): Evidence {
   const passes = verdicts.some(({ valid }) => valid === false) ? [] : verdicts;
-  const doubts = doubtsOf(verdicts);
+  const doubts = runBlindSpots(verdicts);
   const reached: Reached = Object.assign({}, ...verdicts.map((verdict) => verdict.reached));
   const fields = {
     doubts: doubts.map(({ text }) => text),
     reached,
-    names: listing([...doubts, ...unreachedIn({ reached, names: namesIn(verdicts) })]).names ?? {},
+    names:
+      blindSpotVerdictFields([...doubts, ...unreachedIn({ reached, names: namesIn(verdicts) })]).names ?? {},
     accepted: distinct(passes.flatMap(({ accepted = [] }) => accepted)),
     limits: passes.flatMap(({ limits = [] }) => limits),
   };
@@ -38,14 +39,14 @@ export function evidenceOf(verdicts: readonly Verdict[]): Evidence {
 }
 
 /** Returns the blind spots of a run that do not depend on other runs. */
-export function doubtsOf(verdicts: readonly Verdict[]): BlindSpot[] {
+export function runBlindSpots(verdicts: readonly Verdict[]): BlindSpot[] {
   return verdicts.some(({ valid }) => valid === false) ? [] : distinct(verdicts.flatMap(blindSpotsIn));
 }
 
 /** Returns all blind spots of a single run, except accepted blind spots. */
 export function blindSpotsOf(verdicts: readonly Verdict[]): BlindSpot[] {
   if (verdicts.some(({ valid }) => valid === false)) return [];
-  return [...doubtsOf(verdicts), ...unreachedIn(evidenceOf(verdicts))];
+  return [...runBlindSpots(verdicts), ...unreachedIn(evidenceOf(verdicts))];
 }
 
 /**
@@ -160,7 +161,7 @@ export function withStrictVerdict(
       ? original
       : original.map((verdict) => withAccepted(verdict, accept, namesIn(original)));
   const isPass = verdicts.every(({ valid }) => valid === true);
-  return strict && isPass ? [...verdicts, ...strictVerdicts(doubtsOf(verdicts), accept)] : verdicts;
+  return strict && isPass ? [...verdicts, ...strictVerdicts(runBlindSpots(verdicts), accept)] : verdicts;
 }
 
 /** Moves the accepted blind spots of a verdict from `vacuous` and `reached` to `accepted`. */
@@ -184,5 +185,7 @@ function withAccepted(verdict: Verdict, accept: Accept, names: Verdict['names'])
 
 /** Wraps blind spots in a passing verdict. The list is empty if there are no blind spots. */
 export function blindSpotVerdicts(checker: string, spots: readonly BlindSpot[]): Verdict[] {
-  return spots.length === 0 ? [] : [{ checker, valid: true, anomalies: [], counts: {}, ...listing(spots) }];
+  return spots.length === 0
+    ? []
+    : [{ checker, valid: true, anomalies: [], counts: {}, ...blindSpotVerdictFields(spots) }];
 }

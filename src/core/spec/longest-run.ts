@@ -6,7 +6,7 @@ import type { RunSettings } from './test-spec.ts';
 const MAX_DURATION = 2_400 * HOUR;
 
 /** Rejects a run so long that its event times would no longer be exact. */
-export function refuseTooLong(
+export function rejectTooLongRun(
   { timeLimit, recovery, settle, timeout }: RunSettings,
   mistakes: Mistakes,
 ): void {

@@ -49,7 +49,7 @@ export class Mistakes {
   }
 
   /** Throws all mistakes as one `UsageError`. */
-  give(): never {
+  throwAll(): never {
     throw new UsageError(this.lines, { cause: this.cause });
   }
 }

@@ -8,13 +8,13 @@ import type { SpecInput } from './schema.ts';
 import { LINUX_DEFAULTS } from './test-spec.ts';
 
 /** Rejects a version of the semantics that this release does not have. */
-export function refuseSemantics({ semantics }: SpecInput, mistakes: Mistakes): void {
+export function validateSemantics({ semantics }: SpecInput, mistakes: Mistakes): void {
   const problem = semantics === undefined ? undefined : unsupportedSemantics(semantics);
   if (problem !== undefined) mistakes.add(['semantics'], `semantics: ${problem}`);
 }
 
 /** Rejects settings that need virtual time or traced programs if the run lacks them. `mayTrace` is true if it can trace programs. */
-export function refuseRealTime(
+export function rejectVirtualTimeSettings(
   { branch, steering, switches, schedule = 'uniform', cores = 1 }: SpecInput,
   world: WorldKind,
   mayTrace: boolean,
@@ -31,7 +31,12 @@ export function refuseRealTime(
 }
 
 /** Rejects `hosts` outside the `running` world, and in that world a number of hosts that differs from the number of nodes. */
-export function refuseHosts({ hosts }: SpecInput, world: WorldKind, nodes: number, mistakes: Mistakes): void {
+export function validateHosts(
+  { hosts }: SpecInput,
+  world: WorldKind,
+  nodes: number,
+  mistakes: Mistakes,
+): void {
   if (world !== 'running') {
     if (hosts !== undefined) mistakes.add(['hosts'], 'hosts: applies only to the running world');
     return;
@@ -43,7 +48,7 @@ export function refuseHosts({ hosts }: SpecInput, world: WorldKind, nodes: numbe
 }
 
 /** Rejects settings that only the `linux` world supports. `clientNetwork` also applies to servers in virtual time. */
-export function refuseLinuxSettings(
+export function rejectLinuxSettings(
   { linux = {} }: SpecInput,
   deployed: Deployed | undefined,
   mistakes: Mistakes,
@@ -64,7 +69,7 @@ export function refuseLinuxSettings(
 }
 
 /** Rejects assumptions of actors that a real machine cannot meet, and settings that do not apply to servers. */
-export function refuseMachine(
+export function validateMachineSettings(
   { linux }: SpecInput,
   { name }: System,
   assumes: SystemModel,

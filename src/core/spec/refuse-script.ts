@@ -4,7 +4,7 @@ import { CLIENTS, type NodeId } from '../faults/fault.ts';
 import { FAULT_KINDS, type FaultKind, type Field, type FieldType, KINDS } from '../faults/kinds.ts';
 import { LIES } from '../faults/lie.ts';
 import { inQuotes } from '../text/in-quotes.ts';
-import { type DataPath, saidOf } from './file/yaml-file.ts';
+import { type DataPath, rewordZodMessage } from './file/yaml-file.ts';
 import type { Mistakes } from './mistakes.ts';
 import type { Script, ScriptedFault } from './script.ts';
 import { A_TIME } from './settings/values.ts';
@@ -59,13 +59,13 @@ function schemaOf(kind: FaultKind): z.ZodType {
  * Rejects a script with unknown threads or nodes, or with invalid faults. `names` is null for a function test, whose nodes
  * are not known before it runs.
  */
-export function refuseScript(
+export function validateScript(
   { operations = [], faults, until }: Script,
   names: readonly NodeId[] | null,
   clients: number,
   mistakes: Mistakes,
 ): void {
-  const refuseNode = (name: string, path: DataPath) => {
+  const rejectNode = (name: string, path: DataPath) => {
     if (names?.includes(name) === false) mistakes.add(path, `unknown node ${inQuotes(name)}`);
   };
   if (names !== null && until !== undefined)
@@ -77,14 +77,17 @@ export function refuseScript(
     const path = ['script', 'operations', i];
     if (thread >= clients)
       mistakes.add([...path, 'thread'], `no thread ${thread}: the ${clients} clients are numbered from 0`);
-    if (node !== undefined) refuseNode(node, [...path, 'node']);
+    if (node !== undefined) rejectNode(node, [...path, 'node']);
   }
   for (const [i, fault] of faults.entries()) {
     const path = ['script', 'faults', i];
     const parsed = SCHEMAS.get(fault.kind)!.safeParse(fault);
     if (!parsed.success) {
       for (const issue of parsed.error.issues)
-        mistakes.add([...path, ...issue.path], `${fault.kind}: ${issue.path.join('.')}: ${saidOf(issue)}`);
+        mistakes.add(
+          [...path, ...issue.path],
+          `${fault.kind}: ${issue.path.join('.')}: ${rewordZodMessage(issue)}`,
+        );
       continue;
     }
     if (names !== null && 'afterCalls' in fault)
@@ -92,7 +95,7 @@ export function refuseScript(
     const named = nodesNamedBy(fault).filter(
       (name) => name !== CLIENTS || !CLIENT_FAULTS.includes(fault.kind),
     );
-    for (const name of named) refuseNode(name, 'node' in fault ? [...path, 'node'] : path);
+    for (const name of named) rejectNode(name, 'node' in fault ? [...path, 'node'] : path);
   }
 }
 

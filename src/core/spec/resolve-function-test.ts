@@ -1,11 +1,11 @@
 import {
   type Counts,
   type DeclaredTest,
+  defaultTimeLimit,
   type FunctionTests,
   TEST_WORLDS,
   type TestWorld,
   testsToRun,
-  usualTimeLimit,
 } from '../world/function-tests.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { Parameters } from '../world/parameters.ts';
@@ -13,12 +13,12 @@ import type { Branch, Seed } from '../world/random.ts';
 import { NEWEST_SEMANTICS } from '../world/semantics.ts';
 import type { SystemModel } from '../world/system-model.ts';
 import { AUTO, isSimulated, type WorldKind } from '../world/world.ts';
-import { accepting } from './accept.ts';
+import { mergeAccept } from './accept.ts';
 import { chosenWorld } from './auto-world.ts';
 import type { Mistakes } from './mistakes.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
-import { refuseRealTime } from './refuse-machine.ts';
-import { refuseScript } from './refuse-script.ts';
+import { rejectVirtualTimeSettings } from './refuse-machine.ts';
+import { validateScript } from './refuse-script.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
 import { ALL_SETTINGS, SETTINGS } from './settings/settings.ts';
@@ -67,7 +67,7 @@ export function resolveFunctionTest(
       ['world'],
       `${input.system}: function tests don't run in the ${world} world; they run in ${[AUTO, ...TEST_WORLDS].join(', ')}`,
     );
-  refuseRealTime(
+  rejectVirtualTimeSettings(
     input,
     world,
     world === 'virtual' || (world === 'sim' && (traced ?? 'none') !== 'none'),
@@ -82,11 +82,11 @@ export function resolveFunctionTest(
     mistakes.add(['crash'], 'crash: applies only to runs in virtual time');
   if (input.timeLimit === 0) mistakes.add(['timeLimit'], 'the time limit must be greater than 0');
   const script = input.script as Script | undefined;
-  if (script !== undefined) refuseScript(script, null, 0, mistakes);
+  if (script !== undefined) validateScript(script, null, 0, mistakes);
   const systemParameters = mistakes.attempt(['systemParameters'], () =>
     parametersOf(test, tests, input.systemParameters ?? {}),
   );
-  if (!mistakes.none || test === undefined || systemParameters === undefined) return mistakes.give();
+  if (!mistakes.none || test === undefined || systemParameters === undefined) return mistakes.throwAll();
 
   const spec = functionTestSpec({
     system: input.system,
@@ -104,7 +104,7 @@ export function resolveFunctionTest(
     images: input.images,
     variables: input.variables,
     failFast: input.failFast,
-    ...accepting(test.accept, input.accept),
+    ...mergeAccept(test.accept, input.accept),
     ...choicesOf({
       ...input,
       traced: world === 'sim' ? traced : undefined,
@@ -168,7 +168,7 @@ export function functionTestSpec({
   semantics = NEWEST_SEMANTICS,
   images,
   variables,
-  timeLimit = usualTimeLimit(world),
+  timeLimit = defaultTimeLimit(world),
   failFast = false,
   accept,
   ...choices
@@ -205,7 +205,7 @@ export function functionTestSpec({
     ...(triedSites && { triedSites }),
     ...(crash && { crash }),
     ...choicesInFunctions(choices),
-    ...accepting(accept),
+    ...mergeAccept(accept),
     written: true,
     world,
     semantics,

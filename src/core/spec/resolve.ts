@@ -11,24 +11,24 @@ import type { Seed } from '../world/random.ts';
 import { NEWEST_SEMANTICS, semanticsOf } from '../world/semantics.ts';
 import { installationOf } from '../world/server-parameters.ts';
 import { type Guarantee, type System, worldsOf } from '../world/system.ts';
-import { BENIGN, beyond, type SystemModel, wilder } from '../world/system-model.ts';
+import { BENIGN, beyond, combineModels, type SystemModel } from '../world/system-model.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
-import { accepting } from './accept.ts';
+import { mergeAccept } from './accept.ts';
 import { autoWorld, chosenWorld } from './auto-world.ts';
 import { defaultNemeses } from './default-nemeses.ts';
 import type { DataPath } from './file/yaml-file.ts';
-import { refuseTooLong } from './longest-run.ts';
+import { rejectTooLongRun } from './longest-run.ts';
 import { Mistakes } from './mistakes.ts';
 import { withPlaces } from './nemesis-parameters.ts';
 import { plainParameters, readPlainParameters } from './plain-parameters.ts';
 import {
-  refuseHosts,
-  refuseLinuxSettings,
-  refuseMachine,
-  refuseRealTime,
-  refuseSemantics,
+  rejectLinuxSettings,
+  rejectVirtualTimeSettings,
+  validateHosts,
+  validateMachineSettings,
+  validateSemantics,
 } from './refuse-machine.ts';
-import { refuseScript } from './refuse-script.ts';
+import { validateScript } from './refuse-script.ts';
 import type { Registry, TestRegistry } from './registry.ts';
 import { type FunctionTest, resolveFunctionTest } from './resolve-function-test.ts';
 import { type ResolvedNemesis, resolveNemeses, tooManyLiars } from './resolve-nemeses.ts';
@@ -101,11 +101,11 @@ export function resolveSpec(
   locate: LocateSetting = () => undefined,
 ): ResolvedSpec {
   const mistakes = new Mistakes(locate);
-  refuseSemantics(input, mistakes);
+  validateSemantics(input, mistakes);
   const file = own(registry.functionTests ?? {}, input.system);
   if (file !== undefined) return resolveFunctionTest(input, file, mistakes);
   const system = mistakes.named('system', input.system, registry.systems, ['system']);
-  if (system === undefined) return mistakes.give();
+  if (system === undefined) return mistakes.throwAll();
   const bugs = [...new Set(input.bugs ?? [])];
   for (const [i, bug] of bugs.entries()) mistakes.named(`${system.name} bug`, bug, system.bugs, ['bugs', i]);
 
@@ -122,17 +122,18 @@ export function resolveSpec(
     ...(input.hosts && { nodes: input.hosts.length }),
     ...withoutUndefined(sizesOf(input)),
   };
-  refuseHosts(input, world, settings.nodes, mistakes);
+  validateHosts(input, world, settings.nodes, mistakes);
   if (world === 'running' && deployed && installationOf(system, deployed.parameters) !== undefined)
     mistakes.add(['systemParameters'], 'version: remote hosts run the version that is on their PATH');
-  refuseTooLong(settings, mistakes);
-  refuseNodes(system, deployed?.deployment, settings.nodes, mistakes);
+  rejectTooLongRun(settings, mistakes);
+  rejectNodes(system, deployed?.deployment, settings.nodes, mistakes);
   const nodes = nodesIn(system, settings.nodes);
-  if (input.script !== undefined) refuseScript(input.script as Script, nodes, settings.concurrency, mistakes);
+  if (input.script !== undefined)
+    validateScript(input.script as Script, nodes, settings.concurrency, mistakes);
   const assumes = (deployed && system.assumesWith?.(deployed.parameters)) ?? system.assumes;
-  if (world === 'linux') refuseMachine(input, system, assumes, deployed, mistakes);
-  else refuseLinuxSettings(input, deployed, mistakes);
-  refuseRealTime(input, world, world === 'virtual', mistakes);
+  if (world === 'linux') validateMachineSettings(input, system, assumes, deployed, mistakes);
+  else rejectLinuxSettings(input, deployed, mistakes);
+  rejectVirtualTimeSettings(input, world, world === 'virtual', mistakes);
   const model = { ...assumes, ...withoutUndefined(input.model ?? {}) };
   const bears = toleratedFaults(deployed, settings.nodes);
   const promises = deployed && system.promises?.(deployed.parameters, workloadName(system, bugs, input));
@@ -155,7 +156,7 @@ export function resolveSpec(
     ]);
     return create === undefined ? [] : [create()];
   });
-  if (!mistakes.none || deployed === undefined || workload === undefined) return mistakes.give();
+  if (!mistakes.none || deployed === undefined || workload === undefined) return mistakes.throwAll();
   const systemParameters = deployed.parameters;
 
   const spec = inStoredOrder({
@@ -183,7 +184,7 @@ export function resolveSpec(
     world,
     semantics: input.semantics ?? NEWEST_SEMANTICS,
     ...choicesOf(input),
-    ...accepting(input.accept),
+    ...mergeAccept(input.accept),
     ...(input.hosts && { hosts: input.hosts }),
     ...(input.images === undefined ? {} : { images: input.images }),
     ...(world === 'linux' || input.linux !== undefined
@@ -219,7 +220,7 @@ export function beyondAssumptions({ assumes, nemeses, spec, bears }: SystemTest)
   const liars = nemeses.flatMap(({ nemesis, parameters }) =>
     tooManyLiars(nemesis, parameters, bears, spec.nodes),
   );
-  return [...beyond(assumes, permitted.reduce(wilder, BENIGN)), ...liars];
+  return [...beyond(assumes, permitted.reduce(combineModels, BENIGN)), ...liars];
 }
 
 function resolveWorld(system: System, input: SpecInput, mistakes: Mistakes): WorldKind {
@@ -287,7 +288,7 @@ function timesFor(inTime: readonly Promised[]): Partial<RunSettings> {
   };
 }
 
-function refuseNodes(
+function rejectNodes(
   system: System,
   deployment: Deployed['deployment'] | undefined,
   nodes: number,
@@ -359,6 +360,6 @@ function withoutUndefined<T extends object>(object: T): { [K in keyof T]?: Exclu
 }
 
 /** Switches a test to strict mode. */
-export function strictly(resolved: ResolvedSpec): ResolvedSpec {
+export function withStrictMode(resolved: ResolvedSpec): ResolvedSpec {
   return { ...resolved, spec: { ...resolved.spec, strict: true } };
 }

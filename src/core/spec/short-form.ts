@@ -1,4 +1,4 @@
-import { usualTimeLimit, worldOfTest } from '../world/function-tests.ts';
+import { defaultTimeLimit, worldOfTest } from '../world/function-tests.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues, Parameters } from '../world/parameters.ts';
 import { NEWEST_SEMANTICS } from '../world/semantics.ts';
@@ -45,7 +45,7 @@ function functionArguments({ spec, declared }: FunctionTest): string[] {
   const overrides = Object.entries(spec.systemParameters).filter(
     ([name, value]) => value !== declared.parameters?.[name],
   );
-  const { timeLimit = usualTimeLimit(spec.world) } = declared;
+  const { timeLimit = defaultTimeLimit(spec.world) } = declared;
   // Only an explicit `--world` turns tracing off. Without it, installed servers would replace their emulators.
   const defaultWorld = spec.traced === undefined ? declared.world : worldOfTest(declared);
   return [

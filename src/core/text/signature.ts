@@ -21,10 +21,10 @@ export function isAuthentic(message: unknown): message is Signed<unknown> {
 }
 
 /** Re-signs the parts of a forged message that `by` had signed. The signatures of other nodes are left unchanged. */
-export function signedAnew(by: NodeId, message: unknown): unknown {
+export function signAgain(by: NodeId, message: unknown): unknown {
   if (typeof message !== 'object' || message === null || ArrayBuffer.isView(message)) return message;
-  if (Array.isArray(message)) return message.map((part) => signedAnew(by, part));
-  const parts = Object.entries(message).map(([name, part]) => [name, signedAnew(by, part)] as const);
+  if (Array.isArray(message)) return message.map((part) => signAgain(by, part));
+  const parts = Object.entries(message).map(([name, part]) => [name, signAgain(by, part)] as const);
   const copy: unknown = Object.fromEntries(parts);
   return isSigned(copy) && copy.by === by ? sign(by, copy.signed) : copy;
 }

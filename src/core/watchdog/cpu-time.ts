@@ -1,6 +1,6 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
-import { isAtWork, type ProcessStat, processStat } from '../runtime/process-stat.ts';
+import { isProcessBusy, type ProcessStat, processStat } from '../runtime/process-stat.ts';
 
 /** Returns this thread's TID, or 0 if there is no /proc. */
 export function threadNumber(): number {
@@ -22,13 +22,15 @@ export function usedByThread(thread: number): number {
 /** Whether the thread or any descendant of this process is running or waiting for a disk. Without /proc, assumes so. */
 export function isAnyAtWork(thread: number): boolean {
   const self = processStat(`self/task/${thread}`);
-  if (self === null || isAtWork(self)) return true;
+  if (self === null || isProcessBusy(self)) return true;
   const tasks = new Map<number, ProcessStat>();
   for (const name of readdirSync('/proc')) {
     const task = /^\d+$/.test(name) ? processStat(name) : null;
     if (task !== null) tasks.set(Number(name), task);
   }
-  return [...tasks].some(([id, task]) => isAtWork(task) && id !== process.pid && isDescendant(id, tasks));
+  return [...tasks].some(
+    ([id, task]) => isProcessBusy(task) && id !== process.pid && isDescendant(id, tasks),
+  );
 }
 
 function isDescendant(id: number, tasks: ReadonlyMap<number, ProcessStat>): boolean {

@@ -16,7 +16,7 @@ function runnableCount(): number {
 }
 
 /** Scales a timeout (ms) that suffices on an idle machine by the current load. */
-export function stretched(time: number): number {
+export function scaledByLoad(time: number): number {
   return Math.ceil(time * loadFactor());
 }
 

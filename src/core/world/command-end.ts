@@ -9,6 +9,6 @@ export interface CommandEnd {
 }
 
 /** Returns the result of a command that could not be started. */
-export function neverBegun(error: string): CommandEnd {
+export function failedToStart(error: string): CommandEnd {
   return { error, exitCode: null, stdout: '', stderr: '' };
 }

@@ -55,7 +55,7 @@ export function worldOfTest(test: DeclaredTest | undefined): TestWorld {
 }
 
 /** The default time limit: an hour of virtual time, or ten minutes of real time. */
-export function usualTimeLimit(world: WorldKind): Nanos {
+export function defaultTimeLimit(world: WorldKind): Nanos {
   return isSimulated(world) ? HOUR : 10 * MINUTE;
 }
 

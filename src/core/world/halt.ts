@@ -6,7 +6,7 @@ import type { Nanos } from './nanos.ts';
  */
 export interface Halt {
   readonly at: Nanos;
-  /** URL of the module that performs the action. It exports an `AtHalt` named `atHalt`. */
+  /** URL of the module that performs the action. It exports an `HaltCallback` named `atHalt`. */
   readonly module: string;
   /** Plain data for that module. */
   readonly task?: unknown;

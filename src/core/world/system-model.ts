@@ -63,7 +63,7 @@ function clockErrorOf({ timing, clockError }: SystemModel): Nanos {
 }
 
 /** Returns the most benign model that permits everything that either model permits. */
-export function wilder(a: SystemModel, b: SystemModel): SystemModel {
+export function combineModels(a: SystemModel, b: SystemModel): SystemModel {
   const max = <T>(order: readonly T[], x: T, y: T): T => (order.indexOf(x) >= order.indexOf(y) ? x : y);
   const clockError = Math.max(clockErrorOf(a), clockErrorOf(b));
   return {

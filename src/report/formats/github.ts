@@ -4,11 +4,11 @@ import { cut } from '../layout.ts';
 import {
   type CaseState,
   countOf,
+  failureText,
   isTrouble,
   nameOf,
   type Suite,
   type SuiteCase,
-  whyOf,
 } from './suite-case.ts';
 import { xmlText } from './xml.ts';
 
@@ -53,7 +53,7 @@ function annotation(testCase: SuiteCase, rest = ''): string {
   const properties = Object.entries(location).map(
     ([name, value]) => `${name}=${escapeProperty(String(value))}`,
   );
-  const why = whyOf(testCase, LONGEST_ANNOTATION - rest.length - 2);
+  const why = failureText(testCase, LONGEST_ANNOTATION - rest.length - 2);
   return `::${levelOf(testCase)} ${properties.join(',')}::${escapeData(rest === '' ? why : `${why}\n\n${rest}`)}`;
 }
 
@@ -120,7 +120,7 @@ function row(testCase: SuiteCase): string {
  * kind that Markdown does not end at a blank line in the reason.
  */
 function details(testCase: SuiteCase): string {
-  const why = xmlText(whyOf(testCase, LONGEST_REASON));
+  const why = xmlText(failureText(testCase, LONGEST_REASON));
   return `<details><summary>${name(nameOf(testCase))}</summary>\n\n<pre>\n${why}</pre>\n\n</details>\n\n`;
 }
 

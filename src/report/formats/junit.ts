@@ -1,6 +1,6 @@
 import { blindSpotTexts } from '../blind-spots.ts';
 import { nameText } from '../layout.ts';
-import { type CaseState, countOf, nameOf, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
+import { type CaseState, countOf, failureText, nameOf, type Suite, type SuiteCase } from './suite-case.ts';
 import { xmlText } from './xml.ts';
 
 /** The JUnit element for each state other than passed. JUnit has no `unknown`, so it is an error rather than a pass. */
@@ -43,7 +43,7 @@ function caseElement({ name }: Suite, testCase: SuiteCase): string {
   const open = `    <testcase${attributes({ name: nameOf(testCase), classname: name, file, time: seconds.toFixed(3) })}`;
   const message = nameText(found);
   const resultAttributes = element === 'skipped' ? { message } : { message, type: nameText(kind) };
-  const text = explanation === '' ? '' : xmlText(whyOf(testCase));
+  const text = explanation === '' ? '' : xmlText(failureText(testCase));
   const lines = [...blindSpotTexts(testCase).map((spot) => `blind spot: ${spot}`), ...remarks].join('\n');
   const children = [
     ...(element === undefined ? [] : [`<${element}${attributes(resultAttributes)}>${text}</${element}>`]),

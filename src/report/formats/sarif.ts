@@ -1,7 +1,7 @@
 import { printableLines } from '../../../histories/text/printable.ts';
 import { blindSpotTexts } from '../blind-spots.ts';
 import { cut } from '../layout.ts';
-import { isTrouble, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
+import { failureText, isTrouble, type Suite, type SuiteCase } from './suite-case.ts';
 
 const SCHEMA = 'https://json.schemastore.org/sarif-2.1.0.json';
 
@@ -65,7 +65,7 @@ function resultOf(testCase: SuiteCase, kinds: readonly string[]) {
     ruleId: rule,
     ruleIndex: kinds.indexOf(rule),
     level: state === 'passed' || state === 'known' ? 'note' : state === 'unknown' ? 'warning' : 'error',
-    message: { text: messageText(whyOf(testCase)) },
+    message: { text: messageText(failureText(testCase)) },
     locations: [{ physicalLocation: { artifactLocation: { uri: uriOf(file) }, region } }],
     // A stable fingerprint lets code scanning recognize the same alert from run to run.
     partialFingerprints:

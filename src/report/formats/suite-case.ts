@@ -52,7 +52,7 @@ export interface Suite {
  * The text that other tools show for a failing case: the explanation, then the pointers. If it exceeds `maxLength` characters, the
  * explanation is truncated, since the replay command prints all of it.
  */
-export function whyOf(
+export function failureText(
   { found, explanation, look = [] }: SuiteCase,
   maxLength = Number.POSITIVE_INFINITY,
 ): string {

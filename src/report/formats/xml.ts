@@ -1,8 +1,8 @@
-import { harmless } from '../harmless.ts';
+import { escapeForOutput } from '../harmless.ts';
 
 /** Escapes text for XML and HTML elements and attributes. Characters that XML forbids outright get JSON escapes. */
 export function xmlText(text: string): string {
-  return harmless(text)
+  return escapeForOutput(text)
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replaceAll('>', '&gt;')

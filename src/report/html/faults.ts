@@ -1,6 +1,6 @@
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
-import { faultCalled } from '../../core/faults/kinds.ts';
+import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { Down, Fault } from '../browser/format/header.ts';
 import { describeFault } from '../fault-table.ts';
 import type { Names } from './names.ts';
@@ -24,7 +24,7 @@ export function pageFaults(history: History, nodes: Names, end: number): Fault[]
  */
 export function downsByFaults(faults: readonly Fault[], hasTracedExits: boolean): Down[] {
   return faults.flatMap(({ kind, nodes, begin, end }) => {
-    const why = faultCalled(kind)?.process ?? undefined;
+    const why = findFaultDeclaration(kind)?.process ?? undefined;
     return why === undefined || (hasTracedExits && why !== 'paused')
       ? []
       : nodes.map((node) => ({ node, begin, end, why }));

@@ -1,11 +1,11 @@
 import type { Finding } from '../browser/format/header.ts';
-import { type Filling, STEP } from '../browser/format/tables.ts';
+import { STEP, type TableBuilder } from '../browser/format/tables.ts';
 
 /** The tables of a run that may be too large for a page. */
 export interface LargeTables {
-  readonly messages: Filling<'message'>;
-  readonly steps: Filling<'step'>;
-  readonly changes: Filling<'change'>;
+  readonly messages: TableBuilder<'message'>;
+  readonly steps: TableBuilder<'step'>;
+  readonly changes: TableBuilder<'change'>;
 }
 
 /**
@@ -16,7 +16,7 @@ export interface LargeTables {
 export function keepNearest(
   tables: LargeTables,
   findings: readonly Finding[],
-  operations: Filling<'op'>,
+  operations: TableBuilder<'op'>,
   maxMessages: number,
 ): LargeTables & { readonly near: number | null } {
   const { messages, steps, changes } = tables;
@@ -54,7 +54,7 @@ export function keepNearest(
 /** The time span of an anomaly, excluding operations that are mere witnesses. */
 function windowOf(
   { ops, witnesses, event, logged }: Finding,
-  { start, took }: Filling<'op'>,
+  { start, took }: TableBuilder<'op'>,
 ): readonly [number, number] {
   if (event !== null) return [event.time, event.time];
   const logTimes = logged.flatMap(({ time }) => time ?? []);

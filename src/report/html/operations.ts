@@ -1,15 +1,15 @@
-import { essence } from '../../../checkers/history/describe.ts';
+import { displayedValue } from '../../../checkers/history/describe.ts';
 import type { History } from '../../../histories/history.ts';
 import { FAIL, INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
 import type { Process } from '../browser/format/header.ts';
-import { emptyTable, type Filling, OUTCOMES } from '../browser/format/tables.ts';
+import { emptyTable, OUTCOMES, type TableBuilder } from '../browser/format/tables.ts';
 import { lanesOf } from './lanes.ts';
 import { Names } from './names.ts';
 import type { Texts } from './texts.ts';
 
 /** The clients' operations of a history. */
 export interface Operations {
-  readonly table: Filling<'op'>;
+  readonly table: TableBuilder<'op'>;
   /** The operation that each event belongs to; -1 for events of the nemesis. */
   readonly ofEvent: Int32Array;
   readonly functions: readonly string[];
@@ -54,7 +54,7 @@ export function operationsOf(history: History, nodes: Names, texts: Texts, atHom
     table.key.push(key === undefined ? 0 : keys.number(String(key)) + 1);
     table.outcome.push(completion < 0 ? OUTCOMES.indexOf('info') : outcomeOf(history.type[completion]!));
     table.asked.push(texts.json(asked));
-    table.answered.push(completion < 0 ? 0 : texts.json(essence(history.value(completion))));
+    table.answered.push(completion < 0 ? 0 : texts.json(displayedValue(history.value(completion))));
     table.error.push(completion < 0 ? 0 : texts.number(history.error(completion) ?? ''));
   }
   const lanes = lanesOf(lifetimes, processes.all);

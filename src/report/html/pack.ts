@@ -5,9 +5,9 @@ import { type Header, PAGE_VERSION, type Packed } from '../browser/format/header
 import {
   columnsOf,
   encodingOf,
-  type Filling,
   isWide,
   TABLES,
+  type TableBuilder,
   type TableName,
 } from '../browser/format/tables.ts';
 
@@ -19,7 +19,7 @@ function printableStrings(_: string, value: unknown): unknown {
   return typeof value === 'string' ? printableLines(value) : value;
 }
 
-export type Tables = { readonly [T in TableName]: Filling<T> };
+export type Tables = { readonly [T in TableName]: TableBuilder<T> };
 
 /** Packs a run into one gzip stream: the length of the header (32 bits), the header as JSON, the columns of all tables, and all strings. */
 export function pack(

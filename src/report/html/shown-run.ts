@@ -9,7 +9,7 @@ import { NEWEST_SEMANTICS } from '../../core/world/semantics.ts';
 import { formatModel } from '../../core/world/system-model.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { Command, Fact } from '../browser/format/header.ts';
-import { ofRun } from '../record/commands.ts';
+import { commandForRun } from '../record/commands.ts';
 import type { Shown } from './page.ts';
 
 /** The command with which the user invokes Momus, and the id of the run if it was stored. */
@@ -69,11 +69,11 @@ function commandsOf(resolved: ResolvedSpec, { valid }: Outcome, { momus, run }: 
     isSimulated(spec.world) && spec.semantics === NEWEST_SEMANTICS ? ['--semantics', spec.semantics] : [];
   if (!isChanged(spec))
     commands.push(['Run it again, anywhere', [momus, ...testArguments(resolved), ...version].join(' ')]);
-  else if (run !== undefined) commands.push(['Run it again', ofRun('replay', { momus, run })]);
+  else if (run !== undefined) commands.push(['Run it again', commandForRun('replay', { momus, run })]);
   if (valid === false && run !== undefined && isSimulated(spec.world))
     commands.push(
-      ['Find the moment at which it became inevitable', ofRun('why', { momus, run })],
-      ['Find the smallest test that still fails', ofRun('shrink', { momus, run })],
+      ['Find the moment at which it became inevitable', commandForRun('why', { momus, run })],
+      ['Find the smallest test that still fails', commandForRun('shrink', { momus, run })],
     );
   return commands;
 }

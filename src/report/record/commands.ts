@@ -46,7 +46,7 @@ export function commandsFor(
   { momus, run, folder, store, replay }: Place,
 ): Commands {
   if (replay !== undefined || run === undefined || folder === undefined) return { replay: replay ?? momus };
-  const commandOnRun = (command: string) => ofRun(command, { momus, run, store });
+  const commandOnRun = (command: string) => commandForRun(command, { momus, run, store });
   const isDeterministic = isSimulated(spec.world);
   // Suggest more seeds only for an unscripted run, because a script applies to a single seed.
   const seeds = spec.script === undefined ? ` --runs ${runsToConfirm(spec)}` : '';
@@ -61,7 +61,7 @@ export function commandsFor(
 }
 
 /** Builds a command on a stored run, such as `momus replay raft-7 --store runs`. */
-export function ofRun(
+export function commandForRun(
   command: string,
   { momus, run, store }: Pick<Place, 'momus' | 'store'> & { readonly run: string },
 ): string {

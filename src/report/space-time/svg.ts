@@ -1,5 +1,5 @@
 import { jsonOf } from '../../../histories/plain-value.ts';
-import { faultCalled } from '../../core/faults/kinds.ts';
+import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { Endpoint, Sent } from '../../core/world/happening.ts';
 import { xmlText } from '../formats/xml.ts';
 import { cut } from '../layout.ts';
@@ -34,7 +34,7 @@ const DOWN = { killed: '#ffd8d3', paused: '#e6e8eb' } as const;
  */
 export function spaceTimeSvg(scene: Scene, title: string): string {
   const headerFaults = scene.faults.filter(
-    ({ kind, node }) => node === undefined || !faultCalled(kind)?.process,
+    ({ kind, node }) => node === undefined || !findFaultDeclaration(kind)?.process,
   );
   const rows = headerFaults.slice(0, MAX_FAULT_ROWS);
   const top = 44 + rows.length * FAULT_ROW;
@@ -111,7 +111,7 @@ function downtimeBox(
   x: TimeAxis,
   y: (lane: Endpoint) => number,
 ): string {
-  const state = faultCalled(kind)?.process;
+  const state = findFaultDeclaration(kind)?.process;
   if (node === undefined || !state || !lanes.includes(node)) return '';
   const [from, to] = [x(begin), x(end)];
   return `<rect x="${round(from)}" y="${round(y(node) - LANE / 2 + 4)}" width="${round(Math.max(3, to - from))}" height="${LANE - 8}" fill="${DOWN[state]}"><title>${xmlText(about)}</title></rect>`;

@@ -1,6 +1,6 @@
 import { list } from '../../../checkers/history/describe.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
-import { faultCalled } from '../../core/faults/kinds.ts';
+import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import { inSeconds, type Nanos } from '../../core/world/nanos.ts';
 import type { LostWrite } from '../lost-write.ts';
 import { type Copy, crashes, fileOf, type InjectedFault, type Observations } from './observations.ts';
@@ -56,7 +56,7 @@ function byFault(gone: readonly Copy[], lost: LostWrite, observations: Observati
     last,
     (fault) =>
       fault.kind.startsWith('disk/') &&
-      faultCalled(fault.kind) !== undefined &&
+      findFaultDeclaration(fault.kind) !== undefined &&
       'node' in fault &&
       fault.node === node &&
       fault.kind !== 'disk/slow',
@@ -177,5 +177,5 @@ const FAULT_NOUNS: Readonly<Record<string, string>> = {
 function faultText(injected: InjectedFault | undefined, time: Nanos): string {
   if (injected === undefined) return `a fault at ${inSeconds(time)}`;
   const { kind } = injected.fault;
-  return `the ${FAULT_NOUNS[kind] ?? faultCalled(kind)?.label ?? kind} at ${inSeconds(injected.time)}`;
+  return `the ${FAULT_NOUNS[kind] ?? findFaultDeclaration(kind)?.label ?? kind} at ${inSeconds(injected.time)}`;
 }

@@ -5,7 +5,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Logs } from '../../store/run-folder.ts';
-import type { Seen } from '../explore/seen.ts';
+import type { RunCoverage } from '../explore/seen.ts';
 import type { Cause } from './findings/causes.ts';
 
 /**
@@ -27,7 +27,7 @@ export interface Chunk {
 }
 
 /** A run as a line of the campaign's index. */
-export interface RunLine extends Evidence {
+export interface RunSummary extends Evidence {
   /** The cell's ID. Together with the trial number (or else the seed), it identifies the run. */
   readonly cell: string;
   readonly seed: Seed;
@@ -50,18 +50,18 @@ export interface RunLine extends Evidence {
   /** The run's ID in the store, if it was stored. */
   readonly run?: string | undefined;
   /** The rare coverage features of a trial, from which later trials can branch. */
-  readonly seen?: Seen | undefined;
+  readonly seen?: RunCoverage | undefined;
 }
 
 /** Whether `a` is cheaper to replay than `b`. Ties are broken by name, so that the result does not depend on completion order. */
-export function isSmaller(a: RunLine, b: RunLine): boolean {
+export function isSmaller(a: RunSummary, b: RunSummary): boolean {
   if (a.events !== b.events) return a.events < b.events;
   return `${a.cell} ${a.seed} ${a.trial}` < `${b.cell} ${b.seed} ${b.trial}`;
 }
 
 /** A run's result, as an executor returns it to the campaign. Plain JSON data. */
 export interface RunReport {
-  readonly line: RunLine;
+  readonly line: RunSummary;
   /** The outcome and history, if the run did not pass. */
   readonly whole?: WholeRun | undefined;
   /** The fault sites that it reached, if a nemesis watched them. */

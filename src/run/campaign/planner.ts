@@ -3,7 +3,7 @@ import { positionOf, type SeedPlan, seedAt, seedCount } from '../../core/spec/ca
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { Trials } from '../explore/trials.ts';
-import type { Chunk, RunLine } from './chunk.ts';
+import type { Chunk, RunSummary } from './chunk.ts';
 import { Positions } from './positions.ts';
 
 /** Time that a chunk should take, ms: long enough that its transport doesn't count, short enough to share the work well. */
@@ -80,7 +80,7 @@ export class Planner {
    * Counts a run that is over, and returns the line to store; undefined if the run is no part of the campaign, or was counted before.
    * `isRepeat`: it showed only findings that were seen before.
    */
-  note(line: RunLine, took?: number, isRepeat = false): RunLine | undefined {
+  note(line: RunSummary, took?: number, isRepeat = false): RunSummary | undefined {
     const state = this.byId.get(line.cell);
     const position = state && positionIn(state, line);
     if (state === undefined || position === undefined || !state.done.add(position)) return undefined;
@@ -218,7 +218,7 @@ function* seedsOf(seeds: SeedPlan): Generator<Seed, never> {
 }
 
 /** The position of a run in its cell; undefined if it has none. */
-function positionIn({ cell, trials, count }: CellState, { seed, trial }: RunLine): number | undefined {
+function positionIn({ cell, trials, count }: CellState, { seed, trial }: RunSummary): number | undefined {
   if (trials === undefined) return positionOf(cell.seeds, seed);
   const isPart = trial !== undefined && trial <= count && trials.isOf(trial - 1, seed);
   return isPart ? trial - 1 : undefined;

@@ -9,7 +9,7 @@ import type { Store } from '../../store/store.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { historyOf } from '../shrink/shrink-run.ts';
 import { buildIdWith } from './build.ts';
-import type { Chunk, Executor, RunLine, RunReport, WholeRun } from './chunk.ts';
+import type { Chunk, Executor, RunReport, RunSummary, WholeRun } from './chunk.ts';
 import { Announcer } from './findings/announcer.ts';
 import { causesOf, subjectOf, systemOf } from './findings/causes.ts';
 import type { Finding, Reduction } from './findings/findings.ts';
@@ -21,7 +21,7 @@ import { SiteTables } from './site-tables.ts';
 import { Tally } from './tally.ts';
 
 /** A line of the campaign's index. `at` is when the run ended, in ms since the campaign began. */
-type IndexLine = RunLine & { readonly at: number };
+type IndexLine = RunSummary & { readonly at: number };
 
 /** How often the time limit is checked between run completions, in ms. */
 const TIME_CHECK_INTERVAL = 200;
@@ -301,7 +301,7 @@ export class CampaignRun {
     return lines.flatMap((line) => this.count(line));
   }
 
-  private withCauses(report: RunReport): RunLine {
+  private withCauses(report: RunReport): RunSummary {
     const { whole } = report;
     const line = this.isGeneral ? withAllKinds(report) : report.line;
     const cell = this.cells.get(line.cell);
@@ -311,11 +311,11 @@ export class CampaignRun {
   }
 
   /** Queues a run for reduction, unless the campaign expects failures (seeded bugs). */
-  private offer(line: RunLine, whole?: WholeRun): void {
+  private offer(line: RunSummary, whole?: WholeRun): void {
     if (this.campaign.expect === 'valid') this.reducer.offer(line, this.cells.get(line.cell)!, whole);
   }
 
-  private note(line: RunLine, took?: number): RunLine | undefined {
+  private note(line: RunSummary, took?: number): RunSummary | undefined {
     return this.planner.note(line, took, this.tally.findings.areRepeated(line.causes ?? []));
   }
 
@@ -331,7 +331,7 @@ export class CampaignRun {
     return changed && line.valid === 'crashed' ? this.store.keepSpec(spec) : undefined;
   }
 
-  private count({ seen: _, ...line }: RunLine): Finding[] {
+  private count({ seen: _, ...line }: RunSummary): Finding[] {
     return this.tally.add(line);
   }
 

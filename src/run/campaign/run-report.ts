@@ -4,7 +4,7 @@ import { reasonCodeOf } from '../../../checkers/compose.ts';
 import { evidenceOf } from '../../core/spec/blind-spots.ts';
 import { StoreError } from '../../store/store-error.ts';
 import type { JudgedRun, RunResult } from '../pool/run-task.ts';
-import type { Chunk, RunLine, RunReport } from './chunk.ts';
+import type { Chunk, RunReport, RunSummary } from './chunk.ts';
 import { violationsOf } from './findings/symptoms.ts';
 
 /** Identifies the cell and trial that a run belongs to. */
@@ -27,7 +27,7 @@ export function reportsOf(chunk: Origin, results: readonly RunResult[]): RunRepo
 }
 
 /** Builds the index line of a run that crashed without a verdict. */
-export function crashLine({ cell, trial }: Origin, seed: RunLine['seed'], error: string): RunLine {
+export function crashLine({ cell, trial }: Origin, seed: RunSummary['seed'], error: string): RunSummary {
   const kinds = [error.split('\n')[0]!];
   return { cell, seed, trial, valid: 'crashed', operations: 0, faults: 0, events: 0, nanos: 0, kinds };
 }
@@ -38,7 +38,7 @@ function judgedReport(
 ): RunReport {
   const { valid, fingerprint, counts } = outcome;
   const evidence = evidenceOf(outcome.verdicts);
-  const line: RunLine = {
+  const line: RunSummary = {
     cell,
     seed,
     trial,
@@ -62,7 +62,7 @@ function judgedReport(
 }
 
 /** Returns a run's line with all of its anomaly kinds, so that a frequent bug does not hide a rare bug. */
-export function withAllKinds({ line, whole }: RunReport): RunLine {
+export function withAllKinds({ line, whole }: RunReport): RunSummary {
   if (line.valid !== false || whole === undefined) return line;
   const kinds = whole.outcome.verdicts.flatMap(violationsOf).map(({ kind }) => kind);
   return kinds.length === 0 ? line : { ...line, kinds: [...new Set(kinds)] };

@@ -1,7 +1,7 @@
 import { BlindSpots } from '../../core/spec/blind-spots.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { RunLine } from './chunk.ts';
-import { type Finding, Findings, plainCauses } from './findings/findings.ts';
+import type { RunSummary } from './chunk.ts';
+import { causesFromSummary, type Finding, Findings } from './findings/findings.ts';
 import type { KnownFinding } from './findings/known-findings.ts';
 
 /** Numbers of runs, by result. */
@@ -13,10 +13,13 @@ export interface Counts {
   crashed: number;
 }
 
-/** Counts of one cell, with the number of runs for each kind of failure. */
+/**
+ * The counts of one cell, with the number of runs for each kind of failure. A cell is one test in the campaign's matrix, which runs
+ * under many seeds.
+ */
 export interface CellCounts extends Counts {
   readonly kinds: Map<string, number>;
-  readonly blindSpots: BlindSpots<RunLine>;
+  readonly blindSpots: BlindSpots<RunSummary>;
 }
 
 /** The results of a campaign so far. Memory grows with the number of cells and failure kinds, but not with the number of runs. */
@@ -24,15 +27,23 @@ export class Tally {
   readonly total = { ...noCounts(), operations: 0, faults: 0, nanos: 0 };
   /** By cell id. */
   readonly cells = new Map<string, CellCounts>();
-  /** Blind spots of single runs, aggregated over all cells. Unreached goals are tracked per cell instead. */
-  readonly blindSpots = new BlindSpots<RunLine>();
+  /**
+   * The blind spots of all runs. A blind spot is a warning that a run checked less than it appears to. Warnings about goals that no
+   * run reached, such as a `sometimes` condition, apply to one test and are therefore kept in `CellCounts`.
+   */
+  readonly blindSpots = new BlindSpots<RunSummary>();
   readonly findings: Findings;
   private readonly specs: ReadonlyMap<string, TestSpec>;
-  private readonly isGeneral: boolean;
+  /** Whether the campaign generates a random test for each run. Each anomaly kind then counts as a separate cause. */
+  private readonly isGeneralCampaign: boolean;
 
   /** `specs` maps each cell ID to its test. */
-  constructor(specs: ReadonlyMap<string, TestSpec>, isGeneral = false, known?: readonly KnownFinding[]) {
-    this.isGeneral = isGeneral;
+  constructor(
+    specs: ReadonlyMap<string, TestSpec>,
+    isGeneralCampaign = false,
+    known?: readonly KnownFinding[],
+  ) {
+    this.isGeneralCampaign = isGeneralCampaign;
     this.specs = specs;
     this.findings = new Findings(known);
     for (const id of specs.keys())
@@ -45,7 +56,7 @@ export class Tally {
   }
 
   /** Counts a run; returns the findings that it is the first to show. */
-  add(line: RunLine): Finding[] {
+  add(line: RunSummary): Finding[] {
     const { total } = this;
     count(total, line);
     const cell = this.cells.get(line.cell)!;
@@ -59,7 +70,11 @@ export class Tally {
     this.blindSpots.add({ doubts: line.doubts, names: line.names, limits: line.limits }, line);
     if (line.valid === true) return [];
     const spec = this.specs.get(line.cell)!;
-    return this.findings.add(line, spec, line.causes ?? plainCauses(line, spec, this.isGeneral));
+    return this.findings.add(
+      line,
+      spec,
+      line.causes ?? causesFromSummary(line, spec, this.isGeneralCampaign),
+    );
   }
 }
 
@@ -72,7 +87,7 @@ function noCounts(): Counts {
   return { runs: 0, valid: 0, invalid: 0, unknown: 0, crashed: 0 };
 }
 
-function count(counts: Counts, { valid }: RunLine): void {
+function count(counts: Counts, { valid }: RunSummary): void {
   counts.runs++;
   counts[valid === true ? 'valid' : valid === false ? 'invalid' : valid]++;
 }

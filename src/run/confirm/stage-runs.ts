@@ -2,7 +2,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { JudgedRun } from '../pool/run-task.ts';
-import { type Failure, isLike, performOne } from '../shrink/shrink-run.ts';
+import { type Failure, matchesFailure, performOne } from '../shrink/shrink-run.ts';
 
 /** How often a violation found in virtual time reproduced in real time. */
 export interface StagedRuns {
@@ -53,6 +53,6 @@ function reasonOf({ outcome }: JudgedRun): string | undefined {
 function reproduces({ outcome }: JudgedRun, failure: Failure): boolean {
   return outcome.verdicts.some(
     ({ checker, anomalies }) =>
-      checker === failure.checker && anomalies.some((anomaly) => isLike(failure, anomaly)),
+      checker === failure.checker && anomalies.some((anomaly) => matchesFailure(failure, anomaly)),
   );
 }

@@ -2,9 +2,9 @@ import type { History } from '../../../histories/history.ts';
 import { OperationCounts } from '../../core/function-test/run/operation-counts.ts';
 import type { Moment, ScriptedFault } from '../../core/spec/script.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
-import { usualTimeLimit } from '../../core/world/function-tests.ts';
+import { defaultTimeLimit } from '../../core/world/function-tests.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import type { Performed } from '../judging/judge.ts';
+import type { UnjudgedRun } from '../judging/judge.ts';
 import { scriptOf } from '../perform/script-of.ts';
 
 /** The world in which a virtual-time run is repeated in real time: real processes on this Linux machine. */
@@ -13,7 +13,7 @@ export const STAGE = 'linux';
 /** Converts a virtual-time run into a real-time spec with the same operations. Each fault keeps its position among them. */
 export function stagedSpec(
   virtual: TestSpec,
-  { history, faults = [], faultsBegan = [] }: Pick<Performed, 'history' | 'faults' | 'faultsBegan'>,
+  { history, faults = [], faultsBegan = [] }: Pick<UnjudgedRun, 'history' | 'faults' | 'faultsBegan'>,
 ): TestSpec {
   const { traced, branch, steering, switches, schedule, cores, ...spec } = virtual;
   const { steady: _, ...baseScript } = spec.script ?? { faults: [] };
@@ -21,7 +21,9 @@ export function stagedSpec(
     ? { ...baseScript, faults: anchorFaults(faults, faultsBegan, history) }
     : scriptOf(history, spec);
   const limit =
-    isFunctionTest(spec) && spec.timeLimit === usualTimeLimit('sim') ? usualTimeLimit(STAGE) : spec.timeLimit;
+    isFunctionTest(spec) && spec.timeLimit === defaultTimeLimit('sim')
+      ? defaultTimeLimit(STAGE)
+      : spec.timeLimit;
   // Real time has no events to trigger on, and the script supplies the faults anyway.
   const nemeses = spec.nemeses.map(({ name, parameters: { on: _, ...parameters } }) => ({
     name,

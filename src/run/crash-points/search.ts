@@ -16,7 +16,7 @@ import {
 } from './plan.ts';
 
 /** The default limit on the number of crash states that a search tries. */
-export const USUAL_LIMIT = 1_000;
+export const DEFAULT_STATE_LIMIT = 1_000;
 
 /** A run of the search. */
 export interface Trial {

@@ -1,6 +1,6 @@
-import { blindSpot, listing } from '../../../checkers/blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../../../checkers/blind-spot.ts';
 import type { Verdict } from '../../../checkers/checker.ts';
-import { inPrint } from '../../../checkers/compose.ts';
+import { escapeVerdict } from '../../../checkers/compose.ts';
 import { formatTime } from '../../../checkers/history/describe.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE } from '../../../histories/op.ts';
@@ -20,7 +20,7 @@ export function verdictOf(search: SearchResult<Trial>, history?: History): Verdi
   const { points, states, results, failure, reached } = search;
   const counts = { points: points.length, states, ...results };
   const verdict = (more: Pick<Verdict, 'valid'> & Partial<Verdict>) =>
-    inPrint({ checker: CRASH_POINTS, anomalies: [], counts, vacuous: [], ...more });
+    escapeVerdict({ checker: CRASH_POINTS, anomalies: [], counts, vacuous: [], ...more });
   if (failure !== undefined) {
     const { point, spec, trial } = failure;
     const valid = trial?.outcome.valid === false ? false : 'unknown';
@@ -58,7 +58,7 @@ export function verdictOf(search: SearchResult<Trial>, history?: History): Verdi
   return verdict({
     valid: true,
     notes: [`${vacuous.length === 0 ? fullSummary : partialSummary} (${where})`],
-    ...listing(vacuous.map((gap) => blindSpot('untried-crash-points', gap))),
+    ...blindSpotVerdictFields(vacuous.map((gap) => blindSpot('untried-crash-points', gap))),
     reached,
   });
 }

@@ -2,7 +2,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream, Seed } from '../../core/world/random.ts';
 import { RareMoments } from './rare-moments.ts';
-import type { Seen } from './seen.ts';
+import type { RunCoverage } from './seen.ts';
 import { branched, type ExploredTest, type SteeredSpec, steered } from './tactics.ts';
 
 /**
@@ -62,7 +62,7 @@ export class Explorer {
   }
 
   /** Records the coverage of a run. */
-  note(run: SteeredSpec, seen: Seen): void {
+  note(run: SteeredSpec, seen: RunCoverage): void {
     const isNew = this.moments.note(run, seen) > 0;
     const kind = run.steering.branches.length === 0 ? 'seeds' : 'branches';
     this.stale[kind] = isNew ? 0 : this.stale[kind] + 1;

@@ -1,6 +1,6 @@
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
-import { isGoal, packed, type Seen, unpacked } from './seen.ts';
+import { isGoal, packed, type RunCoverage, unpacked } from './seen.ts';
 import { canBranchAt, type SteeredSpec } from './tactics.ts';
 
 /** A feature is rare if at most this many runs have covered it. */
@@ -42,12 +42,12 @@ export class RareMoments {
   }
 
   /** Removes the features that are no longer rare from a run's coverage. This does not change the effect of `note`. */
-  withoutFrequent(seen: Seen): Seen {
+  withoutFrequent(seen: RunCoverage): RunCoverage {
     return packed(new Map(unpacked(seen).filter(([feature]) => this.countOf(feature) <= MAX_RARE_COUNT)));
   }
 
   /** Counts the features of a run; returns how many of them are new. */
-  note(run: SteeredSpec, seen: Seen): number {
+  note(run: SteeredSpec, seen: RunCoverage): number {
     const before = this.counts.size;
     for (const [feature, time] of unpacked(seen)) {
       const count = this.countOf(feature) + 1;

@@ -1,14 +1,14 @@
-import { PROMISE, type Said } from '../../../checkers/any-run/promises.ts';
+import { INVARIANT_EVENT, type InvariantRecord } from '../../../checkers/any-run/promises.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE } from '../../../histories/op.ts';
 import { coverageOf, type Moments } from '../../core/coverage/coverage.ts';
 import { mix, nameHash, textHash } from '../../core/coverage/feature-hash.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
-import type { Performed } from '../judging/judge.ts';
+import type { UnjudgedRun } from '../judging/judge.ts';
 
 /** The coverage of a run. Plain JSON data, and small, since a campaign stores it for each run. */
-export interface Seen {
+export interface RunCoverage {
   /** The features that the run covered, as base64-encoded 32-bit integers. */
   readonly features: string;
   /** The millisecond in which each feature first occurred, encoded like `features`. */
@@ -21,7 +21,7 @@ export function isGoal(feature: number): boolean {
 }
 
 /** Collects the coverage of a steered run from its world and its history. Returns undefined if the run is not steered. */
-export function seenIn({ moments, history }: Performed, { steering }: TestSpec): Seen | undefined {
+export function seenIn({ moments, history }: UnjudgedRun, { steering }: TestSpec): RunCoverage | undefined {
   const coverage = coverageOf(steering);
   if (coverage === undefined) return undefined;
   for (const [feature, time] of moments ?? []) coverage.note(feature & ~1, time);
@@ -35,7 +35,12 @@ export function seenIn({ moments, history }: Performed, { steering }: TestSpec):
 /** Hashes an event into a feature: an operation's function, outcome and error, or the result of a `sometimes` assertion. */
 function featureOf(history: History, i: number): number {
   const f = history.fName(i);
-  const { promise, name = '', held, closeness } = (f === PROMISE ? history.value(i) : {}) as Partial<Said>;
+  const {
+    promise,
+    name = '',
+    held,
+    closeness,
+  } = (f === INVARIANT_EVENT ? history.value(i) : {}) as Partial<InvariantRecord>;
   if (promise === 'sometimes') {
     // Hash the whole name, including digits, so that numbered names are separate goals.
     const goalHash = [...`${name} ${held} ${closeness}`].reduce(
@@ -51,7 +56,7 @@ function featureOf(history: History, i: number): number {
 /** The largest time that fits in a signed 32-bit integer (about 24 days). */
 const MAX_MILLISECONDS = 2 ** 31 - 1;
 
-export function packed(moments: Moments): Seen {
+export function packed(moments: Moments): RunCoverage {
   const times = [...moments.values()].map((time) =>
     Math.min(MAX_MILLISECONDS, Math.floor(time / MILLISECOND)),
   );
@@ -59,7 +64,7 @@ export function packed(moments: Moments): Seen {
 }
 
 /** Decodes coverage into features and their times, which are rounded down to milliseconds. */
-export function unpacked({ features, times }: Seen): [feature: number, time: Nanos][] {
+export function unpacked({ features, times }: RunCoverage): [feature: number, time: Nanos][] {
   const milliseconds = decode(times);
   return Array.from(decode(features), (feature, i) => [feature, (milliseconds[i] ?? 0) * MILLISECOND]);
 }

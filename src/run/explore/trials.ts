@@ -1,7 +1,7 @@
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { randomOf, type Seed } from '../../core/world/random.ts';
 import { Explorer } from './explorer.ts';
-import type { Seen } from './seen.ts';
+import type { RunCoverage } from './seen.ts';
 import type { ExploredTest } from './tactics.ts';
 
 /**
@@ -19,7 +19,7 @@ export class Trials {
   private readonly explorer: Explorer;
   private readonly specs: TestSpec[] = [];
   /** Coverage of the finished trials of this round. */
-  private readonly seen = new Map<number, Seen | undefined>();
+  private readonly seen = new Map<number, RunCoverage | undefined>();
   private begin = 0;
 
   /** `seeds` must supply up to `runs` new seeds. The test's own seed determines all other choices. */
@@ -49,7 +49,7 @@ export class Trials {
   }
 
   /** Records the coverage of a trial. Returns its rare features, which are all that needs to be stored. */
-  note(trial: number, seen: Seen | undefined): Seen | undefined {
+  note(trial: number, seen: RunCoverage | undefined): RunCoverage | undefined {
     const rare = seen && this.explorer.moments.withoutFrequent(seen);
     this.seen.set(trial, rare);
     if (this.begin + this.seen.size === this.end) this.endRound();

@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { sendToParent } from '../../worlds/hosts/worker-process/conversation.ts';
 import { setBeforeCode } from '../../worlds/node/process/current-process.ts';
 import { internals } from '../../worlds/node/realm/internals.ts';
-import type { AtHalt, HaltedRun } from '../../worlds/sim/moments/halt.ts';
+import type { HaltCallback, HaltedRun } from '../../worlds/sim/moments/halt.ts';
 import {
   INSPECTED_RUN,
   type InspectedRun,
@@ -17,7 +17,7 @@ import {
 let server: Worker | undefined;
 
 /** Waits for a debugger, then stops at a breakpoint or the next user function. The run must have its own process. */
-export const atHalt: AtHalt = async (run, inspection) => {
+export const atHalt: HaltCallback = async (run, inspection) => {
   const inspected = inspectedRun(run);
   Object.assign(globalThis, { [Symbol.for(INSPECTED_RUN)]: inspected });
   // The server already exists if the run was restarted.

@@ -2,7 +2,7 @@ import { Session } from 'node:inspector';
 import type { WebSocket } from 'ws';
 import { inSeconds } from '../../core/world/nanos.ts';
 import type { FirstStop } from './first-stop.ts';
-import { KnownScripts, NOT_OF_USER } from './known-scripts.ts';
+import { KnownScripts, NON_USER_SCRIPTS } from './known-scripts.ts';
 import { INSPECTED_RUN, type InspectedRun, type Position } from './messages.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each protocol method has its own parameters
@@ -15,7 +15,7 @@ interface Message {
   readonly params?: Parameters;
 }
 
-/** The first stop is never in code under this path. */
+/** The first stop (the automatic pause in the user's code after a debugger attaches) is never in code under this path. */
 const PACKAGES = '/node_modules/';
 
 /**
@@ -30,7 +30,7 @@ const RESUMING = /^Debugger\.(resume|step|continue|restartFrame)/;
 /** Pause reasons that mean a step or the first stop, as opposed to an event in the program. */
 const STEPS = /^(other|step|ambiguous|Break on start)$/;
 
-/** Ids of breakpoints at the start of a file. VS Code sets these to load a file before it runs, and resumes by itself. */
+/** Ids of breakpoints at the start of a file. VS Code sets these to read a file's source map before the file runs, then resumes. */
 const AT_FILE_START = /^\d+:0:0:/;
 
 /** Delay before a pause is shown in the console, in ms. Editors resume from some pauses automatically. */
@@ -78,7 +78,7 @@ export class DebuggerSession {
       return;
     }
     if (method.startsWith('Debugger.setBreakpoint')) this.hasBreakpoints = true;
-    // A pause clears V8's pending first stop, so turn the resume into a step.
+    // V8 forgets the request for the first stop whenever it pauses for another reason. Stepping instead of resuming makes it pause again.
     const mustStep = this.isPaused && this.firstStop.isAwaited && method === 'Debugger.resume';
     if (RESUMING.test(method)) this.leavePause();
     this.run.post(mustStep ? 'Debugger.stepInto' : method, params, (error, result) => {
@@ -129,7 +129,7 @@ export class DebuggerSession {
         ...params,
         ...(isFirst && isStep && { reason: 'other' }),
         callFrames: this.scripts.withoutMomus(callFrames),
-        ...(asyncStackTrace && { asyncStackTrace: this.scripts.withoutMomusIn(asyncStackTrace) }),
+        ...(asyncStackTrace && { asyncStackTrace: this.scripts.withoutMomusFrames(asyncStackTrace) }),
       };
       this.send({ method: 'Debugger.paused', params: filtered });
     });
@@ -168,7 +168,7 @@ export class DebuggerSession {
   private updateBlackbox(): void {
     const packages = this.firstStop.isAwaited ? [PACKAGES] : [];
     this.run.post('Debugger.setBlackboxPatterns', {
-      patterns: [...NOT_OF_USER, ...this.skipPatterns, ...packages],
+      patterns: [...NON_USER_SCRIPTS, ...this.skipPatterns, ...packages],
     });
   }
 

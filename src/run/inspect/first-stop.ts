@@ -1,6 +1,6 @@
 import type { Inspection, Position } from './messages.ts';
 
-/** Decides whether, and where, a run makes its first stop once a debugger resumes it. */
+/** Decides whether and where a run makes its first stop: the automatic pause in the user's code after a debugger attaches. */
 export class FirstStop {
   /** Whether the first stop is still pending. */
   isAwaited = false;

@@ -2,7 +2,7 @@
 const MOMUS = `^${new URL('../../../', import.meta.url).href.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}(?!src/systems/)`;
 
 /** URL patterns that steps skip: Momus, the code it evaluates in realms, Node's library, VS Code's expressions and compilers. */
-export const NOT_OF_USER = [
+export const NON_USER_SCRIPTS = [
   MOMUS,
   '^evalmachine\\.<anonymous>$',
   '^node:',
@@ -10,8 +10,8 @@ export const NOT_OF_USER = [
   '/node_modules/(esbuild|tsx|typescript)/',
 ] as const;
 
-const HIDDEN = new RegExp(NOT_OF_USER.slice(0, 2).join('|'));
-const NON_USER = new RegExp(NOT_OF_USER.join('|'));
+const HIDDEN = new RegExp(NON_USER_SCRIPTS.slice(0, 2).join('|'));
+const NON_USER = new RegExp(NON_USER_SCRIPTS.join('|'));
 
 export interface Script {
   readonly scriptId: string;
@@ -66,11 +66,11 @@ export class KnownScripts {
   }
 
   /** Removes Momus's frames from an async stack trace and its parents. */
-  withoutMomusIn({ callFrames, parent, ...rest }: StackTrace): StackTrace {
+  withoutMomusFrames({ callFrames, parent, ...rest }: StackTrace): StackTrace {
     return {
       ...rest,
       callFrames: this.withoutMomus(callFrames),
-      ...(parent && { parent: this.withoutMomusIn(parent) }),
+      ...(parent && { parent: this.withoutMomusFrames(parent) }),
     };
   }
 

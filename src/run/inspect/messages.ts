@@ -23,11 +23,11 @@ export interface ServerTask {
 }
 
 /** A status update for the command that started the run. `stopped` means that the first stop was reached. */
-export type InspectionNews = { readonly listening: string } | 'attached' | 'detached' | 'stopped';
+export type InspectionStatus = { readonly listening: string } | 'attached' | 'detached' | 'stopped';
 
 /** A message from the debugger server's thread to the run's thread. */
 export type ServerMessage =
-  | { readonly news: InspectionNews }
+  | { readonly news: InspectionStatus }
   /** Reason why no debugger can connect. */
   | { readonly refused: string }
   /** A debugger resumed the run. If `stops`, the run stops at the next user function. */

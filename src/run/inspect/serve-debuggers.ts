@@ -7,7 +7,7 @@ import { WebSocketServer } from 'ws';
 import { EVENTS } from '../../core/determinism/thread-state.ts';
 import { DebuggerSession } from './debugger-session.ts';
 import { FirstStop } from './first-stop.ts';
-import type { InspectionNews, ServerMessage, ServerTask } from './messages.ts';
+import type { InspectionStatus, ServerMessage, ServerTask } from './messages.ts';
 
 const { inspection, signs } = workerData as ServerTask;
 const { host, port, title, url } = inspection;
@@ -17,7 +17,7 @@ const id = randomUUID();
 setInterval(() => Atomics.add(signs, EVENTS, 1), 1_000);
 
 const send = (message: ServerMessage) => parentPort!.postMessage(message);
-const report = (news: InspectionNews) => send({ news });
+const report = (news: InspectionStatus) => send({ news });
 
 const firstStop = new FirstStop(
   inspection,

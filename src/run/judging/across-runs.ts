@@ -1,4 +1,4 @@
-import { BlindSpots, doubtsOf, evidenceOf, strictVerdicts } from '../../core/spec/blind-spots.ts';
+import { BlindSpots, evidenceOf, runBlindSpots, strictVerdicts } from '../../core/spec/blind-spots.ts';
 import { blindSpotFields, judgedWith } from '../../report/record/judged.ts';
 import type { RunResult } from '../pool/run-task.ts';
 
@@ -14,7 +14,7 @@ export function acrossRuns(results: readonly RunResult[]): RunResult[] {
   return results.map((result) => {
     if (result.state !== 'judged' || result.outcome.valid === false) return result;
     const { outcome, judged } = result;
-    const fields = blindSpotFields([...doubtsOf(outcome.verdicts), ...unreached]);
+    const fields = blindSpotFields([...runBlindSpots(outcome.verdicts), ...unreached]);
     if (!outcome.spec.strict || outcome.valid !== true || unreached.length === 0)
       return { ...result, judged: { ...judged, ...fields } };
     const verdicts = [...outcome.verdicts, ...strictVerdicts(unreached, outcome.spec.accept)];

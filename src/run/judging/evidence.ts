@@ -1,7 +1,7 @@
 import { idleNemeses } from '../../../checkers/any-run/idle-nemeses.ts';
 import { maintenanceReached } from '../../../checkers/any-run/maintenance.ts';
 import { scopeOf, uncheckedOperations } from '../../../checkers/any-run/unchecked.ts';
-import { listing } from '../../../checkers/blind-spot.ts';
+import { blindSpotVerdictFields } from '../../../checkers/blind-spot.ts';
 import type { Checker } from '../../../checkers/checker.ts';
 import { healingOf } from '../../../checkers/history/final-reads.ts';
 import type { History } from '../../../histories/history.ts';
@@ -28,7 +28,7 @@ export function evidence({ spec, nemeses, servers }: SystemTest, checkers: reado
       const spots = [...uncheckedOperations(history, scopes), ...idleNemeses(history, declared)];
       const reached = servers ? maintenanceReached(history, retries) : {};
       const goals = Object.keys(reached).map((text) => [text, 'unreached:maintenance']);
-      const { vacuous, names } = listing(spots);
+      const { vacuous, names } = blindSpotVerdictFields(spots);
       return {
         checker: 'evidence',
         valid: true,

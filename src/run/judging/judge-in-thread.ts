@@ -4,7 +4,7 @@ import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { CHECKS_FOR } from '../../core/watchdog/standstill.ts';
 import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { runInThread, withoutVerdict } from '../pool/run-in-thread.ts';
-import { checkersOf, judge, outcomeOf, type Performed } from './judge.ts';
+import { checkersOf, judge, outcomeOf, type UnjudgedRun } from './judge.ts';
 import type { JudgeMessage, JudgeTask } from './judge-task.ts';
 
 const THREAD = new URL('./judge-thread.js', import.meta.url);
@@ -13,7 +13,7 @@ const THREAD = new URL('./judge-thread.js', import.meta.url);
  * Like `judge`, but in a worker thread. If a checker runs out of memory or otherwise ends the thread, its verdict is
  * `unknown` and the remaining checkers run in a new thread. Rejects if the thread cannot start.
  */
-export async function judgeInThread(resolved: ResolvedSpec, performed: Performed): Promise<Outcome> {
+export async function judgeInThread(resolved: ResolvedSpec, performed: UnjudgedRun): Promise<Outcome> {
   // A function test's checkers have already run in its own process, and the remaining ones need very little memory.
   if (resolved.kind === 'function') return judge(resolved, performed);
   const { columns, length } = performed.history;
@@ -39,7 +39,7 @@ export async function runJudgedInThread(
   resolved: ResolvedSpec,
   listeners: PerformListeners = {},
 ): Promise<
-  Pick<Performed, 'history' | 'faults' | 'faultsBegan' | 'readyAt' | 'isFromSnapshot'> & {
+  Pick<UnjudgedRun, 'history' | 'faults' | 'faultsBegan' | 'readyAt' | 'isFromSnapshot'> & {
     readonly outcome: Outcome;
   }
 > {

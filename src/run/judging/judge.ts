@@ -34,7 +34,7 @@ import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
 import { withResultShapeCheck } from './wrong-results.ts';
 
 /** Results of a run that is not yet judged. */
-export interface Performed {
+export interface UnjudgedRun {
   readonly history: History;
   /** Activity of the world: events, messages, simulated time ... */
   readonly counts: Readonly<Record<string, number>>;
@@ -78,7 +78,7 @@ export interface Performed {
 }
 
 /** Judges a run by its checkers, in this thread. */
-export function judge(resolved: ResolvedSpec, performed: Performed): Outcome {
+export function judge(resolved: ResolvedSpec, performed: UnjudgedRun): Outcome {
   if (resolved.kind === 'function') return judgeFunctionTest(resolved.spec, performed);
   const verdicts = runCheckers(checkersOf(resolved), performed.history, { budget: DEFAULT_BUDGET });
   return outcomeOf(resolved, performed, verdicts);
@@ -117,7 +117,7 @@ const CRASH_LOOP =
 /** Combines the checkers' verdicts and the run's metadata into its outcome. */
 export function outcomeOf(
   resolved: SystemTest,
-  { history, counts, endedBy, images, ledger = [], hints, files }: Performed,
+  { history, counts, endedBy, images, ledger = [], hints, files }: UnjudgedRun,
   checked: readonly Verdict[],
 ): Outcome {
   const { workload, workloadOptions, spec } = resolved;

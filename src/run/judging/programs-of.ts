@@ -6,7 +6,7 @@ import { firstCommands, nodeScript } from '../../core/world/node-script.ts';
 import type { FileHashes, UsedProgram } from '../../core/world/used-program.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { describePrograms } from '../../worlds/local/programs/describe-program.ts';
-import { commandsWith, placeOf } from '../../worlds/local/programs/required.ts';
+import { commandsWith, locateBinary } from '../../worlds/local/programs/required.ts';
 import { hashesOf } from '../../worlds/servers/run-inputs.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
 import { importedFiles } from '../user-files/import-own.ts';
@@ -28,7 +28,7 @@ export function usedProgramsOf({ spec, system, systemParameters }: SystemTest): 
       if (path && isAbsolute(path)) versions.set(path, undefined);
   }
   for (const required of spec.world === 'sim' ? [] : requires) {
-    const path = placeOf(required);
+    const path = locateBinary(required);
     if (path !== null) versions.set(path, versionOf(required));
   }
   return describePrograms(versions);

@@ -4,12 +4,12 @@ import { NEMESIS } from '../../../histories/op.ts';
 import { reportsFailedStart } from '../../../histories/recorded-texts.ts';
 import {
   ALL_HOSTS,
-  isOfDisks,
+  isDiskSabotage,
   type Sabotage,
   type SabotageLog,
 } from '../../core/faults/sabotage/sabotage.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
-import type { Performed } from '../judging/judge.ts';
+import type { UnjudgedRun } from '../judging/judge.ts';
 import { explainSurvival } from './survival.ts';
 
 /** The possible statuses of a mutant, most informative first. Across seeds, the earliest in this list is reported. */
@@ -32,7 +32,7 @@ const INJECTED_ERROR = /\b(EIO|ENOSPC)\b|input\/output error|no space left/i;
 const MAX_KINDS = 3;
 
 /** Classifies a sabotaged run: did the test notice the sabotage? */
-export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performed, outcome: Outcome): Fate {
+export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: UnjudgedRun, outcome: Outcome): Fate {
   const { valid, verdicts } = outcome;
   if (log.effects.length === 0) return { status: 'not-applicable', reason: whyNoEffect(sabotage, log) };
   const crash = crashAfter(log, performed.history);
@@ -53,7 +53,7 @@ export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performe
   }
   if (valid === true) return { status: 'survived', reason: explainSurvival(sabotage, log, performed, crash) };
   const failedStart = anomalies.find(({ error = '' }) => reportsFailedStart(error));
-  if (isOfDisks(sabotage.kind) && !hasSafetyViolation && failedStart !== undefined)
+  if (isDiskSabotage(sabotage.kind) && !hasSafetyViolation && failedStart !== undefined)
     return {
       status: 'inconclusive',
       reason: `a program failed to start with the damaged data: ${failedStart.message}`,
@@ -86,7 +86,7 @@ export function whyNoEffect({ kind, target }: Sabotage, { attempts }: SabotageLo
     return attempts === 0
       ? `there was no fsync on ${host} after its start`
       : `no power loss on ${host} took data that had been synced`;
-  if (isOfDisks(kind))
+  if (isDiskSabotage(kind))
     return `nothing was written to disk on ${host} ${kind === 'old-data' ? 'between its start and' : 'before'} a kill`;
   if (attempts > 0) return `no second execution of ${target} succeeded`;
   return `no call of ${target} could be intercepted; only calls by the test, its clients and simulated programs can`;

@@ -1,8 +1,8 @@
 import { blindSpot } from '../../../checkers/blind-spot.ts';
-import { inPrint } from '../../../checkers/compose.ts';
+import { escapeVerdict } from '../../../checkers/compose.ts';
 import { blindSpotVerdicts } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
-import type { Performed } from '../judging/judge.ts';
+import type { UnjudgedRun } from '../judging/judge.ts';
 import { type Fate, fateOf } from './fate.ts';
 import { sabotageOf } from './sabotage-of.ts';
 import { type Survey, surveyOf } from './survey.ts';
@@ -15,7 +15,7 @@ export interface Observed {
 }
 
 /** Evaluates a run if it is part of a mutation test. A sabotage without effect becomes a blind spot. */
-export function observeMutant(outcome: Outcome, performed: Performed): Observed {
+export function observeMutant(outcome: Outcome, performed: UnjudgedRun): Observed {
   const sabotage = sabotageOf(outcome.spec);
   const log = performed.sabotaged;
   if (sabotage === undefined || log === undefined) return { outcome };
@@ -25,6 +25,6 @@ export function observeMutant(outcome: Outcome, performed: Performed): Observed 
     fate.status === 'not-applicable'
       ? [blindSpot('ineffective-fault:sabotage', `the sabotage had no effect: ${fate.reason}`)]
       : [];
-  const verdicts = [...outcome.verdicts, ...blindSpotVerdicts('evidence', spots).map(inPrint)];
+  const verdicts = [...outcome.verdicts, ...blindSpotVerdicts('evidence', spots).map(escapeVerdict)];
   return { outcome: { ...outcome, verdicts }, fate };
 }

@@ -17,12 +17,12 @@ export function sabotageOf({ sabotage: text, world }: TestSpec): Sabotage | unde
     throw new UsageError(
       `--sabotage: ${inQuotes(text)} is invalid; write KIND:HOST (${DISK_SABOTAGE.join(', ')}) or KIND:OPERATION (${OPERATION_SABOTAGE.join(', ')})`,
     );
-  refuseRealTime('--sabotage', world);
+  requireSabotageSupport('--sabotage', world);
   return sabotage;
 }
 
 /** Throws a `UsageError` for a world that cannot be sabotaged. */
-export function refuseRealTime(flag: string, world: TestSpec['world']): void {
+export function requireSabotageSupport(flag: string, world: TestSpec['world']): void {
   if (!isSimulated(world))
     throw new UsageError(`${flag}: the ${world} world runs in real time and cannot be sabotaged`);
 }

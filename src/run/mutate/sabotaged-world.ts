@@ -32,14 +32,15 @@ function sabotagedClient(client: Client, world: World, saboteur: Saboteur): Clie
       return client.close();
     },
     invoke(operation) {
-      const trick = saboteur.trickFor(operation);
-      if (trick?.does === 'skip') {
-        const value = trick.result === undefined ? operation.value : JSON.parse(trick.result);
+      const sabotageAction = saboteur.sabotageActionFor(operation);
+      if (sabotageAction?.does === 'skip') {
+        const value =
+          sabotageAction.result === undefined ? operation.value : JSON.parse(sabotageAction.result);
         return new Promise((resolve) => world.after(MILLISECOND, () => resolve({ type: 'ok', value })));
       }
       const pending = client.invoke(operation);
       // Return the client's own promise if possible, because a derived one would change the order of microtasks.
-      if (trick === null) {
+      if (sabotageAction === null) {
         const remember = (completion: Completion | undefined) => {
           if (completion?.type === 'ok') saboteur.onResult(operation, completion.value);
         };
@@ -49,7 +50,7 @@ function sabotagedClient(client: Client, world: World, saboteur: Saboteur): Clie
       return Promise.resolve(pending).then(async (first) => {
         if (first?.type !== 'ok' || !isOpen) return first;
         const second = await client.invoke(operation);
-        if (second.type === 'ok') trick.onRepeated();
+        if (second.type === 'ok') sabotageAction.onRepeated();
         // After an indeterminate call the connection must not be used again.
         return second.type === 'info' ? second : first;
       });

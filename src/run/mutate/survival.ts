@@ -5,19 +5,19 @@ import { type Operation, operationsOf } from '../../../checkers/history/operatio
 import type { History } from '../../../histories/history.ts';
 import {
   ALL_HOSTS,
-  isOfDisks,
+  isDiskSabotage,
   type Sabotage,
   type SabotageLog,
 } from '../../core/faults/sabotage/sabotage.ts';
 import { readsInTransaction } from '../../core/faults/sabotage/saboteur.ts';
-import type { Performed } from '../judging/judge.ts';
+import type { UnjudgedRun } from '../judging/judge.ts';
 import { operationKinds } from './survey.ts';
 
 /** Explains why a passing run missed a sabotage that took effect. `crash` describes a crash that the test tolerated. */
 export function explainSurvival(
   sabotage: Sabotage,
   log: SabotageLog,
-  performed: Performed,
+  performed: UnjudgedRun,
   crash: string | undefined,
 ): string {
   const { kind, target } = sabotage;
@@ -31,7 +31,7 @@ export function explainSurvival(
 }
 
 function harmOf({ kind, target }: Sabotage): string {
-  if (isOfDisks(kind)) return `lost writes on ${target === ALL_HOSTS ? 'all hosts' : target}`;
+  if (isDiskSabotage(kind)) return `lost writes on ${target === ALL_HOSTS ? 'all hosts' : target}`;
   if (kind === 'twice') return `a duplicated ${target}`;
   return isReadName(target) ? `a stale ${target}` : `a lost ${target}`;
 }
@@ -39,13 +39,13 @@ function harmOf({ kind, target }: Sabotage): string {
 function causeOf(
   sabotage: Sabotage,
   log: SabotageLog,
-  { history, evidence }: Performed,
+  { history, evidence }: UnjudgedRun,
   crash: string | undefined,
 ): string {
   const { kind, target } = sabotage;
   const [first, last] = [log.effects[0]!.at, log.effects.at(-1)!.at];
   const total = log.effects.reduce((sum, effect) => sum + effect.count, 0);
-  const effect = isOfDisks(kind)
+  const effect = isDiskSabotage(kind)
     ? `${count(total, 'disk change')} ${total === 1 ? 'was' : 'were'} undone`
     : `${count(total, 'call')} ${total === 1 ? 'was' : 'were'} sabotaged`;
   if (crash !== undefined) return `${crash}, and the test still passed`;
@@ -53,13 +53,13 @@ function causeOf(
   if (operations.length === 0)
     return `it records no operations, and its assertions held although ${effect} by ${formatTime(last)}`;
   const reads = readsAmong(history, operations).filter(({ startTime }) => startTime >= first);
-  if (isOfDisks(kind) && !reads.some(({ startTime }) => startTime >= last))
+  if (isDiskSabotage(kind) && !reads.some(({ startTime }) => startTime >= last))
     return 'nothing reads after the last fault';
   if (reads.length === 0) return `nothing reads after the first ${target}`;
   const isWrittenBefore = operations.some(
     ({ f, outcome, endTime }) => outcome === 'ok' && endTime <= last && !isReadName(f),
   );
-  if (isOfDisks(kind) && !isWrittenBefore) return 'no write is acknowledged before the last fault';
+  if (isDiskSabotage(kind) && !isWrittenBefore) return 'no write is acknowledged before the last fault';
   const laterReads = reads.length === 1 ? 'later read' : count(reads.length, 'later read');
   if (evidence?.checked.length === 0)
     return `it calls no checker, and no assertion rejected the ${laterReads}`;
@@ -83,7 +83,7 @@ function readsAmong(history: History, operations: readonly Operation[]): Operati
 /** Suggests why a sabotage had no visible effect, as a suffix for the explanation. */
 function likelyReason({ kind, target }: Sabotage, { hosts }: SabotageLog): string {
   if (kind === 'twice') return `; ${target} may be idempotent`;
-  if (!isOfDisks(kind)) return '';
+  if (!isDiskSabotage(kind)) return '';
   return hosts.length > 1
     ? '; other hosts may have restored the data'
     : '; later writes may have replaced the lost ones';

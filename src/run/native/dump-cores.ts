@@ -2,10 +2,10 @@
 import { mkdirSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
-import { outsider } from '../../core/determinism/thread-state.ts';
+import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { sendToParent } from '../../worlds/hosts/worker-process/conversation.ts';
-import type { AtHalt } from '../../worlds/sim/moments/halt.ts';
+import type { HaltCallback } from '../../worlds/sim/moments/halt.ts';
 import { dumpCore } from '../../worlds/traced/debug/dump-core.ts';
 import { goroutinesOf } from '../../worlds/traced/debug/go/goroutines.ts';
 import type { Process, Thread } from '../../worlds/traced/kernel/kernel.ts';
@@ -20,7 +20,7 @@ const DEATH_WINDOW: Nanos = 100_000_000;
 
 const send = (news: CoreNews) => sendToParent(news);
 
-export const atHalt: AtHalt = ({ sim }, data) => {
+export const atHalt: HaltCallback = ({ sim }, data) => {
   const task = data as CoreTask;
   const files = new Map<Process, string>();
   const dump = (thread: Thread, death?: Death) => {
@@ -40,13 +40,13 @@ export const atHalt: AtHalt = ({ sim }, data) => {
       send({ error: `can't write ${file}: ${(error as Error).message}` });
     }
   };
-  runStateOf(sim).beforeDeath = outsider((thread, death) => {
+  runStateOf(sim).beforeDeath = wrapAsHostCode((thread, death) => {
     const isCrash = 'exitCode' in death || (bitOf(death.signal) & CORE_SIGNALS) !== 0n;
     if (isCrash && sim.now <= task.at && sim.now >= task.at - DEATH_WINDOW) dump(thread as Thread, death);
   });
   sim.halts.add(
     task.at,
-    outsider(() => {
+    wrapAsHostCode(() => {
       const processes = tracedProcesses(sim);
       send({ running: processes.map(nameOf) });
       for (const { threads } of processes) dump([...threads][0]!);

@@ -1,8 +1,8 @@
 // Starts a gdb server at a moment of a run. This module is loaded in the run's process.
-import { outsider } from '../../core/determinism/thread-state.ts';
+import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
 import { inSeconds } from '../../core/world/nanos.ts';
 import { askParent } from '../../worlds/hosts/worker-process/conversation.ts';
-import { type AtHalt, holdTime } from '../../worlds/sim/moments/halt.ts';
+import { type HaltCallback, holdTime } from '../../worlds/sim/moments/halt.ts';
 import type { Simulation } from '../../worlds/sim/simulation.ts';
 import { Connection } from '../../worlds/traced/debug/remote/connection.ts';
 import { executableOf } from '../../worlds/traced/debug/remote/documents.ts';
@@ -22,7 +22,7 @@ async function refuse(news: GdbNews): Promise<never> {
   throw new Error('gdb cannot attach');
 }
 
-export const atHalt: AtHalt = async (run, data) => {
+export const atHalt: HaltCallback = async (run, data) => {
   const { sim } = run;
   const task = data as GdbTask;
   const state = runStateOf(sim);
@@ -54,19 +54,19 @@ async function attach(sim: Simulation, process: Process, task: GdbTask): Promise
   const now = () => inSeconds(sim.now);
   const session = new GdbSession(connection, process, now);
   const state = runStateOf(sim);
-  state.beforeDeath = outsider((dying, death) => {
+  state.beforeDeath = wrapAsHostCode((dying, death) => {
     const thread = dying as Thread;
     if (!session.isOver && thread.process === process && 'signal' in death)
       session.stop(thread, death.signal);
   });
-  state.afterEnd = outsider((ended, status) => {
+  state.afterEnd = wrapAsHostCode((ended, status) => {
     if (session.isOver || ended !== process) return;
     session.end(status, `The process ended at ${now()}: it exited, a fault killed it, or the run ended.`);
   });
   if (task.violation !== undefined && task.violation > sim.now)
     sim.halts.add(
       task.violation,
-      outsider(() => {
+      wrapAsHostCode(() => {
         if (session.isOver) return;
         session.print(`The violation occurs now, at ${now()}.`);
         session.stop(firstThread(), NO_SIGNAL);

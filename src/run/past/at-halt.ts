@@ -3,8 +3,8 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { formatDuration, MINUTE, type Nanos } from '../../core/world/nanos.ts';
 import { askParent, sendToParent } from '../../worlds/hosts/worker-process/conversation.ts';
 import {
-  type AtHalt,
   type Evaluated,
+  type HaltCallback,
   type HaltedRun,
   type HostsOfRun,
   holdTime,
@@ -21,7 +21,7 @@ const KILLED = 137;
 
 const send = (message: FromPast) => sendToParent(message);
 
-export const atHalt: AtHalt = async (run, data) => {
+export const atHalt: HaltCallback = async (run, data) => {
   await askParent({ what: 'reached' } satisfies FromPast);
   const task = data as PastTask;
   const { sim, hosts } = run;

@@ -1,4 +1,4 @@
-import { refuseFaults } from '../../core/controller/refuse-faults.ts';
+import { requireSupportedFaults } from '../../core/controller/refuse-faults.ts';
 import type { FaultKind } from '../../core/faults/fault.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { kindsIn, policyIn } from '../../core/spec/script.ts';
@@ -16,12 +16,12 @@ export function mayLosePower(resolved: SystemTest): boolean {
 }
 
 /** Throws a `UsageError` if a nemesis or the script of a test needs a fault that the world cannot inject. */
-export function refuseUnsupportedFaults({ spec, nemeses }: SystemTest, world: World): void {
+export function rejectUnsupportedFaults({ spec, nemeses }: SystemTest, world: World): void {
   for (const { nemesis, parameters } of nemeses) {
     const kinds = nemesis.uses(parameters, spec.model);
-    refuseFaults(`nemesis ${nemesis.name}`, kinds, world, nemesis.shapes?.(parameters));
+    requireSupportedFaults(`nemesis ${nemesis.name}`, kinds, world, nemesis.shapes?.(parameters));
   }
-  refuseFaults('the script', kindsIn(spec.script), world, policyIn(spec.script));
+  requireSupportedFaults('the script', kindsIn(spec.script), world, policyIn(spec.script));
 }
 
 function drawnKinds({ spec, nemeses }: SystemTest): ReadonlySet<FaultKind> {

@@ -5,7 +5,7 @@ import { isReal } from '../../worlds/hosts/real-time/providers.ts';
 import { runInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
 import type { SnapshotUse } from '../../worlds/hosts/worker-process/protocol.ts';
 import { runInWorker, type WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
-import type { Performed } from '../judging/judge.ts';
+import type { UnjudgedRun } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 
 const TRIALS = new URL('../snapshots/function-tests/perform-trial.js', import.meta.url);
@@ -14,7 +14,7 @@ const TRIALS = new URL('../snapshots/function-tests/perform-trial.js', import.me
 export async function performFunctionTest(
   { spec, declared, file }: FunctionTest,
   listeners: WorkerListeners & { readonly snapshots?: SnapshotUse | undefined },
-): Promise<Performed> {
+): Promise<UnjudgedRun> {
   const { name: test, date, timeZone, fileSystem } = declared;
   const world = spec.world as TestWorld;
   const parameters = spec.systemParameters as Counts;

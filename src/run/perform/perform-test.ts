@@ -4,7 +4,7 @@ import { activity } from '../../core/controller/activity.ts';
 import type { EventListener } from '../../core/controller/interpreter.ts';
 import { runTest } from '../../core/controller/run-test.ts';
 import { coverageOf } from '../../core/coverage/coverage.ts';
-import { outsider } from '../../core/determinism/thread-state.ts';
+import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
 import { checked } from '../../core/faults/invariant.ts';
 import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
@@ -17,7 +17,7 @@ import type { RunSpecRequest, SnapshotUse, SpecResult } from '../../worlds/hosts
 import { performInWorker, type WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { seesInternals } from '../../worlds/node/realm/internals.ts';
 import { surveyedWorld } from '../crash-points/surveyed-world.ts';
-import { checkersOf, type Performed } from '../judging/judge.ts';
+import { checkersOf, type UnjudgedRun } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 import { sabotagedWorld } from '../mutate/sabotaged-world.ts';
 import { Boot, bootSeedOf } from '../snapshots/boot.ts';
@@ -50,13 +50,13 @@ export interface PerformListeners
  * Runs one test, in this thread or in a separate process, without judging it. Throws a `UsageError` for a fault that
  * the world does not support, and an `InvariantError` if an internal assertion fails.
  */
-export function performTest(resolved: ResolvedSpec, listeners: PerformListeners = {}): Promise<Performed> {
+export function performTest(resolved: ResolvedSpec, listeners: PerformListeners = {}): Promise<UnjudgedRun> {
   return checked(() => performAnywhere(resolved, listeners)).catch((error) => {
     throw withRun(error, resolved);
   });
 }
 
-async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListeners): Promise<Performed> {
+async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListeners): Promise<UnjudgedRun> {
   if (resolved.kind === 'function') return performFunctionTest(resolved, listeners);
   const { spec } = resolved;
   const needsProcess = resolved.servers || listeners.onMessage !== undefined;
@@ -70,7 +70,7 @@ function performWithLedger(
   resolved: SystemTest,
   listeners: PerformListeners,
   resumable?: Resumable,
-): Promise<Performed> {
+): Promise<UnjudgedRun> {
   const ledger = new ProgramLedger();
   return performHere(resolved, listeners, ledger, resumable).finally(() => ledger.close());
 }
@@ -80,7 +80,7 @@ async function performHere(
   listeners: PerformListeners,
   ledger: ProgramLedger,
   resumable: Resumable | undefined,
-): Promise<Performed> {
+): Promise<UnjudgedRun> {
   const { spec } = resolved;
   const random = randomOf(spec.seed, spec.branch, spec.steering?.branches);
   const coverage = coverageOf(spec.steering ?? (listeners.coverage ? NO_STEERING : undefined));
@@ -121,7 +121,7 @@ async function performHere(
       for (const event of events) failFast.onEvent(event);
     },
   });
-  const onEvent = listeners.onEvent && outsider(listeners.onEvent);
+  const onEvent = listeners.onEvent && wrapAsHostCode(listeners.onEvent);
   const integrity = integrityOf(world, spec);
   const { history, artifacts } = await runTest({
     ...(attached ?? plan),
@@ -190,6 +190,6 @@ function resultOf({
   crash,
   readyAt,
   files,
-}: Performed): SpecResult {
+}: UnjudgedRun): SpecResult {
   return { counts, endedBy, moments, ledger, sabotaged, hints, sites, crash, readyAt, files };
 }

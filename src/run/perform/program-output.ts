@@ -1,7 +1,7 @@
 import { format } from 'node:util';
 import { printable } from '../../../histories/text/printable.ts';
 import { CONSOLE_LEVELS } from '../../core/world/happening.ts';
-import { harmless } from '../../report/harmless.ts';
+import { escapeForOutput } from '../../report/harmless.ts';
 
 /**
  * Redirects this thread's `console` to standard error, escaping it like all untrusted text. Standard output is reserved
@@ -11,7 +11,7 @@ export function showProgramOutput(): void {
   for (const level of CONSOLE_LEVELS)
     console[level] = (...args: unknown[]) =>
       void process.stderr.write(
-        `${harmless(
+        `${escapeForOutput(
           format(...args)
             .split('\n')
             .map(printable)

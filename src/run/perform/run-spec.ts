@@ -1,5 +1,5 @@
 import type { History } from '../../../histories/history.ts';
-import { type EarlierListeners, forEarlier } from '../../core/runtime/earlier-listeners.ts';
+import { adaptLegacyListeners, type EarlierListeners } from '../../core/runtime/earlier-listeners.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { allOf } from '../../core/world/happening.ts';
@@ -17,7 +17,7 @@ export async function runSpec(
   resolved: ResolvedSpec,
   { onStep, onTravel, ...listeners }: RunListeners = {},
 ): Promise<{ readonly outcome: Outcome; readonly history: History }> {
-  const onHappening = allOf([listeners.onHappening, forEarlier({ onStep, onTravel })]);
+  const onHappening = allOf([listeners.onHappening, adaptLegacyListeners({ onStep, onTravel })]);
   const performed = await performTest(resolved, { ...listeners, onHappening });
   return { outcome: judge(resolved, performed), history: performed.history };
 }

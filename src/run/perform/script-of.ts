@@ -1,7 +1,7 @@
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import { HEAL } from '../../core/controller/interpreter.ts';
-import { type Aim, USUAL_WAIT } from '../../core/faults/aim.ts';
+import { type Aim, DEFAULT_TRIGGER_WAIT } from '../../core/faults/aim.ts';
 import type { ScriptedFault, ScriptedOperation, WholeScript } from '../../core/spec/script.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -37,10 +37,10 @@ export function scriptOf(
 
 /**
  * Returns when to arm a scripted fault. A fault at a site is armed early, so that it still hits the site after small changes
- * to the run. The lead is derived from `within`, which is `USUAL_WAIT` plus twice the lead.
+ * to the run. The lead is derived from `within`, which is `DEFAULT_TRIGGER_WAIT` plus twice the lead.
  */
 function armedAt(firedAt: Nanos, aim: Aim | null, previous: Nanos = 0): Nanos {
   if (aim?.site === undefined) return firedAt;
-  const lead = Math.max(0, Math.floor(((aim.within ?? USUAL_WAIT) - USUAL_WAIT) / 2));
+  const lead = Math.max(0, Math.floor(((aim.within ?? DEFAULT_TRIGGER_WAIT) - DEFAULT_TRIGGER_WAIT) / 2));
   return Math.min(firedAt, Math.max(previous, firedAt - lead));
 }

@@ -15,7 +15,7 @@ import { nemesisMoves, type Script } from '../../core/spec/script.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
 import { sitesOf } from '../../core/world/sites.ts';
-import { wilder } from '../../core/world/system-model.ts';
+import { combineModels } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
 
 /** Builds the plan of a test in a world. Operations and faults come from the spec's generators, or from its script. */
@@ -83,7 +83,7 @@ function drawnFaults(
       sites: sitesOf(world, spec.triedSites),
       hasEvents: isSimulated(spec.world),
       random: nemesisRandom.fork(`${i}/${nemesis.name}`),
-      model: spec.beyondModel ? wilder(spec.model, nemesis.permits(parameters)) : spec.model,
+      model: spec.beyondModel ? combineModels(spec.model, nemesis.permits(parameters)) : spec.model,
       parameters,
     });
     const { name } = nemesis;

@@ -7,7 +7,7 @@ import { isSimulated } from '../../core/world/world.ts';
 import { judgedOf, judgedWith } from '../../report/record/judged.ts';
 import type { Store } from '../../store/store.ts';
 import { seenIn } from '../explore/seen.ts';
-import { judge, type Performed } from '../judging/judge.ts';
+import { judge, type UnjudgedRun } from '../judging/judge.ts';
 import { judgeInThread } from '../judging/judge-in-thread.ts';
 import { observeMutant } from '../mutate/observe-mutant.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
@@ -107,7 +107,7 @@ export async function recordRun(
  */
 async function judgeWatched(
   resolved: ResolvedSpec,
-  performed: Performed,
+  performed: UnjudgedRun,
   { signs, apart }: RunTask,
 ): Promise<Outcome> {
   Atomics.store(signs, JUDGING, 1);

@@ -6,7 +6,7 @@ import type { Seed } from '../../core/world/random.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Judged } from '../../report/record/judged.ts';
 import type { Logs } from '../../store/run-folder.ts';
-import type { Seen } from '../explore/seen.ts';
+import type { RunCoverage } from '../explore/seen.ts';
 import type { Fate } from '../mutate/fate.ts';
 import type { Survey } from '../mutate/survey.ts';
 import type { Blame } from '../perform/describe-error.ts';
@@ -86,7 +86,7 @@ export interface JudgedRun {
   readonly history?: string | undefined;
   readonly logs?: Logs | undefined;
   /** The coverage, if the run was steered and found no violation. */
-  readonly seen?: Seen | undefined;
+  readonly seen?: RunCoverage | undefined;
   /** The fault sites that it reached, if a nemesis watched them. */
   readonly sites?: SiteVisits | undefined;
   /** The output of a function test's programs. To limit memory, only the run with the spec's own seed has it. */

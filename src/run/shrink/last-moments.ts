@@ -2,7 +2,7 @@ import type { ScriptedOperation } from '../../core/spec/script.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { endedAt, SHORT_GAP, shiftedEarlier } from './less-time.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
-import { MARGIN, seedsLike, type Violation } from './shrink.ts';
+import { derivedSeeds, MARGIN, type Violation } from './shrink.ts';
 
 /** An excerpt with all operations begins this long before the first relevant event, and ends this long after the violation. */
 const BEFORE: Nanos = 500 * MILLISECOND;
@@ -43,7 +43,7 @@ export function excerptsOf(spec: ScriptedSpec, violation: Violation, bounds: Bou
   const counterexampleOnly = excerpt([...counterexample], first - SHORT_GAP, complete + MARGIN);
   if (first - BEFORE - readyAt < SECOND) return [counterexampleOnly];
   const excerpts = [counterexampleOnly, excerpt(operations, first - BEFORE, complete + AFTER)];
-  const seeds = seedsLike(spec.seed).slice(0, Math.min(VARIANTS.max, Math.max(VARIANTS.min, spec.nodes)));
+  const seeds = derivedSeeds(spec.seed).slice(0, Math.min(VARIANTS.max, Math.max(VARIANTS.min, spec.nodes)));
   return seeds.flatMap((seed, i) => excerpts.map((variant) => ({ ...rotated(variant, i), seed })));
 }
 

@@ -1,8 +1,8 @@
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
 import { minimize } from './minimize.ts';
-import { seedsLike } from './shrink.ts';
-import { firstFailing, likeFirst, MAX_EVENTS, type ShrinkRunOptions } from './shrink-run.ts';
+import { derivedSeeds } from './shrink.ts';
+import { firstFailing, firstFailureOf, MAX_EVENTS, type ShrinkRunOptions } from './shrink-run.ts';
 import {
   type FunctionSpec,
   sooner,
@@ -11,7 +11,7 @@ import {
   withOneHostSpared,
   withSmallerParameter,
 } from './smaller-function-test.ts';
-import { withoutPace } from './without-pace.ts';
+import { withoutSteering } from './without-pace.ts';
 
 /** A failing run, with its counts of operations, hosts and time. */
 export interface SmallRun {
@@ -37,10 +37,10 @@ export async function shrinkFunctionTest(
   faults: readonly ScriptedFault[],
   { pool, onStep, onSmaller }: ShrinkFunctionOptions,
 ): Promise<SmallRun & { readonly runs: number }> {
-  const failure = likeFirst({ verdicts });
+  const failure = firstFailureOf({ verdicts });
   let runs = 0;
   let events = 0;
-  let best: SmallRun = { spec: { ...withoutPace(spec), script: { ...spec.script, faults } }, counts };
+  let best: SmallRun = { spec: { ...withoutSteering(spec), script: { ...spec.script, faults } }, counts };
   /** Makes the first failing candidate the new best. Returns its index, or -1. */
   const attempt = async (candidates: readonly FunctionSpec[]): Promise<number> => {
     const { found, tried, spent } = await firstFailing(candidates, failure, pool, MAX_EVENTS - events);
@@ -95,7 +95,7 @@ export async function shrinkFunctionTest(
 
 /** Returns copies of the spec with its own seed and with derived seeds. */
 function withSeeds(spec: FunctionSpec, limit = Number.POSITIVE_INFINITY): FunctionSpec[] {
-  return seedsLike(spec.seed)
+  return derivedSeeds(spec.seed)
     .slice(0, limit)
     .map((seed) => ({ ...spec, seed }));
 }

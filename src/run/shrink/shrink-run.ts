@@ -15,8 +15,8 @@ import { excerptsOf } from './last-moments.ts';
 import { endedAt, startOf } from './less-time.ts';
 import type { FirstThatShows } from './minimize.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
-import { seedsLike, shrink, type Violation } from './shrink.ts';
-import { withoutPace } from './without-pace.ts';
+import { derivedSeeds, shrink, type Violation } from './shrink.ts';
+import { withoutSteering } from './without-pace.ts';
 
 /** The violation that smaller tests must show: an anomaly of this kind, found by this checker. */
 export interface Failure {
@@ -38,7 +38,7 @@ export function failureOf({
 }
 
 /** The failure to match, from a run's first anomaly. For an error, only the same error matches. */
-export function likeFirst(outcome: Pick<Outcome, 'verdicts'>): Failure {
+export function firstFailureOf(outcome: Pick<Outcome, 'verdicts'>): Failure {
   const failure = failureOf(outcome);
   if (failure === undefined) throw new Error('this run has no violation');
   const { checker, kind, verdict } = failure;
@@ -89,8 +89,8 @@ export async function shrinkRun(
   if (first === undefined) throw new Error('a run without a violation cannot be shrunk');
   const isSlow = outcome.spec.world === 'virtual';
   // For slow tests, require the same error message too, because an excerpt may crash a server for an unrelated reason.
-  const failure = isSlow ? { ...first, ...likeFirst(outcome) } : first;
-  const recorded = { ...withoutPace(outcome.spec), script: scriptOf(history, outcome.spec) };
+  const failure = isSlow ? { ...first, ...firstFailureOf(outcome) } : first;
+  const recorded = { ...withoutSteering(outcome.spec), script: scriptOf(history, outcome.spec) };
   onStep?.('as recorded', recorded, 0);
   const { readyAt = startOf(recorded) } = options;
   const [likely, others] = isSlow
@@ -164,7 +164,7 @@ interface Found<S> {
  * other messages, so far more can be removed.
  */
 function steadied(recorded: ScriptedSpec): ScriptedSpec[] {
-  return seedsLike(recorded.seed).map((seed) => {
+  return derivedSeeds(recorded.seed).map((seed) => {
     return { ...recorded, seed, script: { ...recorded.script, steady: true } };
   });
 }
@@ -238,7 +238,7 @@ function eventsOf(result: RunResult): number {
 function asFailedRun<S>(spec: S, result: RunResult, failure: Failure): FailedRun<S> | undefined {
   if (result.state !== 'judged' || result.history === undefined) return undefined;
   const verdict = result.outcome.verdicts.find((item) => item.checker === failure.checker);
-  const anomaly = verdict?.anomalies.find((item) => isLike(failure, item));
+  const anomaly = verdict?.anomalies.find((item) => matchesFailure(failure, item));
   if (verdict === undefined || anomaly === undefined) return undefined;
   // Keep only this anomaly, because the counterexample is taken from the first one.
   const { outcome } = result;
@@ -251,7 +251,7 @@ export function isError(kind: string): boolean {
 }
 
 /** Whether an anomaly from the same checker matches the target failure. */
-export function isLike({ kind, message }: Failure, anomaly: Anomaly): boolean {
+export function matchesFailure({ kind, message }: Failure, anomaly: Anomaly): boolean {
   return anomaly.kind === kind && (message === undefined || errorOf(anomaly) === message);
 }
 

@@ -67,9 +67,9 @@ export async function shrink(
   };
 
   const start = isSlow ? readyAt : 0;
-  if (!isSlow) await attempt(shortcuts(spec, violation, seedsLike(spec.seed)));
+  if (!isSlow) await attempt(shortcuts(spec, violation, derivedSeeds(spec.seed)));
   else {
-    const seeds = seedsLike(spec.seed).slice(0, FEW_SEEDS);
+    const seeds = derivedSeeds(spec.seed).slice(0, FEW_SEEDS);
     const short = endedAt(spec, violation.complete + MARGIN, start);
     if (violation.operations.size < spec.script.operations.length || spec.script.faults.length > 1)
       await attempt(shortcuts(short, violation, seeds));
@@ -135,7 +135,7 @@ const FEW_SEEDS = 3;
 export const MARGIN: Nanos = 200 * MILLISECOND;
 
 /** Returns `seed`, followed by seeds derived from it. */
-export function seedsLike(seed: Seed): Seed[] {
+export function derivedSeeds(seed: Seed): Seed[] {
   return [seed, ...Array.from({ length: OTHER_SEEDS }, (_, i) => `${seed}/${i + 1}`)];
 }
 

@@ -4,7 +4,7 @@ import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
 import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 import { Channel, type State } from './channel.ts';
-import type { Held } from './held.ts';
+import type { SnapshotRecord } from './held.ts';
 
 const PR_SET_CHILD_SUBREAPER = 36;
 const WNOHANG = 1;
@@ -24,7 +24,7 @@ const MAX_SILENT_POLLS = 60;
 export class SnapshotCache {
   readonly channel = new Channel(SLOTS);
   /** The least recently used snapshot comes first. */
-  private snapshots: Held[] = [];
+  private snapshots: SnapshotRecord[] = [];
   /** The PIDs of snapshot processes that have not been reaped. Only these are safe to signal, since other PIDs may be reused. */
   private readonly children = new Set<number>();
 
@@ -33,7 +33,7 @@ export class SnapshotCache {
   }
 
   /** Returns the latest snapshot with this key for which `fits` is true. The key determines the snapshot's type. */
-  find<S extends Held>(key: string, fits: (snapshot: S) => boolean): S | undefined {
+  find<S extends SnapshotRecord>(key: string, fits: (snapshot: S) => boolean): S | undefined {
     const candidates = this.snapshots.filter((entry): entry is S => entry.key === key);
     const found = candidates.sort((a, b) => b.time - a.time).find(fits);
     if (found !== undefined) this.snapshots = [...this.snapshots.filter((entry) => entry !== found), found];
@@ -53,7 +53,7 @@ export class SnapshotCache {
     return [...Array(SLOTS).keys()].filter((slot) => !used.has(slot)).slice(0, count);
   }
 
-  add(snapshots: readonly Held[]): void {
+  add(snapshots: readonly SnapshotRecord[]): void {
     this.snapshots.push(...snapshots);
     const slots = new Set(this.snapshots.map(({ slot }) => slot)).size;
     invariant(
@@ -70,7 +70,7 @@ export class SnapshotCache {
    * Performs a job in a copy of a snapshot, and blocks until the copy ends. The channel then holds the result (`done`) or an
    * assertion report (`broken`).
    */
-  perform(snapshot: Held, job: unknown): Exclude<State, 'alive'> | 'died' | 'hung' {
+  perform(snapshot: SnapshotRecord, job: unknown): Exclude<State, 'alive'> | 'died' | 'hung' {
     invariant(this.snapshots.includes(snapshot), 'only a cached snapshot is restored');
     this.channel.put(job);
     this.channel.wake(snapshot.slot);
@@ -99,7 +99,7 @@ export class SnapshotCache {
     return 'hung';
   }
 
-  remove(snapshot: Held): void {
+  remove(snapshot: SnapshotRecord): void {
     this.snapshots = this.snapshots.filter((entry) => entry !== snapshot);
     this.end(processesOf(snapshot));
     const { folder } = snapshot;
@@ -132,6 +132,6 @@ export class SnapshotCache {
   }
 }
 
-function processesOf({ holder, templates }: Held): number[] {
+function processesOf({ holder, templates }: SnapshotRecord): number[] {
   return [holder, ...templates];
 }

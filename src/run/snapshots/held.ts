@@ -11,7 +11,7 @@ export interface Place {
 }
 
 /** The cache's record of a snapshot, for any kind of test. Plain data. */
-export interface Held extends Place {
+export interface SnapshotRecord extends Place {
   /** Identifies the settings that must be equal in all runs that use it. */
   readonly key: string;
   /** The earliest virtual time at which a run from this snapshot can branch. */

@@ -9,7 +9,7 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
 import { Lan } from '../../worlds/sim/sockets/lan.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
-import { refuseUnsupportedFaults } from '../perform/fault-kinds.ts';
+import { rejectUnsupportedFaults } from '../perform/fault-kinds.ts';
 import type { Resumable, RunParts } from '../perform/resumable.ts';
 import type { Channel } from './channel.ts';
 import { takeSnapshot } from './holder.ts';
@@ -155,7 +155,7 @@ export class ResumableRun implements Resumable {
     const resolved = this.options.resolve(job.spec);
     const { seed, branch, steering } = resolved.spec;
     parts.cues?.continueAs(steering);
-    refuseUnsupportedFaults(resolved, world);
+    rejectUnsupportedFaults(resolved, world);
     const random = randomOf(seed, branch, steering?.branches);
     const replayed = replayPlan(resolved, random, log.calls, world, parts.cues);
     log.current = replayed;

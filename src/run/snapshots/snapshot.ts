@@ -8,7 +8,7 @@ import { SITES_NEMESIS } from '../../core/world/sites.ts';
 import type { World } from '../../core/world/world.ts';
 import { faultKindsOf } from '../perform/fault-kinds.ts';
 import { bootSeedOf } from './boot.ts';
-import type { Held } from './held.ts';
+import type { SnapshotRecord } from './held.ts';
 import { type PlanCall, replayPlan } from './plan-log.ts';
 
 /** The beginning of a run. Plain data. */
@@ -22,7 +22,7 @@ export interface Prefix {
 }
 
 /** A snapshot, as the worker process knows it. Plain data. */
-export interface Snapshot extends Prefix, Held {
+export interface Snapshot extends Prefix, SnapshotRecord {
   /** The time from which its run collects coverage. */
   readonly coverageStart: Nanos;
   /** Set if the snapshot's plan cannot be replaced. The snapshot then fits only specs with this `branchPointOf`. */

@@ -4,7 +4,7 @@ import { SnapshotCache } from './cache.ts';
 import type { Channel } from './channel.ts';
 import { recordFallback } from './fallbacks.ts';
 import { exitNow } from './fork.ts';
-import type { Held } from './held.ts';
+import type { SnapshotRecord } from './held.ts';
 
 /** After this many failed runs, a worker process stops using snapshots. */
 const MAX_FAILURES = 2;
@@ -15,7 +15,7 @@ const FROM_SNAPSHOT =
 /** A run that may take snapshots. */
 export interface TakingRun {
   /** The snapshots that its current job has taken. */
-  readonly taken: readonly Held[];
+  readonly taken: readonly SnapshotRecord[];
   /** Whether it has taken a snapshot or is a copy. */
   readonly isFromSnapshot: boolean;
   /** The directory that it has left in place for its snapshots. */
@@ -23,7 +23,7 @@ export interface TakingRun {
 }
 
 /** Adapts one kind of test to `withCache`. `Job` and `Result` must be plain data. */
-export interface CacheUser<S extends Held, Job, Result> {
+export interface CacheUser<S extends SnapshotRecord, Job, Result> {
   readonly key: string;
   fits(snapshot: S): boolean;
   /** The job for a run from this snapshot, or from time zero. */
@@ -33,7 +33,9 @@ export interface CacheUser<S extends Held, Job, Result> {
 }
 
 /** A completed run, or a run that threw before it took any snapshot. */
-type End<Result> = { readonly result: Result; readonly taken: readonly Held[] } | { readonly error: unknown };
+type End<Result> =
+  | { readonly result: Result; readonly taken: readonly SnapshotRecord[] }
+  | { readonly error: unknown };
 
 /** Thrown when a copy hits one of the limitations listed in README.md. This is expected, and is not reported as a fallback. */
 class AbandonedCopy extends Error {}
@@ -42,7 +44,7 @@ let cache: SnapshotCache | undefined;
 let failures = 0;
 
 /** Performs a run from the latest snapshot that fits, and keeps the snapshots that it takes. Returns null if it must run without snapshots. */
-export async function withCache<S extends Held, Job, Result>(
+export async function withCache<S extends SnapshotRecord, Job, Result>(
   user: CacheUser<S, Job, Result>,
 ): Promise<Result | null> {
   if (failures >= MAX_FAILURES) return null;
@@ -66,7 +68,9 @@ export function dropSnapshots(): void {
   cache?.clear();
 }
 
-async function perform<S extends Held, Job, Result>(user: CacheUser<S, Job, Result>): Promise<End<Result>> {
+async function perform<S extends SnapshotRecord, Job, Result>(
+  user: CacheUser<S, Job, Result>,
+): Promise<End<Result>> {
   cache ??= new SnapshotCache();
   for (;;) {
     const snapshot = cache.find(user.key, user.fits);

@@ -8,8 +8,8 @@ import { framesOf } from '../../core/errors/stack-frames.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
-import { placeText, shownFile } from '../../core/text/place.ts';
-import { placeOf } from './place.ts';
+import { pathForDisplay, placeText } from '../../core/text/place.ts';
+import { locatePattern } from './place.ts';
 
 /**
  * Builds the error for a user module that cannot be loaded, with its location: `register.ts:3:5: Unexpected "*"`.
@@ -29,7 +29,7 @@ async function describeImportError(
   error: unknown,
   loadedFiles: readonly string[],
 ): Promise<string> {
-  if (!(error instanceof Error)) return `${shownFile(file)}: threw ${thrownBy(error).error}`;
+  if (!(error instanceof Error)) return `${pathForDisplay(file)}: threw ${thrownBy(error).error}`;
   const missing = missingModule(error);
   if (missing !== undefined) return missing;
   const markedLocation =
@@ -41,7 +41,7 @@ async function describeImportError(
     frame === undefined
       ? importLocation(error.message, loadedFiles)
       : placeText(frame.file, frame.line, frame.column);
-  return `${location ?? shownFile(file)}: ${thrownBy(error).error.replace(/ imported from \/.*$/, '')}`;
+  return `${location ?? pathForDisplay(file)}: ${thrownBy(error).error.replace(/ imported from \/.*$/, '')}`;
 }
 
 /** Finds the import statement that a Node error refers to, using the file or package subpath in the error's message. */
@@ -49,7 +49,7 @@ function importLocation(message: string, loadedFiles: readonly string[]): string
   const [, importedName] = /["'](?:file:|\.)[^"']*?([^/"']+)["']/.exec(message) ?? [];
   if (importedName === undefined) return undefined;
   return loadedFiles
-    .map((file) => placeOf(file, specifierPattern(importedName)))
+    .map((file) => locatePattern(file, specifierPattern(importedName)))
     .find((location) => location !== undefined);
 }
 
@@ -68,11 +68,12 @@ function missingModule({ message }: Error): string | undefined {
   const file = importer.startsWith('file:') ? fileURLToPath(importer) : importer;
   const escaped = basename(name).replace(/\W/g, '\\$&');
   const location =
-    placeOf(file, new RegExp(`(?<=['"\`])([^'"\`\\n]*/)?${escaped}(?=['"\`/])`)) ?? shownFile(file);
+    locatePattern(file, new RegExp(`(?<=['"\`])([^'"\`\\n]*/)?${escaped}(?=['"\`/])`)) ??
+    pathForDisplay(file);
   if (kind === 'package' || !/^[./]|^[A-Za-z]:/.test(name))
     return `${location}: can't find package "${name}"; npm install ${name}`;
   const path = name.startsWith('.') ? join(dirname(file), name) : name;
-  return `${location}: no file ${shownFile(path)}${suggestFile(path)}`;
+  return `${location}: no file ${pathForDisplay(path)}${suggestFile(path)}`;
 }
 
 function suggestFile(path: string): string {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { placeText } from '../../core/text/place.ts';
 
 /** The `file:line:column` of a pattern's first match. Undefined if there is none or the file cannot be read. */
-export function placeOf(file: string, pattern: RegExp): string | undefined {
+export function locatePattern(file: string, pattern: RegExp): string | undefined {
   const text = textOf(file);
   const at = text.search(pattern);
   return at < 0 ? undefined : placeAt(file, text, at);

@@ -1,5 +1,5 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { shownFile } from '../../core/text/place.ts';
+import { pathForDisplay } from '../../core/text/place.ts';
 
 /**
  * An import counts as stuck after IDLE_CHECKS consecutive checks, CHECK_INTERVAL ms apart, that each saw less than
@@ -19,7 +19,7 @@ export async function settled(exports: Promise<object>, file: string): Promise<o
     giveUp = () =>
       reject(
         new UsageError(
-          `${shownFile(file)}: never finishes loading; is there an await at the top level that never resolves?`,
+          `${pathForDisplay(file)}: never finishes loading; is there an await at the top level that never resolves?`,
         ),
       );
   });

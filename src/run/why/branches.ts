@@ -4,7 +4,7 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import type { RunBudget } from '../pool/run-budget.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import { historyOf, performOne } from '../shrink/shrink-run.ts';
-import { withoutPace } from '../shrink/without-pace.ts';
+import { withoutSteering } from '../shrink/without-pace.ts';
 import type { TrialSpec } from './trial-spec.ts';
 import { isShown, type Violation } from './violation.ts';
 
@@ -39,7 +39,7 @@ export class Branches {
     if (this.budget?.left === 0) return undefined;
     this.removals++;
     const seed = ++this.count;
-    const spec = { ...withoutPace(this.spec), script: { ...this.spec.script, faults } };
+    const spec = { ...withoutSteering(this.spec), script: { ...this.spec.script, faults } };
     return this.shows(at === undefined ? spec : { ...spec, branch: { at, seed } });
   }
 

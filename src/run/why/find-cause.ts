@@ -12,7 +12,7 @@ import { scriptOf } from '../perform/script-of.ts';
 import type { RunBudget } from '../pool/run-budget.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import { Branches } from './branches.ts';
-import { refuseMissingModule } from './missing-module.ts';
+import { throwIfModuleMissing } from './missing-module.ts';
 import { type ConfirmedFault, FaultRemoval } from './removal.ts';
 import { findTurn } from './search.ts';
 import { type FailedRun, trialSpecOf } from './trial-spec.ts';
@@ -40,7 +40,7 @@ export async function findCause(
   turns: Turns,
   { pool, budget, readyAt, needsWholeRun, culprit }: CauseOptions,
 ): Promise<Inevitability> {
-  refuseMissingModule(outcome);
+  throwIfModuleMissing(outcome);
   const violation = violationOf(outcome.verdicts, history);
   const trial = trialSpecOf({ outcome, history, readyAt, needsWholeRun }, violation);
   const branches = new Branches(trial, violation, pool, budget);

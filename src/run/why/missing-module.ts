@@ -5,7 +5,7 @@ import { isError } from '../shrink/shrink-run.ts';
 const MISSING = /(?:Cannot find (?:package|module)|No module named) '([^']+)'/;
 
 /** Throws a `UsageError` if a run failed only because of a missing package or file, which no moment of the run caused. */
-export function refuseMissingModule({ verdicts }: Pick<Outcome, 'verdicts'>): void {
+export function throwIfModuleMissing({ verdicts }: Pick<Outcome, 'verdicts'>): void {
   const anomalies = verdicts.flatMap((verdict) => verdict.anomalies);
   if (!anomalies.every(({ kind }) => isError(kind))) return;
   const name = anomalies

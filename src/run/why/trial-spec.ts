@@ -3,7 +3,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { violationTime } from '../../report/violation-time.ts';
-import { isLike } from '../shrink/shrink-run.ts';
+import { matchesFailure } from '../shrink/shrink-run.ts';
 import { LATER, type Violation } from './violation.ts';
 
 /** The spec that a run's branches use. */
@@ -47,7 +47,7 @@ function isFirstAndOnlyKind(violation: Violation, { outcome, history }: FailedRu
     anomalies.every(
       (anomaly) =>
         checker === violation.checker &&
-        isLike(violation, anomaly) &&
+        matchesFailure(violation, anomaly) &&
         violationTime({ ops: anomaly.ops }, history) >= violation.shown,
     ),
   );

@@ -4,7 +4,7 @@ import type { History } from '../../../histories/history.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { decisiveEvents } from '../../report/decisive-events.ts';
 import { crashesFirst, eventOf, violationTime } from '../../report/violation-time.ts';
-import { type Failure, isLike, likeFirst } from '../shrink/shrink-run.ts';
+import { type Failure, firstFailureOf, matchesFailure } from '../shrink/shrink-run.ts';
 
 /** The violation whose cause is being searched for. */
 export interface Violation extends Failure {
@@ -24,7 +24,7 @@ export const LATER: Nanos = 2 * SECOND;
 
 /** The violation that a run's reports show first. */
 export function violationOf(verdicts: readonly Verdict[], history: History): Violation {
-  const failure = likeFirst({ verdicts: verdicts.toSorted(crashesFirst) });
+  const failure = firstFailureOf({ verdicts: verdicts.toSorted(crashesFirst) });
   const counterexamples = counterexamplesOf(failure, verdicts, history);
   const first = counterexamples[0]!;
   // Much earlier violations of the same kind have their own causes.
@@ -57,7 +57,7 @@ function counterexamplesOf(failure: Failure, verdicts: readonly Verdict[], histo
   return verdicts
     .filter(({ checker }) => checker === failure.checker)
     .flatMap(({ anomalies }) => anomalies)
-    .filter((anomaly) => isLike(failure, anomaly))
+    .filter((anomaly) => matchesFailure(failure, anomaly))
     .map((anomaly) => ({ anomaly, ...counterexampleTimes(anomaly, history) }));
 }
 

@@ -5,7 +5,7 @@ import { allOf } from '../../core/world/happening.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { World } from '../../core/world/world.ts';
 import { guardedCall } from '../../worlds/sim/guard/guarded-call.ts';
-import { faultKindsOf, refuseUnsupportedFaults } from '../perform/fault-kinds.ts';
+import { faultKindsOf, rejectUnsupportedFaults } from '../perform/fault-kinds.ts';
 import { openWorld } from './table.ts';
 import type { WorldListeners } from './world-factory.ts';
 
@@ -28,8 +28,8 @@ export async function makeWorld(
     });
   const deployed = spec.world === 'sim' ? guardedCall(random.fork('deploy'), deploySystem) : deploySystem();
   if (deployed.kind === 'servers' && faults.has('maintenance/upgrade') && spec.world !== 'running') {
-    const { refuseUpgrades } = await import('./upgrades.ts');
-    refuseUpgrades(resolved, deployed.deployment);
+    const { requireUpgradeVersions } = await import('./upgrades.ts');
+    requireUpgradeVersions(resolved, deployed.deployment);
   }
   const { coverage } = listeners;
   // The simulator records the coverage of actors itself, because tracing their events would be slower than running them.
@@ -44,7 +44,7 @@ export async function makeWorld(
     nodes: nodesOf(resolved),
   });
   try {
-    refuseUnsupportedFaults(resolved, world);
+    rejectUnsupportedFaults(resolved, world);
   } catch (error) {
     await world.stop();
     throw error;

@@ -1,4 +1,4 @@
-import { refuseMissing } from '../../worlds/local/npm-packages.ts';
+import { requirePackages } from '../../worlds/local/npm-packages.ts';
 import { remoteWorld } from '../../worlds/remote/world.ts';
 import type { WorldMaker } from './world-factory.ts';
 
@@ -6,6 +6,6 @@ import type { WorldMaker } from './world-factory.ts';
 export const startedServers: WorldMaker<'servers'> = (deployment, setting) => {
   const { resolved, nodes, random, folder = null, signal } = setting;
   const { hosts = [], timeout } = resolved.spec;
-  refuseMissing(resolved.system.name, deployment.npm);
+  requirePackages(resolved.system.name, deployment.npm);
   return remoteWorld({ deployment, nodes, hosts, random, folder, timeout, signal });
 };

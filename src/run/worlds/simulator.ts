@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { outsider } from '../../core/determinism/thread-state.ts';
+import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
-import { refuseMissing } from '../../worlds/local/npm-packages.ts';
+import { requirePackages } from '../../worlds/local/npm-packages.ts';
 import type { ServersOptions } from '../../worlds/node/servers/servers-world.ts';
 import { simWorld } from '../../worlds/sim/world.ts';
 import { registry } from '../registry.ts';
@@ -26,7 +26,7 @@ export const simulatedPrograms: WorldMaker<'programs'> = (deployment, setting) =
     halt,
     semantics: semanticsOf(resolved.spec),
     fileSystem: resolved.spec.fileSystem,
-    ...(onHappening === undefined ? {} : { onHappening: outsider(onHappening) }),
+    ...(onHappening === undefined ? {} : { onHappening: wrapAsHostCode(onHappening) }),
   });
 };
 
@@ -43,7 +43,7 @@ export function serversOptions(
   { resolved, nodes, random, changesMembers, folder, onHappening, coverage, halt }: WorldSetting,
 ): ServersOptions {
   const { spec, system, systemParameters } = resolved;
-  refuseMissing(system.name, deployment.npm);
+  requirePackages(system.name, deployment.npm);
   return {
     deployment,
     nodes,
@@ -62,7 +62,7 @@ export function serversOptions(
     steady: spec.script?.steady,
     faultyClients: spec.linux?.clientNetwork === 'faulty',
     folder: folder ?? null,
-    onHappening: onHappening && outsider(onHappening),
+    onHappening: onHappening && wrapAsHostCode(onHappening),
     coverage,
     halt,
   };

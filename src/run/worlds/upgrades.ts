@@ -2,11 +2,14 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { inQuotes } from '../../core/text/in-quotes.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
-import { refuseMissingPrograms } from '../../worlds/local/programs/missing.ts';
+import { requirePrograms } from '../../worlds/local/programs/missing.ts';
 import { installedIn } from '../../worlds/local/programs/required.ts';
 
 /** Throws a `UsageError` if an upgrade's target version is not installed, since the nodes would silently not upgrade. */
-export function refuseUpgrades({ spec, nemeses }: SystemTest, { requires = [] }: ProcessDeployment): void {
+export function requireUpgradeVersions(
+  { spec, nemeses }: SystemTest,
+  { requires = [] }: ProcessDeployment,
+): void {
   if (requires.length === 0)
     throw new UsageError('an upgrade needs a system that lists its programs in `requires`');
   const upgrading = nemeses.filter(({ nemesis, parameters }) =>
@@ -21,6 +24,6 @@ export function refuseUpgrades({ spec, nemeses }: SystemTest, { requires = [] }:
       throw new UsageError(
         `version: expected the absolute path of an installation, but got ${inQuotes(version)}`,
       );
-    refuseMissingPrograms(installedIn(version, requires));
+    requirePrograms(installedIn(version, requires));
   }
 }

@@ -1,16 +1,16 @@
-import { outsider } from '../../core/determinism/thread-state.ts';
+import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
-import { refuseMissingPrograms } from '../../worlds/local/programs/missing.ts';
+import { requirePrograms } from '../../worlds/local/programs/missing.ts';
 import { schedulingOf } from '../../worlds/traced/schedule/scheduling.ts';
-import { refuseWithoutSupport } from '../../worlds/traced/support.ts';
+import { requireTracingSupport } from '../../worlds/traced/support.ts';
 import { serversOptions } from './simulator.ts';
 import type { WorldMaker } from './world-factory.ts';
 
 /** Real servers in virtual time. */
 export const virtualServers: WorldMaker<'servers'> = async (deployment, setting) => {
   const options = serversOptions(deployment, setting);
-  await refuseWithoutSupport();
-  refuseMissingPrograms(deployment.requires);
+  await requireTracingSupport();
+  requirePrograms(deployment.requires);
   const { virtualWorld } = await import('../../worlds/traced/world.ts');
   const { resolved, onTraced } = setting;
   return virtualWorld({ ...options, scheduling: schedulingOf(resolved.spec), onTraced });
@@ -20,7 +20,7 @@ export const virtualServers: WorldMaker<'servers'> = async (deployment, setting)
 export const virtualMessages: WorldMaker<'messages'> = async (deployment, setting) => {
   const { resolved, nodes, random, folder = null, onHappening, halt } = setting;
   const { script } = resolved.spec;
-  await refuseWithoutSupport();
+  await requireTracingSupport();
   const { virtualMessagesWorld } = await import('../../worlds/traced/messages-world.ts');
   return virtualMessagesWorld({
     deployment,
@@ -32,6 +32,6 @@ export const virtualMessages: WorldMaker<'messages'> = async (deployment, settin
     fileSystem: resolved.spec.fileSystem,
     steady: script?.steady,
     scheduling: schedulingOf(resolved.spec),
-    onHappening: onHappening && outsider(onHappening),
+    onHappening: onHappening && wrapAsHostCode(onHappening),
   });
 };

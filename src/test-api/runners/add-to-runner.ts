@@ -1,10 +1,10 @@
 import { createRequire } from 'node:module';
 import type { Declared } from '../../core/function-test/test-file/declared-tests.ts';
-import { type Mark, type TestWorld, usualTimeLimit } from '../../core/world/function-tests.ts';
+import { defaultTimeLimit, type Mark, type TestWorld } from '../../core/world/function-tests.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { annotateBlindSpot, annotateReport } from '../../report/formats/annotation.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
-import { refuseOld, VITEST } from '../../worlds/local/npm-packages.ts';
+import { requirePackageVersions, VITEST } from '../../worlds/local/npm-packages.ts';
 import { linuxSupport } from '../../worlds/local/support.ts';
 import { virtualSupport } from '../../worlds/traced/support.ts';
 import { runAsTest, TIMEOUT } from './run-as-test.ts';
@@ -23,7 +23,7 @@ const GRACE = 30_000;
 
 export async function addToVitest(): Promise<Add> {
   const { test, afterAll } = await import('vitest');
-  refuseOld('momus/test', [VITEST]);
+  requirePackageVersions('momus/test', [VITEST]);
   return (name, all, mark, here, world) => {
     if (mark === 'todo') return test[mark](name);
     const declare = mark === undefined ? test : test[mark];
@@ -82,7 +82,7 @@ interface NewerContext {
 
 /** Returns the runner's timeout in ms. In real time, this is the test's time limit plus the time for teardown. */
 function timeoutOf(here: Declared | undefined, world: TestWorld): number {
-  return here === undefined ? TIMEOUT : (here.timeLimit ?? usualTimeLimit(world)) / 1e6 + GRACE;
+  return here === undefined ? TIMEOUT : (here.timeLimit ?? defaultTimeLimit(world)) / 1e6 + GRACE;
 }
 
 function titleOf(name: string, seed: Seed): string {

@@ -7,8 +7,8 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { DeclaredTest } from '../../core/world/function-tests.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import { harmless } from '../../report/harmless.ts';
-import { searchCrashPoints, type Trial, USUAL_LIMIT } from '../../run/crash-points/search.ts';
+import { escapeForOutput } from '../../report/harmless.ts';
+import { DEFAULT_STATE_LIMIT, searchCrashPoints, type Trial } from '../../run/crash-points/search.ts';
 import { verdictOf } from '../../run/crash-points/verdict.ts';
 
 interface JudgedTest extends Trial {
@@ -29,12 +29,12 @@ export async function performAsDeclared(
   if (crashPoints === undefined) return perform(spec);
   if (!isSimulated(spec.world))
     throw new UsageError(`crash points need virtual time, which the ${spec.world} world does not have`);
-  const limit = crashPoints === true ? USUAL_LIMIT : crashPoints;
+  const limit = crashPoints === true ? DEFAULT_STATE_LIMIT : crashPoints;
   const search = await searchCrashPoints(spec, { perform, limit, drawsFileSystem: fileSystem === undefined });
   const { performed, outcome } =
     search.failure === undefined ? search.passed! : await perform(search.failure.spec);
   const verdict = verdictOf(search, performed.history);
-  if (verdict.valid === true) console.log(harmless(`${spec.workload}: ${verdict.notes![0]}`));
+  if (verdict.valid === true) console.log(escapeForOutput(`${spec.workload}: ${verdict.notes![0]}`));
   const verdicts = withStrictVerdict([...outcome.verdicts, verdict], spec);
   return {
     performed,

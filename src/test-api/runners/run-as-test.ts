@@ -7,7 +7,7 @@ import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { TestResult, TestTask } from '../../core/function-test/run/task.ts';
 import { TestRun } from '../../core/function-test/run/test-run.ts';
 import type { Declared } from '../../core/function-test/test-file/declared-tests.ts';
-import { doubtsOf } from '../../core/spec/blind-spots.ts';
+import { runBlindSpots } from '../../core/spec/blind-spots.ts';
 import type { Printed } from '../../core/spec/outcome.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import { functionTestSpec, usualTracing } from '../../core/spec/resolve-function-test.ts';
@@ -15,7 +15,7 @@ import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { type DeclaredTest, type TestWorld, worldOfTest } from '../../core/world/function-tests.ts';
 import { blindSpotText } from '../../report/blind-spots.ts';
-import { harmless } from '../../report/harmless.ts';
+import { escapeForOutput } from '../../report/harmless.ts';
 import { pointers } from '../../report/judged-run.ts';
 import { judgement, lastOutput } from '../../report/judgement.ts';
 import { printedText } from '../../report/printed.ts';
@@ -102,14 +102,15 @@ export async function runAsTest(
   const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec)];
   const outcome = { ...judged, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
   if (outcome.valid === true) {
-    for (const spot of doubtsOf(verdicts)) await context.onBlindSpot?.(harmless(blindSpotText(spot)));
+    for (const spot of runBlindSpots(verdicts))
+      await context.onBlindSpot?.(escapeForOutput(blindSpotText(spot)));
     return;
   }
   const { history, thrown } = performed;
   const place = { replay: replayOf(file, task, chosen), ...(await keepFailure(outcome, history)) };
   const record = recordOf(outcome, judgedOf(outcome.verdicts, history), { momus: 'npx momus', ...place });
   await context.onFailure?.(record);
-  throw asError(harmless(messageOf(record, thrown)), thrown);
+  throw asError(escapeForOutput(messageOf(record, thrown)), thrown);
 }
 
 /** Runs a test in this process, in real time. */
@@ -131,7 +132,7 @@ function showPrinted(test: string, printed: Printed | undefined): void {
   if (printed === undefined || shown.has(test)) return;
   shown.add(test);
   console.log(
-    harmless(printedText(printed, MAX_PRINTED, `npx momus test -t ${quoted(test)} shows all`, STYLE)),
+    escapeForOutput(printedText(printed, MAX_PRINTED, `npx momus test -t ${quoted(test)} shows all`, STYLE)),
   );
 }
 
@@ -143,7 +144,7 @@ function showServers({ servers }: TestResult): void {
   const text = serversText([servers]);
   if (text === undefined || shownServers.has(text)) return;
   shownServers.add(text);
-  console.log(harmless(text));
+  console.log(escapeForOutput(text));
 }
 
 async function declaredInside({ file, test }: Pick<TestTask, 'file' | 'test'>): Promise<DeclaredTest> {

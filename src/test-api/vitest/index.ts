@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import { refuseOld, VITEST } from '../../worlds/local/npm-packages.ts';
+import { requirePackageVersions, VITEST } from '../../worlds/local/npm-packages.ts';
 import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import { matchers } from './matchers.ts';
 
-refuseOld('momus/vitest', [VITEST]);
+requirePackageVersions('momus/vitest', [VITEST]);
 expect.extend(matchers);
 // This must happen before the test file imports the system that it tests.
 guardThread();

@@ -11,7 +11,7 @@ import { serializable } from '../../../checkers/transactions/serializable.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import { History } from '../../../histories/history.ts';
 import type { Op, OpEvent } from '../../../histories/op.ts';
-import { harmless } from '../../report/harmless.ts';
+import { escapeForOutput } from '../../report/harmless.ts';
 import { judgement } from '../../report/judgement.ts';
 import { judgedOf } from '../../report/record/judged.ts';
 
@@ -88,7 +88,7 @@ function applyChecker({ isNot }: MatcherState, history: History, checker: Checke
     message: () =>
       isNot && valid === true
         ? `expected a history that ${checker.name} rejects, but it found no violation`
-        : harmless(judgement(judgedOf(verdicts, history), STYLE)),
+        : escapeForOutput(judgement(judgedOf(verdicts, history), STYLE)),
   };
 }
 

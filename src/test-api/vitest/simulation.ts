@@ -4,18 +4,18 @@ import type * as z from 'zod';
 import { together } from '../../../checkers/compose.ts';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { doubtsOf } from '../../core/spec/blind-spots.ts';
+import { runBlindSpots } from '../../core/spec/blind-spots.ts';
 import { readSpecFile, readSpecFlags } from '../../core/spec/file/read-spec.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { quoted } from '../../core/spec/quoted.ts';
-import { type ResolvedSpec, resolveSpec, strictly } from '../../core/spec/resolve.ts';
+import { type ResolvedSpec, resolveSpec, withStrictMode } from '../../core/spec/resolve.ts';
 import type { specSchema } from '../../core/spec/schema.ts';
 import { testArguments } from '../../core/spec/short-form.ts';
 import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { blindSpotText } from '../../report/blind-spots.ts';
 import { annotateBlindSpot, annotateReport } from '../../report/formats/annotation.ts';
-import { harmless } from '../../report/harmless.ts';
+import { escapeForOutput } from '../../report/harmless.ts';
 import { wholeRun } from '../../report/judged-run.ts';
 import { judgedOf } from '../../report/record/judged.ts';
 import { recordOf } from '../../report/record/record.ts';
@@ -66,8 +66,8 @@ function each(seeds: readonly Seed[]) {
         const isOwn = typeof spec !== 'string' && typeof spec.system !== 'string';
         const own = isOwn ? `npx vitest run -t ${quoted(escaped(title))}` : undefined;
         if (simulated.outcome.valid !== true) await fail(simulated, resolved, own, context);
-        for (const spot of doubtsOf(verdicts))
-          await annotateBlindSpot(context, harmless(blindSpotText(spot)));
+        for (const spot of runBlindSpots(verdicts))
+          await annotateBlindSpot(context, escapeForOutput(blindSpotText(spot)));
         await more?.(simulated);
       });
     }
@@ -94,7 +94,7 @@ export const simulation = { test: { each }, run };
 async function resolve(spec: SimulationSpec | string, seed: Seed): Promise<ResolvedSpec> {
   try {
     const test = await resolved(spec, seed);
-    return isStrictByEnvironment() ? strictly(test) : test;
+    return isStrictByEnvironment() ? withStrictMode(test) : test;
   } catch (error) {
     throw error instanceof UsageError ? withoutStack(error) : error;
   }
@@ -139,5 +139,5 @@ async function fail(
   const place = { momus: 'npx momus', replay, ...(await keepFailure(outcome, history, own)) };
   const record = recordOf(outcome, judged, place);
   await annotateReport(context, record);
-  throw withoutStack(new Error(harmless(wholeRun(record, STYLE))));
+  throw withoutStack(new Error(escapeForOutput(wholeRun(record, STYLE))));
 }

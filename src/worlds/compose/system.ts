@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { UsedImages } from '../../core/spec/test-spec.ts';
-import { shownFile } from '../../core/text/place.ts';
+import { pathForDisplay } from '../../core/text/place.ts';
 import type { Client } from '../../core/world/client.ts';
 import type {
   Cluster,
@@ -50,7 +50,7 @@ export function composeSystem(files: string | URL | readonly (string | URL)[], o
   const nodeNames = project.services.map(({ name }) => name);
   return {
     name: project.name,
-    about: `the services ${nodeNames.join(', ')} of ${paths.map(shownFile).join(', ')}`,
+    about: `the services ${nodeNames.join(', ')} of ${paths.map(pathForDisplay).join(', ')}`,
     assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
     guarantees: { safety: guarantees, liveness: [] },
     serves,

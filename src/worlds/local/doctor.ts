@@ -1,11 +1,11 @@
 import { execa } from 'execa';
-import { stretched } from '../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../core/watchdog/deadline.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { clockSupport } from './clock/support.ts';
 import { diskSupport } from './disk/support.ts';
 import { loadLibc } from './libc.ts';
 import { cgroupRoot } from './process/cgroup-root.ts';
-import { placeOf } from './programs/required.ts';
+import { locateBinary } from './programs/required.ts';
 import { findProgram } from './programs/search-path.ts';
 import { versionCommand, versionIn } from './programs/version.ts';
 import { whyOutOfReach } from './programs/within-reach.ts';
@@ -75,7 +75,7 @@ export interface FoundBinary {
 /** Looks for a program that servers need, and checks that `user`, their Unix user, can run it. */
 export async function examineBinary(binary: ServerBinary, user?: string): Promise<FoundBinary> {
   const command = versionCommand(binary);
-  const path = placeOf(binary);
+  const path = locateBinary(binary);
   const version = command && (await versionOf(command));
   // A non-root user runs servers in a user namespace that keeps access to the user's own files.
   const trouble = path === null || process.getuid?.() !== 0 ? null : whyOutOfReach(path, user);
@@ -89,7 +89,7 @@ export function finding(what: string, support: true | string, detailIfOk: string
 async function versionOf([program, ...args]: readonly string[]): Promise<string | null> {
   const { stdout, stderr } = await execa(program!, args, {
     stdin: 'ignore',
-    timeout: stretched(VERSION_TIMEOUT_MS),
+    timeout: scaledByLoad(VERSION_TIMEOUT_MS),
     reject: false,
   });
   return versionIn(`${stdout}\n${stderr}`);

@@ -1,4 +1,4 @@
-import { refuseWithoutLibrary } from '../../core/errors/without-library.ts';
+import { rethrowLibcError } from '../../core/errors/without-library.ts';
 import { openKoffi } from '../../core/runtime/koffi.ts';
 import { bindPtrace, bindWaitpid, openLibc } from '../../core/runtime/libc.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
@@ -122,6 +122,6 @@ function openLibrary() {
   try {
     return { koffi: openKoffi(), libc: openLibc() };
   } catch (error) {
-    return refuseWithoutLibrary(error);
+    return rethrowLibcError(error);
   }
 }

@@ -48,7 +48,7 @@ export function npmInstall(packages: readonly NpmPackage[]): string {
 }
 
 /** Throws a `UsageError` with installation advice if any of a system's packages is missing or too old. */
-export function refuseMissing(system: string, packages: readonly NpmPackage[] = []): void {
+export function requirePackages(system: string, packages: readonly NpmPackage[] = []): void {
   const absent = packages.filter((npmPackage) => installedVersion(npmPackage) === null);
   if (absent.length > 0) {
     const list = absent.map(({ name }) => name).join(', ');
@@ -56,11 +56,11 @@ export function refuseMissing(system: string, packages: readonly NpmPackage[] = 
       `${system} needs the npm package${absent.length > 1 ? 's' : ''} ${list}: ${npmInstall(absent)}`,
     );
   }
-  refuseOld(system, packages);
+  requirePackageVersions(system, packages);
 }
 
 /** Throws a `UsageError` if an installed package is older than `dependent` needs. */
-export function refuseOld(dependent: string, packages: readonly NpmPackage[]): void {
+export function requirePackageVersions(dependent: string, packages: readonly NpmPackage[]): void {
   const old = packages.map(examinePackage).filter(isTooOld);
   if (old.length === 0) return;
   const list = old.map(

@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
 import type { LiePolicy } from '../../core/faults/lie.ts';
-import { HONEST_PROGRAMS } from '../../core/faults/worlds.ts';
+import { NO_BYZANTINE_REASON } from '../../core/faults/worlds.ts';
 import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
@@ -113,7 +113,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
   /** Makes a node lie to its peers, or makes it honest again if `policy` is null. */
   async lie(node: NodeId, policy: LiePolicy | null): Promise<void> {
     const { lie } = this.options.deployment;
-    if (lie === undefined) throw new Error(HONEST_PROGRAMS);
+    if (lie === undefined) throw new Error(NO_BYZANTINE_REASON);
     if (policy === null) this.byzantineNodes.delete(node);
     else this.byzantineNodes.add(node);
     await lie(this.cluster.node(node).site, policy);

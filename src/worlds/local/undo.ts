@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree } from '../../core/runtime/remove.ts';
-import { Deadline, stretched } from '../../core/watchdog/deadline.ts';
+import { Deadline, scaledByLoad } from '../../core/watchdog/deadline.ts';
 import { cgroupOf, deviceOf, folderOf, isOwn, type Lease, leases, markOf, prefix, release } from './lease.ts';
 import { describeProcess, processesInNetwork, processesMarked } from './process/process-table.ts';
 
@@ -127,7 +127,7 @@ function run(command: string, ...args: string[]): void {
   const { error, status, stderr } = spawnSync(command, args, {
     encoding: 'utf8',
     stdio: ['ignore', 'ignore', 'pipe'],
-    timeout: stretched(COMMAND_TIMEOUT_MS),
+    timeout: scaledByLoad(COMMAND_TIMEOUT_MS),
     killSignal: 'SIGKILL',
   });
   if (status !== 0) throw new Error(`${command} ${args.join(' ')}: ${error?.message ?? stderr.trim()}`);

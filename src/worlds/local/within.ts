@@ -1,4 +1,4 @@
-import { stretched } from '../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../core/watchdog/deadline.ts';
 
 /**
  * Awaits a promise with a timeout, which is stretched on a busy machine. On timeout, rejects with the message from
@@ -11,7 +11,7 @@ export async function within<T>(
 ): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(timeoutMessage())), stretched(milliseconds));
+    timer = setTimeout(() => reject(new Error(timeoutMessage())), scaledByLoad(milliseconds));
   });
   try {
     return await Promise.race([promise, timeout]);

@@ -1,15 +1,15 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FaultKind } from '../../core/faults/fault.ts';
-import { FIXED_MEMBERS, HONEST_PROGRAMS, isCarriedOut } from '../../core/faults/worlds.ts';
+import { checkFaultSupport, FIXED_MEMBERS, NO_BYZANTINE_REASON } from '../../core/faults/worlds.ts';
 import type { World } from '../../core/world/world.ts';
 import { beginRun } from './begin-run.ts';
 import { clockSupport } from './clock/support.ts';
 import { diskSupport } from './disk/support.ts';
 import { healAll, inject } from './faults/inject.ts';
 import { MAX_NODES } from './lease.ts';
-import { refuseMissing } from './npm-packages.ts';
-import { refuseMissingPrograms } from './programs/missing.ts';
-import { refuseOutOfReach } from './programs/within-reach.ts';
+import { requirePackages } from './npm-packages.ts';
+import { requirePrograms } from './programs/missing.ts';
+import { requireReadablePrograms } from './programs/within-reach.ts';
 import { type LinuxOptions, LinuxRun } from './run.ts';
 import { linuxSupport } from './support.ts';
 
@@ -47,9 +47,9 @@ function checkMachine({ system, deployment, nodes }: LinuxOptions): void {
   if (support !== true) throw new UsageError(`the linux world: ${support}`);
   if (nodes.length > MAX_NODES)
     throw new UsageError(`the linux world supports at most ${MAX_NODES} nodes, not ${nodes.length}`);
-  refuseMissingPrograms(deployment.requires);
-  refuseOutOfReach(deployment.requires, deployment.user);
-  refuseMissing(system, deployment.npm);
+  requirePrograms(deployment.requires);
+  requireReadablePrograms(deployment.requires, deployment.user);
+  requirePackages(system, deployment.npm);
 }
 
 function faultSupport(
@@ -63,6 +63,6 @@ function faultSupport(
   if (fault.startsWith('members/'))
     return (deployment.members ?? deployment.operator) !== undefined || FIXED_MEMBERS;
   if ((fault === 'process/lie' || fault === 'process/honest') && deployment.lie === undefined)
-    return HONEST_PROGRAMS;
-  return isCarriedOut('linux', fault);
+    return NO_BYZANTINE_REASON;
+  return checkFaultSupport('linux', fault);
 }

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { execa } from 'execa';
-import { stretched } from '../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../core/watchdog/deadline.ts';
 import type { NodeSite, ServerProcess } from '../../core/world/process-deployment.ts';
 import type { CommandResult, NodeCommands, ServerCommand } from '../servers/command-processes.ts';
 import { lineOf, quoted } from './reach/shell.ts';
@@ -109,7 +109,7 @@ export function machineProcesses(
     },
     run(command, { user, env, input }) {
       const [program, ...args] = remote.shell(runScript(shellCommand(command, env, user)));
-      const timeout = stretched(COMMAND_TIMEOUT_MS);
+      const timeout = scaledByLoad(COMMAND_TIMEOUT_MS);
       return execa(program, args, {
         cleanup: false,
         reject: false,

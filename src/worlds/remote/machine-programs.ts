@@ -2,7 +2,7 @@ import { isAbsolute } from 'node:path';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import {
   DISTRIBUTION,
-  isOfDistribution,
+  isDistributionFile,
   LOCAL_FOLDERS,
   OFF_PATH_FOLDERS,
   POSTGRES_VERSIONS,
@@ -56,7 +56,7 @@ export async function findPrograms(
   // A library need not be installed if the program that needs it comes from outside the distribution, which bundles it.
   const isBundled = ({ binary, neededBy }: ServerBinary) =>
     isAbsolute(binary) &&
-    [...systemFileOf.keys()].some((file) => file.endsWith(`/${neededBy}`) && !isOfDistribution(file));
+    [...systemFileOf.keys()].some((file) => file.endsWith(`/${neededBy}`) && !isDistributionFile(file));
   return {
     missing: requires.filter((required) => isMissing(required.binary) && !isBundled(required)),
     path: pathTo([...systemFileOf.keys()], (file) => systemFileOf.get(file) ?? null),

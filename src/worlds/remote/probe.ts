@@ -92,13 +92,13 @@ export function probeScript(remote: Remote): string {
     // If its network is inaccessible, process faults still work.
     `if said=$( (${remote.inNetwork(NETWORK_PROBE)}) 2>&1); then echo "$said"; else for means in network netem reset; do echo "$means $(echo "$said" | tail -n 1)"; done; fi`,
     ...(unfitService === undefined ? [] : [`(${unfitService}) 2>&1 | sed 's/^/service /'`]),
-    ...(irreversibleKill === undefined ? [] : [`(${refuseIrreversibleKill(remote)}) | sed 's/^/kill /'`]),
+    ...(irreversibleKill === undefined ? [] : [`(${reversibleKillCheck(remote)}) | sed 's/^/kill /'`]),
     ...(whyNoMachine === undefined ? [MACHINE_PROBE, REJECT_DUPLICATE_MACHINE] : []),
   ].join('\n');
 }
 
 /** Returns a script that prints the reason and fails, unless a kill of the host is known to be reversible. */
-export function refuseIrreversibleKill({ irreversibleKill = ':' }: Remote): string {
+export function reversibleKillCheck({ irreversibleKill = ':' }: Remote): string {
   return [
     `why=$( (${irreversibleKill}\n) 2>/dev/null) || why='Momus could not verify that a kill can be undone'`,
     '[ -z "$why" ] || { echo "$why"; exit 1; }',

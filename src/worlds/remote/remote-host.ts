@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { execa } from 'execa';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
-import { probeScript, refuseIrreversibleKill, type Traits, traitsIn } from './probe.ts';
+import { probeScript, reversibleKillCheck, type Traits, traitsIn } from './probe.ts';
 import { productionSign } from './production.ts';
 import type { Remote, ServiceChange } from './reach/remote.ts';
 import { quoted } from './reach/shell.ts';
@@ -28,7 +28,7 @@ export class RemoteHost {
    * production and `run` does not allow that.
    */
   static async open(id: NodeId, remote: Remote, run: RemoteRun): Promise<RemoteHost> {
-    if (!run.mayBeProduction) refuseProduction(id, remote, await namesOf(remote));
+    if (!run.mayBeProduction) rejectProduction(id, remote, await namesOf(remote));
     if (run.isDry) {
       const { hostname, pathname } = new URL(remote.url);
       const address = remote.whyNoMachine === undefined ? hostname : pathname.slice(1) || hostname;
@@ -47,7 +47,7 @@ export class RemoteHost {
     try {
       const probed = traitsIn(await session.run(probeScript(remote)), remote);
       const traits = { ...probed, client: await clientAddressOf(remote, probed) };
-      if (!run.mayBeProduction) refuseProduction(id, remote, [traits.address]);
+      if (!run.mayBeProduction) rejectProduction(id, remote, [traits.address]);
       return new RemoteHost(id, remote, session, traits);
     } catch (cause) {
       await session.close();
@@ -63,7 +63,7 @@ export class RemoteHost {
     const registerUndo = undo === undefined ? '' : `later ${undo} ${quoted(this.script(undo))}\n`;
     const obsoleteUndo = CANCELS_UNDO[change];
     // The host may have been replaced since it was probed.
-    const guard = change === 'kill' ? `${refuseIrreversibleKill(this.remote)}\n` : '';
+    const guard = change === 'kill' ? `${reversibleKillCheck(this.remote)}\n` : '';
     await this.session.run(
       `${guard}${registerUndo}(${this.script(change)})${obsoleteUndo === undefined ? '' : ` && never ${obsoleteUndo}`}`,
     );
@@ -115,7 +115,7 @@ async function namesOf({ url, names, whyNoMachine }: Remote): Promise<string[]> 
   ];
 }
 
-function refuseProduction(id: NodeId, { url }: Remote, names: readonly string[]): void {
+function rejectProduction(id: NodeId, { url }: Remote, names: readonly string[]): void {
   const sign = productionSign(names);
   if (sign !== undefined)
     throw new UsageError(

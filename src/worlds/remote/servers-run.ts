@@ -2,7 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
-import { stretched } from '../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../core/watchdog/deadline.ts';
 import type { NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { Artifacts } from '../../core/world/world.ts';
 import { ClusterRun } from '../servers/cluster-run.ts';
@@ -70,7 +70,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
       for (const { id } of cluster.nodes) await cluster.start(id, { bootstrap: true });
       return;
     }
-    await this.refuseRunningServers();
+    await this.rejectRunningServers();
     await cluster.bootstrap();
     this.startClock();
     for (const note of deployment.notes?.() ?? []) this.report({ f: 'note', value: note });
@@ -88,7 +88,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
    * Rejects hosts on which a server is already running. Momus's own server could not bind its port, so the test would
    * write to the existing server, which may hold important data.
    */
-  private async refuseRunningServers(): Promise<void> {
+  private async rejectRunningServers(): Promise<void> {
     const errors = (await this.cluster.serving()).map(
       (id) =>
         `${id}: a server already responds at ${this.hosts.host(id).remote.url} although Momus has not started one, and the test would write to it; stop it first, or check that \`ready\` queries the server`,
@@ -112,7 +112,7 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
         lineOf(['tar', '-C', dirname(log), '-cf', '-', `./${basename(log)}`]),
       );
       const unpack = ['-C', join(this.logs, site.id), '--no-same-owner', '-xf', '-'];
-      await execa(program, args, { stdin: 'ignore', buffer: false, timeout: stretched(LOG_TIMEOUT_MS) })
+      await execa(program, args, { stdin: 'ignore', buffer: false, timeout: scaledByLoad(LOG_TIMEOUT_MS) })
         .pipe('tar', unpack)
         .catch(() => {});
     }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
-import { FIXED_MEMBERS, isCarriedOut, POWERED } from '../../core/faults/worlds.ts';
+import { checkFaultSupport, FIXED_MEMBERS, POWERED } from '../../core/faults/worlds.ts';
 import { removeTree } from '../../core/runtime/remove.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
@@ -101,7 +101,7 @@ function faultSupport(fault: FaultKind, hosts: RemoteHosts, deployment: ProcessD
   if (fault === 'disk/lose-unsynced') return POWERED;
   if (fault.startsWith('members/'))
     return (deployment.members ?? deployment.operator) !== undefined || FIXED_MEMBERS;
-  const support = isCarriedOut('running', fault);
+  const support = checkFaultSupport('running', fault);
   if (fault.startsWith('maintenance/')) return support;
   return support === true ? hosts.can(fault) : support;
 }

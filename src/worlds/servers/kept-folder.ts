@@ -20,7 +20,7 @@ export const OWN_CACHE = join(tmpdir(), `momus-${process.getuid?.()}`);
  * Returns the cached directory `path`. If it does not exist, `fill` populates a temporary directory, which is then
  * renamed to `path`.
  */
-export function keptFolder(path: string, fill: (folder: string) => void): string {
+export function cachedDirectory(path: string, fill: (folder: string) => void): string {
   if (existsSync(path)) return path;
   mkdirSync(dirname(path), { recursive: true });
   const tempDirectory = mkdtempSync(`${path}-`);

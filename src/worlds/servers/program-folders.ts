@@ -17,7 +17,7 @@ export const POSTGRES_VERSIONS = '/usr/lib/postgresql';
 export const OFF_PATH_FOLDERS = ['/usr/lib/rabbitmq/bin', '/usr/share/zookeeper/bin'];
 
 /** Whether a file belongs to a package of the distribution. */
-export function isOfDistribution(path: string): boolean {
+export function isDistributionFile(path: string): boolean {
   return /^\/(s?bin|usr\/(?!local\/))/.test(path);
 }
 
@@ -29,6 +29,6 @@ export function pathTo(files: readonly string[], systemFileOf: (file: string) =>
   const nonSystem = files.filter((file) => systemFileOf(file) !== file);
   // Put these directories before the system directories, so that a system program of the same name cannot shadow a
   // server or the programs that come with it.
-  const prepended = nonSystem.filter((file) => !isOfDistribution(file) || systemFileOf(file) !== null);
+  const prepended = nonSystem.filter((file) => !isDistributionFile(file) || systemFileOf(file) !== null);
   return [...new Set([...prepended.map(dirname), ...SYSTEM_FOLDERS, ...nonSystem.map(dirname)])].join(':');
 }

@@ -3,13 +3,13 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 
 /** Supplies the random numbers that decide message latency, message loss and the duration of disk syncs. */
-export interface Chance {
+export interface RandomSource {
   /** Returns the RNG for an event that starts now on a line. A line is a numbered network link or disk. */
   at(line: number, now: Nanos): Dice;
 }
 
 /** Uses one stream for all lines, so each draw shifts all later draws. */
-export function streamOfChance(random: RandomStream): Chance {
+export function singleStreamSource(random: RandomStream): RandomSource {
   return { at: () => random };
 }
 
@@ -17,7 +17,7 @@ export function streamOfChance(random: RandomStream): Chance {
  * Derives random numbers from the line and the time alone, and not from earlier draws. When shrinking removes part of a schedule,
  * unrelated messages therefore keep their latencies and losses.
  */
-export class SteadyChance implements Chance, Dice {
+export class SteadyChance implements RandomSource, Dice {
   private seed: number;
   /** For each line, the time of the last draw and the number of earlier draws at that same time. */
   private lastDrawAt: Float64Array;

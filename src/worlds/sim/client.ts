@@ -6,7 +6,7 @@ import { delayOf } from '../../core/world/delay.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { ClientContext } from '../../core/world/system.ts';
-import type { Chance } from './chance.ts';
+import type { RandomSource } from './chance.ts';
 import { ANSWER, type EventQueue, REQUEST, WAKE } from './event-queue.ts';
 import type { ClientCuts } from './faults/client-cuts.ts';
 import { freezeMessage } from './freeze.ts';
@@ -20,7 +20,7 @@ export interface ClientSurroundings {
   readonly nodeIds: readonly NodeId[];
   readonly indexOf: ReadonlyMap<NodeId, number>;
   readonly random: RandomStream;
-  readonly clientLinks: Chance;
+  readonly clientLinks: RandomSource;
   readonly clientCuts: ClientCuts;
   readonly tracer: Tracer | null;
 }

@@ -1,6 +1,6 @@
 import { type DiskPolicy, syncDuration } from '../../core/faults/disk.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import type { Chance } from './chance.ts';
+import type { RandomSource } from './chance.ts';
 
 /** A sync in progress. */
 export interface DiskSync {
@@ -15,12 +15,12 @@ export interface DiskSync {
 export class DiskSyncs {
   /** The number of syncs started so far. */
   count = 0;
-  private readonly chance: Chance;
+  private readonly chance: RandomSource;
   private lastCompletion: Nanos = 0;
   private era = 0;
 
   /** `chance` belongs to this disk alone, so the disk always uses line 0. */
-  constructor(chance: Chance) {
+  constructor(chance: RandomSource) {
     this.chance = chance;
   }
 

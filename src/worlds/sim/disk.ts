@@ -25,7 +25,7 @@ import type { PowerLoss } from '../../core/faults/unsynced-changes.ts';
 import { type Disk, DiskError } from '../../core/world/node-program.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
-import { type Chance, streamOfChance } from './chance.ts';
+import { type RandomSource, singleStreamSource } from './chance.ts';
 import { type DiskSync, DiskSyncs } from './disk-syncs.ts';
 import type { MachineDisk } from './machine.ts';
 import { type Change, type Files, fits, modelOf, perform, TextBytes, TextWrite } from './text-files.ts';
@@ -83,7 +83,11 @@ export class SimDisk implements MachineDisk {
   readonly options: SimDiskOptions;
 
   /** `chance` supplies the random numbers for syncs. */
-  constructor(random: RandomStream, chance: Chance = streamOfChance(random), options: SimDiskOptions = {}) {
+  constructor(
+    random: RandomStream,
+    chance: RandomSource = singleStreamSource(random),
+    options: SimDiskOptions = {},
+  ) {
     this.random = random;
     this.syncQueue = new DiskSyncs(chance);
     this.options = options;

@@ -3,4 +3,4 @@
  * change a run. This is the maximum number of consecutive free calls. Without a limit, a program that only logs or polls the clock
  * would never reach its deadline.
  */
-export const FREE_LOOKS = 10_000;
+export const MAX_FREE_CALLS = 10_000;

@@ -4,7 +4,7 @@ import { invariant } from '../../core/faults/invariant.ts';
 import { arrival, corrupted, HEALTHY_LINK, LOST, secondArrival } from '../../core/faults/link.ts';
 import { LinkTable } from '../../core/faults/link-table.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import type { Chance } from './chance.ts';
+import type { RandomSource } from './chance.ts';
 
 /** The TCP connections of unmodified programs, which schedule their own segments on the links. */
 export interface Connections {
@@ -23,9 +23,9 @@ export class Network extends LinkTable {
   lost = 0;
   /** Notified when links are reset or become healthy. */
   connections: Connections | null = null;
-  private readonly chance: Chance;
+  private readonly chance: RandomSource;
 
-  constructor(nodes: readonly NodeId[], chance: Chance) {
+  constructor(nodes: readonly NodeId[], chance: RandomSource) {
     super(nodes, HEALTHY_LINK);
     this.chance = chance;
   }

@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { invariant } from '../../core/faults/invariant.ts';
 import { type LiarState, type LiePolicy, lie } from '../../core/faults/lie.ts';
 import { LOST } from '../../core/faults/link.ts';
-import { signedAnew } from '../../core/text/signature.ts';
+import { signAgain } from '../../core/text/signature.ts';
 import { delayOf } from '../../core/world/delay.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import {
@@ -147,7 +147,7 @@ export class NodeProcess implements NodeContext<unknown> {
       return;
     }
     for (const forged of lie(liar.policy, liar.state, message, sim.liars)) {
-      const signed = forged === message ? forged : signedAnew(this.id, forged);
+      const signed = forged === message ? forged : signAgain(this.id, forged);
       freezeMessage(signed);
       this.transmit(receiver, signed);
     }

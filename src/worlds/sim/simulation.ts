@@ -11,7 +11,7 @@ import type { RandomStream } from '../../core/world/random.ts';
 import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { ActorRunner } from './actor-runner.ts';
-import { type Chance, SteadyChance, streamOfChance } from './chance.ts';
+import { type RandomSource, SteadyChance, singleStreamSource } from './chance.ts';
 import { SimClient } from './client.ts';
 import { SimCoverage } from './coverage/sim-coverage.ts';
 import { diskOptions, SimDisk } from './disk.ts';
@@ -71,7 +71,7 @@ export class Simulation {
   readonly semantics: Semantics;
   readonly fileSystem: FileSystemKind | undefined;
   readonly network: Network;
-  readonly clientLinks: Chance;
+  readonly clientLinks: RandomSource;
   /** Random numbers for the lies of Byzantine nodes. */
   readonly liars: RandomStream;
   /** Null if there is no trace listener, so that untraced runs have no overhead. */
@@ -94,8 +94,8 @@ export class Simulation {
     for (const { at } of random.branch?.moments ?? []) this.branches.add(at, () => random.branch!.reach());
     this.nodeIds = nodes;
     this.indexOf = new Map(nodes.map((id, i) => [id, i]));
-    const chance = (random: RandomStream, lines: number): Chance =>
-      options.steady ? new SteadyChance(random, lines) : streamOfChance(random);
+    const chance = (random: RandomStream, lines: number): RandomSource =>
+      options.steady ? new SteadyChance(random, lines) : singleStreamSource(random);
     this.network = new Network(nodes, chance(this.random.fork('network'), nodes.length ** 2));
     this.clientLinks = chance(this.random.fork('client-links'), 2 * nodes.length);
     this.clientCuts = new ClientCuts(this.indexOf);

@@ -1,10 +1,14 @@
 import { Coverage } from '../../core/coverage/coverage.ts';
-import { outsider } from '../../core/determinism/thread-state.ts';
+import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Aim } from '../../core/faults/aim.ts';
 import type { Fault, FaultKind, NodeId } from '../../core/faults/fault.ts';
-import { FIXED_MEMBERS, isCarriedOut, NO_MAINTENANCE } from '../../core/faults/worlds.ts';
-import { type EarlierListeners, forEarlier, type TraceEvent } from '../../core/runtime/earlier-listeners.ts';
+import { checkFaultSupport, FIXED_MEMBERS, NO_MAINTENANCE } from '../../core/faults/worlds.ts';
+import {
+  adaptLegacyListeners,
+  type EarlierListeners,
+  type TraceEvent,
+} from '../../core/runtime/earlier-listeners.ts';
 import type { Halt } from '../../core/world/halt.ts';
 import { allOf } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -40,11 +44,11 @@ export interface SimWorld extends World {
 export function simWorld(options: SimOptions): SimWorld {
   const { deployment, nodes } = options;
   const trace: TraceEvent[] = [];
-  const legacyListener = forEarlier({
+  const legacyListener = adaptLegacyListeners({
     ...options,
     onTrace: options.trace ? (event) => trace.push(event) : undefined,
   });
-  const onHappening = allOf([options.onHappening, legacyListener && outsider(legacyListener)]);
+  const onHappening = allOf([options.onHappening, legacyListener && wrapAsHostCode(legacyListener)]);
   const coverage = options.coverage === true ? new Coverage() : options.coverage || undefined;
   const sim = new Simulation({ ...options, coverage, ...(onHappening && { onHappening }) });
   haltIn({ sim }, options.halt);
@@ -84,7 +88,7 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
   const can = (fault: FaultKind) => {
     if (fault.startsWith('members/')) return changesMembers || FIXED_MEMBERS;
     if (fault.startsWith('maintenance/')) return NO_MAINTENANCE;
-    const can = isCarriedOut('simulator', fault);
+    const can = checkFaultSupport('simulator', fault);
     return can === true ? isTaken(fault, machines()) : can;
   };
   return {

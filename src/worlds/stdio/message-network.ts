@@ -9,7 +9,7 @@ import {
   secondArrival,
 } from '../../core/faults/link.ts';
 import { LinkTable } from '../../core/faults/link-table.ts';
-import { notCarriedOut } from '../../core/faults/worlds.ts';
+import { unhandledFault } from '../../core/faults/worlds.ts';
 import type { MessageDelay } from '../../core/world/message-deployment.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
@@ -98,7 +98,7 @@ export class MessageNetwork {
         this.table.unshape(fault.links);
         return;
       default:
-        return notCarriedOut(fault);
+        return unhandledFault(fault);
     }
   }
 

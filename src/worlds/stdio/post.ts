@@ -55,7 +55,7 @@ function stormError(messages: string): ProtocolError {
 }
 
 /** Routes all messages between nodes, clients and services. */
-export class Post {
+export class MessageRouter {
   private readonly options: PostOptions;
   private readonly traffic: Traffic;
   private readonly deliver: (action: () => void) => void;
@@ -115,7 +115,7 @@ export class Post {
   }
 
   /** Rejects if the nodes forward messages endlessly (`fallSilent`). The check may stop all delivery, so it must run last. */
-  async refuseStorm(): Promise<void> {
+  async rejectStorm(): Promise<void> {
     const { traffic } = this;
     if (traffic.isSuspicious && (await fallSilent(this.options.network)))
       throw stormError(traffic.describe());

@@ -12,7 +12,7 @@ import { ClusterRun } from '../servers/cluster-run.ts';
 import { Greeter } from './greeter.ts';
 import { MessageNetwork } from './message-network.ts';
 import { NodeProcess } from './node-process.ts';
-import { Post } from './post.ts';
+import { MessageRouter } from './post.ts';
 import type { Backlog } from './traffic.ts';
 import { Watchdog } from './watchdog.ts';
 
@@ -29,7 +29,7 @@ export interface StdioOptions {
 /** A cluster of processes that exchange messages over stdin and stdout. */
 export class StdioRun extends ClusterRun<NodeProcess> {
   readonly network: MessageNetwork;
-  readonly post: Post;
+  readonly post: MessageRouter;
   private readonly options: StdioOptions;
   private readonly watchdog: Watchdog;
   private readonly greeter: Greeter;
@@ -71,7 +71,7 @@ export class StdioRun extends ClusterRun<NodeProcess> {
       now: () => this.now(),
       after: (delay, wake) => this.timers.after(delay, wake),
     });
-    this.post = new Post({
+    this.post = new MessageRouter({
       nodes,
       services: deployment.services,
       random,

@@ -1,4 +1,4 @@
-import { isCarriedOut } from '../../core/faults/worlds.ts';
+import { checkFaultSupport } from '../../core/faults/worlds.ts';
 import type { World } from '../../core/world/world.ts';
 import { healAll, inject } from './faults/inject.ts';
 import { type StdioOptions, StdioRun } from './run.ts';
@@ -9,7 +9,7 @@ export function stdioWorld(options: StdioOptions): World {
   const world = run.asWorld(
     {
       kind: 'stdio',
-      can: (fault) => isCarriedOut('stdio', fault),
+      can: (fault) => checkFaultSupport('stdio', fault),
       client: () => options.deployment.newClient(run.post.client()),
       inject: (fault) => inject(run, fault),
       healAll: () => healAll(run),
@@ -21,7 +21,7 @@ export function stdioWorld(options: StdioOptions): World {
     run: (body) =>
       world.run(async () => {
         const result = await body();
-        await run.post.refuseStorm();
+        await run.post.rejectStorm();
         return result;
       }),
   };

@@ -17,7 +17,7 @@ import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { environmentOf, portablePath } from './environment.ts';
 import type { Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
-import { reportOddities } from './report-oddities.ts';
+import { blindSpotReporters } from './report-oddities.ts';
 import { resetModes } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 
@@ -69,7 +69,7 @@ export class MessageNode {
       folder,
       random: sim.random.fork(`machine/${site.id}`),
       ...scheduling,
-      ...reportOddities(sim, site.id),
+      ...blindSpotReporters(sim, site.id),
       restart: () => this.start(),
       onKill: () => this.ended(),
     });

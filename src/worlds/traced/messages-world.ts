@@ -3,7 +3,7 @@ import { StartError, UnsupportedStartError } from '../../core/errors/start-error
 import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { isNetworkFault } from '../../core/faults/other-links.ts';
-import { isCarriedOut, refuseForeign } from '../../core/faults/worlds.ts';
+import { assertFaultSupported, checkFaultSupport } from '../../core/faults/worlds.ts';
 import type { Halt } from '../../core/world/halt.ts';
 import type { HappeningListener } from '../../core/world/happening.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';
@@ -20,7 +20,7 @@ import { Simulation } from '../sim/simulation.ts';
 import { worldOf } from '../sim/world.ts';
 import { Greeter } from '../stdio/greeter.ts';
 import { MessageNetwork } from '../stdio/message-network.ts';
-import { Post } from '../stdio/post.ts';
+import { MessageRouter } from '../stdio/post.ts';
 import { runStateOf } from './kernel/run-state.ts';
 import { MessageNode } from './message-node.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
@@ -96,7 +96,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
       };
     },
   });
-  const post: Post = new Post({
+  const post: MessageRouter = new MessageRouter({
     nodes: options.nodes,
     services: deployment.services,
     random,
@@ -135,11 +135,11 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
     kind: 'virtual',
     can(fault) {
       const can = world.can(fault);
-      return can === true && fault.startsWith('network/') ? isCarriedOut('stdio', fault) : can;
+      return can === true && fault.startsWith('network/') ? checkFaultSupport('stdio', fault) : can;
     },
     async inject(fault) {
       if (!isNetworkFault(fault)) return world.inject(fault);
-      refuseForeign('stdio', fault);
+      assertFaultSupported('stdio', fault);
       return network.inject(fault);
     },
     async healAll() {

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { hostPlatform } from '../../core/runtime/platform.ts';
-import { stretched } from '../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../core/watchdog/deadline.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { versionCommand, versionIn } from '../local/programs/version.ts';
 
@@ -32,7 +32,7 @@ function printedVersion(binary: ServerBinary): string {
   const { stdout, stderr } = spawnSync(program, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     encoding: 'utf8',
-    timeout: stretched(VERSION_TIMEOUT),
+    timeout: scaledByLoad(VERSION_TIMEOUT),
   });
   return versionIn(`${stdout}\n${stderr}`) ?? '';
 }

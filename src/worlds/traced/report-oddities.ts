@@ -8,7 +8,7 @@ import type { MachineOptions } from './kernel/machine-options.ts';
  * Returns callbacks that record blind spots in the history, once per process: unsupported calls, and loops without system calls,
  * which make a run nondeterministic.
  */
-export function reportOddities(
+export function blindSpotReporters(
   sim: Simulation,
   node: NodeId,
   observe = (observation: Observation) => sim.observer(observation),

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { withoutLibrary } from '../../core/errors/without-library.ts';
 import { regionsIn } from '../../core/runtime/regions.ts';
-import { SHARED_AT } from './trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from './trace/shared-place.ts';
 
 /** The probe is retried, because it can fail spuriously on a busy machine and its result is cached. */
 const MAX_ATTEMPTS = 3;
@@ -19,7 +19,7 @@ export async function virtualSupport(): Promise<true | string> {
 }
 
 /** Throws a `UsageError` with the reason if tracing is not supported. */
-export async function refuseWithoutSupport(): Promise<void> {
+export async function requireTracingSupport(): Promise<void> {
   const support = await virtualSupport();
   if (support !== true) throw new UsageError(`the virtual world: ${support}`);
 }
@@ -63,7 +63,7 @@ export function obstacleOn({ platform, arch, read }: HostInfo): string | null {
   if (kernel !== KERNEL_ARCHITECTURES[arch])
     return `this Node is for ${KERNEL_ARCHITECTURES[arch]}, and is emulated on ${kernel}, where nothing can be traced; use a Node or an image for ${kernel}, and unset DOCKER_DEFAULT_PLATFORM`;
   const stack = regionsIn(read('/proc/self/maps')).find(({ name }) => name === '[stack]');
-  if (stack !== undefined && stack.end < SHARED_AT)
+  if (stack !== undefined && stack.end < SHARED_PAGE_ADDRESS)
     return "this kernel's virtual address space is too small: 47 bits are needed (CONFIG_ARM64_VA_BITS)";
   return null;
 }

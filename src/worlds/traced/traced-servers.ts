@@ -17,7 +17,7 @@ import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
 import { signalFrom } from './kernel/signals.ts';
 import { placeSetupDirectory } from './made-folder.ts';
-import { reportOddities } from './report-oddities.ts';
+import { blindSpotReporters } from './report-oddities.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import type { Command } from './trace/launch.ts';
 
@@ -61,7 +61,7 @@ export class TracedServers implements NodeServers {
       dataDirectory: site.data,
       coversFiles: !sim.semantics.stopsForFiles,
       ...kernelOptions,
-      ...reportOddities(sim, site.id),
+      ...blindSpotReporters(sim, site.id),
       onKill: () => {
         this.servers.clear();
         this.stopping.clear();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoadedDice } from '../../../src/core/controller/steering/loaded-dice.ts';
+import { BiasedRandom } from '../../../src/core/controller/steering/loaded-dice.ts';
 import { parseNemeses } from '../../../src/core/spec/nemesis-text.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { Happening } from '../../../src/core/world/happening.ts';
@@ -56,7 +56,7 @@ test('a fault at a cue hits the node of an event just before, and never two node
 });
 
 test('loaded dice favour a node only where it may be drawn, and strong numbers keep their range', () => {
-  const dice = new LoadedDice('1', null, { strong: true, node: 'n3' }).fork('nemesis');
+  const dice = new BiasedRandom('1', null, { strong: true, node: 'n3' }).fork('nemesis');
   const draws = <T>(draw: () => T) => Array.from({ length: 200 }, draw);
   expect(new Set(draws(() => dice.pick(['n1', 'n2', 'n3'])))).toEqual(new Set(['n3']));
   expect(new Set(draws(() => dice.pick(['n1', 'n2'])))).toEqual(new Set(['n1', 'n2']));

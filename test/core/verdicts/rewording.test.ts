@@ -10,10 +10,10 @@ import { judgeFunctionTest } from '../../../src/core/function-test/judging/judge
 import type { ResolvedSpec } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import { causesOf } from '../../../src/run/campaign/findings/causes.ts';
-import { plainCauses } from '../../../src/run/campaign/findings/findings.ts';
+import { causesFromSummary } from '../../../src/run/campaign/findings/findings.ts';
 import { reportsOf } from '../../../src/run/campaign/run-report.ts';
 import type { JudgedRun } from '../../../src/run/pool/run-task.ts';
-import { likeFirst } from '../../../src/run/shrink/shrink-run.ts';
+import { firstFailureOf } from '../../../src/run/shrink/shrink-run.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { project } from '../../worlds/node/project.ts';
 
@@ -56,7 +56,7 @@ test('it', async ({ always, check, eventually, record }) => {
   const causes =
     outcome.valid === false
       ? causesOf({ kind: 'function', spec } as ResolvedSpec, outcome, performed.history)
-      : plainCauses(report!.line, spec, false);
+      : causesFromSummary(report!.line, spec, false);
   const stored = new JsonlDecoder('history.jsonl');
   stored.push(encodeHistory(performed.history));
   expect(fingerprint(stored.end().history)).toBe(outcome.fingerprint);
@@ -71,7 +71,7 @@ test('it', async ({ always, check, eventually, record }) => {
         anomalies.map(({ kind, ops }) => [kind, ops]),
       ]),
       ids: causes.map(({ id }) => id),
-      shrinkTarget: outcome.valid === false && likeFirst(outcome),
+      shrinkTarget: outcome.valid === false && firstFailureOf(outcome),
     },
   };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { didYouMean } from '../../../src/core/text/did-you-mean.ts';
-import { BENIGN, beyond, formatModel, wilder } from '../../../src/core/world/system-model.ts';
+import { BENIGN, beyond, combineModels, formatModel } from '../../../src/core/world/system-model.ts';
 
 const crashRecovery = { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' } as const;
 
@@ -17,7 +17,7 @@ test('a model allows what is as benign as itself in each of the three parts', ()
 
 test('the wilder of two models takes the wilder of each part', () => {
   const lossy = { ...BENIGN, network: 'arbitrary' } as const;
-  expect(formatModel(wilder(lossy, crashRecovery))).toBe('arbitrary / crash-recovery / asynchronous');
+  expect(formatModel(combineModels(lossy, crashRecovery))).toBe('arbitrary / crash-recovery / asynchronous');
 });
 
 test('clocks may be as wrong as the model says; if it says nothing, without bound when asynchronous and else never', () => {
@@ -27,8 +27,8 @@ test('clocks may be as wrong as the model says; if it says nothing, without boun
   expect(beyond(timed, off(5e6))).toEqual(['clock-error 5ms']);
   expect(beyond(crashRecovery, off(60e9))).toEqual([]);
   expect(beyond(BENIGN, off(1))).toEqual(['clock-error 1ns']);
-  expect(wilder(timed, off(5e6)).clockError).toBe(5e6);
-  expect(wilder(timed, crashRecovery).clockError).toBeUndefined();
+  expect(combineModels(timed, off(5e6)).clockError).toBe(5e6);
+  expect(combineModels(timed, crashRecovery).clockError).toBeUndefined();
   expect(formatModel(timed)).toBe('fair-loss / crash-recovery / partially-synchronous, clocks within 4ms');
 });
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { refuseWithoutLibrary, withoutLibrary } from '../../../src/core/errors/without-library.ts';
+import { rethrowLibcError, withoutLibrary } from '../../../src/core/errors/without-library.ts';
 import { KOFFI } from '../../../src/core/runtime/koffi.ts';
 import { project } from '../../worlds/node/project.ts';
 
@@ -32,5 +32,5 @@ test('Momus brings that package for every machine for which there is one', () =>
 test('other errors stay what they are', () => {
   const error = errorIn(project({}), 'pg');
   expect(withoutLibrary(error)).toBeNull();
-  expect(() => refuseWithoutLibrary(error)).toThrow(error as Error);
+  expect(() => rethrowLibcError(error)).toThrow(error as Error);
 });

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { Executor, RunLine } from '../../../src/run/campaign/chunk.ts';
+import type { Executor, RunSummary } from '../../../src/run/campaign/chunk.ts';
 import { localExecutor } from '../../../src/run/campaign/local-executor.ts';
 import { CampaignRun } from '../../../src/run/campaign/run-campaign.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
@@ -39,8 +39,8 @@ function storeNamed(name: string): Store {
 }
 
 /** Every line of the index but for when its run was over, in the order of the trials. */
-function trialsIn(store: Store): RunLine[] {
-  const lines = linesOf(store.folder).map((line): RunLine => ({ ...JSON.parse(line), at: 0 }));
+function trialsIn(store: Store): RunSummary[] {
+  const lines = linesOf(store.folder).map((line): RunSummary => ({ ...JSON.parse(line), at: 0 }));
   return lines.sort((a, b) => (a.cell < b.cell ? -1 : a.cell > b.cell ? 1 : a.trial! - b.trial!));
 }
 

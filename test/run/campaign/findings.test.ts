@@ -4,9 +4,9 @@ import type { Anomaly } from '../../../checkers/checker.ts';
 import { HistoryBuilder } from '../../../histories/builder.ts';
 import type { Outcome } from '../../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
-import type { RunLine } from '../../../src/run/campaign/chunk.ts';
+import type { RunSummary } from '../../../src/run/campaign/chunk.ts';
 import { type Cause, causesOf } from '../../../src/run/campaign/findings/causes.ts';
-import { Findings, plainCauses } from '../../../src/run/campaign/findings/findings.ts';
+import { causesFromSummary, Findings } from '../../../src/run/campaign/findings/findings.ts';
 import {
   type KnownFinding,
   readKnownFindings,
@@ -60,7 +60,7 @@ const idOf = (...args: Parameters<typeof causes>) => causes(...args)[0]!.id;
 function findingsOf(runs: readonly (readonly Cause[])[], known?: readonly KnownFinding[]): Findings {
   const findings = new Findings(known);
   for (const [seed, causes] of runs.entries())
-    findings.add({ cell: 'c', seed, valid: false, events: 100 - seed } as RunLine, ETCD.spec, causes);
+    findings.add({ cell: 'c', seed, valid: false, events: 100 - seed } as RunSummary, ETCD.spec, causes);
   return findings;
 }
 
@@ -182,8 +182,8 @@ describe('a known finding hides', () => {
 
   test('no other reason for an unknown verdict', () => {
     const kinds = ['unknown: no read', 'unknown: key 1 is too hard', 'unknown: key 2 is too hard'];
-    const line = { cell: 'c', seed: 1, valid: 'unknown', events: 1, kinds } as unknown as RunLine;
-    const run = plainCauses(line, ETCD.spec, false);
+    const line = { cell: 'c', seed: 1, valid: 'unknown', events: 1, kinds } as unknown as RunSummary;
+    const run = causesFromSummary(line, ETCD.spec, false);
     const findings = new Findings([{ id: run[0]!.id, reason: 'tracked' }]);
     findings.add(line, ETCD.spec, run);
     expect(statuses(findings)).toEqual([`known ${kinds[0]} 1`, `new ${kinds[1]} 1`]);

@@ -2,7 +2,7 @@ import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
-import type { Chunk, RunLine } from '../../../src/run/campaign/chunk.ts';
+import type { Chunk, RunSummary } from '../../../src/run/campaign/chunk.ts';
 import { readAnswer, readChunk, readWhole, sentChunk } from '../../../src/run/campaign/queue/messages.ts';
 import { onlySystemsIn } from '../../../src/run/campaign/queue/own-systems.ts';
 import { registry } from '../../../src/run/registry.ts';
@@ -13,7 +13,7 @@ const temporary = temporaryFolder();
 const kill = { at: 5, kind: 'process/kill', node: 'n1' } as const;
 const { spec } = resolveSpec({ system: 'spanner', seed: 1, script: { faults: [kill] } }, registry);
 const chunk: Chunk = { cell: 'c0ffee', spec, seeds: [7, 'x'], untilInvalid: false };
-const line: RunLine = {
+const line: RunSummary = {
   ...{ cell: 'c0ffee', seed: 7, valid: false, fingerprint: 'f' },
   ...{ operations: 1, faults: 0, events: 3, nanos: 4, kinds: ['lost'] },
 };

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Chunk, RunLine } from '../../../src/run/campaign/chunk.ts';
+import type { Chunk, RunSummary } from '../../../src/run/campaign/chunk.ts';
 import { CampaignRun } from '../../../src/run/campaign/run-campaign.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
@@ -29,7 +29,7 @@ function newStore(): Store {
   return store;
 }
 
-function linesOf(store: Store): RunLine[] {
+function linesOf(store: Store): RunSummary[] {
   const text = readFileSync(join(store.folder, 'campaigns', 'c', 'runs.jsonl'), 'utf8');
   return text
     .split('\n')
@@ -37,7 +37,7 @@ function linesOf(store: Store): RunLine[] {
     .map((line) => JSON.parse(line));
 }
 
-const keys = (lines: readonly RunLine[]) => lines.map(({ cell, seed }) => `${cell} ${seed}`);
+const keys = (lines: readonly RunSummary[]) => lines.map(({ cell, seed }) => `${cell} ${seed}`);
 const hasBug = (chunk: { spec: { bugs: readonly string[] } }) => chunk.spec.bugs.length > 0;
 
 test('every seed of every cell is run once and leaves a line; failing runs are kept whole', async () => {

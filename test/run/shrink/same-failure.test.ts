@@ -1,13 +1,13 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { isLike, likeFirst } from '../../../src/run/shrink/shrink-run.ts';
+import { firstFailureOf, matchesFailure } from '../../../src/run/shrink/shrink-run.ts';
 
 function isSame(kind: string, first: string, second: string): boolean {
   const anomalies = [{ kind, message: 'n1 crashed once', error: first, ops: [] }];
-  const failure = likeFirst({
+  const failure = firstFailureOf({
     verdicts: [{ checker: 'any', valid: false, anomalies, counts: {}, vacuous: [] }],
   });
-  return isLike(failure, { kind, message: 'n3 crashed 3 times', error: second, ops: [] });
+  return matchesFailure(failure, { kind, message: 'n3 crashed 3 times', error: second, ops: [] });
 }
 
 test.each([

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { sign } from '../../../src/core/text/signature.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
-import type { Council, Deliberation } from '../../../src/systems/algorithms/byzantine-generals/council.ts';
+import type { Council, LieutenantState } from '../../../src/systems/algorithms/byzantine-generals/council.ts';
 import {
   majority,
   type OralMessage,
@@ -26,8 +26,10 @@ function council(...generals: string[]): Council {
 
 const oral = (order: Order, ...path: string[]): OralMessage => ({ council: 7, path, order });
 
-function heard(deliberation: Deliberation<OralMessage>, ...messages: OralMessage[]): boolean[] {
-  return messages.map((message) => deliberation.hear(message.path.at(-1)!, message, message.path.length - 1));
+function heard(deliberation: LieutenantState<OralMessage>, ...messages: OralMessage[]): boolean[] {
+  return messages.map((message) =>
+    deliberation.receive(message.path.at(-1)!, message, message.path.length - 1),
+  );
 }
 
 test('more than half make a majority, and without one it is to retreat', () => {
@@ -39,7 +41,7 @@ test('more than half make a majority, and without one it is to retreat', () => {
 test('OM(1): a lieutenant passes on what he heard, and the majority outvotes one liar (figures 3 and 4 of the paper)', () => {
   const lieutenant = oralMessages(1).deliberation(council('n1', 'n2', 'n3', 'n4'), 'n2');
   heard(lieutenant, oral('attack', 'n1'));
-  expect(lieutenant.tell(1)).toEqual([
+  expect(lieutenant.messagesToSend(1)).toEqual([
     ['n3', oral('attack', 'n1', 'n2')],
     ['n4', oral('attack', 'n1', 'n2')],
   ]);
@@ -55,15 +57,15 @@ test('with three generals a loyal one is deceived whoever lies (figures 1 and 2)
 
 test('what nobody could rightly have said by then counts as not said', () => {
   const lieutenant = oralMessages(1).deliberation(council('n1', 'n2', 'n3', 'n4'), 'n2');
-  expect(lieutenant.hear('n3', oral('attack', 'n1'), 0)).toBe(false);
-  expect(lieutenant.hear('n1', oral('attack', 'n1'), 1)).toBe(false);
+  expect(lieutenant.receive('n3', oral('attack', 'n1'), 0)).toBe(false);
+  expect(lieutenant.receive('n1', oral('attack', 'n1'), 1)).toBe(false);
   expect(heard(lieutenant, oral('attack', 'n3'))).toEqual([false]);
   expect(heard(lieutenant, oral('attack', 'n1', 'n1'))).toEqual([false]);
   expect(heard(lieutenant, oral('attack', 'n1', 'n2'))).toEqual([false]);
   expect(heard(lieutenant, oral('attack', 'n1', 'n9'))).toEqual([false]);
   expect(heard(lieutenant, oral('flee' as Order, 'n1'))).toEqual([false]);
   expect(heard(lieutenant, oral('attack', 'n1'), oral('retreat', 'n1'))).toEqual([true, false]);
-  expect(lieutenant.hear('n3', { council: 7 } as OralMessage, 1)).toBe(false);
+  expect(lieutenant.receive('n3', { council: 7 } as OralMessage, 1)).toBe(false);
 });
 
 const commanded = (order: Order): SignedMessage =>
@@ -75,24 +77,24 @@ function signedLieutenant(bugs = NO_BUGS) {
 
 test('SM(1): two orders with the signature of the commander prove him a traitor (figure 5)', () => {
   const lieutenant = signedLieutenant();
-  expect(lieutenant.hear('n1', commanded('attack'), 0)).toBe(true);
-  expect(lieutenant.tell(1)).toEqual([['n3', sign('n2', commanded('attack'))]]);
+  expect(lieutenant.receive('n1', commanded('attack'), 0)).toBe(true);
+  expect(lieutenant.messagesToSend(1)).toEqual([['n3', sign('n2', commanded('attack'))]]);
   expect(lieutenant.decide()).toBe('attack');
-  expect(lieutenant.hear('n3', sign('n3', commanded('retreat')), 1)).toBe(true);
+  expect(lieutenant.receive('n3', sign('n3', commanded('retreat')), 1)).toBe(true);
   expect(lieutenant.decide()).toBe('retreat');
 });
 
 test('an order without all signatures, or with too few for its round, is not heard', () => {
   const lieutenant = signedLieutenant();
   const forged = { ...commanded('attack'), signed: { council: 7, order: 'retreat' as const } };
-  expect(lieutenant.hear('n3', sign('n3', forged), 1)).toBe(false);
-  expect(lieutenant.hear('n3', sign('n3', { council: 7, order: 'attack' as const }), 0)).toBe(false);
-  expect(lieutenant.hear('n1', commanded('attack'), 1)).toBe(false);
-  expect(lieutenant.hear('n1', sign('n1', commanded('attack')), 1)).toBe(false);
-  expect(lieutenant.hear('n1', {} as SignedMessage, 0)).toBe(false);
+  expect(lieutenant.receive('n3', sign('n3', forged), 1)).toBe(false);
+  expect(lieutenant.receive('n3', sign('n3', { council: 7, order: 'attack' as const }), 0)).toBe(false);
+  expect(lieutenant.receive('n1', commanded('attack'), 1)).toBe(false);
+  expect(lieutenant.receive('n1', sign('n1', commanded('attack')), 1)).toBe(false);
+  expect(lieutenant.receive('n1', {} as SignedMessage, 0)).toBe(false);
   expect(lieutenant.decide()).toBe('retreat');
   const credulous = signedLieutenant(new Set(['unsigned-relay-believed']));
-  expect(credulous.hear('n3', sign('n3', forged), 1)).toBe(true);
+  expect(credulous.receive('n3', sign('n3', forged), 1)).toBe(true);
 });
 
 const SYSTEMS = ['byzantine-generals', 'byzantine-generals-signed'];

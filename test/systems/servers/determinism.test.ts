@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { type PlainParameters, readPlainParameters } from '../../../src/core/spec/plain-parameters.ts';
 import { deploy } from '../../../src/core/world/deploy.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
-import { placeOf } from '../../../src/worlds/local/programs/required.ts';
+import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 
 const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
@@ -29,7 +29,7 @@ function needsOf(name: string, given: PlainParameters) {
   const { kind, deployment } = deploy(system, { workload, bugs: new Set(), parameters });
   if (kind === 'programs') throw new Error(`${name} has no servers`);
   const { min, max } = deployment.nodes;
-  const missing = (deployment.requires ?? []).filter((one) => placeOf(one) === null);
+  const missing = (deployment.requires ?? []).filter((one) => locateBinary(one) === null);
   return { nodes: Math.min(max, Math.max(min, 3)), missing: missing.map(({ binary }) => binary) };
 }
 

@@ -44,15 +44,15 @@ const NETWORK: readonly Case[] = [
     only: 'datagrams',
     async play(laboratory) {
       await laboratory.inject(cut('drop'));
-      const [cutOff, back] = [laboratory.name(), laboratory.name()];
-      await laboratory.ask('n1', { do: 'send', to: 'n2', batch: cutOff, count: 20 });
+      const [watchHostCrash, back] = [laboratory.name(), laboratory.name()];
+      await laboratory.ask('n1', { do: 'send', to: 'n2', batch: watchHostCrash, count: 20 });
       await laboratory.ask('n2', { do: 'send', to: 'n1', batch: back, count: 5 });
       await laboratory.until('n1 hears n2', async () => {
         const got = await laboratory.ask<unknown[]>('n1', { do: 'got', batch: back });
         return got.length === 5;
       });
       await laboratory.settled('n3');
-      expect(await laboratory.got(cutOff)).toEqual([]);
+      expect(await laboratory.got(watchHostCrash)).toEqual([]);
     },
   },
   {

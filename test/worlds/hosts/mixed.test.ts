@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { TestTask } from '../../../src/core/function-test/run/task.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { placeOf } from '../../../src/worlds/local/programs/required.ts';
+import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { POSTGRES } from '../../../src/worlds/servers/postgres.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { failureOf } from './failure-of.ts';
@@ -12,7 +12,7 @@ import { projectWith } from './project-with.ts';
 import { WALLET } from './wallet.ts';
 
 const support = await virtualSupport();
-const hasPostgres = placeOf(POSTGRES) !== null;
+const hasPostgres = locateBinary(POSTGRES) !== null;
 
 /** Runs a test of these files, which may import Momus, `pg` and a native addon. */
 function performer(files: Readonly<Record<string, string>>) {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import { SERVERS } from '../../../src/worlds/hosts/installed-programs/servers.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { placeOf } from '../../../src/worlds/local/programs/required.ts';
+import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
@@ -15,7 +15,7 @@ const support = await virtualSupport();
 /** Skips a test with the reason where this machine can't run it. */
 function needs(skip: (condition: boolean, why: string) => void, server?: string): void {
   skip(support !== true, `the virtual world: ${support}`);
-  const isThere = server === undefined || placeOf(SERVERS[server]!.program) !== null;
+  const isThere = server === undefined || locateBinary(SERVERS[server]!.program) !== null;
   skip(!isThere, `${server} is not on this machine`);
 }
 

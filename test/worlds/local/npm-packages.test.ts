@@ -13,7 +13,7 @@ import { projectAround } from '../../../src/worlds/local/npm-install.ts';
 import {
   installedVersion,
   npmInstall,
-  refuseMissing,
+  requirePackages,
   VITEST,
 } from '../../../src/worlds/local/npm-packages.ts';
 import { project } from '../node/project.ts';
@@ -45,8 +45,8 @@ test('a package is found by its folder, and one that is not there is missing', (
 
 test('a package that is too old is refused where a system needs it', () => {
   const pg = { name: 'pg', version: '9.1.0' };
-  expect(() => refuseMissing('postgres', [{ ...pg, oldest: '8.9.0' }])).not.toThrow();
-  expect(() => refuseMissing('postgres', [{ ...pg, oldest: '9.0.0' }])).toThrow(
+  expect(() => requirePackages('postgres', [{ ...pg, oldest: '8.9.0' }])).not.toThrow();
+  expect(() => requirePackages('postgres', [{ ...pg, oldest: '9.0.0' }])).toThrow(
     'postgres needs pg 9.0.0 or newer, and 8.23.1 is installed: npm install pg@9.1.0',
   );
 });

@@ -6,13 +6,13 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { PostgresClient } from '../../../src/systems/servers/postgres/client.ts';
-import { placeOf } from '../../../src/worlds/local/programs/required.ts';
+import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { POSTGRES } from '../../../src/worlds/servers/postgres.ts';
 
 /** An address of this test alone, so that the usual port is free. */
 const ADDRESS = '127.13.7.3';
 
-const postgres = placeOf(POSTGRES);
+const postgres = locateBinary(POSTGRES);
 
 /** Runs a program that comes with the server, which refuses to run as root. */
 function asNobody(program: string, ...args: string[]): void {

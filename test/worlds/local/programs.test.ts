@@ -4,10 +4,10 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { refuseMissingPrograms } from '../../../src/worlds/local/programs/missing.ts';
-import { commandsWith, placeOf } from '../../../src/worlds/local/programs/required.ts';
+import { requirePrograms } from '../../../src/worlds/local/programs/missing.ts';
+import { commandsWith, locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
-import { refuseOutOfReach } from '../../../src/worlds/local/programs/within-reach.ts';
+import { requireReadablePrograms } from '../../../src/worlds/local/programs/within-reach.ts';
 import { SYSTEM_FOLDERS } from '../../../src/worlds/servers/program-folders.ts';
 
 /** Names that no machine has. */
@@ -41,11 +41,11 @@ function onPath(...folders: string[]): void {
 test('a server is the first on the PATH of the user', () => {
   have('new/momus-stored', 'new/momus-ctl', 'old/momus-stored', 'old/momus-ctl');
   onPath('old', 'new');
-  expect(placeOf(STORED)).toBe(join(root, 'old/momus-stored'));
+  expect(locateBinary(STORED)).toBe(join(root, 'old/momus-stored'));
   onPath('new', 'old');
-  expect(placeOf(STORED)).toBe(join(root, 'new/momus-stored'));
+  expect(locateBinary(STORED)).toBe(join(root, 'new/momus-stored'));
   onPath();
-  expect(placeOf(STORED)).toBeNull();
+  expect(locateBinary(STORED)).toBeNull();
 });
 
 test('what comes with a server is never taken from another version', () => {
@@ -56,8 +56,8 @@ test('what comes with a server is never taken from another version', () => {
   // What a script calls by its name.
   expect(find('sh').PATH).toBe(`${join(root, 'new')}:${SYSTEM}`);
   rmSync(join(root, 'new/momus-ctl'));
-  expect(placeOf(STORED)).toBeNull();
-  expect(() => refuseMissingPrograms([STORED])).toThrow(
+  expect(locateBinary(STORED)).toBeNull();
+  expect(() => requirePrograms([STORED])).toThrow(
     `${join(root, 'new/momus-stored')} is the momus-stored on your PATH, but its installation is incomplete (momus-ctl)`,
   );
 });
@@ -85,18 +85,18 @@ test('servers do not see what else the user has on the PATH', () => {
 
 test('a missing server is refused with what brings it', () => {
   onPath();
-  expect(() => refuseMissingPrograms([STORED])).toThrow(
+  expect(() => requirePrograms([STORED])).toThrow(
     'momus-stored is neither on your PATH nor in the system directories: install it (on Debian apt-get install stored), or add the directory that contains it to the PATH',
   );
-  expect(() => refuseMissingPrograms([{ binary: 'sh', package: 'dash' }])).not.toThrow();
+  expect(() => requirePrograms([{ binary: 'sh', package: 'dash' }])).not.toThrow();
 });
 
 test('a program from elsewhere has brought the libraries that Debian has in other packages', () => {
   const library = { binary: '/usr/lib/momus-none', neededBy: 'momus-stored', package: 'stored-library' };
   onPath('mine');
-  expect(placeOf(library)).toBeNull();
+  expect(locateBinary(library)).toBeNull();
   have('mine/momus-stored');
-  expect(placeOf(library)).toBe(join(root, 'mine/momus-stored'));
+  expect(locateBinary(library)).toBe(join(root, 'mine/momus-stored'));
 });
 
 test('a program has one path, in whatever order the PATH names its folders', () => {
@@ -122,10 +122,10 @@ test.skipIf(process.getuid?.() !== 0)(
     have('home/bin/momus-stored', 'home/bin/momus-ctl');
     onPath('home/bin');
     chmodSync(root, 0o755);
-    expect(() => refuseOutOfReach([STORED], 'nobody')).not.toThrow();
+    expect(() => requireReadablePrograms([STORED], 'nobody')).not.toThrow();
     chmodSync(join(root, 'home'), 0o700);
-    expect(() => refuseOutOfReach([STORED])).not.toThrow();
-    expect(() => refuseOutOfReach([STORED], 'nobody')).toThrow(
+    expect(() => requireReadablePrograms([STORED])).not.toThrow();
+    expect(() => requireReadablePrograms([STORED], 'nobody')).toThrow(
       `can't be read by the user nobody, who runs the servers: chmod o+x ${join(root, 'home')} gives other users access`,
     );
   },

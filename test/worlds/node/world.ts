@@ -12,12 +12,12 @@ import type { Kernel } from '../../../src/worlds/node/machine/kernel.ts';
 import { socketFiles } from '../../../src/worlds/node/machine/socket-files.ts';
 import type { NodeFlags, ProgramText } from '../../../src/worlds/node/process/node-command.ts';
 import { Process } from '../../../src/worlds/node/process/process.ts';
-import { streamOfChance } from '../../../src/worlds/sim/chance.ts';
+import { singleStreamSource } from '../../../src/worlds/sim/chance.ts';
 import type { Alarm } from '../../../src/worlds/sim/event-queue.ts';
 import { CALL, EventQueue } from '../../../src/worlds/sim/event-queue.ts';
 import { Network } from '../../../src/worlds/sim/network.ts';
 import { Lan } from '../../../src/worlds/sim/sockets/lan.ts';
-import type { Surroundings } from '../../../src/worlds/sim/sockets/surroundings.ts';
+import type { NetworkContext } from '../../../src/worlds/sim/sockets/surroundings.ts';
 import { project } from './project.ts';
 
 /** How a program of a test went. */
@@ -143,8 +143,12 @@ export function runPrograms<Name extends string>(
   return Object.fromEntries(all) as Record<Name, Ran>;
 }
 
-function lanOn(time: Pick<Surroundings, 'now' | 'at'>, random: RandomStream, names: readonly string[]): Lan {
-  const network = new Network(names, streamOfChance(random.fork('network')));
+function lanOn(
+  time: Pick<NetworkContext, 'now' | 'at'>,
+  random: RandomStream,
+  names: readonly string[],
+): Lan {
+  const network = new Network(names, singleStreamSource(random.fork('network')));
   return new Lan({
     get now() {
       return time.now;

@@ -1,12 +1,12 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { formatDuration, MINUTE, SECOND } from '../../../core/world/nanos.ts';
 import { isSimulated } from '../../../core/world/world.ts';
-import { ofRun } from '../../../report/record/commands.ts';
+import { commandForRun } from '../../../report/record/commands.ts';
 import { type StagedRuns, stageRuns } from '../../../run/confirm/stage-runs.ts';
 import { STAGE, stagedSpec } from '../../../run/confirm/staged-spec.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
-import { likeFirst } from '../../../run/shrink/shrink-run.ts';
+import { firstFailureOf } from '../../../run/shrink/shrink-run.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { ConfirmFlags } from '../../flags/flags.ts';
@@ -47,7 +47,7 @@ async function confirmInRealTime(
   warnIfSlow(times, outcome.counts.nanos ?? 0, { run, store: new Store(flags.store).named }, terminal);
   let latestTally: StagedRuns | undefined;
   const progress = () => progressOf(latestTally, times);
-  const failure = likeFirst(outcome);
+  const failure = firstFailureOf(outcome);
   const { result: staged, interrupted } = await withPool(pool, progress, terminal, () =>
     stageRuns(spec, failure, times, { pool, onRun: (tally) => void (latestTally = tally) }),
   );
@@ -73,7 +73,7 @@ function warnIfSlow(
   const estimate = formatDuration(Math.ceil(total / MINUTE) * MINUTE);
   err(
     paintErr.yellow(
-      `in real time this takes at least ${estimate}; ${ofRun('shrink', { momus, ...location })} finds a shorter run, which can be confirmed instead`,
+      `in real time this takes at least ${estimate}; ${commandForRun('shrink', { momus, ...location })} finds a shorter run, which can be confirmed instead`,
     ),
   );
 }

@@ -10,12 +10,12 @@ import {
   type ScriptedRun,
   scriptableTest,
 } from '../../../run/confirm/script/plain-script.ts';
-import { refuseScript } from '../../../run/confirm/script/refuse-script.ts';
+import { throwUnscriptable } from '../../../run/confirm/script/refuse-script.ts';
 import { runScript, type ScriptRuns } from '../../../run/confirm/script/run-script.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { shrinkFunctionTest } from '../../../run/shrink/shrink-function-test.ts';
-import { likeFirst } from '../../../run/shrink/shrink-run.ts';
+import { firstFailureOf } from '../../../run/shrink/shrink-run.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { isFile } from '../../../store/plain-file.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -72,7 +72,7 @@ export async function writeScript(
 
   const { out, paint, width } = terminal;
   const { printed, ...counts } = tally;
-  const { kind } = likeFirst(failed.outcome);
+  const { kind } = firstFailureOf(failed.outcome);
   if (flags.json) out(jsonOutput({ run, kind, ...counts, script: file, printed }));
   else {
     const [headline, ...details] = sentencesOf(tally, kind, `of ${file}`);
@@ -89,10 +89,10 @@ async function smallestOf(
   pool: RunPool,
 ): Promise<ScriptedRun & { readonly nanos: number }> {
   if (resolved.kind !== 'function')
-    refuseScript('its system runs in Momus itself; only a function test starts programs');
+    throwUnscriptable('its system runs in Momus itself; only a function test starts programs');
   // Fail before the slow search if the test cannot become a script.
   scriptableTest(resolved);
-  const failure = likeFirst(outcome);
+  const failure = firstFailureOf(outcome);
   const isAlreadyShrunk = resolved.spec.script !== undefined;
   const { faults = [] } = performed;
   if (isAlreadyShrunk) return { test: resolved, failure, performed, nanos: outcome.counts.nanos ?? 0 };

@@ -11,7 +11,7 @@ import { readBudget } from '../../flags/budget.ts';
 import { readCount } from '../../flags/read-count.ts';
 import { poolOf } from '../../flags/threads.ts';
 import { type Confirmation, confirmationOf, confirmationText, doubtOf } from '../../reports/confirmation.ts';
-import { blindSpotList, manyRuns } from '../../reports/many-runs.ts';
+import { blindSpotList, formatManyRuns } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import { worstExitCode } from '../../reports/run-results.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
@@ -35,7 +35,7 @@ const DEFAULT_BUDGET = '2m';
 const MAX_WITHIN_BUDGET = 10_000;
 
 /** Returns the limits that `--runs` and `--budget` set on the extra runs. */
-export function extraRunsAsked(
+export function extraRunLimits(
   { runs, budget }: { readonly runs?: string | undefined; readonly budget?: string | undefined },
   resolved: ResolvedSpec,
 ): ExtraRuns {
@@ -44,7 +44,7 @@ export function extraRunsAsked(
 }
 
 /** Reruns a failed run's test with other timing and other faults. `planned` is the number of runs that fit the budget. */
-export async function performConfirming(
+export async function performConfirmationRuns(
   { spec }: ResolvedSpec,
   { faults }: PastFailure,
   { most, time }: ExtraRuns,
@@ -93,7 +93,7 @@ export async function confirmFix(
     results,
     planned: runs,
     interrupted,
-  } = await performConfirming(resolved, past, extra, storage, terminal);
+  } = await performConfirmationRuns(resolved, past, extra, storage, terminal);
   const { paint, width } = terminal;
   const extraRuns = confirmationOf(results, past.rate);
   // Count the replay itself, which has passed.
@@ -106,7 +106,9 @@ export async function confirmFix(
   const warning = doubtOf(confirmation);
   const descriptions = descriptionsOf(resolved, store, terminal);
   const parts = [
-    failed + open > 0 ? manyRuns(results, runs, descriptions, terminal) : blindSpotList(results, terminal),
+    failed + open > 0
+      ? formatManyRuns(results, runs, descriptions, terminal)
+      : blindSpotList(results, terminal),
     `${markOf(confirmation, isStopped, terminal)} ${paint.bold(confirmationText(confirmation))}\n  ${paint.dim(runsText)}`,
     warning === undefined ? '' : wrap(paint.yellow(`! ${warning}`), width),
   ];

@@ -5,7 +5,7 @@ import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
 import { inSeconds, type Nanos } from '../../../core/world/nanos.ts';
 import { inspecting } from '../../../run/inspect/inspecting.ts';
-import type { InspectionNews } from '../../../run/inspect/messages.ts';
+import type { InspectionStatus } from '../../../run/inspect/messages.ts';
 import { judgedRun, readMoment } from '../../../run/past/moment.ts';
 import type { PerformListeners } from '../../../run/perform/perform-test.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
@@ -50,7 +50,7 @@ export async function inspector(
     stops: at !== undefined || node !== undefined,
   };
   const warn = (text: string) => terminal.err(terminal.paintErr.yellow(text));
-  let lastEvent: InspectionNews | undefined;
+  let lastEvent: InspectionStatus | undefined;
   let hasStopped = false;
   return {
     listeners: inspecting(moment, inspection, (event) => {
@@ -79,7 +79,7 @@ export function addressIn(text: string): typeof DEFAULT_ADDRESS {
 }
 
 function textOf(
-  event: Exclude<InspectionNews, 'stopped'>,
+  event: Exclude<InspectionStatus, 'stopped'>,
   moment: Nanos,
   { kind, spec }: ResolvedSpec,
 ): string {

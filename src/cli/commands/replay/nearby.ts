@@ -5,7 +5,7 @@ import { counted } from '../../../core/text/counts.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import type { Store } from '../../../store/store.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { type ExtraRuns, performConfirming } from './confirm.ts';
+import { type ExtraRuns, performConfirmationRuns } from './confirm.ts';
 import { replayOf } from './replay-of.ts';
 
 /** The result of a search for a recorded finding among similar runs. */
@@ -30,7 +30,7 @@ export async function searchNearby(
   const { extra, store, terminal } = search;
   store.prepare();
   const storage = { store: store.folder, keep: 'failures' } as const;
-  const { results } = await performConfirming(resolved, past, extra, storage, terminal);
+  const { results } = await performConfirmationRuns(resolved, past, extra, storage, terminal);
   return nearbyAmong(results, past, resolved, search);
 }
 

@@ -1,6 +1,6 @@
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { testArguments } from '../../../core/spec/short-form.ts';
-import { ofRun } from '../../../report/record/commands.ts';
+import { commandForRun } from '../../../report/record/commands.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import type { Store } from '../../../store/store.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -12,6 +12,6 @@ export function replayOf(
   store: Store,
   { momus }: Terminal,
 ): string {
-  if (run !== undefined) return ofRun('replay', { momus, run, store: store.named });
+  if (run !== undefined) return commandForRun('replay', { momus, run, store: store.named });
   return [momus, ...testArguments({ ...resolved, spec: { ...resolved.spec, seed } })].join(' ');
 }

@@ -7,7 +7,7 @@ import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { allOf, keepSent, type Sent } from '../../../core/world/happening.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import { judgedRun, runFacts } from '../../../report/judged-run.ts';
-import { ofRun } from '../../../report/record/commands.ts';
+import { commandForRun } from '../../../report/record/commands.ts';
 import { judgedOf } from '../../../report/record/judged.ts';
 import { recordOf } from '../../../report/record/record.ts';
 import { diagramOf } from '../../../report/space-time/diagram.ts';
@@ -26,7 +26,7 @@ import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { runInDetail } from '../test/test.ts';
 import { comparisonText } from './comparison.ts';
-import { confirmFix, extraRunsAsked } from './confirm.ts';
+import { confirmFix, extraRunLimits } from './confirm.ts';
 import { coreDumper } from './cores.ts';
 import { checkDebuggerFlags, debuggerFlagIn } from './debugger-flags.ts';
 import { eventLog } from './event-log.ts';
@@ -48,7 +48,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     return runAgain(resolved, run, recorded, flags, terminal);
   }
   warnOfNewerRun(store, run, terminal);
-  const extra = extraRunsAsked(flags, resolved);
+  const extra = extraRunLimits(flags, resolved);
   const log = eventLog(resolved, flags, terminal);
   const page = replayPage(resolved, recorded, run, flags, terminal);
   const messages: Sent[] = [];
@@ -88,7 +88,8 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   // Write no page if the replay diverged, because it would be mistaken for the stored run's page.
   const report = compared?.same === false ? undefined : page?.write(outcome, history);
   const { momus, out, paint } = terminal;
-  const location = recorded === undefined ? { replay: ofRun('replay', { momus, run }) } : store.place(run);
+  const location =
+    recorded === undefined ? { replay: commandForRun('replay', { momus, run }) } : store.place(run);
   const record = recordOf(outcome, judged, { momus, ...location, ...(report && { report }) });
   if (!flags.json) {
     out(`${judgedRun(record, terminal)}\n\n${runFacts(record, terminal)}`);

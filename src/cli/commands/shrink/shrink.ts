@@ -8,7 +8,7 @@ import { isSimulated } from '../../../core/world/world.ts';
 import { courseOf } from '../../../report/course.ts';
 import { judgedRun } from '../../../report/judged-run.ts';
 import { table } from '../../../report/layout.ts';
-import { ofRun } from '../../../report/record/commands.ts';
+import { commandForRun } from '../../../report/record/commands.ts';
 import { judgedOf } from '../../../report/record/judged.ts';
 import { recordOf } from '../../../report/record/record.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
@@ -62,7 +62,7 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const shrunk = resolveSpec(spec, await registryWith(spec));
   const { outcome, history } = search.confirmed ?? (await runJudgedInThread(shrunk, { snapshots }));
   smallest.keep(spec, anomalyKinds(outcome), !interrupted && !isOverBudget);
-  const replay = ofRun('replay', { momus, run: file });
+  const replay = commandForRun('replay', { momus, run: file });
   const record = recordOf(outcome, judgedOf(outcome.verdicts, history), { momus, replay });
   if (flags.json) {
     out(jsonOutput({ file, tried: runs, ...record }));

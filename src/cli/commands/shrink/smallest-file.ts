@@ -4,7 +4,7 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { formatSpec } from '../../../core/spec/file/format.ts';
 import { quoted } from '../../../core/spec/quoted.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import { ofRun } from '../../../report/record/commands.ts';
+import { commandForRun } from '../../../report/record/commands.ts';
 import { writeAtomically } from '../../../store/atomic-write.ts';
 import { writing } from '../../reports/report-file.ts';
 
@@ -24,7 +24,7 @@ export class SmallestFile {
   /** Throws a `UsageError` if the file exists, unless the user named it explicitly (`isNamed`). */
   constructor(file: string, isNamed: boolean, momus: string) {
     this.file = file;
-    this.resumeCommand = `${ofRun('shrink', { momus, run: file })} --to ${quoted(file)}`;
+    this.resumeCommand = `${commandForRun('shrink', { momus, run: file })} --to ${quoted(file)}`;
     if (isNamed || !existsSync(file)) return;
     const unfinished = isUnfinished(file) ? `; ${this.resumeCommand} continues from it` : '';
     throw new UsageError(

@@ -2,7 +2,7 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import { type PoolSearchOptions, searchInPool } from '../../../run/crash-points/in-pool.ts';
-import { USUAL_LIMIT } from '../../../run/crash-points/search.ts';
+import { DEFAULT_STATE_LIMIT } from '../../../run/crash-points/search.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import { readCount } from '../../flags/read-count.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
@@ -25,7 +25,7 @@ export function crashLimitOf(
   if (spec.crash !== undefined)
     throw new UsageError('--crash-points: this spec describes a single crash state; leave out its crash');
   if (typeof crashPoints === 'string' && crashPoints !== '') return readCount(crashPoints, '--crash-points');
-  return typeof declared === 'number' ? declared : USUAL_LIMIT;
+  return typeof declared === 'number' ? declared : DEFAULT_STATE_LIMIT;
 }
 
 /** Searches the crash points of a test under each of its seeds. */

@@ -5,7 +5,7 @@ import { testHeader } from '../../../report/test-header.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import type { Store } from '../../../store/store.ts';
 import { VERSION } from '../../../version.ts';
-import { manyRuns, type RunDescriptions } from '../../reports/many-runs.ts';
+import { formatManyRuns, type RunDescriptions } from '../../reports/many-runs.ts';
 import { showServers } from '../../reports/run-results.ts';
 import { showPrinted } from '../../reports/show-printed.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -29,7 +29,7 @@ export function detailReporter(
     onEnd([test], store) {
       const { results, descriptions } = test!;
       if (seeds.length > 1) {
-        terminal.out(manyRuns(results, seeds.length, descriptions, terminal));
+        terminal.out(formatManyRuns(results, seeds.length, descriptions, terminal));
         showServers(results, terminal);
         return;
       }

@@ -1,7 +1,7 @@
 import type { Verdict } from '../../../../checkers/checker.ts';
 import { columnAfter, nameText } from '../../../report/layout.ts';
 import { CRASH_POINTS } from '../../../run/crash-points/verdict.ts';
-import { blindSpotList, manyRuns } from '../../reports/many-runs.ts';
+import { blindSpotList, formatManyRuns } from '../../reports/many-runs.ts';
 import { showServers } from '../../reports/run-results.ts';
 import { showPrinted } from '../../reports/show-printed.ts';
 import { testLine } from '../../reports/test-line.ts';
@@ -51,5 +51,5 @@ function explain({ resolved, seeds, results, descriptions }: FinishedTest, termi
   const isValid = ended.every((result) => result.state === 'judged' && result.outcome.valid === true);
   if (isValid && blindSpots === '') return;
   terminal.out(`\n${terminal.paint.bold(nameText(resolved.spec.workload))}`);
-  terminal.out(isValid ? blindSpots : manyRuns(results, seeds.length, descriptions, terminal));
+  terminal.out(isValid ? blindSpots : formatManyRuns(results, seeds.length, descriptions, terminal));
 }

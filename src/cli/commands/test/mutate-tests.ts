@@ -15,7 +15,7 @@ import {
   runMutant,
   withSabotage,
 } from '../../../run/mutate/mutate.ts';
-import { refuseRealTime } from '../../../run/mutate/sabotage-of.ts';
+import { requireSabotageSupport } from '../../../run/mutate/sabotage-of.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
@@ -50,7 +50,7 @@ export async function mutateTests(
   runAsUsual: (failing: readonly ChosenTest[]) => Promise<number>,
 ): Promise<number> {
   const specs = tests.map(({ resolved }) => resolved.spec);
-  for (const spec of specs) refuseRealTime('--mutate', spec.world);
+  for (const spec of specs) requireSabotageSupport('--mutate', spec.world);
   rejectConflictingFlags(
     flags,
     specs.some(({ sabotage }) => sabotage !== undefined),

@@ -1,5 +1,5 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { accepting } from '../../../core/spec/accept.ts';
+import { mergeAccept } from '../../../core/spec/accept.ts';
 import { autoWorld, chosenWorld } from '../../../core/spec/auto-world.ts';
 import { readSpecFile, readSpecFlags } from '../../../core/spec/file/read-spec.ts';
 import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
@@ -27,7 +27,7 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
     ...file?.data,
     ...fromFlags,
     model: { ...file?.data.model, ...fromFlags.model },
-    ...accepting(file?.data.accept, fromFlags.accept),
+    ...mergeAccept(file?.data.accept, fromFlags.accept),
   };
   const linux = { ...file?.data.linux, ...fromFlags.linux };
   const registry = await registryWith(input);

@@ -3,7 +3,7 @@ import { counted, grouped } from '../../../core/text/counts.ts';
 import { cut, nameText } from '../../../report/layout.ts';
 import type { Finding } from '../../../run/campaign/findings/findings.ts';
 import type { CellCounts } from '../../../run/campaign/tally.ts';
-import { failuresText, rateText, spokenTime } from '../../reports/campaign-progress.ts';
+import { failuresText, formatCoarseDuration, rateText } from '../../reports/campaign-progress.ts';
 import { asExpected } from '../../reports/campaign-report.ts';
 import { findingName, isFailing, needsOf } from '../../reports/finding-list.ts';
 import { type Markup, markup } from '../markup.ts';
@@ -39,7 +39,7 @@ export function campaignPage(store: string, state: CampaignState): string {
     { title: record.name, store, live: true },
     markup`<p class="kicker">Campaign, ${stateOf(state)}</p>
 <h1>${record.name}</h1>
-<p>${bar(state)} ${progressOf(state)}${rate}, ${spokenTime(tally.total.nanos)} simulated, ${failuresText(tally)}</p>`,
+<p>${bar(state)} ${progressOf(state)}${rate}, ${formatCoarseDuration(tally.total.nanos)} simulated, ${failuresText(tally)}</p>`,
     findings.length > 0 &&
       markup`<section><h2>Findings</h2><table>
 <thead><tr><th>ID</th><th>status</th><th>runs</th><th>what</th><th>faults</th><th>smallest run</th></tr></thead>

@@ -1,6 +1,6 @@
 import { MILLISECOND } from '../../../core/world/nanos.ts';
 import { document } from '../../../report/html/document.ts';
-import { spokenTime } from '../../reports/campaign-progress.ts';
+import { formatCoarseDuration } from '../../reports/campaign-progress.ts';
 import { type Markup, markup, type Part } from '../markup.ts';
 
 /** Wraps content in the layout that all pages share. With `live`, the browser polls for updates. */
@@ -39,6 +39,6 @@ export function command(label: string, line: string | undefined): Part {
 
 /** Formats a past time, such as `2 min ago`. */
 export function ago(time: number): string {
-  const [count, unit] = spokenTime(Math.max(0, Date.now() - time) * MILLISECOND).split(' ');
+  const [count, unit] = formatCoarseDuration(Math.max(0, Date.now() - time) * MILLISECOND).split(' ');
   return `${count} ${unit} ago`;
 }

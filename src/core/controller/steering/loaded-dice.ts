@@ -2,7 +2,7 @@ import type { NodeId } from '../../faults/fault.ts';
 import { type BranchPoints, RandomStream } from '../../world/random.ts';
 
 /** The bias of the nemeses' random generator. */
-export interface Leaning {
+export interface RandomBias {
   /** Whether to bias integers upwards. This also makes faults stronger and longer, since those values are derived from integers. */
   readonly strong: boolean;
   /** The node that is preferred whenever a node is chosen, if any. */
@@ -16,16 +16,16 @@ const STRONG_DRAWS = 3;
  * A biased random generator. It returns only results that an unbiased generator could return, so it steers any nemesis,
  * including a user's, without making it do anything that it could not do by itself.
  */
-export class LoadedDice extends RandomStream {
-  private readonly bias: Leaning;
+export class BiasedRandom extends RandomStream {
+  private readonly bias: RandomBias;
 
-  constructor(path: string, branch: BranchPoints | null, leaning: Leaning) {
+  constructor(path: string, branch: BranchPoints | null, leaning: RandomBias) {
     super(path, branch);
     this.bias = leaning;
   }
 
   override fork(name: string): RandomStream {
-    return new LoadedDice(`${this.path}/${name}`, this.branch, this.bias);
+    return new BiasedRandom(`${this.path}/${name}`, this.branch, this.bias);
   }
 
   override int(below: number): number {

@@ -1,5 +1,5 @@
 import type { FaultKind } from '../../faults/fault.ts';
-import { faultCalled } from '../../faults/kinds.ts';
+import { findFaultDeclaration } from '../../faults/kinds.ts';
 import { REPAIRS } from '../../faults/repair.ts';
 import type { Planned } from '../../generator/generator.ts';
 
@@ -17,7 +17,7 @@ export class OpenFaults {
     const { node, forever } = (value ?? {}) as { readonly node?: unknown; readonly forever?: boolean };
     const repaired = REPAIRS[kind];
     if (repaired === undefined) {
-      if (faultCalled(kind)?.repair && !forever) this.open.push({ kind, node });
+      if (findFaultDeclaration(kind)?.repair && !forever) this.open.push({ kind, node });
       return true;
     }
     const at = this.open.findIndex((fault) => fault.node === node && repaired.includes(fault.kind));

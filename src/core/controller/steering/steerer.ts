@@ -6,7 +6,7 @@ import { MICROSECOND, MILLISECOND, type Nanos } from '../../world/nanos.ts';
 import type { RandomStream } from '../../world/random.ts';
 import type { Steering } from '../../world/steering.ts';
 import type { World } from '../../world/world.ts';
-import { LoadedDice } from './loaded-dice.ts';
+import { BiasedRandom } from './loaded-dice.ts';
 import { OpenFaults } from './open-faults.ts';
 
 /** Cues are ignored for a cooldown period after each fault. Each run picks one of these lengths. */
@@ -70,7 +70,7 @@ export class Steerer {
 
   /** Returns a biased replacement for a nemesis's random stream. */
   load({ path, branch }: RandomStream): RandomStream {
-    return new LoadedDice(path, branch, this.bias);
+    return new BiasedRandom(path, branch, this.bias);
   }
 
   /** Wraps the nemeses' generator. `wake` makes the interpreter poll it again. Call `end` to stop steering. */

@@ -44,7 +44,7 @@ export interface SabotageLog {
   readonly attempts: number;
 }
 
-export function isOfDisks(kind: string): kind is DiskSabotageKind {
+export function isDiskSabotage(kind: string): kind is DiskSabotageKind {
   return DISK_SABOTAGE.some((each) => each === kind);
 }
 

@@ -1,12 +1,18 @@
 import type { DiskPolicy } from '../disk.ts';
 import type { DiskSabotage } from './disk-sabotage.ts';
-import { ALL_HOSTS, isOfDisks, type Sabotage, type SabotageEffect, type SabotageLog } from './sabotage.ts';
+import {
+  ALL_HOSTS,
+  isDiskSabotage,
+  type Sabotage,
+  type SabotageEffect,
+  type SabotageLog,
+} from './sabotage.ts';
 
 /** The disk of each machine, by machine name. */
 export type Disks = ReadonlyMap<string, { readonly disk: { policy: DiskPolicy } }>;
 
-/** How to sabotage one operation. It may cross into another realm, so `result` is JSON. */
-export type Trick =
+/** How to sabotage one operation. This object may be passed to another realm, so `result` is JSON text. */
+export type SabotageAction =
   | { readonly does: 'twice'; onRepeated(): void }
   /** Without `result` the operation returns its argument. */
   | { readonly does: 'skip'; readonly result: string | undefined };
@@ -20,13 +26,19 @@ interface Operation {
 /** Calls 1, 2, 3, 6, 9 ... of an operation are sabotaged, so short tests are hit and long tests still make progress. */
 const STRIDE = 3;
 
-/** Carries out the sabotage of one run, and logs its effects. It uses no random numbers, so a run is unchanged until the first effect. */
+/**
+ * Applies the sabotage of one run, and logs its effects. Sabotage is mutation testing: it simulates a bug, such as a skipped operation
+ * or an ignored sync. A correct system survives a fault, but a good test must fail under sabotage.
+ *
+ * This class uses no random numbers, so a run is unchanged until the first effect.
+ */
 export class Saboteur {
   private readonly sabotage: Sabotage;
   private readonly now: () => number;
   private readonly hosts = new Set<string>();
   private readonly ready = new Set<string>();
   private readonly effects: SabotageEffect[] = [];
+  /** Counts the sabotaged operations and the ignored disk calls, whether or not they led to an effect. */
   private attempts = 0;
   private calls = 0;
   /** The target operation's last real result for each key and argument, as JSON. */
@@ -56,14 +68,14 @@ export class Saboteur {
   }
 
   /** Called when a test function runs on behalf of a host, and so may use its files. */
-  onVisit(host: string, disks: Disks | undefined): void {
+  onHostCall(host: string, disks: Disks | undefined): void {
     if (!this.hosts.has(host)) this.attach(host, disks);
   }
 
   private attach(host: string, disks: Disks | undefined): void {
     const { kind, target } = this.sabotage;
     const disk = disks?.get(host)?.disk;
-    if (disk === undefined || !isOfDisks(kind) || (target !== host && target !== ALL_HOSTS)) return;
+    if (disk === undefined || !isDiskSabotage(kind) || (target !== host && target !== ALL_HOSTS)) return;
     const sabotage: DiskSabotage = {
       kind,
       onIgnored: () => void this.attempts++,
@@ -73,9 +85,9 @@ export class Saboteur {
   }
 
   /** Decides how to sabotage an operation that begins now. Returns null to leave it alone. */
-  trickFor(operation: Operation): Trick | null {
+  sabotageActionFor(operation: Operation): SabotageAction | null {
     const { kind, target, result } = this.sabotage;
-    if (operation.f !== target || isOfDisks(kind) || kind === 'observe') return null;
+    if (operation.f !== target || isDiskSabotage(kind) || kind === 'observe') return null;
     const previous = kind === 'stale' ? this.results.get(resultKey(operation)) : undefined;
     if (kind === 'stale' && previous === undefined) return null;
     if (kind === 'skip' && readsInTransaction(operation.value)) return null;

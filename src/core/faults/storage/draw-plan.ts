@@ -6,21 +6,23 @@ import { type CrashPlan, planCrash, planPrefix, randomChooser, type Unsynced } f
 import { listCrashStates } from './crash-states.ts';
 import { BLOCK } from './dirty-file.ts';
 
-/** A power loss, and the disk's counters at that moment. */
+/** A power loss, with the sequence numbers of the disk's changes at that moment. */
 export interface Crash {
+  /** The policy that decides which unsynced changes survive. */
   readonly fate: UnsyncedFate;
   /** Selects one of the listed crash states instead of a random one. */
   readonly state: number | undefined;
   /** The sequence numbers of the unsynced changes. */
   readonly numbers: readonly number[];
+  /** The sequence number of the most recent change. */
   readonly latest: number;
   readonly sabotage: DiskSabotage | undefined;
-  /** The latest change that was made before any sabotage. */
+  /** The sequence number of the last change before the sabotage began. A rollback keeps the changes up to this number. */
   readonly spared: number;
 }
 
 /** Chooses the state in which a power loss leaves a disk. */
-export function drawPlan<File>(
+export function chooseCrashPlan<File>(
   disk: Unsynced<File>,
   { fate, state, numbers, latest, sabotage, spared }: Crash,
   dice: Dice,
@@ -32,10 +34,10 @@ export function drawPlan<File>(
   }
   if (fate === 'subset' && !rollsBack(sabotage))
     return { plan: planCrash(disk, randomChooser(dice, numbers)) };
-  const { whole, torn } = rollsBack(sabotage)
+  const { whole: intactCount, torn } = rollsBack(sabotage)
     ? rollBack(sabotage, numbers.length, numbers.filter((number) => number <= spared).length)
     : survivors(fate, numbers.length, dice);
-  const lostFrom = numbers[whole] ?? Infinity;
+  const lostFrom = numbers[intactCount] ?? Infinity;
   const plan = planPrefix(disk, lostFrom);
   for (const [id, filePlan] of torn ? plan.files : []) {
     const { at = 0, length = 0 } =

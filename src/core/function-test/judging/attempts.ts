@@ -1,7 +1,7 @@
 import { CommonErrors } from '../../../../checkers/any-run/common-errors.ts';
 import { mostlyFailed } from '../../../../checkers/any-run/mostly-failed.ts';
 import { LEAST_SHARE } from '../../../../checkers/any-run/successes.ts';
-import { blindSpot, listing } from '../../../../checkers/blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../../../../checkers/blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../../../../checkers/checker.ts';
 import type { History } from '../../../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../../../histories/op.ts';
@@ -43,7 +43,7 @@ function checkAttempts(history: History, refused: string | undefined, lenient: b
     valid: true,
     anomalies: [],
     counts: { operations, ok },
-    ...listing([...pending, ...spots]),
+    ...blindSpotVerdictFields([...pending, ...spots]),
   });
   if (ok >= LEAST_SHARE * operations) return verdictWith(...mostlyFailed(history));
   const [[topError], ...otherErrors] = errors.sorted as [[string, number], ...[string, number][]];

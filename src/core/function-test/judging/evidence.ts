@@ -1,11 +1,11 @@
 import { finalState } from '../../../../checkers/any-run/final-state.ts';
-import { PROMISE, type Said } from '../../../../checkers/any-run/promises.ts';
+import { INVARIANT_EVENT, type InvariantRecord } from '../../../../checkers/any-run/promises.ts';
 import { isObservation } from '../../../../checkers/any-run/reads.ts';
 import { uncheckedOperations } from '../../../../checkers/any-run/unchecked.ts';
 import { unverifiedWrites } from '../../../../checkers/any-run/unverified-writes.ts';
 import { blindSpot } from '../../../../checkers/blind-spot.ts';
 import { type BlindSpot, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
-import { inPrint, runChecker } from '../../../../checkers/compose.ts';
+import { escapeVerdict, runChecker } from '../../../../checkers/compose.ts';
 import { operationsOf } from '../../../../checkers/history/operations.ts';
 import type { History } from '../../../../histories/history.ts';
 import { NEMESIS } from '../../../../histories/op.ts';
@@ -66,19 +66,26 @@ function nothingChecked(fault: string): BlindSpot {
 
 function nothingVerified(why: string): Verdict {
   const reason = `nothing was verified: ${why}`;
-  return inPrint({ checker: 'evidence', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason });
+  return escapeVerdict({
+    checker: 'evidence',
+    valid: 'unknown',
+    anomalies: [],
+    counts: {},
+    vacuous: [],
+    reason,
+  });
 }
 
 function blindSpots(spots: readonly BlindSpot[]): Verdict[] {
-  return blindSpotVerdicts('evidence', spots).map(inPrint);
+  return blindSpotVerdicts('evidence', spots).map(escapeVerdict);
 }
 
 /** Returns the kind (`always` or `eventually`) of each invariant that was evaluated at least once, by name. */
 function evaluatedInvariants(history: History): Map<string, string> {
   const names = new Map<string, string>();
   for (let i = 0; i < history.length; i++) {
-    if (history.process[i] !== NEMESIS || history.fName(i) !== PROMISE) continue;
-    const { promise, name, held } = history.value(i) as Said;
+    if (history.process[i] !== NEMESIS || history.fName(i) !== INVARIANT_EVENT) continue;
+    const { promise, name, held } = history.value(i) as InvariantRecord;
     if (held !== undefined && (promise === 'always' || promise === 'eventually')) names.set(name, promise);
   }
   return names;

@@ -1,7 +1,7 @@
 import { isCovered } from '../../../../checkers/any-run/unchecked.ts';
-import { blindSpot, listing } from '../../../../checkers/blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../../../../checkers/blind-spot.ts';
 import type { BlindSpot, Verdict } from '../../../../checkers/checker.ts';
-import { inPrint } from '../../../../checkers/compose.ts';
+import { escapeVerdict } from '../../../../checkers/compose.ts';
 import type { LedgerEvidence } from '../../ledger/ledger.ts';
 
 const ADVICE = 'record plain data, or give the class a toJSON method';
@@ -35,5 +35,14 @@ export function flawedValues({ checked, flaws = [] }: LedgerEvidence): Verdict[]
   }
   if (reason === undefined && spots.length === 0) return [];
   const valid = reason === undefined ? true : 'unknown';
-  return [inPrint({ checker: 'evidence', valid, anomalies: [], counts: {}, ...listing(spots), reason })];
+  return [
+    escapeVerdict({
+      checker: 'evidence',
+      valid,
+      anomalies: [],
+      counts: {},
+      ...blindSpotVerdictFields(spots),
+      reason,
+    }),
+  ];
 }

@@ -1,4 +1,4 @@
-import { blindSpot, listing } from '../../../../checkers/blind-spot.ts';
+import { blindSpot, blindSpotVerdictFields } from '../../../../checkers/blind-spot.ts';
 import type { Verdict } from '../../../../checkers/checker.ts';
 import type { History } from '../../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../../histories/op.ts';
@@ -25,7 +25,7 @@ export function unended(history: History): Verdict[] {
       valid: true,
       anomalies: [],
       counts: { unended: open.length },
-      ...listing(
+      ...blindSpotVerdictFields(
         testOperations.length === 0
           ? []
           : [

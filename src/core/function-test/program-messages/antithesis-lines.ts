@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
 import type { Note } from '../run/recording.ts';
-import { promiseNote } from './promise-note.ts';
+import { invariantNote } from './promise-note.ts';
 
 /**
  * An assertion in the format that all Antithesis SDKs write. See `src/antithesis/_assertinfo.py` in
@@ -40,7 +40,7 @@ export function readAntithesisLine(kind: string, payload: unknown): Note | null 
   // The condition of `unreachable` is true in some SDKs and false in others.
   const holds = !hit ? null : assert_type === 'reachability' ? must_hit : condition;
   const hasLocation = location != null && location.file !== '';
-  return promiseNote(promise, message, {
+  return invariantNote(promise, message, {
     holds,
     details: isEmpty(details) ? undefined : details,
     at: hasLocation ? `${basename(location.file)}:${location.begin_line}` : undefined,

@@ -1,4 +1,4 @@
-import { PROMISE } from '../../../../checkers/any-run/promises.ts';
+import { INVARIANT_EVENT } from '../../../../checkers/any-run/promises.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { Semantics } from '../../world/semantics.ts';
 import type { Recording } from '../run/recording.ts';
@@ -28,7 +28,7 @@ export function messageRecorder(
   return {
     message(program, host, message) {
       // A real program reports only the first evaluation of an invariant, so assume that it keeps evaluating it.
-      if ('f' in message && message.f === PROMISE) ledger.lastFault.onHiddenVerification();
+      if ('f' in message && message.f === INVARIANT_EVENT) ledger.lastFault.onHiddenVerification();
       if ('f' in message) recording.note(host, message);
       else if ('raised' in message)
         ledger.raise(message.error, message.source, host, `${host}/${message.raised}`);

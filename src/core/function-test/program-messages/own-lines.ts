@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Completion, Invocation } from '../../world/client.ts';
 import type { Note } from '../run/recording.ts';
-import { promiseNote } from './promise-note.ts';
+import { invariantNote } from './promise-note.ts';
 
 /** The invocation or completion of an operation. Each `process` has at most one operation in flight. */
 export type OperationLine = { readonly process: string | number } & (
@@ -21,17 +21,17 @@ const holds = z.boolean().nullable();
 const KINDS = {
   always: z
     .strictObject({ always: name, holds, ...annotations })
-    .transform(({ always, ...line }) => promiseNote('always', always, line)),
+    .transform(({ always, ...line }) => invariantNote('always', always, line)),
   sometimes: z
     .strictObject({ sometimes: name, holds: holds.default(true), ...annotations })
-    .transform(({ sometimes, ...line }) => promiseNote('sometimes', sometimes, line)),
+    .transform(({ sometimes, ...line }) => invariantNote('sometimes', sometimes, line)),
   reachable: z
     .strictObject({ reachable: name, holds: z.literal([true, null]).default(true), ...annotations })
-    .transform(({ reachable, ...line }) => promiseNote('reachable', reachable, line)),
+    .transform(({ reachable, ...line }) => invariantNote('reachable', reachable, line)),
   unreachable: z
     .strictObject({ unreachable: name, ...annotations })
     .transform(({ unreachable, ...line }) =>
-      promiseNote('unreachable', unreachable, { ...line, holds: false }),
+      invariantNote('unreachable', unreachable, { ...line, holds: false }),
     ),
   event: z
     .strictObject({ event: name, details: z.unknown().optional() })

@@ -21,7 +21,7 @@ function toolsFor(send: Send | undefined): TestTools | undefined {
     const isHandled = process.listenerCount('uncaughtException') > 0;
     backend.raise(error, isHandled ? 'handler' : isMainThread ? 'process' : 'thread');
   });
-  return createTools(backend, { keepApart() {}, countSent });
+  return createTools(backend, { separateConnectionPools() {}, countSent });
 }
 
 /** Creates a backend that sends records to the test. Tools that need a response throw, since the channel is one-way. */
@@ -31,8 +31,8 @@ function sendingBackend(send: Send): Backend {
   const errors = new WeakMap<object, string>();
   const supported: Partial<Backend> = {
     random: () => Math.random(),
-    setWhere() {},
-    trickFor: () => null,
+    setHostResolver() {},
+    sabotageActionFor: () => null,
     begin({ f, value, key }) {
       send({
         operation: operationId(++operations),

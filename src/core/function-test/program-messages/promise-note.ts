@@ -11,7 +11,7 @@ export interface PromiseLine {
 }
 
 /** Converts an assertion's result to the note that `always` and `sometimes` of `momus/test` record. */
-export function promiseNote(promise: string, name: string, { holds, details, at }: PromiseLine): Note {
+export function invariantNote(promise: string, name: string, { holds, details, at }: PromiseLine): Note {
   if (holds === null) return { f: 'promise', value: { promise, name } };
   const isBroken = !holds && promise !== 'sometimes';
   return {

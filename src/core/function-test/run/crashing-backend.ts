@@ -1,4 +1,4 @@
-import { neverBegun } from '../../world/command-end.ts';
+import { failedToStart } from '../../world/command-end.ts';
 import type { Backend, Done } from '../tools/backend.ts';
 import type { CrashRun } from './crash-run.ts';
 import type { Caller, Hosts } from './hosts.ts';
@@ -59,7 +59,7 @@ export function crashingBackend(backend: Backend, { caller, hosts, run }: Crashi
         run.onCall(host);
       }),
     execute(host, program, args, env, done) {
-      if (run.isOut(host)) return done({ ...neverBegun(''), error: errorOn(host) });
+      if (run.isOut(host)) return done({ ...failedToStart(''), error: errorOn(host) });
       const ended: typeof done = (end) => {
         if (run.isOut(host) && end.error !== null) return done({ ...end, error: errorOn(host) && end.error });
         run.onAcknowledgement(host, `the end of ${program}`);

@@ -3,7 +3,7 @@ import { hostsCalled, nemeses } from '../../../../nemeses/index.ts';
 import { aimedAtEvents, asksForEvents, NO_EVENTS } from '../../../../nemeses/shared/events.ts';
 import { branching } from '../../controller/branching.ts';
 import { HEAL, Interpreter, type InterpreterOptions } from '../../controller/interpreter.ts';
-import { refuseFaults } from '../../controller/refuse-faults.ts';
+import { requireSupportedFaults } from '../../controller/refuse-faults.ts';
 import { errorMessage } from '../../controller/settle.ts';
 import type { Steerer } from '../../controller/steering/steerer.ts';
 import { UsageError } from '../../errors/usage-error.ts';
@@ -61,7 +61,7 @@ export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
 /** Injects faults for `options.lasts`, then heals them all. Rejects with a `UsageError` for an unknown nemesis. */
 export async function playFaults(plan: readonly AimedNemesis[], options: FaultsOptions): Promise<void> {
   const { world, random, lasts, script, steerer, staged, onEvent } = options;
-  refuseUnsupported('the script', kindsIn(script), world, policyIn(script));
+  rejectUnsupported('the script', kindsIn(script), world, policyIn(script));
   const nemesisRandom = steerer?.load(random) ?? random;
   const combined = any(
     ...plan.map((aimed, i) =>
@@ -100,9 +100,9 @@ function untilAborted(generator: Generator, stop: AbortSignal | undefined): Gene
 }
 
 /** Throws for faults that the world cannot inject. This is not a `UsageError`, so a test for several worlds may catch it and get a blind spot. */
-function refuseUnsupported(...faults: Parameters<typeof refuseFaults>): void {
+function rejectUnsupported(...faults: Parameters<typeof requireSupportedFaults>): void {
   try {
-    refuseFaults(...faults);
+    requireSupportedFaults(...faults);
   } catch (cause) {
     throw new Error(errorMessage(cause), { cause });
   }
@@ -144,7 +144,7 @@ function generatorOf(
   });
   const kinds = nemesis.uses(parsed, MODEL);
   if (options.script === undefined) options.onNemesis({ name, kinds });
-  refuseUnsupported(`nemesis ${name}`, kinds, world, nemesis.shapes?.(parsed));
+  rejectUnsupported(`nemesis ${name}`, kinds, world, nemesis.shapes?.(parsed));
   if (name === 'disk' && kinds.has('disk/lose-unsynced')) {
     const diskHosts = parsed.hosts === undefined ? undefined : String(parsed.hosts).split('+');
     options.onPowerLoss(diskHosts?.flatMap((host) => hostsCalled(host, nodes, 'faults')) ?? targets);

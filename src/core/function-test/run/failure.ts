@@ -5,7 +5,7 @@ import { type Explanation, explained } from '../../../../checkers/any-run/explai
 import type { MessageCode } from '../../../../histories/op.ts';
 import { propertyOf } from '../../errors/property-of.ts';
 import { CAUSED, thrownBy } from '../../errors/thrown.ts';
-import { shownFile } from '../../text/place.ts';
+import { pathForDisplay } from '../../text/place.ts';
 import type { Observation } from '../../world/world.ts';
 import { TESTER } from './tester.ts';
 
@@ -78,9 +78,9 @@ export function failureByExitCode(code: unknown): TestFailure | undefined {
 }
 
 /** Explains why a test file cannot be loaded. The message of a `UsageError` already includes the location. */
-export function mistakeIn(file: string, { error, at }: TestFailure): string {
+export function describeLoadFailure(file: string, { error, at }: TestFailure): string {
   if (error.startsWith('UsageError: ')) return error.slice('UsageError: '.length);
-  return `${at ?? shownFile(file)}: ${error}`;
+  return `${at ?? pathForDisplay(file)}: ${error}`;
 }
 
 /** Returns the location of a syntax error. Node prints it above the stack, as `/path/a.mjs:3`, and not in a frame. */

@@ -93,7 +93,7 @@ export interface Caller {
   /** False once the process was killed. Its code may still run until its next system call. */
   isAlive(): boolean;
   /** Sets the function that returns the host on whose behalf the current code acts, or undefined for the process's own host. */
-  readonly setWhere: Backend['setWhere'];
+  readonly setHostResolver: Backend['setHostResolver'];
   /** Returns how many times faults have killed the programs of a host. Absent in real-time worlds. */
   readonly killsOf?: Backend['killsOf'];
   /** Registers a test function as a program on a host. Calls `killed` if a fault kills it. Returns a function that unregisters it. */

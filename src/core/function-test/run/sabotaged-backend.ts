@@ -27,7 +27,7 @@ export function sabotagedBackend(backend: Backend, hosts: Hosts, saboteur: Sabot
     },
     visit(host, killed) {
       const leave = backend.visit(host, killed);
-      saboteur.onVisit(host, hosts.asWorld().disks);
+      saboteur.onHostCall(host, hosts.asWorld().disks);
       return leave;
     },
     begin(asked) {
@@ -35,7 +35,7 @@ export function sabotagedBackend(backend: Backend, hosts: Hosts, saboteur: Sabot
       open.set(operation, { f: asked.f, value: nearestValue(asked.value), key: nearestKey(asked.key) });
       return operation;
     },
-    trickFor: (operation) => saboteur.trickFor(open.get(operation)!),
+    sabotageActionFor: (operation) => saboteur.sabotageActionFor(open.get(operation)!),
     end(operation, ended) {
       const asked = open.get(operation);
       open.delete(operation);

@@ -50,9 +50,9 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
   return {
     random: options.random,
     killsOf: options.semantics.partialKills ? undefined : caller.killsOf,
-    setWhere(request, cutOff) {
+    setHostResolver(request, watchHostCrash) {
       visitedHost = request;
-      caller.setWhere(request, cutOff);
+      caller.setHostResolver(request, watchHostCrash);
     },
     visit(host, killed) {
       hosts.add(host);
@@ -113,7 +113,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       caller.isAlive()
         ? recording.begin(visitedHost() ?? caller.program, currentHost(), request)
         : NOT_RECORDED,
-    trickFor: () => null,
+    sabotageActionFor: () => null,
     end: (operation, ended) => recording.end(operation, ended),
     check(checker) {
       const failure = ledger.checks.run(checker, recording.history);

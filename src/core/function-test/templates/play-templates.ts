@@ -13,7 +13,7 @@ import {
   TEMPLATES,
   type TestCommand,
 } from '../../world/test-commands.ts';
-import { promiseNote } from '../program-messages/promise-note.ts';
+import { invariantNote } from '../program-messages/promise-note.ts';
 import type { Hosts } from '../run/hosts.ts';
 import type { Recording } from '../run/recording.ts';
 import { TESTER } from '../run/tester.ts';
@@ -59,7 +59,7 @@ export async function playTemplates(plan: TemplatePlan, run: TemplateRun): Promi
   for (const invariant of new Set(
     all.filter(({ template }) => candidates.includes(template)).map(invariantOf),
   ))
-    recording.note(TESTER, promiseNote('always', invariant, { holds: null }));
+    recording.note(TESTER, invariantNote('always', invariant, { holds: null }));
   const chosen = candidates[random.fork('template').int(candidates.length)];
   const commands = all.filter(({ template }) => template === chosen);
   await new Timeline(stageOf(plan, commands, run), commands, random).play(plan.ms * MILLISECOND);
@@ -104,7 +104,7 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
     recorded.add(key);
     const output = (stderr.trim() || stdout.trim()).slice(-MAX_OUTPUT);
     const details = `exit code ${exitCode} on ${command.host}${output === '' ? '' : `: ${output}`}`;
-    recording.note(command.host, promiseNote('always', invariantOf(command), { holds, details }));
+    recording.note(command.host, invariantNote('always', invariantOf(command), { holds, details }));
   };
   const execute = (command: TestCommand, done: (isComplete: boolean) => void): void => {
     if (killedKinds.has(command.kind)) return void done(false);

@@ -6,7 +6,7 @@ import type { Seed } from '../../world/random.ts';
 import type { Backend } from '../tools/backend.ts';
 import { areClientsLeft, UNFINISHED } from '../tools/clients.ts';
 import { allSettled } from '../tools/create-tools.ts';
-import { MisuseError, refuseUnknownOptions } from '../tools/options.ts';
+import { MisuseError, rejectUnknownOptions } from '../tools/options.ts';
 import { announcePromises, lastChecks, stopWatching } from '../tools/promises.ts';
 import type { TestTools, Time } from '../tools/test-tools.ts';
 import { timeOf } from '../tools/time.ts';
@@ -114,7 +114,7 @@ export function createModule(
         title: string,
         ...rest: readonly [Declared['act']] | readonly [TestOptions, Declared['act']]
       ): void => {
-        suites.refuseNested(`test "${title}"`);
+        suites.rejectNested(`test "${title}"`);
         const [options, act] = rest.length === 2 ? rest : [{}, rest[0]];
         const name = suites.fullName(title);
         if (typeof act !== 'function') throw new TypeError(`test "${name}" has no function`);
@@ -152,7 +152,7 @@ export function createModule(
 /** If a test has invalid options, returns a replacement body that throws, so that only this test fails. */
 function misuseOf(name: string, options: TestOptions): Declared['act'] | undefined {
   try {
-    refuseUnknownOptions(`test "${name}"`, options, OPTIONS, SUGGESTIONS);
+    rejectUnknownOptions(`test "${name}"`, options, OPTIONS, SUGGESTIONS);
     const mistake = mistakeIn(options);
     if (mistake !== undefined) throw new MisuseError(`test "${name}": accept: ${mistake}`);
     return undefined;

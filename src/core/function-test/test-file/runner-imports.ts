@@ -16,11 +16,11 @@ const noop: Untyped = new Proxy(() => {}, {
  * Returns a stub for the `test` function of vitest or `node:test`. At the top level, the stub ignores the
  * declaration. Inside a running Momus test it throws, because the nested test's assertions would never run.
  */
-function stubTest({ refuseNested }: Suites): Untyped {
+function stubTest({ rejectNested }: Suites): Untyped {
   const test: Untyped = new Proxy(() => {}, {
     get: (target, name) => (name in target ? Reflect.get(target, name) : test),
     apply(_target, _this, [name]) {
-      refuseNested(typeof name === 'string' ? `test "${name}"` : 'a test');
+      rejectNested(typeof name === 'string' ? `test "${name}"` : 'a test');
       return test;
     },
   });

@@ -23,13 +23,13 @@ export interface Suites {
   /** Called when a test begins. Any later declaration is passed to `misuse`, which ends the run with a usage error. */
   begin(misuse: (error: Error) => void): void;
   /** Rejects a declaration that comes after a test has begun, since it would never run. */
-  refuseNested(what: string): void;
+  rejectNested(what: string): void;
 }
 
 export function createSuites(): Suites {
   let current: Suite = { name: '', parent: null, before: [], after: [] };
   let report: ((error: Error) => void) | undefined;
-  const refuseNested = (what: string) => {
+  const rejectNested = (what: string) => {
     if (report === undefined) return;
     const error = new MisuseError(
       `${what} is declared inside a test, so it would never run; move it to the top level of the file, or into describe(...)`,
@@ -41,7 +41,7 @@ export function createSuites(): Suites {
     begin(misuse) {
       report = misuse;
     },
-    refuseNested,
+    rejectNested,
     fullName(test) {
       const names = [test];
       for (let suite = current; suite.parent !== null; suite = suite.parent) names.unshift(suite.name);
@@ -60,7 +60,7 @@ export function createSuites(): Suites {
       };
     },
     describe(name, define) {
-      refuseNested(`describe "${name}"`);
+      rejectNested(`describe "${name}"`);
       const outer = current;
       current = { name, parent: outer, before: [], after: [] };
       try {
@@ -70,7 +70,7 @@ export function createSuites(): Suites {
       }
     },
     before(hook) {
-      refuseNested('a hook');
+      rejectNested('a hook');
       current.before.push(hook);
     },
     after: (hook) => void current.after.unshift(hook),

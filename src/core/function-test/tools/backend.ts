@@ -1,7 +1,7 @@
 import type { Checker } from '../../../../checkers/checker.ts';
 import type { BlindSpotName } from '../../../../checkers/glossary/blind-spots.ts';
 import type { UnsyncedFate } from '../../faults/fault.ts';
-import type { Trick } from '../../faults/sabotage/saboteur.ts';
+import type { SabotageAction } from '../../faults/sabotage/saboteur.ts';
 import type { Completion, Invocation } from '../../world/client.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
 import type { ComposeOptions } from './test-tools.ts';
@@ -72,10 +72,10 @@ export interface Backend {
   random(stream?: string): number;
   /**
    * Registers two functions that describe the currently running code. `where` returns the host on whose behalf the
-   * code acts, or undefined for the process's own host. `cutOff` returns a predicate that reports whether that host
+   * code acts, or undefined for the process's own host. `watchHostCrash` returns a predicate that reports whether that host
    * has crashed since the code began.
    */
-  setWhere(where: () => string | undefined, cutOff?: () => (() => boolean) | undefined): void;
+  setHostResolver(where: () => string | undefined, watchHostCrash?: () => (() => boolean) | undefined): void;
   /**
    * Returns how many times faults have killed the programs of a host. Absent if a kill cannot stop a test function
    * from using the host's files.
@@ -124,7 +124,7 @@ export interface Backend {
   begin(asked: Invocation): number;
   end(operation: number, ended: Completion): void;
   /** Returns how a mutation test sabotages an operation that has just begun, or null. */
-  trickFor(operation: number): Trick | null;
+  sabotageActionFor(operation: number): SabotageAction | null;
   /** Records an event that the code reports. The stack of `place` gives its source location. */
   note(f: string, value: object, place?: Error): void;
   /** Runs a checker on the history so far; null if it passed. */

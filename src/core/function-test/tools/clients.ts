@@ -1,5 +1,5 @@
 import type { Backend } from './backend.ts';
-import { MisuseError, refuseUnknownOptions, validated } from './options.ts';
+import { MisuseError, rejectUnknownOptions, validated } from './options.ts';
 import type { Client, ClientsOptions, RecordOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
 
@@ -115,7 +115,7 @@ function validateOptions(count: number, options: ClientsOptions, act: unknown): 
     throw new MisuseError(`clients(count, ...) needs a whole number from 1 to ${MAX_CLIENTS}; got ${count}`);
   if (typeof act !== 'function')
     throw new MisuseError('clients(count, { rate: 100 }, act) needs a function that performs one operation');
-  refuseUnknownOptions('clients(...)', options, OPTIONS, SUGGESTIONS);
+  rejectUnknownOptions('clients(...)', options, OPTIONS, SUGGESTIONS);
   const { rate = DEFAULT_RATE, operations = 1, on = ['any'] } = options;
   if (!(rate > 0))
     throw new MisuseError(

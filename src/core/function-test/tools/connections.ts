@@ -13,7 +13,7 @@ const HOST_KEY = Symbol('machine');
  * This process may act on behalf of several hosts; this gives each of them its own HTTP connection pool. With a shared
  * pool, one host's request could reuse another host's connection, and so bypass its own network faults.
  */
-export function keepApart(currentHost: () => string | undefined): void {
+export function separateConnectionPools(currentHost: () => string | undefined): void {
   poolByHost(require('node:http').Agent.prototype, currentHost);
   const { fetch } = globalThis;
   globalThis.fetch = ((...args) => {
@@ -80,6 +80,6 @@ export function countSent(currentHost: () => string | undefined): () => number {
 
 /** Access to the connections of a process. */
 export interface Connections {
-  readonly keepApart: typeof keepApart;
+  readonly separateConnectionPools: typeof separateConnectionPools;
   readonly countSent: typeof countSent;
 }

@@ -6,9 +6,9 @@ import { createClients } from './clients.ts';
 import type { Connections } from './connections.ts';
 import { crashable } from './crashable.ts';
 import { checkError } from './errors.ts';
-import { FATES, refuseMore, refuseNonNames, refuseOther } from './fault-arguments.ts';
-import { MisuseError, refuseUnknownOptions, validated } from './options.ts';
-import { createPromises } from './promises.ts';
+import { FATES, rejectExtraArguments, requireHostNames, requireOneOf } from './fault-arguments.ts';
+import { MisuseError, rejectUnknownOptions, validated } from './options.ts';
+import { createInvariantTools } from './promises.ts';
 import { createRecord } from './record.ts';
 import { startArguments } from './start-arguments.ts';
 import type {
@@ -24,7 +24,7 @@ import type {
 } from './test-tools.ts';
 import { timeOf } from './time.ts';
 
-/** Wraps a callback-style backend call in a promise of this process. */
+/** Wraps a callback-style backend call in a promise that belongs to the test's realm. */
 function promisify(begin: (done: Done) => void): Promise<void> {
   // Capture the caller's stack now, since the callback runs later.
   const callSite = new Error();
@@ -54,7 +54,7 @@ const HOST_OPTIONS: readonly string[] = ['root', 'keep'] satisfies readonly (key
 const COMPOSE_OPTIONS = ['profiles', 'services', 'env', 'templates'] satisfies (keyof ComposeOptions)[];
 const TEMPLATE_OPTIONS = ['name', 'for', 'faults'] satisfies (keyof TemplateOptions)[];
 
-/** The functions and program starts in progress, whether or not the test awaits them. */
+/** The pending calls that run a function on a host or start a program, whether or not the test awaits them. */
 const inProgress = new Set<Promise<void>>();
 
 /**
@@ -96,20 +96,23 @@ export async function allSettled(timeout: Time): Promise<void> {
 }
 
 /** Creates the tools of a test for one process. In virtual time this module is loaded in the simulated process itself. */
-export function createTools(backend: Backend, { keepApart, countSent }: Connections): TestTools {
-  const currentVisit: CurrentVisit = new AsyncLocalStorage();
+export function createTools(
+  backend: Backend,
+  { separateConnectionPools, countSent }: Connections,
+): TestTools {
+  const currentHostCall: CurrentHostCall = new AsyncLocalStorage();
   const { crashes, killsOf } = backend;
   const isKilled = () => {
-    const visit = currentVisit.getStore();
+    const visit = currentHostCall.getStore();
     return visit !== undefined && (visit.isKilled || visit.isCutOff());
   };
-  const currentHost = () => currentVisit.getStore()?.name;
-  backend.setWhere(currentHost, killsOf && (() => currentVisit.getStore()?.isCutOff));
+  const currentHost = () => currentHostCall.getStore()?.name;
+  backend.setHostResolver(currentHost, killsOf && (() => currentHostCall.getStore()?.isCutOff));
   let hasPerHostPools = false;
   const visit: RunOnHost = (name, act, source) => {
-    if (!hasPerHostPools) keepApart(currentHost);
+    if (!hasPerHostPools) separateConnectionPools(currentHost);
     hasPerHostPools = true;
-    const call = () => runOnHost(name, backend, currentVisit, act, source);
+    const call = () => runOnHost(name, backend, currentHostCall, act, source);
     return crashes === undefined ? call() : crashable(name, crashes, call, source);
   };
 
@@ -131,7 +134,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     }) as TestTools['random'];
 
   /** Rejects a mistyped host name, because a fault on that host would have no effect. */
-  const refuseUnknown = (has: 'name' | 'program', ...names: readonly (string | undefined)[]) => {
+  const rejectUnknown = (has: 'name' | 'program', ...names: readonly (string | undefined)[]) => {
     for (const name of names) {
       const mistake = name === undefined ? null : backend.mistakeIn(name, has);
       if (mistake !== null) throw new Error(mistake);
@@ -145,24 +148,24 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     rest: readonly unknown[],
   ) => {
     validated(backend.misuse, () => {
-      refuseNonNames(`network.${method}`, name, other);
-      refuseMore(`network.${method}`, rest);
+      requireHostNames(`network.${method}`, name, other);
+      rejectExtraArguments(`network.${method}`, rest);
       if (name === undefined && !method.startsWith('heal'))
         throw new MisuseError(`network.${method}: needs a host`);
     });
-    refuseUnknown('name', name, other);
+    rejectUnknown('name', name, other);
   };
 
   const hosts = new Map<string, TestHost>();
   const host = (name: string, options: HostOptions = {}): TestHost => {
-    validated(backend.misuse, () => refuseUnknownOptions(`host('${name}', ...)`, options, HOST_OPTIONS));
+    validated(backend.misuse, () => rejectUnknownOptions(`host('${name}', ...)`, options, HOST_OPTIONS));
     const { root, keep = [] } = options;
     const mistake =
       root === undefined ? null : backend.setRoot(name, root, typeof keep === 'string' ? [keep] : keep);
     if (mistake !== null) throw new Error(mistake);
     let testHost = hosts.get(name);
     if (testHost === undefined)
-      hosts.set(name, (testHost = hostOf(name, backend, visit, () => refuseUnknown('program', name))));
+      hosts.set(name, (testHost = hostOf(name, backend, visit, () => rejectUnknown('program', name))));
     return testHost;
   };
 
@@ -174,7 +177,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
   const tools = {
     host,
     async compose(files, options = {}) {
-      validated(backend.misuse, () => refuseUnknownOptions('compose(...)', options, COMPOSE_OPTIONS));
+      validated(backend.misuse, () => rejectUnknownOptions('compose(...)', options, COMPOSE_OPTIONS));
       const plan = validated(backend.misuse, () => templatePlan(options));
       const services = await new Promise<readonly string[]>((resolve, reject) =>
         backend.compose(typeof files === 'string' ? [files] : files, options, (error, names) =>
@@ -187,7 +190,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     network: {
       cut(name, other, way, ...rest: readonly unknown[]) {
         validated(backend.misuse, () =>
-          refuseOther('network.cut(host, other, way)', 'way', way, ['in', 'out']),
+          requireOneOf('network.cut(host, other, way)', 'way', way, ['in', 'out']),
         );
         prepareLinks('cut(host, other, way)', name, other, rest);
         return promisify((done) => backend.cut(name, other, way, done));
@@ -210,7 +213,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     sleep,
     random: createRandom(() => backend.random()),
     record: createRecord(backend, { isKilled, countSent: () => countSent(currentHost) }),
-    ...createPromises(backend, { sleep, rest: createSleep(false) }, activeFaults),
+    ...createInvariantTools(backend, { sleep, rest: createSleep(false) }, activeFaults),
     async check(...checkers) {
       if (checkers.length === 0)
         throw new TypeError('check() was given no checker, so it would check nothing');
@@ -232,7 +235,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
 function templatePlan({ templates = false }: ComposeOptions): TemplatePlan | null {
   if (templates === false) return null;
   const options = templates === true ? {} : templates;
-  refuseUnknownOptions('compose(..., { templates })', options, TEMPLATE_OPTIONS);
+  rejectUnknownOptions('compose(..., { templates })', options, TEMPLATE_OPTIONS);
   // As in Antithesis, no container is killed by default.
   const { name, faults = { partition: true, packet: true, pause: true } } = options;
   return { name, ms: timeOf(options.for ?? faults.for ?? '30 s'), nemeses: aimedNemeses(faults, []) };
@@ -255,21 +258,21 @@ function aimedNemeses(plan: FaultPlan, but: readonly string[]): AimedNemesis[] {
 }
 
 /** A call of a test function on behalf of a host, as in `host(name).run(fn)`. */
-interface Visit {
+interface HostCall {
   readonly name: string;
   isKilled: boolean;
   /** Whether the host has crashed since the call began, even if the function has already returned. */
   isCutOff(): boolean;
 }
 
-type CurrentVisit = AsyncLocalStorage<Visit>;
+type CurrentHostCall = AsyncLocalStorage<HostCall>;
 
 /** Calls a function on behalf of the named host. `source` is the source text of the user's function. */
 type RunOnHost = <R>(name: string, act: () => R, source: string) => R;
 
 function hostOf(name: string, backend: Backend, visit: RunOnHost, requireStarted: () => void): TestHost {
   const prepare = (method: string, rest: readonly unknown[]) => {
-    validated(backend.misuse, () => refuseMore(`host('${name}').${method}`, rest));
+    validated(backend.misuse, () => rejectExtraArguments(`host('${name}').${method}`, rest));
     requireStarted();
   };
   return {
@@ -310,7 +313,7 @@ function hostOf(name: string, backend: Backend, visit: RunOnHost, requireStarted
       return promisify((done) => backend.resume(name, done));
     },
     losePower(fate: UnsyncedFate | null = null, ...rest: readonly unknown[]) {
-      validated(backend.misuse, () => refuseOther(`host('${name}').losePower(fate)`, 'fate', fate, FATES));
+      validated(backend.misuse, () => requireOneOf(`host('${name}').losePower(fate)`, 'fate', fate, FATES));
       prepare('losePower(fate)', rest);
       return promisify((done) => backend.losePower(name, fate, done));
     },
@@ -324,12 +327,12 @@ const ASSERTION_CALL = /\b(assert(\.\w+)*|expect|check)\(/;
 function runOnHost<R>(
   name: string,
   backend: Backend,
-  currentVisit: CurrentVisit,
+  currentHostCall: CurrentHostCall,
   act: () => R,
   source: string,
 ): R {
   const kills = backend.killsOf?.(name);
-  const visit: Visit = { name, isKilled: false, isCutOff: () => backend.killsOf?.(name) !== kills };
+  const visit: HostCall = { name, isKilled: false, isCutOff: () => backend.killsOf?.(name) !== kills };
   let killed = () => {};
   const end = backend.visit(name, () => {
     visit.isKilled = true;
@@ -342,7 +345,7 @@ function runOnHost<R>(
   });
   let result: R;
   try {
-    result = currentVisit.run(visit, act);
+    result = currentHostCall.run(visit, act);
   } catch (error) {
     end();
     if (visit.isCutOff()) return undefined as R;
@@ -364,5 +367,5 @@ function runOnHost<R>(
       });
     });
   // Create the promise in the host's context, so that an unhandled rejection is attributed to that host.
-  return currentVisit.run(visit, () => tracked(raceWithKill())) as R;
+  return currentHostCall.run(visit, () => tracked(raceWithKill())) as R;
 }

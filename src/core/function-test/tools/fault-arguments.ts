@@ -12,13 +12,13 @@ export const FATES: readonly string[] = Object.keys({
 } satisfies Record<UnsyncedFate, 0>);
 
 /** Rejects extra arguments, which `call` would ignore. Undefined is allowed, since a wrapper may forward an omitted optional argument. */
-export function refuseMore(call: string, rest: readonly unknown[]): void {
+export function rejectExtraArguments(call: string, rest: readonly unknown[]): void {
   const extra = rest.find((argument) => argument !== undefined);
   if (extra !== undefined) throw new MisuseError(`${call}: unexpected argument ${formatArgument(extra)}`);
 }
 
 /** Rejects an optional argument that is not one of `choices`. */
-export function refuseOther(
+export function requireOneOf(
   call: string,
   parameter: string,
   value: unknown,
@@ -32,7 +32,7 @@ export function refuseOther(
 }
 
 /** Rejects host names that are not strings, such as a host object or a list. */
-export function refuseNonNames(call: string, ...names: readonly unknown[]): void {
+export function requireHostNames(call: string, ...names: readonly unknown[]): void {
   const invalid = names.find((name) => name !== undefined && typeof name !== 'string');
   if (invalid !== undefined)
     throw new MisuseError(

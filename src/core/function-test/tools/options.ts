@@ -4,7 +4,7 @@ import { didYouMean } from '../../text/did-you-mean.ts';
 export class MisuseError extends TypeError {}
 
 /** Rejects an option that `call` does not have, because it would have no effect. `suggestions` maps other tools' option names to advice. */
-export function refuseUnknownOptions(
+export function rejectUnknownOptions(
   call: string,
   options: unknown,
   validNames: readonly string[],

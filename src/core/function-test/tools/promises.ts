@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { propertyOf } from '../../errors/property-of.ts';
 import type { Backend } from './backend.ts';
 import { isAssertion, isViolation, messageOf, messagesOf } from './errors.ts';
-import { refuseUnknownOptions, validated } from './options.ts';
+import { rejectUnknownOptions, validated } from './options.ts';
 import type { EventuallyOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
 
@@ -39,7 +39,7 @@ interface Pauses {
 }
 
 /** Creates the tools `always`, `eventually` and `sometimes`. `activeFaults` holds the calls of `faults(...)` in progress. */
-export function createPromises(
+export function createInvariantTools(
   backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'verified' | 'misuse'>,
   { sleep, rest: sleepUnref }: Pauses,
   activeFaults: ReadonlySet<Promise<void>>,
@@ -159,7 +159,7 @@ export function createPromises(
     },
     async eventually(name, holds, options: EventuallyOptions = {}) {
       validated(backend.misuse, () =>
-        refuseUnknownOptions('eventually(...)', options, ['within'], { timeout: 'use within' }),
+        rejectUnknownOptions('eventually(...)', options, ['within'], { timeout: 'use within' }),
       );
       const { within = '10 s' } = options;
       const callSite = new Error();

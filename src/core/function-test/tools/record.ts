@@ -1,9 +1,9 @@
 import type { Backend } from './backend.ts';
 import { isRefused, isViolation, reasonOf } from './errors.ts';
-import { refuseUnknownOptions, validated } from './options.ts';
+import { rejectUnknownOptions, validated } from './options.ts';
 import type { RecordOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
-import { withTrick } from './tricks.ts';
+import { withSabotage } from './tricks.ts';
 
 /** The code that calls `record`. */
 interface Caller {
@@ -17,7 +17,7 @@ const OPTIONS: readonly string[] = ['key', 'fails', 'timeout'] satisfies readonl
 
 /** Creates the `record` tool. It records a completion whether the operation's function returns or throws. */
 export function createRecord(
-  backend: Pick<Backend, 'begin' | 'end' | 'raise' | 'misuse' | 'trickFor'>,
+  backend: Pick<Backend, 'begin' | 'end' | 'raise' | 'misuse' | 'sabotageActionFor'>,
   { isKilled, countSent }: Caller,
 ): TestTools['record'] {
   let sent: (() => number) | undefined;
@@ -28,7 +28,7 @@ export function createRecord(
     act: (value: V) => R | Promise<R>,
     options: RecordOptions = {},
   ): Promise<Awaited<R> | undefined> => {
-    validated(backend.misuse, () => refuseUnknownOptions('record(...)', options, OPTIONS));
+    validated(backend.misuse, () => rejectUnknownOptions('record(...)', options, OPTIONS));
     const { key, fails, timeout } = options;
     if (typeof f !== 'string')
       throw new TypeError(`record(f, value, act) needs the name of the operation first; got ${typeof f}`);
@@ -42,7 +42,7 @@ export function createRecord(
     const isWithoutEffect = fails ?? ((error: unknown) => isRefused(error) && sent!() === sentBefore);
     const operation = backend.begin({ f, value, key });
     const isBug = (error: unknown) => !isKilled() && (isViolation(error) || backend.raise(error, 'record'));
-    const run = withTrick(act, backend.trickFor(operation));
+    const run = withSabotage(act, backend.sabotageActionFor(operation));
     let result: Awaited<R>;
     try {
       result = await (timeoutMs === undefined

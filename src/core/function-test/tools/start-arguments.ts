@@ -1,4 +1,4 @@
-import { MisuseError, refuseUnknownOptions } from './options.ts';
+import { MisuseError, rejectUnknownOptions } from './options.ts';
 import type { StartOptions } from './test-tools.ts';
 
 const OPTIONS: readonly string[] = ['args', 'env'] satisfies readonly (keyof StartOptions)[];
@@ -20,7 +20,7 @@ export function startArguments(
       `${tool}('${program}', ...): each argument is a text or a number of its own, as in ${tool}('server.mjs', '--port', 80)`,
     );
   if (!hasOptions) return { args, env: {} };
-  refuseUnknownOptions(`${tool}('${program}', ...)`, last, OPTIONS);
+  rejectUnknownOptions(`${tool}('${program}', ...)`, last, OPTIONS);
   const { args: optionArgs = [], env = {} } = last;
   if (!Array.isArray(optionArgs))
     throw new MisuseError(`${tool}('${program}', ...): args must be a list, as in { args: ['--port', 80] }`);

@@ -1,9 +1,9 @@
-import type { Trick } from '../../faults/sabotage/saboteur.ts';
+import type { SabotageAction } from '../../faults/sabotage/saboteur.ts';
 
 /** Applies a mutation test's sabotage to the function of a recorded operation. */
-export function withTrick<V, R>(
+export function withSabotage<V, R>(
   act: (value: V) => R | Promise<R>,
-  trick: Trick | null,
+  trick: SabotageAction | null,
 ): (value: V) => R | Promise<R> {
   if (trick === null) return act;
   if (trick.does === 'skip')

@@ -4,7 +4,7 @@ import { type FunctionTests, testsToRun } from '../../world/function-tests.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { own } from '../../world/own.ts';
 import type { System } from '../../world/system.ts';
-import { accepting } from '../accept.ts';
+import { mergeAccept } from '../accept.ts';
 import { readText } from '../file/read-text.ts';
 import type { DataPath, Locate, YamlFile } from '../file/yaml-file.ts';
 import { readYaml } from '../file/yaml-file.ts';
@@ -15,7 +15,7 @@ import type { SpecInput } from '../schema.ts';
 import { canBeExplored, isUnderSwarm, type TestSpec } from '../test-spec.ts';
 import type { Campaign, Cell } from './campaign.ts';
 import { type CampaignInput, campaignSchema, sharedSettings } from './campaign-schema.ts';
-import { type CellPattern, fits, refuseUselessPatterns } from './cell-pattern.ts';
+import { type CellPattern, fits, rejectUselessPatterns } from './cell-pattern.ts';
 import { seedCount } from './seed-plan.ts';
 
 /** Maximum number of tests in a campaign. */
@@ -74,7 +74,7 @@ function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registr
     locate,
   );
   const cells = deduplicate(specs.filter(({ spec }) => isKept(spec)));
-  refuseUselessPatterns(data.exclude, used, registry, locate);
+  rejectUselessPatterns(data.exclude, used, registry, locate);
   if (cells.length === 0) throw new UsageError(`${file}: no test is left; add systems, or remove exclusions`);
   if (data.explore && !cells.some(({ spec }) => canBeExplored(spec)))
     throw new UsageError(
@@ -125,7 +125,7 @@ function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Co
     const file = own(registry.functionTests, entry.system);
     if (file !== undefined) {
       result.push(...functionTestsIn(file, data, i));
-      refuseTooMany(result.length, locate(['systems', i]));
+      rejectTooMany(result.length, locate(['systems', i]));
       continue;
     }
     const system = mistakes.named('system', entry.system, registry.systems, ['systems', i]);
@@ -135,16 +135,16 @@ function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Co
     for (const bugs of entry.eachBug ? Object.keys(system.bugs).map((bug) => [bug]) : [entry.bugs])
       for (const combination of combinations(data, system, i, bugs)) {
         result.push(combination);
-        refuseTooMany(result.length, locate(['systems', i]));
+        rejectTooMany(result.length, locate(['systems', i]));
       }
   }
   for (const [j, { workload }] of workloadsOf(data).entries())
-    refuseUnserved(workload, ['workloads', j], data, registry, mistakes);
-  return mistakes.none ? result : mistakes.give();
+    rejectUnserved(workload, ['workloads', j], data, registry, mistakes);
+  return mistakes.none ? result : mistakes.throwAll();
 }
 
 /** Rejects an oversized matrix. It is called during the expansion, before the matrix can fill the memory. */
-function refuseTooMany(tests: number, where: string): void {
+function rejectTooMany(tests: number, where: string): void {
   if (tests > MAX_TESTS)
     throw new UsageError(
       `${where}: expands to more than ${MAX_TESTS} tests; shorten its lists, or split it into several campaigns`,
@@ -189,7 +189,13 @@ function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: numbe
   const chosen = all.filter((name) => named.has(name));
   const { system, parameters } = data.systems[i]!;
   return (chosen.length === 0 ? all : chosen).map((workload) => ({
-    input: { system, systemParameters: parameters, workload, strict: data.strict, ...accepting(data.accept) },
+    input: {
+      system,
+      systemParameters: parameters,
+      workload,
+      strict: data.strict,
+      ...mergeAccept(data.accept),
+    },
     place: (path) => pathInFile(path, { i, j: 0, k: 0, l: 0 }),
   }));
 }
@@ -207,9 +213,9 @@ function pathInFile(path: DataPath, at: { i: number; j: number; k: number; l: nu
 
 /** Returns the tests under `include`, which inherit the campaign-wide settings. */
 function included(data: CampaignInput, locate: Locate): Combination[] {
-  refuseTooMany(data.include.length, locate(['include']));
+  rejectTooMany(data.include.length, locate(['include']));
   return data.include.map((entry, i) => ({
-    input: { ...sharedSettings(data), ...entry, ...accepting(data.accept, entry.accept) },
+    input: { ...sharedSettings(data), ...entry, ...mergeAccept(data.accept, entry.accept) },
     place: (path) => ['include', i, ...path],
   }));
 }
@@ -244,7 +250,7 @@ function workloadsOf({ workloads }: CampaignInput) {
 }
 
 /** Reports a workload that none of the systems serves. */
-function refuseUnserved(
+function rejectUnserved(
   workload: string,
   path: DataPath,
   { systems }: CampaignInput,

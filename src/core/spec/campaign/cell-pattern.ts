@@ -30,7 +30,7 @@ export function fits(
 }
 
 /** Rejects patterns that have unknown names or exclude nothing. */
-export function refuseUselessPatterns(
+export function rejectUselessPatterns(
   patterns: readonly CellPattern[],
   used: ReadonlySet<CellPattern>,
   { systems, functionTests, workloads, nemeses }: TestRegistry,
@@ -46,5 +46,5 @@ export function refuseUselessPatterns(
     if (nemesis !== undefined) mistakes.named('nemesis', nemesis, nemeses, ['exclude', i, 'nemesis']);
     if (mistakes.none) mistakes.add(['exclude', i], 'excludes nothing: no test of the matrix matches');
   }
-  if (!mistakes.none) mistakes.give();
+  if (!mistakes.none) mistakes.throwAll();
 }

@@ -65,7 +65,7 @@ export function readSeeds(input: unknown): SeedPlan {
     refuse(`expected at most ${MAX_RANGES} entries; join them into ranges like 1..100`);
   const ranges = list.map(readSeedRange);
   if (ranges.length === 0) refuse('expected at least one seed');
-  refuseRepeated(ranges);
+  rejectRepeated(ranges);
   return { ranges };
 }
 
@@ -91,7 +91,7 @@ function readSeedRange(input: unknown): SeedRange {
   return { from, to };
 }
 
-function refuseRepeated(ranges: readonly SeedRange[]): void {
+function rejectRepeated(ranges: readonly SeedRange[]): void {
   for (const [i, a] of ranges.entries())
     for (const b of ranges.slice(i + 1)) {
       const overlap =

@@ -13,7 +13,7 @@ import {
 import { inQuotes } from '../../text/in-quotes.ts';
 
 /** A problem in a YAML settings file, with its offset. */
-export interface Oddity {
+export interface YamlProblem {
   readonly offset: number;
   readonly message: string;
 }
@@ -35,12 +35,12 @@ const MESSAGES: Readonly<Partial<Record<YAMLError['code'], string>>> = {
 };
 
 /** Converts the parser's errors, replacing its jargon with plain messages. */
-export function syntaxOddities(errors: readonly YAMLError[]): Oddity[] {
+export function syntaxOddities(errors: readonly YAMLError[]): YamlProblem[] {
   return errors.map(({ code, message, pos }) => ({ offset: pos[0], message: MESSAGES[code] ?? message }));
 }
 
 /** Returns the position at which the text is nested too deeply for the parser, if any. */
-export function tooDeep(text: string): Oddity | undefined {
+export function tooDeep(text: string): YamlProblem | undefined {
   const indented = new RegExp(`^(?:[ \\t]|[-?][ \\t]){${MAX_DEPTH}}`, 'm').exec(text);
   const offset = indented?.index ?? (manyBrackets(text) ? deepBracket(text) : undefined);
   return offset === undefined ? undefined : { offset, message: `nested more than ${MAX_DEPTH} levels deep` };
@@ -74,8 +74,8 @@ const SCALAR = '\u001f';
 const CONTROL_TOKENS = new Set([SCALAR, '\u0002', '\u0018']);
 
 /** Finds misleading or dangerous constructs: custom tags, recursive or huge aliases, duplicate or merge keys, and rounded integers. */
-export function oddities(document: Document): Oddity[] {
-  const found: Oddity[] = [];
+export function oddities(document: Document): YamlProblem[] {
+  const found: YamlProblem[] = [];
   const add = (node: unknown, message: string) =>
     found.push({ offset: (isNode(node) ? node.range?.[0] : undefined) ?? 0, message });
   /** The number of values that each anchor expands to, or `open` while its node is being traversed. */

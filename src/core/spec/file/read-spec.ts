@@ -5,7 +5,7 @@ import { type SpecInput, specSchema } from '../schema.ts';
 import { specVersion } from './format.ts';
 import { withLocalPaths } from './project-paths.ts';
 import { readText } from './read-text.ts';
-import { readYaml, saidOf, type YamlFile } from './yaml-file.ts';
+import { readYaml, rewordZodMessage, type YamlFile } from './yaml-file.ts';
 
 /** Reads a spec file. Throws a `UsageError` with `file:line:column` for each mistake. */
 export function readSpecFile(file: string): YamlFile<SpecInput> {
@@ -30,6 +30,6 @@ export function readSpecFlags(
 ): SpecInput {
   const parsed = specSchema.safeParse(given);
   if (parsed.success) return parsed.data;
-  const lines = parsed.error.issues.map((issue) => `${nameOf(issue.path)}: ${saidOf(issue)}`);
+  const lines = parsed.error.issues.map((issue) => `${nameOf(issue.path)}: ${rewordZodMessage(issue)}`);
   throw new UsageError(lines);
 }

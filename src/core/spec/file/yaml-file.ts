@@ -2,7 +2,7 @@ import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocume
 import type * as z from 'zod';
 import { UsageError } from '../../errors/usage-error.ts';
 import { own } from '../../world/own.ts';
-import { type Oddity, oddities, syntaxOddities, tooDeep } from './plain-yaml.ts';
+import { oddities, syntaxOddities, tooDeep, type YamlProblem } from './plain-yaml.ts';
 
 /** A path into a document: keys and list indices, starting at the root. */
 export type DataPath = readonly PropertyKey[];
@@ -25,7 +25,7 @@ export function readYaml<S extends z.ZodType>(schema: S, text: string, file: str
     const { line, col } = lines.linePos(offset);
     return `${file}:${line}:${col}`;
   };
-  const refuse = (found: readonly Oddity[]): void => {
+  const refuse = (found: readonly YamlProblem[]): void => {
     if (found.length > 0)
       throw new UsageError(found.map(({ offset, message }) => `${at(offset)}: ${message}`));
   };
@@ -54,7 +54,7 @@ function explain(issue: z.core.$ZodIssue, locate: Locate): string[] {
       .split('\n')
       .map((line, i) => `${locate([...issue.path, issue.keys[i]!], 'key')}: ${line}`);
   const setting = issue.path.length === 0 ? '' : `${issue.path.map(String).join('.')}: `;
-  return [`${locate(issue.path)}: ${setting}${saidOf(issue)}`];
+  return [`${locate(issue.path)}: ${setting}${rewordZodMessage(issue)}`];
 }
 
 /** User-facing names of Zod's types. */
@@ -71,7 +71,7 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /** Rewords a Zod message for users. */
-export function saidOf({ message }: { readonly message: string }): string {
+export function rewordZodMessage({ message }: { readonly message: string }): string {
   return message
     .replace(/^Invalid \w+: /, '')
     .replace(/^expected (\w+), received (\w+)$/, (_, wanted: string, given: string) => {

@@ -48,7 +48,7 @@ export type TableName = keyof typeof TABLES;
 type ColumnsOf<T extends TableName> = (typeof TABLES)[T];
 
 /** A table under construction, with a growable array for each column. */
-export type Filling<T extends TableName> = { readonly [C in keyof ColumnsOf<T>]: number[] };
+export type TableBuilder<T extends TableName> = { readonly [C in keyof ColumnsOf<T>]: number[] };
 
 /** A decoded table, with a typed array for each column. */
 export type Table<T extends TableName> = {
@@ -85,6 +85,8 @@ export function isWide(content: ColumnType): boolean {
   return content === 'time' || content === 'span';
 }
 
-export function emptyTable<T extends TableName>(table: T): Filling<T> {
-  return Object.fromEntries(Object.keys(TABLES[table]).map((name) => [name, []])) as unknown as Filling<T>;
+export function emptyTable<T extends TableName>(table: T): TableBuilder<T> {
+  return Object.fromEntries(
+    Object.keys(TABLES[table]).map((name) => [name, []]),
+  ) as unknown as TableBuilder<T>;
 }

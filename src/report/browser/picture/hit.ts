@@ -1,6 +1,6 @@
 import type { Finding } from '../format/header.ts';
 import { LEVEL } from '../format/tables.ts';
-import type { Thing } from '../run/cursor.ts';
+import type { Selectable } from '../run/cursor.ts';
 import type { Run } from '../run/run.ts';
 import { first } from '../run/search.ts';
 import type { View } from '../view/view.ts';
@@ -21,7 +21,7 @@ export interface Drawn {
 }
 
 /** Returns the item at a point. Operations, log lines and messages take precedence over the faults behind them. */
-export function hit(drawn: Drawn, x: number, y: number): Thing | null {
+export function hit(drawn: Drawn, x: number, y: number): Selectable | null {
   const { scene, run } = drawn;
   const row = scene.rows.find((candidate) => y >= candidate.y && y < candidate.y + candidate.height);
   if (x < GUTTER) return row === undefined || row.node < 0 ? null : { kind: 'node', id: row.node };

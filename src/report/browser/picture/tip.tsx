@@ -1,6 +1,6 @@
 import { faultName } from '../format/names.ts';
 import { duration, moment } from '../run/clock.ts';
-import type { Thing } from '../run/cursor.ts';
+import type { Selectable } from '../run/cursor.ts';
 import type { Run } from '../run/run.ts';
 import { answered, asked } from '../run/words.ts';
 import { type Store, useView } from '../view/store.ts';
@@ -24,7 +24,7 @@ export function Tip({ store, side }: { readonly store: Store; readonly side: num
   );
 }
 
-function describe(run: Run, { kind, id }: Thing): readonly [string, string] {
+function describe(run: Run, { kind, id }: Selectable): readonly [string, string] {
   const { header, message, log } = run;
   switch (kind) {
     case 'op': {

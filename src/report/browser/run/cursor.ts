@@ -16,7 +16,7 @@ export interface Cursor {
 }
 
 /** An item that can be hovered over or selected. */
-export interface Thing {
+export interface Selectable {
   readonly kind: 'op' | 'message' | 'fault' | 'log' | 'node';
   readonly id: number;
 }
@@ -65,7 +65,7 @@ function compare(a: Cursor, b: Cursor): number {
 }
 
 /** The cursor position for a selected item, or null to leave the cursor where it is. */
-export function momentOf(run: Run, { kind, id }: Thing): Cursor | null {
+export function momentOf(run: Run, { kind, id }: Selectable): Cursor | null {
   const { message, log, step } = run;
   switch (kind) {
     case 'op':
@@ -98,7 +98,7 @@ export interface Event {
   readonly who: string;
   readonly what: string;
   /** The item whose details can be shown. */
-  readonly thing?: Thing;
+  readonly thing?: Selectable;
 }
 
 /** The event under the cursor, or undefined if it is between events. */

@@ -1,20 +1,23 @@
-import type { Thing } from './cursor.ts';
+import type { Selectable } from './cursor.ts';
 import type { Run } from './run.ts';
 
 /** A value with more occurrences than this is too common to be useful. */
 const MAX_MENTIONS = 40;
 
 /** For each value, the operations, messages and log lines that contain it, in time order. Omits absent and common values. */
-export function mentionsOf(run: Run, values: readonly string[]): (readonly [string, readonly Thing[]])[] {
+export function mentionsOf(
+  run: Run,
+  values: readonly string[],
+): (readonly [string, readonly Selectable[]])[] {
   return values
     .map((value) => [value, occurrencesOf(run, patternOf([value])!)] as const)
     .filter(([, occurrences]) => occurrences.length > 0 && occurrences.length <= MAX_MENTIONS);
 }
 
-function occurrencesOf(run: Run, pattern: RegExp): Thing[] {
+function occurrencesOf(run: Run, pattern: RegExp): Selectable[] {
   const { op, message, log } = run;
-  const occurrences: { readonly thing: Thing; readonly time: number }[] = [];
-  const search = (kind: Thing['kind'], times: Float64Array, textOf: (id: number) => string) => {
+  const occurrences: { readonly thing: Selectable; readonly time: number }[] = [];
+  const search = (kind: Selectable['kind'], times: Float64Array, textOf: (id: number) => string) => {
     for (let id = 0; id < times.length && occurrences.length <= 3 * MAX_MENTIONS; id++)
       if (textOf(id).search(pattern) >= 0) occurrences.push({ thing: { kind, id }, time: times[id]! });
   };

@@ -1,6 +1,6 @@
 import { LEVEL } from '../format/tables.ts';
 import { moment } from '../run/clock.ts';
-import type { Thing } from '../run/cursor.ts';
+import type { Selectable } from '../run/cursor.ts';
 import { type Store, useView } from '../view/store.ts';
 import { FaultDetails } from './fault-details.tsx';
 import { MessageDetails } from './message-details.tsx';
@@ -9,7 +9,7 @@ import { OperationDetails } from './operation-details.tsx';
 import { Stack } from './stack.tsx';
 
 /** The details of the selected operation, message, fault, log entry or node. */
-export function Details({ store, thing }: { readonly store: Store; readonly thing: Thing }) {
+export function Details({ store, thing }: { readonly store: Store; readonly thing: Selectable }) {
   switch (thing.kind) {
     case 'op':
       return <OperationDetails store={store} op={thing.id} />;

@@ -1,8 +1,8 @@
-import type { Thing } from '../run/cursor.ts';
+import type { Selectable } from '../run/cursor.ts';
 import { type Filter, NO_FILTER } from '../run/filter.ts';
 import type { View } from './view.ts';
 
-const ITEM_KINDS = ['op', 'message', 'fault', 'log', 'node'] as const satisfies readonly Thing['kind'][];
+const ITEM_KINDS = ['op', 'message', 'fault', 'log', 'node'] as const satisfies readonly Selectable['kind'][];
 
 /** The URL fragment that restores this view. */
 export function linkTo({ side, from, to, finding, lanes, scroll, selected, cursor, filter }: View): string {

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Finding } from '../format/header.ts';
-import { atTime, momentOf, stepTo, type Thing } from '../run/cursor.ts';
+import { atTime, momentOf, type Selectable, stepTo } from '../run/cursor.ts';
 import type { Run } from '../run/run.ts';
 import { linkTo, viewOf } from './link.ts';
 import { initialView, type View } from './view.ts';
@@ -68,7 +68,7 @@ export class Store {
   }
 
   /** Selects an item: shows its details, and moves the cursor to its time. */
-  select(selected: Thing, side = this.view.side): void {
+  select(selected: Selectable, side = this.view.side): void {
     const cursor = momentOf(this.runs[side]!, selected);
     this.set({ side, selected, playing: false, ...(cursor === null ? {} : { cursor }) });
   }

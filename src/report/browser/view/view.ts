@@ -1,4 +1,4 @@
-import { atTime, type Cursor, type Thing } from '../run/cursor.ts';
+import { atTime, type Cursor, type Selectable } from '../run/cursor.ts';
 import { type Filter, NO_FILTER } from '../run/filter.ts';
 import { type Run, spanOf } from '../run/run.ts';
 import { first } from '../run/search.ts';
@@ -18,10 +18,10 @@ export interface View {
   readonly scroll: number;
   readonly filter: Filter;
   /** The item that the text panel describes, or null for the violation. */
-  readonly selected: Thing | null;
+  readonly selected: Selectable | null;
   readonly cursor: Cursor;
   /** The item under the pointer, and the pointer's position. */
-  readonly hover: Thing | null;
+  readonly hover: Selectable | null;
   readonly pointer: Pointer | null;
   readonly playing: boolean;
   readonly help: boolean;

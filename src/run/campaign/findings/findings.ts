@@ -1,6 +1,6 @@
 import { nameIn } from '../../../../checkers/blind-spot.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import { isSmaller, type RunLine } from '../chunk.ts';
+import { isSmaller, type RunSummary } from '../chunk.ts';
 import { type Cause, findingId, mayExplain, systemOf } from './causes.ts';
 import { identifyingFaults } from './fault-names.ts';
 import type { KnownFinding } from './known-findings.ts';
@@ -30,7 +30,7 @@ export interface Finding {
   readonly bugs: readonly string[];
   /** The system with its bugs and parameters. */
   readonly subject: string;
-  readonly valid: RunLine['valid'];
+  readonly valid: RunSummary['valid'];
   /** The anomaly kinds, starting with the smallest run's. Without anomalies: the reason for an unknown verdict, or a crash's error. */
   readonly kinds: readonly string[];
   /** See `Symptom.key`. */
@@ -45,7 +45,7 @@ export interface Finding {
   /** The number of runs that show it. */
   readonly count: number;
   /** The campaign's run whose replay takes the fewest events. */
-  readonly fastest: RunLine;
+  readonly fastest: RunSummary;
   /** The ID of the smallest stored run: a reduced one, or else the fastest. */
   readonly smallest: string | undefined;
   /** The IDs of other causes that turned out to be this finding. */
@@ -60,7 +60,7 @@ interface Group {
   readonly kinds: Set<string>;
   count: number;
   cause: Cause;
-  fastest: RunLine;
+  fastest: RunSummary;
 }
 
 const RANK: Readonly<Record<string, number>> = { false: 0, crashed: 1, unknown: 2 };
@@ -81,7 +81,7 @@ export class Findings {
   }
 
   /** Counts a failing run. Returns the findings that it is the first to show. */
-  add(line: RunLine, spec: TestSpec, causes: readonly Cause[]): Finding[] {
+  add(line: RunSummary, spec: TestSpec, causes: readonly Cause[]): Finding[] {
     const isFirst = causes.some((cause) => !this.groups.has(keyOf(cause)));
     const before = isFirst ? new Set(this.all.map(({ id }) => id)) : undefined;
     for (const cause of causes) {
@@ -249,8 +249,8 @@ function keyOf({ id, follows }: Cause): string {
  * Derives causes from a run's index line alone, for a run without anomalies or a line stored by release 0.3.0 or earlier.
  * Each reason for an unknown verdict is a separate cause. With `splitsKinds`, so is each anomaly kind.
  */
-export function plainCauses(
-  { valid, kinds = [], names }: RunLine,
+export function causesFromSummary(
+  { valid, kinds = [], names }: RunSummary,
   spec: TestSpec,
   splitsKinds: boolean,
 ): Cause[] {

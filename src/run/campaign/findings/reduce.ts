@@ -8,9 +8,9 @@ import { SECOND } from '../../../core/world/nanos.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { scriptOf } from '../../perform/script-of.ts';
 import { endedAt, startOf } from '../../shrink/less-time.ts';
-import { seedsLike } from '../../shrink/shrink.ts';
+import { derivedSeeds } from '../../shrink/shrink.ts';
 import { historyOf } from '../../shrink/shrink-run.ts';
-import { withoutPace } from '../../shrink/without-pace.ts';
+import { withoutSteering } from '../../shrink/without-pace.ts';
 import type { WholeRun } from '../chunk.ts';
 import { type Cause, causesOf } from './causes.ts';
 import { faultName, identifyingFaults, isDamage, KILL, POWER_LOSS } from './fault-names.ts';
@@ -77,7 +77,7 @@ export async function reduce(
     if (tried.has(key)) return false;
     tried.add(key);
     // The seed that failed last is the most likely to fail again.
-    for (const seed of [...new Set([spec.seed, ...seedsLike(whole.outcome.spec.seed)])].slice(0, tries)) {
+    for (const seed of [...new Set([spec.seed, ...derivedSeeds(whole.outcome.spec.seed)])].slice(0, tries)) {
       const found = await reproduce({ ...candidate, seed });
       if (found === undefined) continue;
       spec = { ...candidate, seed };
@@ -132,7 +132,7 @@ export function isSlow({ outcome: { spec, platform } }: WholeRun): boolean {
  */
 function asScript(whole: WholeRun, cause: Cause): Scripted {
   const { outcome } = whole;
-  const spec = withoutPace(outcome.spec);
+  const spec = withoutSteering(outcome.spec);
   if (spec.written)
     return { ...spec, script: { ...spec.script, faults: outcome.faults ?? [], steady: true } };
   const history = historyOf(whole);

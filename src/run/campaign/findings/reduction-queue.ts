@@ -6,7 +6,7 @@ import { isFile } from '../../../store/plain-file.ts';
 import { SPEC_FILE } from '../../../store/run-folder.ts';
 import type { Store } from '../../../store/store.ts';
 import { resolveStoredSpec } from '../../stored-runs/resolve-stored-spec.ts';
-import { type Executor, isSmaller, type RunLine, type WholeRun } from '../chunk.ts';
+import { type Executor, isSmaller, type RunSummary, type WholeRun } from '../chunk.ts';
 import type { Findings, Reduction } from './findings.ts';
 import { type Failing, isSlow, reduce } from './reduce.ts';
 
@@ -27,7 +27,7 @@ const MAX_WAITING = 100;
 
 /** A failing run that awaits reduction. After a campaign resumes, the run is only in the store and `whole` is undefined. */
 interface Waiting extends Omit<Failing, 'whole'> {
-  readonly line: RunLine;
+  readonly line: RunSummary;
   readonly whole: WholeRun | undefined;
 }
 
@@ -51,7 +51,7 @@ export class ReductionQueue {
     return this.waiting.has(id) || id === this.current;
   }
 
-  offer(line: RunLine, { resolved: test }: Cell, whole?: WholeRun): void {
+  offer(line: RunSummary, { resolved: test }: Cell, whole?: WholeRun): void {
     // Skip real-time runs, which do not replay, and crash-point runs, whose crash a script cannot express.
     if (!isSimulated(test.spec.world) || test.spec.crash !== undefined || line.run === undefined) return;
     for (const cause of line.causes ?? []) {

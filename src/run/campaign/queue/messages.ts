@@ -7,7 +7,7 @@ import { specSchema } from '../../../core/spec/schema.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Seed } from '../../../core/world/random.ts';
 import { withStoredSemantics } from '../../../core/world/semantics.ts';
-import type { Chunk, RunLine, RunReport, WholeRun } from '../chunk.ts';
+import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
 
 // Any Redis client can write to the queue, so both ends validate messages against a schema and ignore other fields.
 
@@ -163,7 +163,7 @@ export function readAnswer(data: unknown, chunk: Chunk): ChunkAnswer {
 }
 
 /** Parses a failing run that a worker stored in Redis. Throws a `UsageError` unless it has the chunk's spec and the line's seed. */
-export function readWhole(data: unknown, line: RunLine, chunk: Chunk): WholeRun {
+export function readWhole(data: unknown, line: RunSummary, chunk: Chunk): WholeRun {
   const parsed = wholeSchema.safeParse(data);
   if (!parsed.success) throw invalidResponse(firstIssue(parsed.error));
   // Use the raw data, because the schema reorders keys and stored files must be byte-identical to those of a local run.

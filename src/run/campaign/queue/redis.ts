@@ -3,7 +3,7 @@ import type { Redis } from 'ioredis';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
 import type { NpmPackage } from '../../../core/world/process-deployment.ts';
-import { refuseOld } from '../../../worlds/local/npm-packages.ts';
+import { requirePackageVersions } from '../../../worlds/local/npm-packages.ts';
 import { buildId } from '../build.ts';
 import type { ChunkAnswer, SentChunk } from './messages.ts';
 
@@ -134,7 +134,7 @@ export const QUEUE_PACKAGES: readonly NpmPackage[] = [
 ];
 
 async function load() {
-  refuseOld('--queue', QUEUE_PACKAGES);
+  requirePackageVersions('--queue', QUEUE_PACKAGES);
   try {
     const [bullmq, ioredis] = await Promise.all([import('bullmq'), import('ioredis')]);
     return { bullmq, ioredis };

@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import type { Redis } from 'ioredis';
-import type { Chunk, RunLine, WholeRun } from '../chunk.ts';
+import type { Chunk, RunSummary, WholeRun } from '../chunk.ts';
 import { readWhole } from './messages.ts';
 import { PREFIX, RESULT_TTL } from './redis.ts';
 
@@ -12,12 +12,16 @@ const MAX_RUN_BYTES = 2 ** 29;
 // keys until the campaign fetches them.
 
 /** Stores a failing run in Redis, as gzipped JSON. */
-export async function storeWhole(redis: Redis, line: RunLine, whole: WholeRun): Promise<void> {
+export async function storeWhole(redis: Redis, line: RunSummary, whole: WholeRun): Promise<void> {
   await redis.set(keyOf(line), await promisify(gzip)(JSON.stringify(whole)), 'EX', RESULT_TTL);
 }
 
 /** Fetches a failing run of a chunk. Returns undefined if it has expired, and throws a `UsageError` if it is invalid. */
-export async function fetchWhole(redis: Redis, line: RunLine, chunk: Chunk): Promise<WholeRun | undefined> {
+export async function fetchWhole(
+  redis: Redis,
+  line: RunSummary,
+  chunk: Chunk,
+): Promise<WholeRun | undefined> {
   const bytes = await redis.getBuffer(keyOf(line));
   return bytes === null ? undefined : readWhole(await decompress(bytes), line, chunk);
 }
@@ -32,10 +36,10 @@ async function decompress(bytes: Buffer): Promise<unknown> {
 }
 
 /** Deletes a run from Redis once the campaign has fetched it. */
-export async function deleteWhole(redis: Redis, line: RunLine): Promise<void> {
+export async function deleteWhole(redis: Redis, line: RunSummary): Promise<void> {
   await redis.del(keyOf(line));
 }
 
-function keyOf({ cell, seed, trial }: RunLine): string {
+function keyOf({ cell, seed, trial }: RunSummary): string {
   return `${PREFIX}:whole:${cell}:${trial === undefined ? seed : `trial-${trial}`}`;
 }

@@ -5,7 +5,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import { cutLinks } from '../../../core/faults/grudge.ts';
 import type { ScriptedFault } from '../../../core/spec/script.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
-import { refuseScript } from './refuse-script.ts';
+import { throwUnscriptable } from './refuse-script.ts';
 
 /** Specific explanations for fault kinds that a standalone script cannot inject. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -85,7 +85,9 @@ export function faultsText(
         isCut = false;
         break;
       default:
-        refuseScript(REASONS[fault.kind] ?? `it needs ${fault.kind}, which a short script cannot inject`);
+        throwUnscriptable(
+          REASONS[fault.kind] ?? `it needs ${fault.kind}, which a short script cannot inject`,
+        );
     }
   }
   const rest = Math.round((end - since) / MILLISECOND);

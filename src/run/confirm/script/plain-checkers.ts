@@ -1,6 +1,6 @@
 import type { History } from '../../../../histories/history.ts';
 import { NEMESIS } from '../../../../histories/op.ts';
-import { refuseScript } from './refuse-script.ts';
+import { throwUnscriptable } from './refuse-script.ts';
 
 /** A simplified checker for a standalone script. Its code inspects `ops`, and describes a violation if it finds one. */
 interface PlainChecker {
@@ -101,9 +101,9 @@ const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
 /** Returns the simplified version of a checker. Throws if it could disagree with the real checker on this test or history. */
 export function plainChecker(name: string, test: string, history: History): PlainChecker {
   const checker = Object.hasOwn(PLAIN_CHECKERS, name) ? PLAIN_CHECKERS[name] : undefined;
-  if (checker === undefined) return refuseScript(`the checker ${name}() is too complex to inline`);
+  if (checker === undefined) return throwUnscriptable(`the checker ${name}() is too complex to inline`);
   if (new RegExp(`\\b${name}\\(\\s*[^)\\s]`).test(test))
-    refuseScript(`the checker ${name}() is too complex to inline with options`);
+    throwUnscriptable(`the checker ${name}() is too complex to inline with options`);
   for (let i = 0; i < history.length; i++) {
     const { f, key, value } = history.op(i);
     if (history.process[i] === NEMESIS || !Object.hasOwn(checker.operations, f)) continue;
@@ -118,7 +118,7 @@ export function plainChecker(name: string, test: string, history: History): Plai
             ? f
             : undefined;
     if (unsupported !== undefined)
-      refuseScript(`the checker ${name}() is too complex to inline for ${unsupported}`);
+      throwUnscriptable(`the checker ${name}() is too complex to inline for ${unsupported}`);
   }
   return checker;
 }

@@ -4,12 +4,12 @@ import type { History } from '../../../../histories/history.ts';
 import { CAUSED } from '../../../core/errors/thrown.ts';
 import { timeOf } from '../../../core/function-test/tools/time.ts';
 import type { FunctionTest } from '../../../core/spec/resolve-function-test.ts';
-import type { Performed } from '../../judging/judge.ts';
+import type { UnjudgedRun } from '../../judging/judge.ts';
 import { type Failure, isError } from '../../shrink/shrink-run.ts';
 import { faultsText } from './faults-text.ts';
 import { importLines, indented, type ModuleText, readModule, usedStatements, uses } from './module-text.ts';
 import { plainChecker } from './plain-checkers.ts';
-import { refuseScript } from './refuse-script.ts';
+import { throwUnscriptable } from './refuse-script.ts';
 import { findTest, isTest } from './test-text.ts';
 import { literal, PROXY_OFFSET, TOOL_IMPORTS, toolsText } from './tools-text.ts';
 
@@ -25,7 +25,7 @@ const DEFAULT_PORTS: Readonly<Record<string, number>> = { http: 80, ws: 80, redi
 export interface ScriptedRun {
   readonly test: FunctionTest;
   readonly failure: Failure;
-  readonly performed: Pick<Performed, 'history' | 'faults' | 'faultsBegan'>;
+  readonly performed: Pick<UnjudgedRun, 'history' | 'faults' | 'faultsBegan'>;
 }
 
 /** Parses a test's file and finds the test in it. Throws a `UsageError` if no run of it can become a script. */
@@ -33,11 +33,11 @@ export function scriptableTest({ file: { file: path }, spec }: FunctionTest) {
   const file = readModule(sourceOf(path));
   const found =
     findTest(file, spec.workload) ??
-    refuseScript('its test is not an async function at the top level of a formatted file');
+    throwUnscriptable('its test is not an async function at the top level of a formatted file');
   const unknown = found.tools.find((tool) => !KNOWN_TOOLS.includes(tool));
-  if (unknown !== undefined) refuseScript(`its test uses ${unknown}(), which is too complex to inline`);
+  if (unknown !== undefined) throwUnscriptable(`its test uses ${unknown}(), which is too complex to inline`);
   const runner = file.imports.find(({ from }) => from === 'vitest');
-  if (runner !== undefined) refuseScript(`its test imports ${runner.from}; use node:assert instead`);
+  if (runner !== undefined) throwUnscriptable(`its test imports ${runner.from}; use node:assert instead`);
   return { file, found };
 }
 
@@ -50,7 +50,7 @@ export function plainScript(run: ScriptedRun, name: string): string {
   const { test, performed, failure } = run;
   const { history, faults = [], faultsBegan = [] } = performed;
   const { file, found } = scriptableTest(test);
-  if (faultsBegan.length > 1) refuseScript('its test calls faults() more than once');
+  if (faultsBegan.length > 1) throwUnscriptable('its test calls faults() more than once');
 
   const { programs, hasFiles } = programsOf(found.body, dirname(test.file.file));
   const externalImports = (module: ModuleText) => module.imports.filter((item) => !isMomusImport(item));
@@ -137,7 +137,7 @@ function withoutPlan(body: string, hasFaults: boolean): string {
 
 function sourceOf(path: string): string {
   if (/tsx?$/.test(path))
-    refuseScript(`${basename(path)} is TypeScript, but the script must be plain JavaScript`);
+    throwUnscriptable(`${basename(path)} is TypeScript, but the script must be plain JavaScript`);
   return readFileSync(path, 'utf8');
 }
 
@@ -162,7 +162,7 @@ function programsOf(body: string, folder: string) {
     if (SERVERS.includes(program)) continue;
     const path = join(folder, program);
     if (!/\.[cm]?js$/.test(program) || !existsSync(path))
-      refuseScript(`it needs ${program}, which is not a Node program`);
+      throwUnscriptable(`it needs ${program}, which is not a Node program`);
     const text = sourceOf(path);
     const module = readModule(text);
     programs[program] = module;
@@ -171,7 +171,7 @@ function programsOf(body: string, folder: string) {
   }
   const [momusUser] = Object.entries(programs).find(([, { imports }]) => imports.some(isMomusImport)) ?? [];
   if (hasFiles && momusUser !== undefined)
-    refuseScript(`${momusUser} uses Momus, and can't be inlined into the script`);
+    throwUnscriptable(`${momusUser} uses Momus, and can't be inlined into the script`);
   return { programs, hasFiles };
 }
 
@@ -185,7 +185,7 @@ function portsIn(text: string, hosts: readonly string[]): Readonly<Record<string
   });
   const ports = found.map(([, port]) => port);
   if (new Set(found.map(([host]) => host)).size > new Set(ports).size)
-    refuseScript('two of its hosts listen on the same port');
+    throwUnscriptable('two of its hosts listen on the same port');
   return Object.fromEntries(found);
 }
 
@@ -245,7 +245,7 @@ function folderText(text: string, folder: string): string {
   const writes = files.map((name) => {
     const content = readFileSync(join(folder, name), 'utf8');
     if (content.length > MAX_EMBEDDED_LENGTH)
-      refuseScript(`its programs read ${name}, which is too long for a script`);
+      throwUnscriptable(`its programs read ${name}, which is too long for a script`);
     return `  writeFileSync('${name}', ${JSON.stringify(content)});`;
   });
   const enter = "process.chdir(mkdtempSync(join(tmpdir(), 'script-')));";

@@ -9,7 +9,7 @@ import { runInVirtualTime } from '../../../worlds/hosts/virtual-time/run-in-virt
 import type { ResultOf, RunTestRequest } from '../../../worlds/hosts/worker-process/protocol.ts';
 import type { Simulation } from '../../../worlds/sim/simulation.ts';
 import type { Channel } from '../channel.ts';
-import type { Held } from '../held.ts';
+import type { SnapshotRecord } from '../held.ts';
 import { takeSnapshot } from '../holder.ts';
 import { dropSnapshots, type TakingRun, withCache } from '../with-cache.ts';
 import { isUnique, keyOf, type Position, pastOf } from './position.ts';
@@ -17,7 +17,7 @@ import { momentsOf, type Profile, Profiler, pays } from './profile.ts';
 
 const MAX_SNAPSHOTS_PER_RUN = 2;
 
-interface TestSnapshot extends Held, Position {
+interface TestSnapshot extends SnapshotRecord, Position {
   /** The result of `pastOf` for the run that took the snapshot. */
   readonly past: string;
   /** That run's CPU time up to the snapshot, in ms. */

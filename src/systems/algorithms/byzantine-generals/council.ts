@@ -10,11 +10,11 @@ export interface Council {
 }
 
 /** One lieutenant's state in a council. Messages are untrusted, because a traitor may send anything. */
-export interface Deliberation<M> {
+export interface LieutenantState<M> {
   /** Handles a message received in `round` (counted from 0). Returns false if the message is ignored. */
-  hear(from: NodeId, message: M, round: number): boolean;
+  receive(from: NodeId, message: M, round: number): boolean;
   /** Returns the messages to send at the start of `round`. Not called for round 0. */
-  tell(round: number): readonly (readonly [to: NodeId, message: M])[];
+  messagesToSend(round: number): readonly (readonly [to: NodeId, message: M])[];
   decide(): Order;
 }
 
@@ -26,5 +26,5 @@ export interface Algorithm<M> {
   councilOf(message: M): unknown;
   /** The commander's message to each lieutenant. */
   command(council: Council, order: Order): M;
-  deliberation(council: Council, me: NodeId): Deliberation<M>;
+  deliberation(council: Council, me: NodeId): LieutenantState<M>;
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
-import type { Algorithm, Council, Deliberation } from './council.ts';
+import type { Algorithm, Council, LieutenantState } from './council.ts';
 import { isOrder, type Order, RETREAT } from './order.ts';
 
 /** A relayed order. The path [c, a, b] means: b says that a says that the commander c gave this order. */
@@ -19,7 +19,7 @@ export function oralMessages(m: number): Algorithm<OralMessage> {
   };
 }
 
-class OralDeliberation implements Deliberation<OralMessage> {
+class OralDeliberation implements LieutenantState<OralMessage> {
   private readonly council: Council;
   private readonly me: NodeId;
   private readonly m: number;
@@ -32,7 +32,7 @@ class OralDeliberation implements Deliberation<OralMessage> {
     this.m = m;
   }
 
-  hear(from: NodeId, message: OralMessage, round: number): boolean {
+  receive(from: NodeId, message: OralMessage, round: number): boolean {
     const { path, order } = message;
     if (!Array.isArray(path) || !isOrder(order) || !this.isValidPath(path)) return false;
     // Each lieutenant relays once, in its round, and the receiver knows who sent a message (A2).
@@ -42,7 +42,7 @@ class OralDeliberation implements Deliberation<OralMessage> {
   }
 
   /** OM(m), step 2: each lieutenant acts as the commander of OM(m - 1) and relays the orders that it received. */
-  tell(round: number): (readonly [NodeId, OralMessage])[] {
+  messagesToSend(round: number): (readonly [NodeId, OralMessage])[] {
     const { council, me } = this;
     return [...this.received.values()]
       .filter(({ path }) => path.length === round)

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NodeContext, NodeProgram, RequestId } from '../../../core/world/node-program.ts';
 import type { Query } from '../shared/request-client.ts';
-import type { Algorithm, Council, Deliberation } from './council.ts';
+import type { Algorithm, Council, LieutenantState } from './council.ts';
 import { isOrder, type Order } from './order.ts';
 
 interface PendingOrder {
@@ -12,7 +12,8 @@ interface PendingOrder {
 
 /**
  * A general. The system is synchronous: a shared clock divides time into rounds, and a message arrives in the round in
- * which it was sent. A council lasts `algorithm.rounds` rounds, and the generals take turns as its commander.
+ * which it was sent. A council is one instance of the agreement protocol. It lasts `algorithm.rounds` rounds, and the
+ * generals take turns as its commander.
  */
 export class General<M> implements NodeProgram<M, Query> {
   private readonly context: NodeContext<M>;
@@ -23,7 +24,7 @@ export class General<M> implements NodeProgram<M, Query> {
   private readonly orders: PendingOrder[] = [];
   private readonly decisions: (readonly [council: number, decision: Order])[] = [];
   private council!: Council;
-  private deliberation!: Deliberation<M>;
+  private deliberation!: LieutenantState<M>;
   private hasReceivedOrder = false;
   /** The order that this general gave as commander of the current council, or null. */
   private commanding: PendingOrder | null = null;
@@ -40,7 +41,7 @@ export class General<M> implements NodeProgram<M, Query> {
     this.scheduleNextRound();
   }
 
-  /** `command` takes an order and returns the council and its decision. `log` returns the decisions so far. */
+  /** A `command` request carries an order, and returns the council and its decision. A `log` request returns the decisions so far. */
   onRequest(request: RequestId, { f, value }: Query): void {
     if (f === 'log') this.context.reply(request, { type: 'ok', value: this.decisions.slice() });
     else if (isOrder(value)) this.orders.push({ request, order: value });
@@ -49,9 +50,9 @@ export class General<M> implements NodeProgram<M, Query> {
 
   onMessage(from: NodeId, message: M): void {
     const { council, round } = this.now();
-    // A late message counts as not sent (A3: the absence of a message can be detected).
+    // A late message counts as not sent (assumption A3 of Lamport, Shostak and Pease 1982: a missing message can be detected).
     if (council !== this.council.number || this.algorithm.councilOf(message) !== council) return;
-    if (this.deliberation.hear(from, message, round)) this.hasReceivedOrder = true;
+    if (this.deliberation.receive(from, message, round)) this.hasReceivedOrder = true;
   }
 
   onTimer(): void {
@@ -59,14 +60,14 @@ export class General<M> implements NodeProgram<M, Query> {
     if (council !== this.council.number) {
       this.finishCouncil();
       this.startCouncil(council);
-      if (round === 0) this.command();
+      if (round === 0) this.sendOrder();
     } else {
-      for (const [to, message] of this.deliberation.tell(round)) this.context.send(to, message);
+      for (const [to, message] of this.deliberation.messagesToSend(round)) this.context.send(to, message);
     }
     this.scheduleNextRound();
   }
 
-  private command(): void {
+  private sendOrder(): void {
     const { council, context, algorithm } = this;
     if (council.commander !== context.id) return;
     this.commanding = this.orders.shift() ?? null;

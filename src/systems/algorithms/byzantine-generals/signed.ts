@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { isAuthentic, type Signed, sign } from '../../../core/text/signature.ts';
-import type { Algorithm, Council, Deliberation } from './council.ts';
+import type { Algorithm, Council, LieutenantState } from './council.ts';
 import { isOrder, type Order, RETREAT } from './order.ts';
 
 interface Statement {
@@ -21,7 +21,7 @@ export function signedMessages(m: number, bugs: ReadonlySet<string>): Algorithm<
   };
 }
 
-class SignedDeliberation implements Deliberation<SignedMessage> {
+class SignedDeliberation implements LieutenantState<SignedMessage> {
   private readonly council: Council;
   private readonly me: NodeId;
   private readonly bugs: ReadonlySet<string>;
@@ -36,7 +36,7 @@ class SignedDeliberation implements Deliberation<SignedMessage> {
   }
 
   /** SM(m), step 2: adds a properly signed order to V, unless V already contains it. */
-  hear(_from: NodeId, message: SignedMessage, round: number): boolean {
+  receive(_from: NodeId, message: SignedMessage, round: number): boolean {
     const { signers, authentic, statement } = unwrap(message);
     // A4: a signature can't be forged, and anyone can verify it.
     if (!authentic && !this.bugs.has('unsigned-relay-believed')) return false;
@@ -49,7 +49,7 @@ class SignedDeliberation implements Deliberation<SignedMessage> {
   }
 
   /** SM(m), step 2 (B) (ii): signs each new order and sends it to every general who has not signed it. */
-  tell(): (readonly [NodeId, SignedMessage])[] {
+  messagesToSend(): (readonly [NodeId, SignedMessage])[] {
     const { unrelayed, council, me } = this;
     this.unrelayed = [];
     return unrelayed.flatMap((message) => {

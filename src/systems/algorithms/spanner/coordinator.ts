@@ -3,14 +3,14 @@ import type { RequestId } from '../../../core/world/node-program.ts';
 import type { Locks } from './locks.ts';
 import type { Entry, Group, GroupMessage, Outcome, Part, Reply, Txn } from './messages.ts';
 import type { Replica } from './replica.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { GroupContext } from './surroundings.ts';
 
 /** The operations that a coordinator needs from the group that this node leads. */
 export interface LedGroup {
   readonly group: Group;
   readonly replica: Replica;
   readonly locks: Locks;
-  readonly surroundings: Surroundings;
+  readonly surroundings: GroupContext;
   readonly monotonic: Nanos;
   /** Whether an entry with this name has been proposed and not yet applied. */
   isInFlight(name: string): boolean;

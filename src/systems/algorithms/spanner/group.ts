@@ -10,14 +10,14 @@ import { Coordinator } from './coordinator.ts';
 import { Locks } from './locks.ts';
 import type { Entry, Group, GroupMessage, Outcome, Part, Query, Reply, Txn } from './messages.ts';
 import { Replica } from './replica.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { GroupContext } from './surroundings.ts';
 
 /** A replica of one group. As leader it also locks, prepares and coordinates (Corbett et al. 2012, §4.2.1). */
 export class GroupProgram extends MultiPaxosProgram {
   readonly replica: Replica;
   readonly group: Group;
   readonly locks = new Locks();
-  readonly surroundings: Surroundings;
+  readonly surroundings: GroupContext;
   private readonly coordinator: Coordinator;
   private readonly context: NodeContext<PaxosMessage>;
   /** The Paxos leadership that `watchLeadership` last saw. `ready` is set once all entries of earlier leaders are applied. */
@@ -31,7 +31,7 @@ export class GroupProgram extends MultiPaxosProgram {
   /** When each transaction last requested a lock, in monotonic time. */
   private readonly lastActiveAt = new Map<Txn, Nanos>();
 
-  constructor(context: NodeContext<PaxosMessage>, group: Group, surroundings: Surroundings) {
+  constructor(context: NodeContext<PaxosMessage>, group: Group, surroundings: GroupContext) {
     const { settings, initialValues } = surroundings;
     const replica = new Replica(group, initialValues, (entry) => this.onApplied(entry));
     super(context, { settings, bugs: new Set(), machine: replica });

@@ -8,7 +8,7 @@ import { groupContext } from './group-context.ts';
 import type { GroupMessage, Message, Query, Reply } from './messages.ts';
 import { groupOf } from './messages.ts';
 import type { Settings } from './settings.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { GroupContext } from './surroundings.ts';
 import { type TrueTime, trueTime } from './truetime.ts';
 
 /** A snapshot read at timestamp `at`, which waits until this node's replicas have caught up to it. */
@@ -51,7 +51,7 @@ export class SpannerNode implements NodeProgram<Message, Query> {
     this.options = options;
     // The bug: with too small an epsilon, commit wait is too short and reads can be stale.
     this.time = trueTime(context, bugs.has('epsilon-understated') ? settings.epsilon / 10 : settings.epsilon);
-    const surroundings: Surroundings = {
+    const surroundings: GroupContext = {
       settings,
       bugs,
       time: this.time,

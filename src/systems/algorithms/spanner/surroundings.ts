@@ -3,7 +3,7 @@ import type { Settings } from './settings.ts';
 import type { TrueTime } from './truetime.ts';
 
 /** The settings and services that a node provides to each of its groups. */
-export interface Surroundings {
+export interface GroupContext {
   readonly settings: Settings;
   readonly bugs: ReadonlySet<string>;
   readonly time: TrueTime;

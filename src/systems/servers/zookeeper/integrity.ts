@@ -2,8 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { IntegrityCheck, NodeSite } from '../toolkit.ts';
 import { statusOf } from './status.ts';
 
-/** How many times the servers are compared, since expiring sessions may still change the tree, and the pause in between in ms. */
+/** The maximum number of comparisons. A mismatch is retried because expiring sessions may still change the tree. */
 const MAX_TRIES = 10;
+
+/** The pause between comparisons, in ms. */
 const RETRY_DELAY = 500;
 
 export const INTEGRITY: Readonly<Record<string, IntegrityCheck>> = {

@@ -1,7 +1,7 @@
 import type { Build, BuiltImage } from '../project.ts';
 import { resolvedVariables } from './environment.ts';
 import { pathAt } from './load-files.ts';
-import { type DataMap, isMap, placeOf } from './located.ts';
+import { type DataMap, isMap, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
 import type { MountOptions } from './mounts.ts';
 import { isTrue } from './refusals.ts';
@@ -22,7 +22,7 @@ export function buildOf(
   if ((service.map.build ?? null) === null) return null;
   const build = service.within('build');
   const resolveContext = (text: string, from: DataMap, name: string) =>
-    REMOTE.test(text) ? text : pathAt(text, placeOf(from, name) ?? placeOf(service.map, 'build'));
+    REMOTE.test(text) ? text : pathAt(text, positionOf(from, name) ?? positionOf(service.map, 'build'));
   const additionalContexts = build.within('additional_contexts');
   const contexts: Record<string, string | BuiltImage> = {};
   for (const [name, text] of Object.entries(build.record('additional_contexts'))) {
@@ -38,8 +38,8 @@ export function buildOf(
   }
   const [dockerfile, inline] = [build.text('dockerfile'), build.text('dockerfile_inline')];
   if (dockerfile !== null && inline !== null)
-    options.findings.refuseInNewRuns(
-      placeOf(build.map, 'dockerfile'),
+    options.findings.rejectUnlessOldRun(
+      positionOf(build.map, 'dockerfile'),
       'dockerfile and dockerfile_inline are mutually exclusive',
     );
   const args = [...resolvedVariables(build, 'args', options)];
@@ -76,10 +76,10 @@ function flagsOf(build: Settings, { project, findings }: MountOptions): string[]
     const declared = new Settings(mapAt(project, 'secrets')[source], findings);
     const [file, variable] = [declared.text('file'), declared.text('environment')];
     const id = `--secret=id=${secret.text('target') ?? source}`;
-    if (file !== null) return `${id},src=${pathAt(file, placeOf(declared.map, 'file'))}`;
+    if (file !== null) return `${id},src=${pathAt(file, positionOf(declared.map, 'file'))}`;
     if (variable !== null) return `${id},env=${variable}`;
-    findings.refuseInNewRuns(
-      placeOf(secret.map, 'source'),
+    findings.rejectUnlessOldRun(
+      positionOf(secret.map, 'source'),
       `secrets has no file or variable for ${JSON.stringify(source)}`,
     );
     return [];
@@ -90,7 +90,7 @@ function flagsOf(build: Settings, { project, findings }: MountOptions): string[]
     ...build.texts('shm_size').map((size) => `--shm-size=${size}`),
     ...build.texts('extra_hosts').map((entry) => `--add-host=${entry.replace('=', ':')}`),
     ...Object.entries(build.record('ssh')).map(([id, path]) =>
-      path ? `--ssh=${id}=${pathAt(path, placeOf(sshKeys, id))}` : `--ssh=${id}`,
+      path ? `--ssh=${id}=${pathAt(path, positionOf(sshKeys, id))}` : `--ssh=${id}`,
     ),
     ...secrets,
     ...(isTrue(build.map.no_cache) ? ['--no-cache'] : []),

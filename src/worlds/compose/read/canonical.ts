@@ -76,7 +76,7 @@ function assignments(value: Data, _: Place | undefined, findings: Findings): Dat
   const entries = isMap(value)
     ? entriesOf(value)
     : itemsOf(value).map(([item, place]): MapEntry => {
-        if (typeof item === 'object') findings.refuseInNewRuns(place, `expected NAME=value, not ${item}`);
+        if (typeof item === 'object') findings.rejectUnlessOldRun(place, `expected NAME=value, not ${item}`);
         const [, name, , assigned] = /^([^=]*)(=([\s\S]*))?$/.exec(String(item))!;
         return [name!, assigned ?? null, place];
       });

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
-import { shownFile } from '../../../core/text/place.ts';
+import { pathForDisplay } from '../../../core/text/place.ts';
 import { readDotEnv, readRawEnv } from './dot-env.ts';
 import type { Lookup } from './interpolate.ts';
 import { pathAt } from './load-files.ts';
-import { placeOf } from './located.ts';
+import { positionOf } from './located.ts';
 import type { MountOptions } from './mounts.ts';
 import { isTrue } from './refusals.ts';
 import type { Settings } from './settings.ts';
@@ -36,7 +36,7 @@ export function resolvedVariables(
 ): ReadonlyMap<string, string | undefined> {
   const { map } = settings.within(key);
   const lookupFor = (name: string) => {
-    const place = placeOf(map, name);
+    const place = positionOf(map, name);
     // In an included project, a name in list form gets its value from that project's variables (see `Place.isListed`).
     return (key === 'environment' && place?.isListed && place.lookup) || lookup;
   };
@@ -51,9 +51,9 @@ function readEnvFile(
   earlier: Readonly<Record<string, string>>,
   { findings }: MountOptions,
 ): Record<string, string> {
-  const place = placeOf(file.map, 'path');
+  const place = positionOf(file.map, 'path');
   const path = pathAt(file.text('path') ?? '', place);
-  const displayPath = shownFile(path);
+  const displayPath = pathForDisplay(path);
   const stats = statsAt(path);
   if (!stats || stats.isDirectory()) {
     if (stats) findings.refuse(place, `${displayPath}: is a directory`);

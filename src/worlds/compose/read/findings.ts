@@ -27,7 +27,7 @@ export class Findings {
   }
 
   /** Records an error that earlier releases did not detect. It is ignored for their stored runs, which must still replay. */
-  refuseInNewRuns(place: Place | undefined, why: string): void {
+  rejectUnlessOldRun(place: Place | undefined, why: string): void {
     if (!this.isLegacy) this.refuse(place, why);
   }
 

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
-import { shownFile } from '../../../core/text/place.ts';
+import { pathForDisplay } from '../../../core/text/place.ts';
 import { canonical } from './canonical.ts';
 import { readDotEnv } from './dot-env.ts';
 import { Findings } from './findings.ts';
@@ -22,7 +22,7 @@ import {
   type MapEntry,
   mapOf,
   type Place,
-  placeOf,
+  positionOf,
 } from './located.ts';
 import { mapAt, merge, withoutResets } from './merge.ts';
 import { readYamlData } from './yaml-data.ts';
@@ -59,7 +59,7 @@ export function loadFiles(
 function withBuildContext(service: DataMap, { folder }: LoadContext): DataMap {
   const { build } = service;
   if (!isMap(build) || (build.context ?? null) !== null) return service;
-  const place = placeOf(service, 'build');
+  const place = positionOf(service, 'build');
   const complete = mapOf([...entriesOf(build), ['context', folder, place && { text: place.text, folder }]]);
   return mapOf([...entriesOf(service), ['build', complete, place]]);
 }
@@ -80,7 +80,7 @@ export function declaredName(files: readonly string[], context: LoadContext): st
 /** Loads the YAML documents of one file, in merge order. */
 function loadFile(file: string, context: LoadContext, trail: readonly string[]): DataMap[] {
   if (trail.includes(file))
-    throw new UsageError(`${shownFile(file)}: includes itself: ${trail.map(shownFile).join(', ')}`);
+    throw new UsageError(`${pathForDisplay(file)}: includes itself: ${trail.map(pathForDisplay).join(', ')}`);
   return readYamlData(readFile(file), { ...context, file }).map((data) => {
     const included = includesOf(data, context, [...trail, file]).map((project) =>
       mapOf(entriesOf(project).filter(([name]) => SECTIONS.includes(name))),
@@ -124,7 +124,7 @@ function withServices(data: DataMap, change: (name: string, services: DataMap) =
       place,
     ]),
   );
-  return mapOf([...entriesOf(data), ['services', changed, placeOf(data, 'services')]]);
+  return mapOf([...entriesOf(data), ['services', changed, positionOf(data, 'services')]]);
 }
 
 /** Loads the projects listed under `include`, each with its own directory and variables. */
@@ -147,7 +147,7 @@ function includesOf(data: DataMap, context: LoadContext, trail: readonly string[
         : stringsIn(env_file).map((item) => resolve(context.folder, item));
     if (env_file !== undefined)
       for (const missing of variables.filter((item) => !existsSync(item)))
-        context.findings.refuseInNewRuns(place, `${shownFile(missing)}: no such file`);
+        context.findings.rejectUnlessOldRun(place, `${pathForDisplay(missing)}: no such file`);
     const lookup = withEnvFiles(variables, context.lookup, context.findings);
     const project = loadFiles(files, { ...context, folder, lookup }, trail);
     if (context.findings.isLoose) return project;
@@ -163,7 +163,7 @@ export function withEnvFiles(files: readonly string[], lookup: Lookup, findings:
   const variables: Record<string, string> = Object.create(null);
   const extendedLookup: Lookup = (name) => lookup(name) ?? variables[name];
   for (const file of files.filter((item) => statsAt(item)?.isFile()))
-    Object.assign(variables, readDotEnv(readFile(file), shownFile(file), extendedLookup, findings));
+    Object.assign(variables, readDotEnv(readFile(file), pathForDisplay(file), extendedLookup, findings));
   return extendedLookup;
 }
 
@@ -182,13 +182,13 @@ function extend(
   if (extended === undefined) return service;
   const [, reference, place] = extended;
   const { service: base, file: other } = isMap(reference) ? reference : mapOf([]);
-  const step = `${shownFile(file)} ${name}`;
+  const step = `${pathForDisplay(file)} ${name}`;
   if (trail.includes(step)) throw new UsageError(`${place?.text}: ${name} extends itself`);
   const [baseFile, baseServices, baseContext] =
     typeof other === 'string' ? loadBaseFile(other, place, context) : [file, services, context];
   if (typeof base !== 'string' || !isMap(baseServices[base]))
     throw new UsageError(
-      `${place?.text}: ${name} extends ${JSON.stringify(base)}, which ${shownFile(baseFile)} does not define${didYouMean(String(base), Object.keys(baseServices))}`,
+      `${place?.text}: ${name} extends ${JSON.stringify(base)}, which ${pathForDisplay(baseFile)} does not define${didYouMean(String(base), Object.keys(baseServices))}`,
     );
   const inherited = withoutResets(extend(base, baseServices, baseFile, baseContext, [...trail, step]));
   const isRebased = typeof other === 'string' && !context.findings.isLoose;
@@ -205,7 +205,7 @@ function withEnvFilePaths(service: DataMap, folder?: string): DataMap {
   if (!isList(env_file)) return service;
   const entries = itemsOf(env_file).map(([entry, at]): ListItem => {
     if (!isMap(entry) || typeof entry.path !== 'string') return [entry, at];
-    const place = placeOf(entry, 'path');
+    const place = positionOf(entry, 'path');
     const absolute = pathAt(entry.path, place);
     const path: MapEntry =
       folder === undefined || place === undefined || isAbsolute(entry.path)
@@ -213,7 +213,7 @@ function withEnvFilePaths(service: DataMap, folder?: string): DataMap {
         : ['path', relative(folder, absolute), { ...place, folder }];
     return [mapOf([...entriesOf(entry), path]), at];
   });
-  return mapOf([...entriesOf(service), ['env_file', listOf(entries), placeOf(service, 'env_file')]]);
+  return mapOf([...entriesOf(service), ['env_file', listOf(entries), positionOf(service, 'env_file')]]);
 }
 
 function loadBaseFile(
@@ -236,7 +236,7 @@ function readFile(file: string, place?: Place): string {
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     const why = code === 'ENOENT' ? 'no such file' : code === 'EISDIR' ? 'is a directory' : message;
-    throw new UsageError(`${place === undefined ? '' : `${place.text}: `}${shownFile(file)}: ${why}`, {
+    throw new UsageError(`${place === undefined ? '' : `${place.text}: `}${pathForDisplay(file)}: ${why}`, {
       cause,
     });
   }

@@ -39,7 +39,7 @@ export function setPlace(container: Container, key: string | number, place: Plac
 }
 
 /** Returns the position of an entry, or undefined if it comes from no file, like a default. */
-export function placeOf(container: Container, key: string | number): Place | undefined {
+export function positionOf(container: Container, key: string | number): Place | undefined {
   return places.get(container)?.get(String(key));
 }
 
@@ -77,11 +77,11 @@ export function listOf(entries: Iterable<ListItem>): readonly Data[] {
 }
 
 export function entriesOf(map: DataMap): MapEntry[] {
-  return Object.entries(map).map(([name, value]) => [name, value, placeOf(map, name)]);
+  return Object.entries(map).map(([name, value]) => [name, value, positionOf(map, name)]);
 }
 
 export function itemsOf(list: readonly Data[]): ListItem[] {
-  return list.map((value, i) => [value, placeOf(list, i)]);
+  return list.map((value, i) => [value, positionOf(list, i)]);
 }
 
 export function isMap(data: Data | undefined): data is DataMap {

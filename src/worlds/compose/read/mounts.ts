@@ -5,7 +5,7 @@ import type { Mount } from '../project.ts';
 import type { Findings } from './findings.ts';
 import type { Lookup } from './interpolate.ts';
 import { pathAt } from './load-files.ts';
-import { type DataMap, isMap, placeOf } from './located.ts';
+import { type DataMap, isMap, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
 import { ENGINE_SOCKET_ERROR, isTrue } from './refusals.ts';
 import { Settings } from './settings.ts';
@@ -29,7 +29,7 @@ export function mountsOf(service: Settings, options: MountOptions): Mount[] {
       );
   const tmpfsMounts = service.texts('tmpfs').map((text) => {
     const [target, settings = ''] = text.split(':') as [string, string?];
-    return tmpfsMount(target, settings, placeOf(service.map, 'tmpfs')?.text ?? '');
+    return tmpfsMount(target, settings, positionOf(service.map, 'tmpfs')?.text ?? '');
   });
   const configMounts = (['configs', 'secrets'] as const).flatMap((section) =>
     service.each(section).flatMap((reference) => configMount(section, reference, options) ?? []),
@@ -76,7 +76,7 @@ function firstKeyOf(key: string, volumes: DataMap): string {
 function volumeMount(volume: Settings, { project, findings }: MountOptions): Mount | undefined {
   const { map } = volume;
   const [type, source, target] = [volume.text('type'), volume.text('source'), volume.text('target')];
-  const place = placeOf(map, 'target') ?? placeOf(map, 'type');
+  const place = positionOf(map, 'target') ?? positionOf(map, 'type');
   // The short form was invalid and has already been reported.
   if (type === null && target === null) return undefined;
   if (target === null)
@@ -88,11 +88,11 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
     return { type, size: tmpfs.text('size'), mode, uid: 0, gid: 0, ...common };
   }
   if (type === 'bind') {
-    const path = pathAt(source ?? '', placeOf(map, 'source'));
+    const path = pathAt(source ?? '', positionOf(map, 'source'));
     if (isEngineSocket(path)) return void findings.refuse(place, ENGINE_SOCKET_ERROR);
     const { create_host_path: creates = true } = volume.within('bind').map;
     if (!isTrue(creates) && !existsSync(path))
-      findings.refuseInNewRuns(place, `${path}: no such file, and create_host_path is false`);
+      findings.rejectUnlessOldRun(place, `${path}: no such file, and create_host_path is false`);
     return { type, source: path, ...common };
   }
   if (type !== 'volume')
@@ -114,20 +114,20 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
     );
   const { external = false } = mapAt(volumes, source);
   if (isMap(external) || isTrue(external))
-    findings.warn(placeOf(volumes, source), `the external volume ${source} starts empty in every run`);
+    findings.warn(positionOf(volumes, source), `the external volume ${source} starts empty in every run`);
   const options = new Settings(volumes[source], findings).within('driver_opts');
   const device = options.text('device');
   // `driver_opts: { type: none, o: bind, device: ./dir }` is another way to write a bind mount.
   if (device !== null && (options.text('o') ?? '').split(',').includes('bind'))
-    return { type: 'bind', source: pathAt(device, placeOf(options.map, 'device')), ...common };
+    return { type: 'bind', source: pathAt(device, positionOf(options.map, 'device')), ...common };
   if (options.text('type') === 'tmpfs' && !findings.isLegacy)
     findings.warn(
-      placeOf(options.map, 'type'),
+      positionOf(options.map, 'type'),
       `the tmpfs volume ${source} is on a disk in a test, so synced data survives a power loss`,
     );
   else if (device !== null)
     findings.note(
-      placeOf(options.map, 'device'),
+      positionOf(options.map, 'device'),
       `the volume ${source} begins empty on the host's own disk, not at ${device}`,
     );
   return { type, name: findings.isLegacy ? source : firstKeyOf(source, volumes), subpath, noCopy, ...common };
@@ -141,7 +141,7 @@ function configMount(
 ): Mount | undefined {
   const { project, lookup, findings } = options;
   const source = reference.text('source') ?? '';
-  const place = placeOf(reference.map, 'source');
+  const place = positionOf(reference.map, 'source');
   const definitions = mapAt(project, section);
   const declared = definitions[source];
   if (!isMap(declared))
@@ -161,15 +161,15 @@ function configMount(
     definition.text('content'),
   ];
   if (file !== null) {
-    const path = pathAt(file, placeOf(declared, 'file'));
-    if (!existsSync(path)) return void findings.refuse(placeOf(declared, 'file'), `${path}: no such file`);
+    const path = pathAt(file, positionOf(declared, 'file'));
+    if (!existsSync(path)) return void findings.refuse(positionOf(declared, 'file'), `${path}: no such file`);
     return { type: 'bind', source: path, readOnly: true, ...common };
   }
-  const variables = placeOf(declared, 'environment')?.lookup ?? lookup;
+  const variables = positionOf(declared, 'environment')?.lookup ?? lookup;
   const text = content ?? (variable === null ? undefined : variables(variable));
   if (text === undefined)
     return void findings.refuse(
-      placeOf(definitions, source),
+      positionOf(definitions, source),
       variable === null
         ? `${source} is external, which is not supported; give it a file: or content:`
         : `the variable ${variable} is not set`,

@@ -1,5 +1,5 @@
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
-import { type Data, type DataMap, entriesOf, isMap, placeOf } from './located.ts';
+import { type Data, type DataMap, entriesOf, isMap, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
 import type { MountOptions } from './mounts.ts';
 import { isTrue } from './refusals.ts';
@@ -67,7 +67,7 @@ function nameOf(key: string, declared: DataMap, findings: MountOptions['findings
   const name = network.text('name') ?? (isMap(external) ? String(external.name ?? key) : key);
   if (isMap(external) || isTrue(external))
     findings.note(
-      placeOf(declared, key),
+      positionOf(declared, key),
       `in a test, the network ${name} contains only the services of this project`,
     );
   return name;

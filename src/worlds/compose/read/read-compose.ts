@@ -1,14 +1,14 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
-import { shownFile } from '../../../core/text/place.ts';
+import { pathForDisplay } from '../../../core/text/place.ts';
 import { NEWEST, type Semantics } from '../../../core/world/semantics.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
 import { checkKeys } from './check-keys.ts';
 import { Findings } from './findings.ts';
 import type { Lookup } from './interpolate.ts';
 import { declaredName, type LoadContext, loadFiles, withEnvFiles } from './load-files.ts';
-import { type DataMap, entriesOf, isMap, mapOf, placeOf } from './located.ts';
+import { type DataMap, entriesOf, isMap, mapOf, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
 import { sharesNetworkOf } from './networks.ts';
 import { reportUnsupported } from './refusals.ts';
@@ -84,7 +84,8 @@ export function readCompose(
       place,
     ]),
   );
-  if (Object.keys(services).length === 0) throw new UsageError(`${shownFile(paths[0])}: it has no services`);
+  if (Object.keys(services).length === 0)
+    throw new UsageError(`${pathForDisplay(paths[0])}: it has no services`);
   const profiles = options.profiles ?? (lookup('COMPOSE_PROFILES') ?? '').split(/\s*,\s*/).filter(Boolean);
   const selected = selectServices(services, profiles, options.services, findings);
   checkKeys(
@@ -95,7 +96,7 @@ export function readCompose(
   for (const name of selected) reportUnsupported(services[name] as DataMap, services, findings);
   const parsed: ComposeService[] = [];
   for (const name of selected) {
-    const place = placeOf(services, name)?.text ?? shownFile(paths[0]!);
+    const place = positionOf(services, name)?.text ?? pathForDisplay(paths[0]!);
     const map = services[name] as DataMap;
     const service = readService(name, map, place, { project, lookup, findings });
     const networkOwner = parsed.find((earlier) =>
@@ -105,7 +106,7 @@ export function readCompose(
       networkOwner === undefined
         ? service
         : { ...service, host: networkOwner.host, hostname: networkOwner.hostname };
-    const replicas = checkedReplicas(map, placeOf(services, name), findings);
+    const replicas = checkedReplicas(map, positionOf(services, name), findings);
     parsed.push(placed, ...copiesOf(placed, replicas));
   }
   const names = parsed.map(({ name }) => name);
@@ -113,7 +114,7 @@ export function readCompose(
     findings.refuse(undefined, `${place}: ${name} is also the name of a replica; rename the service`);
   findings.settle();
   if (parsed.length === 0)
-    throw new UsageError(`${shownFile(paths[0])}: no service is enabled; select a profile`);
+    throw new UsageError(`${pathForDisplay(paths[0])}: no service is enabled; select a profile`);
   const all = withReplicas(parsed).map((service) => ({
     ...service,
     dependsOn: service.dependsOn.filter((dependency) => names.includes(dependency.service)),
@@ -138,7 +139,8 @@ function envFilesOf(folder: string, shell: Lookup): string[] {
   // not depend on where it is started.
   const files = listed.map((file) => resolve(folder, file));
   const missing = files.find((file) => !statsAt(file)?.isFile());
-  if (missing !== undefined) throw new UsageError(`COMPOSE_ENV_FILES: ${shownFile(missing)}: no such file`);
+  if (missing !== undefined)
+    throw new UsageError(`COMPOSE_ENV_FILES: ${pathForDisplay(missing)}: no such file`);
   if (files.length > 0) return files;
   return /^(1|t|true)$/i.test(shell('COMPOSE_DISABLE_ENV_FILE') ?? '') ? [] : [join(folder, '.env')];
 }

@@ -1,6 +1,6 @@
 import { ARCHITECTURE, runsHere } from '../images/manifest.ts';
 import type { Findings } from './findings.ts';
-import { type Data, type DataMap, entriesOf, isList, isMap, placeOf } from './located.ts';
+import { type Data, type DataMap, entriesOf, isList, isMap, positionOf } from './located.ts';
 
 /**
  * Returns why a value is unsupported, or undefined if it is fine. `isContainer` checks a container name against the
@@ -92,7 +92,10 @@ export function reportUnsupported(service: DataMap, all: DataMap, findings: Find
   const { resources } = deploy;
   const reserved = isMap(resources) && isMap(resources.reservations) ? resources.reservations : undefined;
   if (reserved !== undefined && !isEmpty(reserved.devices ?? null))
-    findings.refuse(placeOf(reserved, 'devices'), SUPPORT_CHECKS.devices!(reserved.devices!, isContainer)!);
+    findings.refuse(
+      positionOf(reserved, 'devices'),
+      SUPPORT_CHECKS.devices!(reserved.devices!, isContainer)!,
+    );
 }
 
 function isEmpty(value: Data): boolean {

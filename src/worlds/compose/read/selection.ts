@@ -1,7 +1,16 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import type { Findings } from './findings.ts';
-import { type DataMap, entriesOf, isList, isMap, itemsOf, type MapEntry, mapOf, placeOf } from './located.ts';
+import {
+  type DataMap,
+  entriesOf,
+  isList,
+  isMap,
+  itemsOf,
+  type MapEntry,
+  mapOf,
+  positionOf,
+} from './located.ts';
 import { mapAt } from './merge.ts';
 import { sharesNetworkOf } from './networks.ts';
 import { isTrue } from './refusals.ts';
@@ -14,11 +23,11 @@ export function withImpliedDependencies(service: DataMap, all: DataMap, { isLega
   const links = isList(service.links) && !isLegacy ? itemsOf(service.links) : [];
   const implied = [
     ...links.map(([link, place]): MapEntry => [String(link).split(':')[0]!, mapOf([]), place]),
-    ...(network === undefined ? [] : [[network, mapOf([]), placeOf(service, 'network_mode')] as const]),
+    ...(network === undefined ? [] : [[network, mapOf([]), positionOf(service, 'network_mode')] as const]),
   ].filter(([name]) => !Object.hasOwn(declared, name));
   if (implied.length === 0) return service;
   const dependencies = mapOf([...entriesOf(declared), ...implied]);
-  return mapOf([...entriesOf(service), ['depends_on', dependencies, placeOf(service, 'depends_on')]]);
+  return mapOf([...entriesOf(service), ['depends_on', dependencies, positionOf(service, 'depends_on')]]);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { type Nanos, parseDuration } from '../../../core/world/nanos.ts';
 import type { Findings } from './findings.ts';
-import { type Data, type DataMap, entriesOf, isList, isMap, itemsOf, mapOf, placeOf } from './located.ts';
+import { type Data, type DataMap, entriesOf, isList, isMap, itemsOf, mapOf, positionOf } from './located.ts';
 
 /** Typed access to the settings in one map. A setting of the wrong type is reported and treated as absent. */
 export class Settings {
@@ -64,7 +64,7 @@ export class Settings {
   }
 
   refuse(name: string, why: string): void {
-    this.findings.refuse(placeOf(this.map, name), why);
+    this.findings.refuse(positionOf(this.map, name), why);
   }
 }
 

@@ -3,7 +3,7 @@ import { NOT_INSTALLED } from '../../../../histories/recorded-texts.ts';
 import { own } from '../../../core/world/own.ts';
 import type { UsedProgram } from '../../../core/world/used-program.ts';
 import { describePrograms } from '../../local/programs/describe-program.ts';
-import { placeOf } from '../../local/programs/required.ts';
+import { locateBinary } from '../../local/programs/required.ts';
 import { versionOf } from '../../traced/platform.ts';
 import { SERVER_PROGRAMS } from './servers.ts';
 import { pathOfTests } from './test-path.ts';
@@ -25,7 +25,7 @@ export class StartedPrograms {
    */
   addCommand(name: string, [program, firstArgument]: readonly string[], folder: string): void {
     const server = own(SERVER_PROGRAMS, name);
-    const path = server && placeOf(server);
+    const path = server && locateBinary(server);
     if (path) this.started.set(path, versionOf(server));
     else if (program !== undefined) {
       this.add(program);

@@ -19,8 +19,8 @@ import * as connections from '../../../core/function-test/tools/connections.ts';
 import { createTools } from '../../../core/function-test/tools/create-tools.ts';
 import type { LastOutput } from '../../../core/spec/outcome.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import { type CommandEnd, neverBegun } from '../../../core/world/command-end.ts';
-import { usualTimeLimit } from '../../../core/world/function-tests.ts';
+import { type CommandEnd, failedToStart } from '../../../core/world/command-end.ts';
+import { defaultTimeLimit } from '../../../core/world/function-tests.ts';
 import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Cancel, World } from '../../../core/world/world.ts';
 import { aborted, RealTimers } from '../../servers/real-time.ts';
@@ -142,11 +142,11 @@ export class RealHosts implements Hosts {
     const ended = provider.execute?.(host, program);
     if (ended === undefined)
       done(
-        neverBegun(
+        failedToStart(
           `run('${program.file}') needs hosts that Momus makes; the ${provider.kind} world has none`,
         ),
       );
-    else ended.then(done, (error) => done(neverBegun(errorMessage(error))));
+    else ended.then(done, (error) => done(failedToStart(errorMessage(error))));
   }
 
   ready(host: NodeId, done: Done): void {
@@ -224,7 +224,7 @@ export class RealHosts implements Hosts {
     const tools = createTools(backend, connections);
     connectByHostNames();
     this.pollMessages();
-    const limit = timeLimit ?? usualTimeLimit(provider.kind);
+    const limit = timeLimit ?? defaultTimeLimit(provider.kind);
     timers.after(limit, () => this.endAfterTimeout(`the test has not ended after ${formatDuration(limit)}`));
     aborted(signal).catch((error) => run.fail(error));
     const current = {
@@ -311,7 +311,7 @@ export class RealHosts implements Hosts {
       host: TESTER,
       program: this,
       isAlive: () => true,
-      setWhere: (where) => visits.setWhere(where),
+      setHostResolver: (where) => visits.setHostResolver(where),
       visit: (host, killed) => visits.begin(host, killed),
       entering: (done) => {
         this.work.calls++;

@@ -3,7 +3,7 @@
 import type { Op } from '../../../../histories/op.ts';
 import { EVENTS, THREAD } from '../../../core/determinism/thread-state.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { failureOf, mistakeIn, uncaughtIn } from '../../../core/function-test/run/failure.ts';
+import { describeLoadFailure, failureOf, uncaughtIn } from '../../../core/function-test/run/failure.ts';
 import { Outputs } from '../../../core/function-test/run/outputs.ts';
 import { TestRun } from '../../../core/function-test/run/test-run.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
@@ -92,7 +92,7 @@ async function handle(request: Request): Promise<ResultOf> {
   file = testFile;
   const shell = recordEnvironment(file, variables);
   const tests = await loadTests(file).catch((error) => {
-    throw new UsageError(mistakeIn(file, failureOf(error)));
+    throw new UsageError(describeLoadFailure(file, failureOf(error)));
   });
   if (request.type === 'listTests')
     return tests.map(({ act, begin, text, running, ...declared }) => declared);

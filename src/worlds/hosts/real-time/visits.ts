@@ -14,7 +14,7 @@ export class Visits {
     return this.currentHost();
   }
 
-  setWhere(currentHost: () => NodeId | undefined): void {
+  setHostResolver(currentHost: () => NodeId | undefined): void {
     this.currentHost = currentHost;
   }
 

@@ -28,7 +28,7 @@ export interface LauncherOptions {
 }
 
 /** The environment, user and working directory that a container gives its programs. */
-export interface Surroundings {
+export interface ContainerContext {
   readonly env: Readonly<Record<string, string>>;
   /** `user` or `user:group`, by name or ID; empty for root. */
   readonly user: string;

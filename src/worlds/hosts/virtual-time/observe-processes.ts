@@ -16,7 +16,7 @@ export function observeProcesses(
     onStart: (process) => provide(process, isDescendant(process)),
     onStack(process, error, stack) {
       // Ignore assertions in a killed process or `host.run` function, because they fail only as a result of the kill.
-      if (!process.alive || !isAssertion(error) || process.cutOff?.()?.()) return;
+      if (!process.alive || !isAssertion(error) || process.watchHostCrash?.()?.()) return;
       // The error has no `stack` property yet, so pass a copy that includes the stack.
       ledger.raise(
         { name: 'AssertionError', message: messageOf(error), stack },

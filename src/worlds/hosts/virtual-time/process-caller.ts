@@ -24,8 +24,8 @@ export function processCaller(
     program: process,
     isAlive: () => process.alive,
     killsOf: (name) => sim.machines.killsOf(name),
-    setWhere(currentHost, cutOff) {
-      process.cutOff = cutOff;
+    setHostResolver(currentHost, watchHostCrash) {
+      process.watchHostCrash = watchHostCrash;
       process.elsewhere = () => {
         const name = currentHost();
         return name === undefined ? undefined : hosts.add(name);

@@ -115,7 +115,7 @@ function toolsOf(modules: Process['modules'], backend: Backend): TestTools {
   // Loaded lazily, because it loads Node's networking modules.
   const connections = (): Connections => modules.load(FILES.connections);
   return modules.load(FILES.tools).createTools(backend, {
-    keepApart: (here) => connections().keepApart(here),
+    separateConnectionPools: (here) => connections().separateConnectionPools(here),
     countSent: (here) => connections().countSent(here),
   } satisfies Connections);
 }

@@ -1,10 +1,10 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { mistakeIn, type Place } from '../../../core/function-test/run/failure.ts';
+import { describeLoadFailure, type Place } from '../../../core/function-test/run/failure.ts';
 import type { TestListeners, TestResult, TestTask } from '../../../core/function-test/run/task.ts';
 import { TestRun } from '../../../core/function-test/run/test-run.ts';
 import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import type { Happening } from '../../../core/world/happening.ts';
-import { refuseWithoutSupport, virtualSupport } from '../../traced/support.ts';
+import { requireTracingSupport, virtualSupport } from '../../traced/support.ts';
 import { MachineInputs } from './machine-inputs.ts';
 import type { SnapshotHooks } from './snapshot-hooks.ts';
 import { Tracing, type TracingOptions } from './tracing.ts';
@@ -36,7 +36,7 @@ export async function runInVirtualTime(task: Task): Promise<TestResult> {
   const mayRunCommand = task.halt !== undefined && tracer?.launcher !== undefined;
   if (requested === undefined || (requested.length === 0 && !mayRunCommand))
     return attempt(task, new Tracing());
-  await refuseWithoutSupport();
+  await requireTracingSupport();
   await loadTracer();
   return attempt(task, new Tracing({ asked: requested, ...tracer }));
 }
@@ -122,7 +122,8 @@ export async function declaredIn(
     return hosts;
   });
   await run.perform();
-  if (run.failure !== undefined) throw new UsageError(options.inputs.realIn(mistakeIn(file, run.failure)));
+  if (run.failure !== undefined)
+    throw new UsageError(options.inputs.realIn(describeLoadFailure(file, run.failure)));
   return structuredClone(
     hosts.tester.testFile.declared.map(({ act, begin, text, running, ...declared }) => declared),
   );

@@ -19,7 +19,7 @@ export class StuckTest {
   /** Whether the test was ended by force. A second run may then find the line at which it waited. */
   isEnded = false;
   /** The failure of a test that finishes after its time limit; null until the limit has passed. */
-  late: TestFailure | null = null;
+  timeoutFailure: TestFailure | null = null;
   private readonly sim: Simulation;
   private readonly end: (failure: TestFailure) => void;
   /** Returns the line at which the test waits, if known. */
@@ -46,8 +46,8 @@ export class StuckTest {
   }
 
   /** Ends a test that has timed out, after watching it for a while to find the line at which it waits. */
-  endSoon(process: Process, error: string): void {
-    this.late = { error, code: 'test-timeout', at: null, stack: [] };
+  endAfterWatching(process: Process, error: string): void {
+    this.timeoutFailure = { error, code: 'test-timeout', at: null, stack: [] };
     if (this.findPlace === undefined) this.watch(process);
     this.sim.at(this.sim.now + WATCH_DURATION, () =>
       this.endNow(`${error}: it waits for something that never comes`, 'test-timeout'),

@@ -1,7 +1,7 @@
 import { failureByExitCode, uncaughtIn } from '../../../core/function-test/run/failure.ts';
 import type { TestRun } from '../../../core/function-test/run/test-run.ts';
 import type { Backend } from '../../../core/function-test/tools/backend.ts';
-import { usualTimeLimit } from '../../../core/world/function-tests.ts';
+import { defaultTimeLimit } from '../../../core/world/function-tests.ts';
 import { formatDuration } from '../../../core/world/nanos.ts';
 import { pendingWorkOf } from '../../node/process/pending-work.ts';
 import type { Process } from '../../node/process/process.ts';
@@ -36,9 +36,9 @@ export class TesterProcess {
 
   /** Schedules the end of the test at its time limit. */
   limitTime(): void {
-    const { timeLimit = usualTimeLimit('sim') } = this.run.task;
+    const { timeLimit = defaultTimeLimit('sim') } = this.run.task;
     const tooLong = `the test has not ended after ${formatDuration(timeLimit)} of virtual time`;
-    this.sim.at(timeLimit, () => this.stuck.endSoon(this.process, tooLong));
+    this.sim.at(timeLimit, () => this.stuck.endAfterWatching(this.process, tooLong));
   }
 
   /** Connects the process to the run. Call this before the process loads the test file. */
@@ -50,11 +50,11 @@ export class TesterProcess {
     });
   }
 
-  /** Calls the test's function. With `isWatched`, the lines at which the test waits are recorded from the very beginning. */
-  callTest(isWatched: boolean): void {
+  /** Calls the test's function. With `recordsAwaits`, the source line of each `await` is recorded from the start, not only after a timeout. */
+  callTest(recordsAwaits: boolean): void {
     const { testFile, process, run, stuck } = this;
     const { file, test, parameters = {} } = run.task;
-    if (isWatched) stuck.watch(process);
+    if (recordsAwaits) stuck.watch(process);
     stuck.endWhenIdle(process, this.keepAlive);
     const declared = testFile.declared.find(({ name }) => name === test);
     if (declared === undefined) throw new Error(`${file} has no test "${test}"`);
@@ -63,7 +63,7 @@ export class TesterProcess {
       testFile.run(declared, parameters, (thrown) =>
         thrown
           ? run.fail(thrown.error)
-          : run.returned(stuck.late ?? failureByExitCode(process.realm.process.exitCode)),
+          : run.returned(stuck.timeoutFailure ?? failureByExitCode(process.realm.process.exitCode)),
       ),
     );
   }

@@ -2,7 +2,7 @@ import { relative, resolve } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import type { TestTask } from '../../../core/function-test/run/task.ts';
 import { own } from '../../../core/world/own.ts';
-import { placeOf } from '../../local/programs/required.ts';
+import { locateBinary } from '../../local/programs/required.ts';
 import type { ProgramToRun } from '../../node/process/program.ts';
 import { SERVER_PROGRAMS } from '../installed-programs/servers.ts';
 import { fileAt } from '../installed-programs/test-path.ts';
@@ -69,7 +69,9 @@ export class Tracing {
       // A stored spec may name a program by its path on another machine, so do not rely on the list, and check the program again.
       // Servers are not checked again, because the spec lists a server exactly if the real server ran, and not its emulator.
       const isNeeded =
-        server === undefined ? cannotBeSimulated(program) : asked === 'as needed' && placeOf(server) !== null;
+        server === undefined
+          ? cannotBeSimulated(program)
+          : asked === 'as needed' && locateBinary(server) !== null;
       const isTraced = this.listedNames.has(name) || isNeeded;
       if (isTraced) this.names.add(name);
       return isTraced;

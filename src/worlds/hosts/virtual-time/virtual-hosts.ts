@@ -10,7 +10,7 @@ import { TESTER } from '../../../core/function-test/run/tester.ts';
 import type { Done } from '../../../core/function-test/tools/backend.ts';
 import type { Servers } from '../../../core/spec/outcome.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import { type CommandEnd, neverBegun } from '../../../core/world/command-end.ts';
+import { type CommandEnd, failedToStart } from '../../../core/world/command-end.ts';
 import { allOf } from '../../../core/world/happening.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { semanticsOf, worded } from '../../../core/world/semantics.ts';
@@ -210,7 +210,7 @@ export class VirtualHosts implements Hosts {
       { ...program, cwd: folder, isCommand: true },
       {
         begun: (running) => this.states.commands.add(running, basename(program.file), done, onOutput),
-        refused: (why) => done(neverBegun(why)),
+        refused: (why) => done(failedToStart(why)),
       },
     );
   }

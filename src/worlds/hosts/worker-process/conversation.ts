@@ -1,4 +1,4 @@
-// Messaging between the parent process and a module that runs while a run is halted (`AtHalt`).
+// Messaging between the parent process and a module that runs while a run is halted (`HaltCallback`).
 
 import { EVENTS, THREAD } from '../../../core/determinism/thread-state.ts';
 import type { Notification, ParentMessage } from './protocol.ts';

@@ -1,7 +1,7 @@
 // Entry point of the worker process that runs tests in virtual time. It has access to Node's internals, the test's time zone and a fixed
 // locale.
 
-import { outsider } from '../../../core/determinism/thread-state.ts';
+import { wrapAsHostCode } from '../../../core/determinism/thread-state.ts';
 import type { TestListeners } from '../../../core/function-test/run/task.ts';
 import { projectsHaveChanged } from '../../node/files/project-folders.ts';
 import { declaredIn, runInVirtualTime } from '../virtual-time/run-in-virtual-time.ts';
@@ -42,8 +42,8 @@ async function handle(request: Request): Promise<ResultOf> {
   const happenings = inBatches((batch) => send({ type: 'happenings', happenings: batch }));
   flushBeforeMessages(events.flush);
   const result = await run(request, {
-    onEvent: outsider(events.add),
-    onHappening: request.happenings ? outsider(happenings.add) : undefined,
+    onEvent: wrapAsHostCode(events.add),
+    onHappening: request.happenings ? wrapAsHostCode(happenings.add) : undefined,
     halt: request.halt,
     onRestart() {
       events.flush();

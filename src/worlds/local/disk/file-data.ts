@@ -2,7 +2,7 @@ import { closeSync, ftruncateSync, readSync, writeSync } from 'node:fs';
 import type { FileBytes } from '../../../core/faults/file-bytes.ts';
 import type { ByteRange } from '../../../core/faults/storage/disk-event.ts';
 import { removeFile } from '../../../core/runtime/remove.ts';
-import { openAnyway } from './open-anyway.ts';
+import { openIgnoringPermissions } from './open-anyway.ts';
 
 const EMPTY = Buffer.alloc(0);
 
@@ -79,7 +79,7 @@ export class FileData implements FileBytes {
    */
   letRun(): void {
     if (this.fd === null) return;
-    this.readOnlyFd ??= openAnyway(`/proc/self/fd/${this.fd}`, 'r');
+    this.readOnlyFd ??= openIgnoringPermissions(`/proc/self/fd/${this.fd}`, 'r');
     closeSync(this.fd);
     this.fd = null;
     this.path = `/proc/self/fd/${this.readOnlyFd}`;
@@ -111,7 +111,7 @@ export class FileData implements FileBytes {
   }
 
   private open(): number {
-    this.fd ??= openAnyway(this.path, this.hasBackingFile ? 'r+' : 'w+');
+    this.fd ??= openIgnoringPermissions(this.path, this.hasBackingFile ? 'r+' : 'w+');
     this.hasBackingFile = true;
     return this.fd;
   }

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { stretched } from '../../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../../core/watchdog/deadline.ts';
 
 /** A mounted disk of any run. */
 export interface MountedDisk {
@@ -42,7 +42,7 @@ export function disksIn(mountinfo: string): MountedDisk[] {
 /** Unmounts a disk that was left behind, even if its process is gone and programs still have files open. */
 export async function removeDisk({ path }: MountedDisk): Promise<void> {
   await promisify(execFile)('umount', ['-i', '-f', '-l', path], {
-    timeout: stretched(MOUNT_TIMEOUT_MS),
+    timeout: scaledByLoad(MOUNT_TIMEOUT_MS),
     killSignal: 'SIGKILL',
   });
 }

@@ -19,7 +19,7 @@ export function withPermission<T>(path: string, action: () => T): T {
 }
 
 /** Opens a file that a program has open, whatever its permissions are now. */
-export function openAnyway(path: string, flags: string | number): number {
+export function openIgnoringPermissions(path: string, flags: string | number): number {
   try {
     return openSync(path, flags);
   } catch (error) {

@@ -3,7 +3,7 @@ import { closeSync, openSync, statfs, write } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';
-import { stretched } from '../../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../../core/watchdog/deadline.ts';
 import { encodeInvalidation } from './fuse.ts';
 import { MOUNT_TIMEOUT_MS } from './leftovers.ts';
 import type { FromLoop, LoopSetup, ToLoop } from './loop-messages.ts';
@@ -141,7 +141,7 @@ export class Session {
 async function run(program: string, args: readonly string[], fd?: number): Promise<void> {
   const child = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe', ...(fd === undefined ? [] : [fd])],
-    timeout: stretched(MOUNT_TIMEOUT_MS),
+    timeout: scaledByLoad(MOUNT_TIMEOUT_MS),
     killSignal: 'SIGKILL',
   });
   let errorOutput = '';

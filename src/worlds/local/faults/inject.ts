@@ -2,10 +2,10 @@ import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { healBy } from '../../../core/faults/healing.ts';
 import type { LiePolicy } from '../../../core/faults/lie.ts';
 import {
-  HONEST_PROGRAMS,
+  assertFaultSupported,
+  NO_BYZANTINE_REASON,
   NO_MAINTENANCE,
-  notCarriedOut,
-  refuseForeign,
+  unhandledFault,
 } from '../../../core/faults/worlds.ts';
 import type { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import type { MemberOperator } from '../../../core/world/process-deployment.ts';
@@ -35,7 +35,7 @@ export interface FaultTarget {
 
 /** Injects a fault and returns its effect. */
 export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
-  refuseForeign('linux', fault);
+  assertFaultSupported('linux', fault);
   run.diskFaults.inject(fault);
   switch (fault.kind) {
     case 'network/cut':
@@ -59,7 +59,7 @@ export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
       return performOnProcesses(run.cluster, fault);
     case 'process/lie':
     case 'process/honest':
-      if (run.lie === undefined) throw new Error(HONEST_PROGRAMS);
+      if (run.lie === undefined) throw new Error(NO_BYZANTINE_REASON);
       return run.lie(
         fault.node,
         fault.kind === 'process/lie' ? { lies: fault.lies, share: fault.share } : null,
@@ -91,7 +91,7 @@ export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
     case 'disk/heal':
       return run.disk(fault.node).heal();
     default:
-      return notCarriedOut(fault);
+      return unhandledFault(fault);
   }
 }
 

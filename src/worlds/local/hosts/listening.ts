@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { isAtWork, processStat } from '../../../core/runtime/process-stat.ts';
+import { isProcessBusy, processStat } from '../../../core/runtime/process-stat.ts';
 import { usageOf } from '../process/process-table.ts';
 
 /** Socket states in /proc/net: TCP LISTEN, and UDP without a peer. */
@@ -66,7 +66,7 @@ export class IdleDetector {
 }
 
 function isBusy(pid: number): boolean {
-  return isAtWork(processStat(pid));
+  return isProcessBusy(processStat(pid));
 }
 
 function openFilesOf(pid: number): string[] {

@@ -3,7 +3,12 @@ import { join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { CLIENTS, type Fault, type FaultKind, type Link, type NodeId } from '../../../core/faults/fault.ts';
 import { isNetworkFault, withLinks } from '../../../core/faults/other-links.ts';
-import { FIXED_MEMBERS, HONEST_PROGRAMS, isCarriedOut, NO_MAINTENANCE } from '../../../core/faults/worlds.ts';
+import {
+  checkFaultSupport,
+  FIXED_MEMBERS,
+  NO_BYZANTINE_REASON,
+  NO_MAINTENANCE,
+} from '../../../core/faults/worlds.ts';
 import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import type { CommandEnd } from '../../../core/world/command-end.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
@@ -250,11 +255,11 @@ export class LinuxProvider<ProgramSpec> implements FaultTarget {
   }
 
   can(fault: FaultKind): true | string {
-    if (fault === 'process/lie' || fault === 'process/honest') return HONEST_PROGRAMS;
+    if (fault === 'process/lie' || fault === 'process/honest') return NO_BYZANTINE_REASON;
     if (fault.startsWith('members/')) return FIXED_MEMBERS;
     if (fault.startsWith('maintenance/')) return NO_MAINTENANCE;
     if (fault.startsWith('clock/')) return this.clocks;
-    return fault.startsWith('disk/') ? diskSupport() : isCarriedOut('linux', fault);
+    return fault.startsWith('disk/') ? diskSupport() : checkFaultSupport('linux', fault);
   }
 
   async inject(fault: Fault): Promise<unknown> {

@@ -1,6 +1,6 @@
 import { closeSync, constants, openSync } from 'node:fs';
 import { execa, execaSync } from 'execa';
-import { stretched } from '../../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../../core/watchdog/deadline.ts';
 import { addressOf, clientsAddress, deviceOf, type Lease, marksOf, namespaceOf } from '../lease.ts';
 import type { Libc } from '../libc.ts';
 
@@ -38,7 +38,7 @@ export async function makeNamespaces(lease: Lease, nodes: number, libc: Libc, sp
     await execa('sh', ['-e'], {
       input: script.join('\n'),
       env: marksOf(lease),
-      timeout: stretched(SETUP_TIMEOUT_MS),
+      timeout: scaledByLoad(SETUP_TIMEOUT_MS),
     });
   } catch (error) {
     close();
@@ -55,7 +55,7 @@ export function makeNamespace(lease: Lease, number: number): void {
   execaSync('sh', ['-e'], {
     input: nodeScript(lease, number).join('\n'),
     env: marksOf(lease),
-    timeout: stretched(SETUP_TIMEOUT_MS),
+    timeout: scaledByLoad(SETUP_TIMEOUT_MS),
   });
 }
 

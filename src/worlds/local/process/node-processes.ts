@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { execa } from 'execa';
-import { stretched } from '../../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../../core/watchdog/deadline.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import { CommandProcesses, type NodeCommands } from '../../servers/command-processes.ts';
 import type { UnexpectedExit } from '../../servers/unexpected-exit.ts';
@@ -96,7 +96,7 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
         cwd: site.home,
         cleanup: false,
         reject: false,
-        timeout: stretched(COMMAND_TIMEOUT_MS),
+        timeout: scaledByLoad(COMMAND_TIMEOUT_MS),
         ...(input === undefined ? {} : { input }),
       });
     },

@@ -2,18 +2,18 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { condaCommand, debianPackages } from '../../servers/packages.ts';
-import { placeInInstallation, placeOf } from './required.ts';
+import { locateBinary, placeInInstallation } from './required.ts';
 import { findProgram } from './search-path.ts';
 
 /** Throws a `UsageError` with installation advice if any of a system's programs is missing. */
-export function refuseMissingPrograms(requires: readonly ServerBinary[] = []): void {
+export function requirePrograms(requires: readonly ServerBinary[] = []): void {
   const installation = requires[0]?.installedIn;
   // Without this check, the machine's own version would silently be tested instead.
   if (installation !== undefined && requires.every((required) => placeInInstallation(required) === null))
     throw new UsageError(
       `version: ${inQuotes(installation)} has no ${requires.map(({ binary }) => binary).join(' or ')}; name a conda prefix or the directory of an unpacked Debian package`,
     );
-  const missing = requires.filter((required) => placeOf(required) === null);
+  const missing = requires.filter((required) => locateBinary(required) === null);
   if (missing.length > 0) throw new UsageError(howToGet(missing));
 }
 

@@ -1,14 +1,14 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
-import { isOfDistribution, pathTo, SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
+import { isDistributionFile, pathTo, SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
 import { findProgram, inFolders, installedProgram, isExecutable } from './search-path.ts';
 
 /**
  * Returns the path of a required program or library. Returns null if it is missing, or if a program that must be in the
  * same directory (a companion, listed in `beside`) is missing.
  */
-export function placeOf(required: ServerBinary): string | null {
+export function locateBinary(required: ServerBinary): string | null {
   const { binary, neededBy } = required;
   const installed = placeInInstallation(required);
   if (installed !== null) return installed;
@@ -16,7 +16,7 @@ export function placeOf(required: ServerBinary): string | null {
   if (isAbsolute(binary)) {
     // If the program that needs the library does not come from the distribution, it brings its own copy.
     const dependent = neededBy === undefined ? null : programIn(required.installedIn, neededBy);
-    if (dependent !== null && !isOfDistribution(dependent)) return dependent;
+    if (dependent !== null && !isDistributionFile(dependent)) return dependent;
     return existsSync(binary) ? binary : null;
   }
   const found = findProgram(binary);
@@ -53,7 +53,7 @@ export type FindCommand = (
  */
 export function commandsWith(requires: readonly ServerBinary[] = []): FindCommand {
   const files = requires.flatMap((required) => {
-    const path = isAbsolute(required.binary) ? null : placeOf(required);
+    const path = isAbsolute(required.binary) ? null : locateBinary(required);
     return path === null ? [] : programsAt(path, required);
   });
   const fileByName = new Map(files.map((file) => [basename(file), file]));

@@ -1,20 +1,20 @@
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
-import { isOfDistribution } from '../../servers/program-folders.ts';
-import { placeOf, programIn } from './required.ts';
+import { isDistributionFile } from '../../servers/program-folders.ts';
+import { locateBinary, programIn } from './required.ts';
 
 /**
  * Returns the command that prints a program's version, or else its Debian package's version. Null if there is neither.
  */
 export function versionCommand(required: ServerBinary): readonly string[] | null {
   const { binary, version, package: name } = required;
-  const path = placeOf(required);
+  const path = locateBinary(required);
   if (path === null) return null;
   if (version !== undefined) {
     const [program, ...args] = version;
     return [program === binary ? path : (programIn(required.installedIn, program) ?? program), ...args];
   }
   // biome-ignore lint/suspicious/noTemplateCurlyInString: dpkg expands this format
-  return isOfDistribution(path) ? ['dpkg-query', '--show', '--showformat=${Version}', name] : null;
+  return isDistributionFile(path) ? ['dpkg-query', '--show', '--showformat=${Version}', name] : null;
 }
 
 /** Extracts the version from the output of a version command. Returns null if there is none. */

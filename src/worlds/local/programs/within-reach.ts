@@ -4,14 +4,14 @@ import { dirname } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { asUser, userOf } from '../users.ts';
-import { placeOf } from './required.ts';
+import { locateBinary } from './required.ts';
 
 /**
  * Throws a `UsageError` if the servers' Unix user cannot read their programs, for example in another user's home. The
  * servers would otherwise fail with an obscure error.
  */
-export function refuseOutOfReach(requires: readonly ServerBinary[] = [], user?: string): void {
-  for (const path of requires.flatMap((required) => placeOf(required) ?? [])) {
+export function requireReadablePrograms(requires: readonly ServerBinary[] = [], user?: string): void {
+  for (const path of requires.flatMap((required) => locateBinary(required) ?? [])) {
     const why = whyOutOfReach(path, user);
     if (why !== null) throw new UsageError(why);
   }

@@ -42,7 +42,7 @@ export interface Owner {
    * If a test function is running on behalf of a host, returns a predicate that checks whether the host has crashed since
    * this call.
    */
-  readonly cutOff?: (() => (() => boolean) | undefined) | undefined;
+  readonly watchHostCrash?: (() => (() => boolean) | undefined) | undefined;
   readonly alive: boolean;
   /** Whether the program has started. False while Node's library is booting. */
   readonly hasBegun: boolean;
@@ -114,8 +114,8 @@ export interface OwnerClock {
   loopTime(): number;
   /** Keeps the process busy for `duration`. */
   work(duration: Nanos): void;
-  /** Counts a log write or clock read, and returns true if it takes no virtual time (see `FREE_LOOKS`). */
-  isFreeLook(): boolean;
+  /** Counts a log write or clock read, and returns true if it takes no virtual time (see `MAX_FREE_CALLS`). */
+  isFreeCall(): boolean;
   /** The simulator time at which the process finishes its current event. */
   readonly busyUntil: Nanos;
 }

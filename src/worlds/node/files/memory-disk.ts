@@ -10,7 +10,7 @@ import { drawDurableBit } from '../../../core/faults/storage/forgiving-flip.ts';
 import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import { type Chance, streamOfChance } from '../../sim/chance.ts';
+import { type RandomSource, singleStreamSource } from '../../sim/chance.ts';
 import { type DiskSync, DiskSyncs } from '../../sim/disk-syncs.ts';
 import type { MachineDisk } from '../../sim/machine.ts';
 import { type FileTraceEvent, lossesOf, type SizedFile } from './file-trace.ts';
@@ -29,7 +29,7 @@ export interface MemoryDiskOptions {
   /** Selects the durability rules of older versions; see `Semantics.coarseDisk`. */
   readonly isCoarse?: boolean;
   /** Source of randomness for syncs. */
-  readonly chance?: Chance;
+  readonly chance?: RandomSource;
   /** Called with changes, syncs and losses, for the trace of the run. */
   readonly onEvent?: ((event: FileTraceEvent) => void) | undefined;
 }
@@ -74,7 +74,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
       isForgiving: options.isForgiving ?? false,
       observers: this.observers,
     });
-    this.pending = new DiskSyncs(options.chance ?? streamOfChance(options.random));
+    this.pending = new DiskSyncs(options.chance ?? singleStreamSource(options.random));
   }
 
   get policy(): DiskPolicy {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import module, { createRequire } from 'node:module';
 import { basename } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { shownFile } from '../../../core/text/place.ts';
+import { pathForDisplay } from '../../../core/text/place.ts';
 import { compilerOptionsOf } from './tsconfig.ts';
 
 /** `node:module` with a function that the types of Node 20 lack. */
@@ -79,7 +79,7 @@ function compile(file: string, text: string): string {
     if (transformed !== undefined) return transformed;
     const qualifier = (module as WithStripping).stripTypeScriptTypes === undefined ? '' : ' all of';
     throw new UsageError(
-      `${shownFile(file)}: Node ${process.version} can't run${qualifier} TypeScript by itself; npm install --save-dev tsx beside it`,
+      `${pathForDisplay(file)}: Node ${process.version} can't run${qualifier} TypeScript by itself; npm install --save-dev tsx beside it`,
     );
   }
   const options = {

@@ -1,6 +1,6 @@
 import { monotonicAt, wallAt } from '../../../core/faults/clock.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
-import { FREE_LOOKS } from '../../sim/free-looks.ts';
+import { MAX_FREE_CALLS } from '../../sim/free-looks.ts';
 import type { OwnerClock } from '../bindings/owner.ts';
 import type { Kernel } from '../machine/kernel.ts';
 
@@ -57,8 +57,8 @@ export class ProcessClock implements OwnerClock {
     return this.workedUntil;
   }
 
-  isFreeLook(): boolean {
-    return !this.kernel.semantics.timedLogging && ++this.reads <= FREE_LOOKS;
+  isFreeCall(): boolean {
+    return !this.kernel.semantics.timedLogging && ++this.reads <= MAX_FREE_CALLS;
   }
 
   /** Call after each event of the process. */
@@ -68,7 +68,7 @@ export class ProcessClock implements OwnerClock {
 
   private read(): Nanos {
     const { now } = this.kernel;
-    if (this.isRunning() && !this.isFreeLook()) this.workedUntil += READ_COST;
+    if (this.isRunning() && !this.isFreeCall()) this.workedUntil += READ_COST;
     this.workedUntil = Math.max(this.workedUntil, now);
     return this.workedUntil;
   }

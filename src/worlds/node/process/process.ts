@@ -56,7 +56,7 @@ export class Process implements Owner, Runner {
   alive = true;
   /** Returns the machine on whose behalf the code is running, if that is not the process's own. */
   elsewhere: (() => Kernel | undefined) | null = null;
-  cutOff: Owner['cutOff'];
+  watchHostCrash: Owner['watchHostCrash'];
   /** The function of Node's library that formats stacks. */
   private stackDescriber: Untyped;
   private readonly listener: ProcessListener;
@@ -209,7 +209,7 @@ export class Process implements Owner, Runner {
   }
 
   fail(error: unknown, isRejection = false): void {
-    if (error instanceof Ended || !this.alive || this.cutOff?.()?.()) return;
+    if (error instanceof Ended || !this.alive || this.watchHostCrash?.()?.()) return;
     const on = this.here.name;
     let uncaught = error;
     let code: number | undefined;

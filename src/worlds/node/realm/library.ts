@@ -47,11 +47,12 @@ const HTTP2_SESSION_PATCHES: Patches = [
 ];
 
 /**
- * A source fragment that resolves TypeScript imports. `LOADER_PATCHES` makes the module loaders treat TypeScript as
- * JavaScript; it is compiled when it reaches the engine. `modules/module-files.ts` adds `meantFile` and the other
- * helpers to `internalBinding('fs')`.
+ * A source fragment that maps an import specifier to the TypeScript file that it refers to. `modules/module-files.ts` adds
+ * `meantFile`, and the other helpers that these patches call, to `internalBinding('fs')`.
  */
 const RESOLVE_TYPESCRIPT = "specifier = internalBinding('fs').meantFile";
+
+/** Makes the module loaders treat TypeScript files as JavaScript. Momus compiles their source later, just before V8 receives it. */
 const LOADER_PATCHES: Readonly<Record<string, Patches>> = {
   'internal/modules/esm/get_format': [
     [
@@ -82,14 +83,13 @@ const LOADER_PATCHES: Readonly<Record<string, Patches>> = {
   ],
 };
 
-/**
- * Optional patches that speed up the loaders: work that some Node versions repeat per process is done once per thread.
- * Only Node 20 reads modules asynchronously; the patch reads them synchronously, one event loop iteration later.
- */
+/** Optional patches that speed up the loaders. A patch is skipped if this Node version lacks the text to replace. */
 const SPEEDUPS: Readonly<Record<string, Patches>> = {
+  // Finds the exports of a CommonJS module once per thread, instead of once per process.
   'internal/modules/esm/translators': [
     ["require('internal/deps/cjs-module-lexer/lexer').parse", "internalBinding('fs').exportedNames"],
   ],
+  // Node 20 reads modules asynchronously. Read them synchronously instead, one event loop iteration later.
   'internal/modules/esm/load': [
     ['await readFileAsync(url)', "(await internalBinding('fs').nextTurn(), readFileSync(url))"],
   ],
@@ -105,6 +105,7 @@ const SPEEDUPS: Readonly<Record<string, Patches>> = {
  */
 const LOADER_MODULE_ID = /^internal\/(modules|source_map)\//;
 const REQUIRES_FS = /\brequire\('fs'\)/;
+/** Replaces `require('fs')` in the loaders with the variant that `modules/module-files.ts` builds for them. */
 const LOADER_FS = "internalBinding('fs').forLoaders(require('fs'))";
 
 const PATCHES: Readonly<Record<string, Patches>> = {
@@ -116,8 +117,8 @@ const PATCHES: Readonly<Record<string, Patches>> = {
 };
 
 /**
- * A module up to this length may lack the text to replace. In newer Node versions, one of the two TLS modules is a stub
- * that only re-exports the other.
+ * A patch that does not match is an error, unless the module is a stub of at most this many characters. In newer Node
+ * versions, one of the two TLS modules is a stub that only re-exports the other.
  */
 const MAX_STUB_LENGTH = 3_000;
 

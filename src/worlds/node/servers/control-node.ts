@@ -12,7 +12,7 @@ import type { ControlCalls, Done, PlainError, SimulationCalls } from './control-
 export const CONTROL = fileURLToPath(new URL('./control-process/main.js', import.meta.url));
 
 /** The part of a simulation that the control node uses. */
-interface Surroundings {
+interface ControlContext {
   readonly now: Nanos;
   at(time: Nanos, act: () => void): Alarm;
   wakeAt(time: Nanos, wake: () => void): Alarm;
@@ -23,7 +23,7 @@ interface Surroundings {
  * process loads the module that declares the system, so that the system's functions run in virtual time.
  */
 export class ControlNode {
-  private readonly sim: Surroundings;
+  private readonly sim: ControlContext;
   private readonly portable: (text: string) => string;
   private remote: ControlCalls | null = null;
   private running!: Running;
@@ -36,7 +36,7 @@ export class ControlNode {
   });
 
   /** `portable` replaces real paths in the process's responses, because the responses enter the history. */
-  constructor(sim: Surroundings, portable: (text: string) => string) {
+  constructor(sim: ControlContext, portable: (text: string) => string) {
     this.portable = portable;
     this.sim = sim;
     // The run awaits this promise only later. Until then, a rejection must not be reported as unhandled.

@@ -1,6 +1,6 @@
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { healBy } from '../../../core/faults/healing.ts';
-import { notCarriedOut, POWERED, refuseForeign } from '../../../core/faults/worlds.ts';
+import { assertFaultSupported, POWERED, unhandledFault } from '../../../core/faults/worlds.ts';
 import { changeMembers, performOnProcesses } from '../../servers/process-faults.ts';
 import type { RemoteHosts } from '../remote-hosts.ts';
 import type { ServersRun } from '../servers-run.ts';
@@ -18,7 +18,7 @@ type DataOf = (node: NodeId) => string | undefined;
 
 /** Injects a fault into servers that Momus has started, and returns its effect. */
 export async function inject(run: ServersRun, fault: Fault): Promise<unknown> {
-  refuseForeign('running', fault);
+  assertFaultSupported('running', fault);
   run.diskFaults.inject(fault);
   switch (fault.kind) {
     case 'process/kill':
@@ -77,7 +77,7 @@ export async function injectOnHosts(hosts: RemoteHosts, fault: HostFault, dataOf
     case 'disk/heal':
       return runOn(fault.node, EMPTY_DISK);
     default:
-      return notCarriedOut(fault);
+      return unhandledFault(fault);
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Aim, FAULT_EVENTS, type FaultEvent, USUAL_WAIT } from '../../../core/faults/aim.ts';
+import { type Aim, DEFAULT_TRIGGER_WAIT, FAULT_EVENTS, type FaultEvent } from '../../../core/faults/aim.ts';
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import type { Machine } from '../machine.ts';
 import type { Simulation } from '../simulation.ts';
@@ -20,7 +20,7 @@ export function performAimed(
   on: FaultEvent,
   inject: () => unknown,
 ): Promise<unknown> {
-  const { nth = 1, within = USUAL_WAIT } = fault;
+  const { nth = 1, within = DEFAULT_TRIGGER_WAIT } = fault;
   const targets = targetsOf(fault);
   return new Promise((resolve, reject) => {
     let remaining = nth;
@@ -71,7 +71,7 @@ export function performAtSite(
       }
       sim.unsettled = true;
     };
-    const deadline = sim.at(sim.now + (fault.within ?? USUAL_WAIT), () => {
+    const deadline = sim.at(sim.now + (fault.within ?? DEFAULT_TRIGGER_WAIT), () => {
       missedSites.set(sim, (missedSites.get(sim) ?? new Set<string>()).add(site));
       stop();
       strike();

@@ -2,11 +2,11 @@ import type { Aim } from '../../../core/faults/aim.ts';
 import { resetClock, stepClock, strobeClock } from '../../../core/faults/clock.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
 import type { Fault, FaultOf, NodeId, RepairKind } from '../../../core/faults/fault.ts';
-import { faultCalled } from '../../../core/faults/kinds.ts';
+import { findFaultDeclaration } from '../../../core/faults/kinds.ts';
 import { REPAIRS } from '../../../core/faults/repair.ts';
 import { rollsBack } from '../../../core/faults/sabotage/disk-sabotage.ts';
 import { LATE_LOSS } from '../../../core/faults/storage/disk-event.ts';
-import { NO_MAINTENANCE, notCarriedOut } from '../../../core/faults/worlds.ts';
+import { NO_MAINTENANCE, unhandledFault } from '../../../core/faults/worlds.ts';
 import type { Machine } from '../machine.ts';
 import { resetConnections } from '../reset.ts';
 import type { Simulation } from '../simulation.ts';
@@ -92,7 +92,7 @@ function machineOf({ machines }: Simulation, id: NodeId): Machine {
 function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unknown {
   // A pause that was aimed before a response holds that response until the process resumes or dies.
   if (fault.kind === 'process/resume') machine.traffic.release(true);
-  else if (faultCalled(fault.kind)?.process === 'killed') machine.traffic.release(false);
+  else if (findFaultDeclaration(fault.kind)?.process === 'killed') machine.traffic.release(false);
   switch (fault.kind) {
     case 'clock/step':
       machine.clock = stepClock(machine.clock, sim.now, fault.by);
@@ -138,7 +138,7 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
       return evicted.length === 0 ? undefined : { lost: evicted, afterFailedSync: evicted };
     }
     default:
-      return notCarriedOut(fault);
+      return unhandledFault(fault);
   }
 }
 

@@ -1,11 +1,11 @@
 import type { FaultKind } from '../../../core/faults/fault.ts';
-import { HONEST_PROGRAMS } from '../../../core/faults/worlds.ts';
+import { NO_BYZANTINE_REASON } from '../../../core/faults/worlds.ts';
 import type { Machine } from '../machine.ts';
 
 /** Faults that need an optional method of `Machine`, with the explanation to give if it is absent. */
 const NEEDS = {
-  'process/lie': ['lie', HONEST_PROGRAMS],
-  'process/honest': ['lie', HONEST_PROGRAMS],
+  'process/lie': ['lie', NO_BYZANTINE_REASON],
+  'process/honest': ['lie', NO_BYZANTINE_REASON],
 } as const satisfies Partial<Record<FaultKind, readonly [method: keyof Machine, why: string]>>;
 
 type SpecialFault = keyof typeof NEEDS;

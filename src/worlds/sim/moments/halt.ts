@@ -41,7 +41,7 @@ export interface CommandAtHalt {
  * The callback of a halt. It runs in the run's thread but outside the simulation, so it may use real time and files. Virtual time is frozen until
  * its promise settles. The run then continues exactly as it would have, unless the callback changed something. An error ends the run.
  */
-export type AtHalt = (run: HaltedRun, task: unknown) => void | Promise<void>;
+export type HaltCallback = (run: HaltedRun, task: unknown) => void | Promise<void>;
 
 /** Schedules a halt in a run that has not started. A program that is blocked at that time, as by `execFileSync`, first completes its call. */
 export function haltIn(run: HaltedRun, halt: Halt | undefined): void {
@@ -49,7 +49,7 @@ export function haltIn(run: HaltedRun, halt: Halt | undefined): void {
   const { at, module, task } = halt;
   run.sim.halts.add(at, () =>
     holdTime(run, async () => {
-      const { atHalt } = (await import(module)) as { readonly atHalt: AtHalt };
+      const { atHalt } = (await import(module)) as { readonly atHalt: HaltCallback };
       await atHalt(run, task);
     }),
   );

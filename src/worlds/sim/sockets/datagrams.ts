@@ -4,7 +4,7 @@ import { type Endpoint, isBroadcast, isMulticast } from './address.ts';
 import type { Datagram, DatagramSocket } from './datagram-socket.ts';
 import type { Ports } from './ports.ts';
 import { shown } from './segment.ts';
-import { BARE, type Peer, type Wires } from './wires.ts';
+import { BARE, type PacketTransport, type Peer } from './wires.ts';
 
 /** A machine that receives datagrams. */
 export interface Receiver extends Peer {
@@ -13,7 +13,7 @@ export interface Receiver extends Peer {
 
 /** Sends a datagram to one machine, where it arrives once, twice or never. */
 export function sendDatagram(
-  wires: Wires,
+  wires: PacketTransport,
   { socket, host, source }: { socket: DatagramSocket; host: Peer; source: Endpoint },
   receiver: Receiver,
   to: Endpoint,

@@ -4,7 +4,7 @@ import type { Endpoint } from './address.ts';
 import { Flow } from './flow.ts';
 import type { Listener } from './listener.ts';
 import type { Kernel, StreamSocket } from './stream-socket.ts';
-import { BARE, type Wires } from './wires.ts';
+import { BARE, type PacketTransport } from './wires.ts';
 
 /** A SYN is retransmitted after 1 s, 2 s, 4 s and so on, and times out after 127 s (`tcp_syn_retries`). */
 const FIRST_RETRY: Nanos = SECOND;
@@ -19,7 +19,7 @@ export interface Callee extends Kernel {
 }
 
 /** Performs the TCP handshake for a socket. Its `onReady` is then called with `connected` or `broken`. */
-export function dial(wires: Wires, caller: StreamSocket, callee: Callee, retries = 0): void {
+export function dial(wires: PacketTransport, caller: StreamSocket, callee: Callee, retries = 0): void {
   const { host, local, remote } = caller;
   const retryAt = wires.now + FIRST_RETRY * 2 ** retries;
   const retry = () =>
@@ -62,7 +62,7 @@ function fail(caller: StreamSocket, error: 'ETIMEDOUT' | 'ECONNREFUSED'): void {
 }
 
 /** Connects both ends. The caller can write immediately, and the listener can accept once the final ACK arrives. */
-function connect(wires: Wires, caller: StreamSocket, callee: Callee, listener: Listener): void {
+function connect(wires: PacketTransport, caller: StreamSocket, callee: Callee, listener: Listener): void {
   if (!caller.isOpen) return;
   const accepted = callee.answer(listener, caller.remote, caller.local);
   const toServer = new Flow(wires, caller, accepted);

@@ -2,20 +2,20 @@ import { invariant } from '../../../core/faults/invariant.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../event-queue.ts';
 import { DATA, type Segment } from './segment.ts';
-import type { Wires } from './wires.ts';
+import type { PacketTransport } from './wires.ts';
 
 /** The segments in flight in one direction of a connection. They arrive in order, and simultaneous arrivals share one event. */
 export class Flight {
   /** The number of payload bytes in flight. */
   bytes = 0;
-  private readonly wires: Wires;
+  private readonly wires: PacketTransport;
   private readonly onArrival: () => void;
   private segments: Segment[] = [];
   private lastArrival: Nanos = 0;
   private alarm: Alarm | null = null;
 
   /** `onArrival` is called when a segment has arrived. It must consume segments with `next`, and then call `wait`. */
-  constructor(wires: Wires, onArrival: () => void) {
+  constructor(wires: PacketTransport, onArrival: () => void) {
     this.wires = wires;
     this.onArrival = onArrival;
   }

@@ -8,7 +8,7 @@ import { Flight } from './flight.ts';
 import { type ProbeResult, probe } from './probe.ts';
 import { RetryTimer } from './retry-timer.ts';
 import { contentOf, DATA, FIN, OPEN, RESET, type Segment, type SegmentKind } from './segment.ts';
-import { BARE, type Wires } from './wires.ts';
+import { BARE, type PacketTransport } from './wires.ts';
 
 /** The size of the send buffer, which holds bytes that are written and not yet acknowledged. */
 const SEND_BUFFER = 256 * 1024;
@@ -25,7 +25,7 @@ const ORPHAN_RETRIES = 8;
  * a writer is waiting for it, and timers run only while data is outstanding.
  */
 export class Flow {
-  private readonly wires: Wires;
+  private readonly wires: PacketTransport;
   private readonly from: End;
   private readonly to: End;
   private readonly flight: Flight;
@@ -52,7 +52,7 @@ export class Flow {
   private undelivered = 0;
   private hasDiscarded = false;
 
-  constructor(wires: Wires, from: End, to: End) {
+  constructor(wires: PacketTransport, from: End, to: End) {
     this.wires = wires;
     this.from = from;
     this.to = to;

@@ -2,7 +2,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../event-queue.ts';
 import type { NetworkError } from './errors.ts';
 import type { ProbeResult } from './probe.ts';
-import type { Wires } from './wires.ts';
+import type { PacketTransport } from './wires.ts';
 
 /** The settings of TCP keep-alive (tcp(7)). */
 export interface KeepAliveOptions {
@@ -23,14 +23,14 @@ interface KeepAliveSocket {
 
 /** TCP keep-alive, which detects that the peer of an idle connection is gone. */
 export class KeepAlive {
-  private readonly wires: Wires;
+  private readonly wires: PacketTransport;
   private readonly socket: KeepAliveSocket;
   private readonly options: KeepAliveOptions;
   private alarm: Alarm;
   private lastAck: Nanos;
   private unanswered = 0;
 
-  constructor(wires: Wires, socket: KeepAliveSocket, options: KeepAliveOptions) {
+  constructor(wires: PacketTransport, socket: KeepAliveSocket, options: KeepAliveOptions) {
     this.wires = wires;
     this.socket = socket;
     this.options = options;

@@ -5,18 +5,18 @@ import { serveNames } from '../names/name-server.ts';
 import { addressOf } from './address.ts';
 import { type Neighbours, NetworkStack } from './network-stack.ts';
 import type { StreamSocket } from './stream-socket.ts';
-import type { PacketListener, RefusalListener, Surroundings } from './surroundings.ts';
-import { Wires } from './wires.ts';
+import type { NetworkContext, PacketListener, RefusalListener } from './surroundings.ts';
+import { PacketTransport } from './wires.ts';
 
 /** The network of all simulated machines, with their names and addresses. */
 export class Lan implements Neighbours {
   readonly names: HostNames;
-  private readonly wires: Wires;
+  private readonly wires: PacketTransport;
   private readonly stacks = new Map<string, NetworkStack>();
   private readonly byName = new Map<NodeId, NetworkStack>();
 
-  constructor(surroundings: Surroundings) {
-    this.wires = new Wires(surroundings);
+  constructor(surroundings: NetworkContext) {
+    this.wires = new PacketTransport(surroundings);
     this.names = new HostNames(surroundings.random.fork('names'));
   }
 

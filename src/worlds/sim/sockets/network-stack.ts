@@ -21,7 +21,7 @@ import { Listener } from './listener.ts';
 import { type Claim, Ports } from './ports.ts';
 import { StreamSocket } from './stream-socket.ts';
 import { UnixSockets } from './unix-sockets.ts';
-import type { Peer, Wires } from './wires.ts';
+import type { PacketTransport, Peer } from './wires.ts';
 
 /** A connection to an unassigned address fails after this time, as when ARP gets no reply. */
 const ARP_TIMEOUT = 3 * SECOND;
@@ -58,13 +58,13 @@ export class NetworkStack implements Callee, Receiver {
   apart: ReadonlySet<string> = new Set();
   /** TCP ports that forward to other machines, like Docker's published ports. */
   published: ReadonlyMap<number, Endpoint> = new Map();
-  private readonly wires: Wires;
+  private readonly wires: PacketTransport;
   readonly neighbours: Neighbours;
   /** The open connections. Outgoing connections map to the claim on their local port. */
   private readonly connections = new Map<StreamSocket, Claim<Listener> | null>();
 
   constructor(
-    wires: Wires,
+    wires: PacketTransport,
     neighbours: Neighbours,
     { name, number }: Pick<Peer, 'name' | 'number'>,
     address: string,

@@ -1,6 +1,6 @@
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../event-queue.ts';
-import type { Wires } from './wires.ts';
+import type { PacketTransport } from './wires.ts';
 
 /** The initial and the maximum retransmission timeout, as in Linux. The timeout doubles with each retransmission. */
 const MIN_TIMEOUT: Nanos = 200 * MILLISECOND;
@@ -12,11 +12,11 @@ export class RetryTimer {
   tries = 0;
   /** The time at which the timer was first armed for the oldest unacknowledged segment. */
   since: Nanos = 0;
-  private readonly wires: Wires;
+  private readonly wires: PacketTransport;
   private readonly onTimeout: () => void;
   private alarm: Alarm | null = null;
 
-  constructor(wires: Wires, onTimeout: () => void) {
+  constructor(wires: PacketTransport, onTimeout: () => void) {
     this.wires = wires;
     this.onTimeout = onTimeout;
   }

@@ -9,7 +9,7 @@ import { type Flow, RECEIVE_BUFFER } from './flow.ts';
 import { KeepAlive, type KeepAliveOptions } from './keep-alive.ts';
 import type { ProbeResult } from './probe.ts';
 import { DATA, FIN, OPEN, type SegmentKind } from './segment.ts';
-import type { Peer, Wires } from './wires.ts';
+import type { PacketTransport, Peer } from './wires.ts';
 
 /**
  * The edge-triggered notifications that a socket's owner receives. After `readable`, the owner can read data, EOF or an error until
@@ -37,7 +37,7 @@ export class StreamSocket implements End {
   orphan = false;
   lastReceived: Nanos = 0;
   userTimeout: Nanos = 0;
-  private readonly wires: Wires;
+  private readonly wires: PacketTransport;
   private outgoing: Flow | null = null;
   private incoming: Flow | null = null;
   private readonly received = new ByteQueue();
@@ -61,7 +61,7 @@ export class StreamSocket implements End {
 
   /** A server-side socket has `enqueue`, which adds it to the accept queue after the handshake and returns false if that queue is full. */
   constructor(
-    wires: Wires,
+    wires: PacketTransport,
     host: Kernel,
     local: Endpoint,
     remote: Endpoint,

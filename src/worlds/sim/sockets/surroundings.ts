@@ -5,7 +5,7 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import type { Alarm } from '../event-queue.ts';
 
 /** The part of a simulation that the network uses. */
-export interface Surroundings {
+export interface NetworkContext {
   /** True time. */
   readonly now: Nanos;
   readonly random: RandomStream;

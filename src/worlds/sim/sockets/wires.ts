@@ -3,7 +3,7 @@ import { LOST } from '../../../core/faults/link.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { SteadyChance } from '../chance.ts';
 import type { Alarm } from '../event-queue.ts';
-import type { Links, PacketListener, RefusalListener, Surroundings } from './surroundings.ts';
+import type { Links, NetworkContext, PacketListener, RefusalListener } from './surroundings.ts';
 
 /** The sender or receiver of a packet. */
 export interface Peer {
@@ -38,17 +38,17 @@ const MAX_BURST = 65_160;
 const MAX_GAP = 100_000;
 
 /** Transports packets between machines over the simulator's links, and within a machine over loopback. */
-export class Wires {
+export class PacketTransport {
   /** Receives all packets if the run is traced. */
   listener: PacketListener | null = null;
   onRefused: RefusalListener = () => {};
-  private readonly surroundings: Surroundings;
+  private readonly surroundings: NetworkContext;
   private readonly links: Links;
   private readonly chance: SteadyChance;
   /** The arrival time of each machine's last loopback datagram, by machine index. */
   private readonly lastLoopbackArrival = new Map<number, Nanos>();
 
-  constructor(surroundings: Surroundings) {
+  constructor(surroundings: NetworkContext) {
     this.surroundings = surroundings;
     this.links = surroundings.network;
     this.chance = new SteadyChance(surroundings.random.fork('sockets'), 64);

@@ -5,7 +5,7 @@ import type { FollowedValue } from '../../../core/world/data-trail.ts';
 import type { Endpoint } from '../../../core/world/happening.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Machine } from '../machine.ts';
-import type { AtHalt } from '../moments/halt.ts';
+import type { HaltCallback } from '../moments/halt.ts';
 import type { Simulation } from '../simulation.ts';
 import { FileCopies } from './file-copies.ts';
 import { ValuePattern } from './value-pattern.ts';
@@ -20,7 +20,7 @@ const CONTEXT_BYTES = 6;
 const MAX_COPIES = 20_000;
 
 /** Starts following a value, from a halt at the beginning of a run. The follower only observes, so the run does not change. */
-export const atHalt: AtHalt = ({ sim }, task) => {
+export const atHalt: HaltCallback = ({ sim }, task) => {
   const follower = new DataFollower(sim, task as FollowedValue);
   sim.tracer!.onPayload = (...message) => follower.message(...message);
   sim.machines.watch((machine) => follower.watch(machine));

@@ -1,12 +1,12 @@
 import type { Fault } from '../../../core/faults/fault.ts';
 import { healBy } from '../../../core/faults/healing.ts';
-import { refuseForeign } from '../../../core/faults/worlds.ts';
+import { assertFaultSupported } from '../../../core/faults/worlds.ts';
 import { performOnProcesses } from '../../servers/process-faults.ts';
 import type { StdioRun } from '../run.ts';
 
 /** Injects a fault and returns its effect. */
 export async function inject(run: StdioRun, fault: Fault): Promise<unknown> {
-  refuseForeign('stdio', fault);
+  assertFaultSupported('stdio', fault);
   switch (fault.kind) {
     case 'process/kill': {
       const effect = await performOnProcesses(run.cluster, fault);

@@ -2,7 +2,7 @@ import { accessSync, closeSync, constants, openSync, readSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
-import { shownFile } from '../../../core/text/place.ts';
+import { pathForDisplay } from '../../../core/text/place.ts';
 
 /** The shebang line that a script needs, by file extension. */
 const SHEBANGS: Readonly<Record<string, string>> = {
@@ -18,7 +18,7 @@ const SHEBANGS: Readonly<Record<string, string>> = {
 export function programAt(path: string): string {
   if (path === '') throw new UsageError('maelstrom: specify the executable of a node: --param bin=./my-node');
   const file = resolve(path);
-  const displayPath = shownFile(file);
+  const displayPath = pathForDisplay(file);
   const stats = statsAt(file);
   if (stats === undefined) throw new UsageError(`maelstrom: bin: no such file: ${displayPath}`);
   if (!stats.isFile())

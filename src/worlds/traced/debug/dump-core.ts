@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import type { Region } from '../../../core/runtime/regions.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { isInRunFolder } from '../run-folder.ts';
-import { SHARED_AT } from '../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../trace/shared-place.ts';
 import { AddressSpace, PAGE_BYTES } from './address-space.ts';
 import { type Segment, writeCoreFile } from './core-file.ts';
 import { encodeNotes, words } from './core-notes.ts';
@@ -14,7 +14,7 @@ import { shownRegisters } from './shown-registers.ts';
 const MAX_REGION_BYTES = 2 ** 36;
 
 /** The address of a segment that exists only in the core file, and holds the real paths of libraries. */
-const NAMES_AT = SHARED_AT - 2 ** 24;
+const NAMES_AT = SHARED_PAGE_ADDRESS - 2 ** 24;
 
 /**
  * Writes a core file of a thread's process, without changing the process. Returns the path of the executable to open it with.

@@ -3,7 +3,7 @@ import { regionAt } from '../../../core/runtime/regions.ts';
 import { STUB_AREA_BYTES } from '../processors/processor.ts';
 import { Registers } from '../processors/registers.ts';
 import { RIP, RSP } from '../processors/x86-64/layout.ts';
-import { SHARED_AT } from '../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../trace/shared-place.ts';
 import type { Tracee } from '../trace/tracee.ts';
 import type { AddressSpace } from './address-space.ts';
 
@@ -41,7 +41,7 @@ export function shownRegisters(tracee: Tracee, memory: AddressSpace, regions: re
     if (code.length < 8) break;
     const instruction = EPILOGUE.find(([begin]) => code.toString('hex').startsWith(begin));
     if (instruction !== undefined) [counter, stack] = [counter + instruction[1], stack + instruction[2]];
-    else if (code[0] === RET && region.start === SHARED_AT)
+    else if (code[0] === RET && region.start === SHARED_PAGE_ADDRESS)
       [counter, stack] = [memory.word(stack), stack + 8];
     else if (code[0] === JMP_8) counter += 2 + code.readInt8(1);
     else if (code[0] === JMP_32) counter += 5 + code.readInt32LE(1);
@@ -53,6 +53,7 @@ export function shownRegisters(tracee: Tracee, memory: AddressSpace, regions: re
 /** Whether a region holds stubs of the fast path. The kernel merges adjacent stub areas, so the size may be a multiple of one area. */
 export function isStub({ start, end, permissions, name }: Region): boolean {
   return (
-    start === SHARED_AT || (name === '' && permissions === 'r-xp' && (end - start) % STUB_AREA_BYTES === 0)
+    start === SHARED_PAGE_ADDRESS ||
+    (name === '' && permissions === 'r-xp' && (end - start) % STUB_AREA_BYTES === 0)
   );
 }

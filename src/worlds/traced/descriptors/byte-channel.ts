@@ -1,7 +1,7 @@
 import { ByteQueue } from '../../sim/sockets/byte-queue.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import { Description, POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
-import { Passage } from './passage.ts';
+import { DescriptorQueue } from './passage.ts';
 
 /** The default capacity of a pipe, and the largest atomic write (pipe(7)). */
 const DEFAULT_CAPACITY = 65_536;
@@ -18,7 +18,7 @@ export interface ChannelOptions {
 /** A one-way buffer within a machine: a pipe, or one direction of a socket pair. */
 export class ByteChannel {
   readonly bytes = new ByteQueue();
-  readonly passage = new Passage();
+  readonly passage = new DescriptorQueue();
   /** The lengths of the queued messages, or null for a byte stream. */
   private readonly lengths: number[] | null;
   readers: number;

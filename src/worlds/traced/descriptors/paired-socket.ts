@@ -2,7 +2,7 @@ import { ERRNO } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
 import { ByteChannel, ChannelEnd } from './byte-channel.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
-import type { Passage } from './passage.ts';
+import type { DescriptorQueue } from './passage.ts';
 import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, writeSocketAddress } from './socket-address.ts';
 
@@ -22,7 +22,7 @@ export class PairedSocket extends ChannelEnd implements Socket {
   readonly local = UNNAMED_ADDRESS;
   readonly remote = UNNAMED_ADDRESS;
   readonly lastFrom = null;
-  readonly passages: { readonly there: Passage; readonly back: Passage };
+  readonly passages: { readonly there: DescriptorQueue; readonly back: DescriptorQueue };
   /** The process that created the pair. */
   readonly peer: Identity;
   /** Whether shutdown(2) has closed the reading direction. */

@@ -9,7 +9,7 @@ interface Attachment {
 }
 
 /** The descriptors in flight in one direction of a Unix socket connection (SCM_RIGHTS in unix(7)). */
-export class Passage {
+export class DescriptorQueue {
   /** The process that created the sending end. */
   owner: Identity | null = null;
   /** Total bytes sent and received. */

@@ -1,6 +1,6 @@
 import type { Identity } from '../kernel/users/credentials.ts';
 import type { Description } from './description.ts';
-import type { Passage } from './passage.ts';
+import type { DescriptorQueue } from './passage.ts';
 import type { SocketAddress } from './socket-address.ts';
 
 // Directions of shutdown(2).
@@ -32,7 +32,7 @@ export interface Socket extends Description {
   /** `how` is `SHUT_RD`, `SHUT_WR` or SHUT_RDWR. */
   shutdown(how: number): number;
   /** Descriptors in flight: outgoing (`there`) and incoming (`back`). Absent or null if the socket cannot pass descriptors. */
-  readonly passages?: { readonly there: Passage; readonly back: Passage } | null;
+  readonly passages?: { readonly there: DescriptorQueue; readonly back: DescriptorQueue } | null;
   /** The process at the other end of a Unix socket (SO_PEERCRED), if known. */
   readonly peer?: Identity | null;
   /** The sender of the last message, for sockets on which it can differ from `peer`. */

@@ -7,20 +7,20 @@ import type { Readiness, StreamSocket } from '../../sim/sockets/stream-socket.ts
 import { ERRNO, errnoOf } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
 import { Description, POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
-import { Passage } from './passage.ts';
+import { DescriptorQueue } from './passage.ts';
 import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, anyAddress, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 
 const NO_BYTES = new Uint8Array(0);
 
 /** The descriptors in flight on Unix sockets. The key is the object for one direction of a connection, which both ends share. */
-const PASSAGES = new WeakMap<object, Passage>();
+const PASSAGES = new WeakMap<object, DescriptorQueue>();
 
 /** Maps a listener to its socket, so that a connecting socket can find the server's name and owner. */
 const LISTENERS = new WeakMap<Listener, StreamDescription>();
 
-function passageOf(direction: object): Passage {
-  const passage = PASSAGES.get(direction) ?? new Passage();
+function passageOf(direction: object): DescriptorQueue {
+  const passage = PASSAGES.get(direction) ?? new DescriptorQueue();
   PASSAGES.set(direction, passage);
   return passage;
 }
@@ -159,7 +159,7 @@ export class StreamDescription extends Description implements Socket {
     return error;
   }
 
-  get passages(): { readonly there: Passage; readonly back: Passage } | null {
+  get passages(): { readonly there: DescriptorQueue; readonly back: DescriptorQueue } | null {
     if (this.family !== AF_UNIX || this.socket === null) return null;
     const [there, back] = this.socket.directions;
     return there === null || back === null ? null : { there: passageOf(there), back: passageOf(back) };

@@ -1,4 +1,4 @@
-import { FIRST_DESCRIPTORS } from '../trace/plain-calls.ts';
+import { BITMAP_DESCRIPTORS } from '../trace/plain-calls.ts';
 import type { Description } from './description.ts';
 
 interface Entry {
@@ -9,8 +9,8 @@ interface Entry {
 /** The emulated descriptors of a process. Each has a placeholder in the real kernel that reserves its number. */
 export class DescriptorTable {
   private readonly entries = new Map<number, Entry>();
-  /** A bitmap of the emulated descriptors below `FIRST_DESCRIPTORS`, for the fast path. */
-  readonly first = new Int32Array(FIRST_DESCRIPTORS / 32);
+  /** A bitmap of the emulated descriptors below `BITMAP_DESCRIPTORS`, for the fast path. */
+  readonly first = new Int32Array(BITMAP_DESCRIPTORS / 32);
 
   /** Generation counter; invalidates cached descriptions. */
   generation = 0;
@@ -29,7 +29,7 @@ export class DescriptorTable {
     this.close(fd);
     this.entries.set(fd, { description, closesOnExec });
     this.generation++;
-    if (fd < FIRST_DESCRIPTORS) this.first[fd >> 5]! |= 1 << (fd & 31);
+    if (fd < BITMAP_DESCRIPTORS) this.first[fd >> 5]! |= 1 << (fd & 31);
   }
 
   close(fd: number): void {
@@ -37,7 +37,7 @@ export class DescriptorTable {
     if (entry === undefined) return;
     this.entries.delete(fd);
     this.generation++;
-    if (fd < FIRST_DESCRIPTORS) this.first[fd >> 5]! &= ~(1 << (fd & 31));
+    if (fd < BITMAP_DESCRIPTORS) this.first[fd >> 5]! &= ~(1 << (fd & 31));
     entry.description.release();
   }
 

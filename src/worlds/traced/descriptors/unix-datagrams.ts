@@ -2,7 +2,7 @@ import { ERRNO } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
 import { Description, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
 import type { Mailboxes } from './mailboxes.ts';
-import { Passage } from './passage.ts';
+import { DescriptorQueue } from './passage.ts';
 import { SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, AF_UNSPEC, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 
@@ -22,7 +22,7 @@ interface Message {
 /** A Unix datagram socket (unix(7)), as used by loggers and service managers. Delivery is immediate and reliable. */
 export class UnixDatagrams extends Description implements Socket {
   readonly family = AF_UNIX;
-  readonly passages = { there: new Passage(), back: new Passage() };
+  readonly passages = { there: new DescriptorQueue(), back: new DescriptorQueue() };
   readonly peer: Identity;
   lastFrom: Buffer | null = null;
   sender: Identity | null = null;

@@ -10,7 +10,7 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import { uuidOf } from '../../../core/world/uuid.ts';
 import { diagnosisLine } from '../../servers/unsupported-features.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
-import { FREE_LOOKS } from '../../sim/free-looks.ts';
+import { MAX_FREE_CALLS } from '../../sim/free-looks.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { Traffic } from '../../sim/traffic.ts';
@@ -287,7 +287,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   }
 
   showClock(): Nanos {
-    this.page.freeClockReads = this.sim.semantics.timedLogging ? 0 : FREE_LOOKS;
+    this.page.freeClockReads = this.sim.semantics.timedLogging ? 0 : MAX_FREE_CALLS;
     return this.clocks.show(this.now);
   }
 

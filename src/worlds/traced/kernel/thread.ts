@@ -2,14 +2,14 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import { invariant } from '../../../core/faults/invariant.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
-import { FREE_LOOKS } from '../../sim/free-looks.ts';
+import { MAX_FREE_CALLS } from '../../sim/free-looks.ts';
 import { Registers } from '../processors/registers.ts';
 import { answerInstruction, skipPause } from '../trace/answer-instruction.ts';
 import { CALL, CALL_NAMES } from '../trace/calls.ts';
 import { equip } from '../trace/launch.ts';
 import { signalThread } from '../trace/libc.ts';
 import { blockedBy, changeMask } from '../trace/signal-mask.ts';
-import { FEW_STEPS, followLoop, ROUNDS, stepsAfter } from '../trace/spin-loop.ts';
+import { followLoop, QUICK_STEP_LIMIT, ROUNDS, stepLimitAfter } from '../trace/spin-loop.ts';
 import { endStepping, step } from '../trace/stepping.ts';
 import { SIGXCPU, type Stop } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
@@ -55,7 +55,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** The start and the maximum length of the current preemption. */
   private preemption: { readonly since: Nanos; readonly maxLength: Nanos } = { since: 0, maxLength: 0 };
   private readonly busy = new BusyTime();
-  /** Consecutive free calls, such as logging (see `FREE_LOOKS`). */
+  /** Consecutive free calls, such as logging (see `MAX_FREE_CALLS`). */
   private freeCalls = 0;
 
   /** Schedules the start of a new thread. */
@@ -167,7 +167,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.process.machine.runState.countCall(this.process);
     this.wasExecuted = false;
     this.call = this.callInRegisters;
-    const outcome = this.freeCalls < FREE_LOOKS ? this.process.machine.answerFreeCall(this) : null;
+    const outcome = this.freeCalls < MAX_FREE_CALLS ? this.process.machine.answerFreeCall(this) : null;
     this.freeCalls = outcome === null ? 0 : this.freeCalls + 1;
     if (outcome === null) return false;
     this.answer(outcome);
@@ -237,7 +237,7 @@ export class LinuxThread extends WaitingThread implements Thread {
         continue;
       }
       if (stop === 'stop') {
-        const found = this.parkIfSpinning(began, stepsAfter(tracee.ticks));
+        const found = this.parkIfSpinning(began, stepLimitAfter(tracee.ticks));
         if (found === 'waits') return;
         stop = found === 'computes' ? tracee.run() : found;
         continue;
@@ -247,7 +247,7 @@ export class LinuxThread extends WaitingThread implements Thread {
         // SIGXCPU counts the whole process's CPU time, so the first signal may hit a thread that has only just resumed.
         const found = this.parkIfSpinning(
           began,
-          watch === undefined && this.cpuPreemptions === 0 ? FEW_STEPS : undefined,
+          watch === undefined && this.cpuPreemptions === 0 ? QUICK_STEP_LIMIT : undefined,
         );
         if (found === 'waits') return;
         if (found !== 'computes') {

@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, ftruncateSync, readSync, writeSync } from 'node:fs';
-import { openAnyway } from '../../local/disk/open-anyway.ts';
+import { openIgnoringPermissions } from '../../local/disk/open-anyway.ts';
 import { checkedCall, systemCall } from '../trace/system-calls.ts';
 
 const SEEK_DATA = 3;
@@ -23,7 +23,7 @@ export class SavedContent {
   private readonly chunks: Chunk[] = [];
 
   constructor(path: string) {
-    const fd = openAnyway(path, 'r');
+    const fd = openIgnoringPermissions(path, 'r');
     try {
       this.size = fstatSync(fd).size;
       for (const { at, bytes } of chunksOf(fd)) {
@@ -38,7 +38,7 @@ export class SavedContent {
   /** Rewrites the file in place if its content differs. Timestamps are not used, because writes through mmap do not always change them. */
   restore(path: string): void {
     if (this.matches(path)) return;
-    const fd = openAnyway(path, 'r+');
+    const fd = openIgnoringPermissions(path, 'r+');
     try {
       // Punch a hole instead of truncating to zero, which would also discard the private pages of processes that map the file.
       ftruncateSync(fd, this.size);
@@ -51,7 +51,7 @@ export class SavedContent {
   }
 
   private matches(path: string): boolean {
-    const fd = openAnyway(path, 'r');
+    const fd = openIgnoringPermissions(path, 'r');
     try {
       if (fstatSync(fd).size !== this.size) return false;
       let count = 0;

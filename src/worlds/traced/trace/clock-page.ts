@@ -2,7 +2,13 @@ import { parseVdso } from '../../local/clock/vdso.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { mapFile } from './libc.ts';
 import { PlainCalls } from './plain-calls.ts';
-import { type ClockRules, FREE_READS_AT, READS_PER_YIELD, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
+import {
+  type ClockRules,
+  FREE_READS_OFFSET,
+  READS_PER_YIELD,
+  SHARED_BYTES,
+  SHARED_PAGE_ADDRESS,
+} from './shared-place.ts';
 import { StatCache } from './stat-cache.ts';
 import { SyscallFastPath } from './syscall-fast-path.ts';
 
@@ -51,7 +57,7 @@ export class SharedPage {
     this.path = path;
     this.mapped = mapFile(path, SHARED_BYTES);
     this.halves = new Uint32Array(this.mapped.bytes, 0, 4);
-    this.freeReads = new Int32Array(this.mapped.bytes, FREE_READS_AT, 2);
+    this.freeReads = new Int32Array(this.mapped.bytes, FREE_READS_OFFSET, 2);
     this.fastPath = new SyscallFastPath(this.mapped.bytes);
     this.statCache = new StatCache(this.mapped.bytes);
     const { instructions } = PROCESSOR;
@@ -93,13 +99,13 @@ export class SharedPage {
   putString(text: string, slot = 0): number {
     const at = slot * 8192;
     this.scratch[at + this.scratch.write(text, at, 8191)] = 0;
-    return SHARED_AT + SCRATCH_AT + at;
+    return SHARED_PAGE_ADDRESS + SCRATCH_AT + at;
   }
 
   /** Stores bytes for the real kernel to read or modify, and returns their address in the tracee. */
   put(bytes: Uint8Array): number {
     this.scratch.set(bytes);
-    return SHARED_AT + SCRATCH_AT;
+    return SHARED_PAGE_ADDRESS + SCRATCH_AT;
   }
 
   /** Reads back the bytes at the address that `put` returned. */

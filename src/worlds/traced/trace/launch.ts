@@ -10,7 +10,7 @@ import { installFastPath, type MapCode } from './fast-path-code.ts';
 import { callFilter, type OptionalStops } from './filter.ts';
 import { codeMappingsOf, replaceInstructions, type SpinLoopPauses } from './instructions.ts';
 import { ignoreStops, limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
-import { type ClockRules, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
+import { type ClockRules, SHARED_BYTES, SHARED_PAGE_ADDRESS } from './shared-place.ts';
 import { Tracee } from './tracee.ts';
 
 export interface Command {
@@ -252,10 +252,11 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   const SHARED_FIXED = 0x11;
   // The page must be executable if the fast path for files runs its stub there (`plain-calls.ts`).
   const access = coversFiles ? 7 : 3;
-  const at = tracee.inject(gadget, CALL.mmap, SHARED_AT, SHARED_BYTES, access, SHARED_FIXED, fd, 0);
+  const at = tracee.inject(gadget, CALL.mmap, SHARED_PAGE_ADDRESS, SHARED_BYTES, access, SHARED_FIXED, fd, 0);
   tracee.inject(gadget, CALL.close, fd);
   writeMemory(pid, path, before);
-  if (at !== SHARED_AT) throw new Error(`cannot map the clock page into the new process: ${fd}, ${at}`);
+  if (at !== SHARED_PAGE_ADDRESS)
+    throw new Error(`cannot map the clock page into the new process: ${fd}, ${at}`);
   return { instructions: new Map(replaced.flatMap((byAddress) => [...byAddress])), hasFastPath };
 }
 

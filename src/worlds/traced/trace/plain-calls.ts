@@ -1,14 +1,14 @@
-import { SHARED_AT } from './shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from './shared-place.ts';
 
 /** The offset of the `PlainCalls` area in the shared page, and the offsets of its fields. */
-export const PLAIN_AT = 1_024;
-export const PLAIN_PARTS = { times: 0, address: 8, code: 16, simulated: 32 };
+export const PLAIN_CALLS_OFFSET = 1_024;
+export const PLAIN_CALLS_FIELDS = { times: 0, address: 8, code: 16, simulated: 32 };
 
 /** The address of the system call stub in the tracee. */
-export const PLAIN_CODE_AT = SHARED_AT + PLAIN_AT + PLAIN_PARTS.code;
+export const PLAIN_CODE_AT = SHARED_PAGE_ADDRESS + PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.code;
 
 /** The number of descriptors that the bitmap covers. Databases use hundreds. */
-export const FIRST_DESCRIPTORS = 1_024;
+export const BITMAP_DESCRIPTORS = 1_024;
 
 /** The program must stop after this many calls, because it may be waiting for another process to write to a file. */
 const MAX_CALLS = 256;
@@ -23,10 +23,18 @@ export class PlainCalls {
   private readonly simulated: Int32Array;
 
   constructor(shared: ArrayBuffer, code: Uint8Array) {
-    this.times = new Int32Array(shared, PLAIN_AT + PLAIN_PARTS.times, 1);
-    this.simulated = new Int32Array(shared, PLAIN_AT + PLAIN_PARTS.simulated, FIRST_DESCRIPTORS / 32);
-    new DataView(shared).setBigUint64(PLAIN_AT + PLAIN_PARTS.address, BigInt(PLAIN_CODE_AT), true);
-    new Uint8Array(shared, PLAIN_AT + PLAIN_PARTS.code).set(code);
+    this.times = new Int32Array(shared, PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.times, 1);
+    this.simulated = new Int32Array(
+      shared,
+      PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.simulated,
+      BITMAP_DESCRIPTORS / 32,
+    );
+    new DataView(shared).setBigUint64(
+      PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.address,
+      BigInt(PLAIN_CODE_AT),
+      true,
+    );
+    new Uint8Array(shared, PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.code).set(code);
   }
 
   /**

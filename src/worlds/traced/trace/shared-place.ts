@@ -2,14 +2,14 @@
  * The address of the shared page in every program, far from Linux's own mappings. Its first word is the monotonic time, which clock
  * reads advance.
  */
-export const SHARED_AT = 0x6fff_0000_0000;
+export const SHARED_PAGE_ADDRESS = 0x6fff_0000_0000;
 export const SHARED_BYTES = 1 << 16;
 
 /** Offset of the difference between the wall clock and the monotonic clock, ns. */
 export const AHEAD_AT = 8;
 
 /** Offset of the number of remaining free clock reads, which take no virtual time. */
-export const FREE_READS_AT = 2048;
+export const FREE_READS_OFFSET = 2048;
 
 /** How the vDSO treats a thread that reads a clock repeatedly. */
 export interface ClockRules {

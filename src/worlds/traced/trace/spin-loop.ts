@@ -8,15 +8,18 @@ const { instructions, registers } = PROCESSOR;
 /** The maximum number of single steps in the search for a repeated register state. */
 const MAX_STEPS = 4_096;
 
-/** A step limit that is enough for the usual spin loops. Each step costs a ptrace stop, and most examined threads do not spin. */
-export const FEW_STEPS = 128;
+/** A low step limit, which suffices for typical spin loops. Each step costs a ptrace stop, and most examined threads do not spin. */
+export const QUICK_STEP_LIMIT = 128;
 
 /** The step limit for a thread that has run for this many CPU ticks. It grows slowly, so that a computing thread is barely slowed down. */
-export function stepsAfter(ticks: number): number {
-  return Math.min(MAX_STEPS, (1 + ticks) * 2 * FEW_STEPS);
+export function stepLimitAfter(ticks: number): number {
+  return Math.min(MAX_STEPS, (1 + ticks) * 2 * QUICK_STEP_LIMIT);
 }
 
-/** A loop counts as spinning after this many iterations with identical registers. By then, a counter in memory would have changed the flags. */
+/**
+ * A loop counts as spinning after this many iterations with identical registers. One iteration is not enough: a loop that increments a
+ * variable in memory may change only the CPU's status flags (such as parity), and not in every iteration.
+ */
 export const ROUNDS = 8;
 
 /** A loop that repeats without progress until another thread changes the memory that it reads. */
@@ -32,7 +35,7 @@ export interface SpinLoop {
 export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Stop | null {
   let reference = registersOf(tracee);
   let length = 0;
-  // Cycle detection (Brent 1980): take a new reference state after each power of two of steps.
+  // Cycle detection (Brent 1980): take a new reference state at steps 1, 2, 4, 8 and so on.
   for (let steps = 1, referenceStep = 0; length === 0; steps++) {
     const stop = step(tracee, 1);
     if (stop !== null) return stop;
@@ -68,6 +71,7 @@ export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Sto
     const stop = step(tracee, 1);
     if (stop !== null) return stop;
   }
+  // The program counter was read after the pause instruction had run.
   return { pause: pause === null ? null : pause.get(registers.counter) - instructions.pause.length };
 }
 

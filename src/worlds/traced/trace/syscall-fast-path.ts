@@ -1,5 +1,5 @@
 /** The offset of the fast path's control words in the shared page (`fast-path-code.ts`), and the index of each word. */
-export const FAST_PATH_AT = 16;
+export const FAST_PATH_OFFSET = 16;
 export const WORDS = {
   idleRead: 0,
   idlePoll: 1,
@@ -52,7 +52,7 @@ export class SyscallFastPath {
   private readonly outgoing: Buffer;
 
   constructor(shared: ArrayBuffer) {
-    this.words = new Int32Array(shared, FAST_PATH_AT, WORDS.writable + WRITABLE);
+    this.words = new Int32Array(shared, FAST_PATH_OFFSET, WORDS.writable + WRITABLE);
     this.incoming = new Uint8Array(shared, INCOMING_AT, MAX_INCOMING);
     this.outgoing = Buffer.from(shared, OUTGOING_AT, OUTGOING_BYTES);
   }

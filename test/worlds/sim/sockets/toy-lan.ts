@@ -1,7 +1,7 @@
 import type { Fault } from '../../../../src/core/faults/fault.ts';
 import type { Nanos } from '../../../../src/core/world/nanos.ts';
 import { randomOf } from '../../../../src/core/world/random.ts';
-import { streamOfChance } from '../../../../src/worlds/sim/chance.ts';
+import { singleStreamSource } from '../../../../src/worlds/sim/chance.ts';
 import type { Alarm } from '../../../../src/worlds/sim/event-queue.ts';
 import { EventQueue } from '../../../../src/worlds/sim/event-queue.ts';
 import { Network } from '../../../../src/worlds/sim/network.ts';
@@ -23,7 +23,7 @@ export class ToyLan {
 
   constructor(seed: string | number = 1) {
     this.random = randomOf(seed);
-    this.network = new Network(['a', 'b', 'c'], streamOfChance(this.random.fork('network')));
+    this.network = new Network(['a', 'b', 'c'], singleStreamSource(this.random.fork('network')));
     this.lan = new Lan(this);
     [this.a, this.b, this.c] = ['a', 'b', 'c'].map((name, i) => this.lan.join(name, i)) as [
       NetworkStack,

@@ -1,4 +1,4 @@
-import { stretched } from '../../../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../../../core/watchdog/deadline.ts';
 import { containerd, hasContainerd } from './containerd.ts';
 import { dockerLike } from './docker.ts';
 import { type Engine, type EngineError, runClient } from './engine.ts';
@@ -49,7 +49,7 @@ export async function findEngine(): Promise<Engine | string> {
   for (const { client, versionArgs, version, open } of ENGINE_KINDS) {
     if (client === 'ctr' && !hasContainerd()) continue;
     try {
-      const text = await runClient(client, versionArgs, { timeout: stretched(VERSION_TIMEOUT_MS) });
+      const text = await runClient(client, versionArgs, { timeout: scaledByLoad(VERSION_TIMEOUT_MS) });
       const [found] = version.exec(text) ?? [];
       if (found !== undefined) return open(found);
       reasons.push(`${client}: no answer`);

@@ -6,8 +6,8 @@ import { own } from '../../../../core/world/own.ts';
 import type { NodeSite } from '../../../../core/world/process-deployment.ts';
 import type { HostProgram } from '../../../local/hosts/program.ts';
 import { howToGet } from '../../../local/programs/missing.ts';
-import { placeOf } from '../../../local/programs/required.ts';
-import { refuseOutOfReach } from '../../../local/programs/within-reach.ts';
+import { locateBinary } from '../../../local/programs/required.ts';
+import { requireReadablePrograms } from '../../../local/programs/within-reach.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
 import { SERVERS, type ServerRecipe } from '../../installed-programs/servers.ts';
 import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
@@ -43,9 +43,9 @@ function resolveProgram(requested: ProgramToStart, started: StartedPrograms): Ho
 
 function serverProgram(recipe: ServerRecipe, { file, args, env }: ProgramToStart): HostProgram {
   const { program, user, ready, files = {} } = recipe;
-  const binary = placeOf(program);
+  const binary = locateBinary(program);
   if (binary === null) throw new UsageError(howToGet([program]));
-  if (user !== undefined) refuseOutOfReach([program], user);
+  if (user !== undefined) requireReadablePrograms([program], user);
   const directoriesOf = ({ data, home }: NodeSite) => ({ data, home, sockets: home });
   return {
     name: file,

@@ -6,7 +6,7 @@ import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
 import type { ProgramEnd } from '../../../traced/readiness-watch.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';
-import type { Surroundings } from '../launcher.ts';
+import type { ContainerContext } from '../launcher.ts';
 import { programInRoot } from '../traced/program-in-root.ts';
 import type { RunCommand } from './health-check.ts';
 import { readinessOf } from './readiness.ts';
@@ -22,7 +22,7 @@ const STABLE_AFTER: Nanos = 10 * SECOND;
 export interface ServiceContainer {
   readonly machine: VirtualKernel;
   readonly root: MachineRoot;
-  readonly surroundings: Surroundings;
+  readonly surroundings: ContainerContext;
   readonly semantics: Semantics;
 }
 

@@ -4,7 +4,7 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import { StartError } from '../../../../core/errors/start-error.ts';
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { Recording } from '../../../../core/function-test/run/recording.ts';
-import { shownFile } from '../../../../core/text/place.ts';
+import { pathForDisplay } from '../../../../core/text/place.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import { sharedVolumes } from '../../../compose/host/storage.ts';
 import { type Stack, startInOrder, withNotes } from '../../../compose/stack.ts';
@@ -140,7 +140,7 @@ export async function startServices(
 }
 
 function imageOf({ container: { service } }: PlannedService): string {
-  return service.image ?? `built from ${shownFile(service.build!.context)}`;
+  return service.image ?? `built from ${pathForDisplay(service.build!.context)}`;
 }
 
 /** Creates a directory that the image lacks, as Docker does for a service's working directory. */

@@ -8,7 +8,7 @@ import type { Meaning } from '../../../sim/names/host-names.ts';
 import { tryLstat } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
-import type { Surroundings } from '../launcher.ts';
+import type { ContainerContext } from '../launcher.ts';
 import { afterFirstStart, type KeptStart } from '../traced/first-start.ts';
 import { readyWithin } from './readiness.ts';
 import { programOf } from './service-program.ts';
@@ -18,7 +18,7 @@ export interface NewService {
   readonly name: NodeId;
   readonly planned: PlannedService;
   readonly root: MachineRoot;
-  readonly surroundings: Surroundings;
+  readonly surroundings: ContainerContext;
   /** All machines of the run, in the order in which they joined the network. */
   readonly machines: readonly NodeId[];
   readonly names: ReadonlyMap<string, readonly Meaning[]>;

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { EVENTS, THREAD } from '../../../../core/determinism/thread-state.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
-import { keptFolder, OWN_CACHE, touchAndEvict } from '../../../servers/kept-folder.ts';
+import { cachedDirectory, OWN_CACHE, touchAndEvict } from '../../../servers/kept-folder.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
 import { AskedInput } from '../../../traced/descriptors/asked-input.ts';
 import { tryLstat } from '../../../traced/disk/look-at.ts';
@@ -94,7 +94,7 @@ export function afterFirstStart(first: FirstStart): KeptStart {
   const key = createHash('sha256')
     .update(JSON.stringify([folders, how, date, name, neighbours, versions]))
     .digest('hex');
-  const cacheDirectory = keptFolder(join(OWN_CACHE, `${PREFIX}${key.slice(0, 16)}`), (into) =>
+  const cacheDirectory = cachedDirectory(join(OWN_CACHE, `${PREFIX}${key.slice(0, 16)}`), (into) =>
     runFirstStart(first, into),
   );
   touchAndEvict(cacheDirectory, PREFIX, MAX_CACHED_STARTS);

@@ -3,7 +3,7 @@ import { own } from '../../../../core/world/own.ts';
 import { LINE_VARIABLES, MESSAGES_TO } from '../../../../core/world/program-lines.ts';
 import type { Semantics } from '../../../../core/world/semantics.ts';
 import { howToGet } from '../../../local/programs/missing.ts';
-import { placeOf } from '../../../local/programs/required.ts';
+import { locateBinary } from '../../../local/programs/required.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { portablePath } from '../../../traced/environment.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
@@ -38,7 +38,7 @@ export function programFor(
   };
   const server = own(SERVERS, file);
   if (server !== undefined) {
-    const binary = placeOf(server.program);
+    const binary = locateBinary(server.program);
     if (binary === null) return howToGet([server.program]);
     const settings = separateKernels ? [] : (own(FAST_START, file) ?? []);
     const serverArgs = [...installServer(server, binary, env, files), ...settings, ...args];

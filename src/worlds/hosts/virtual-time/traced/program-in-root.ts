@@ -7,7 +7,7 @@ import { tryLstat } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';
-import type { Surroundings } from '../launcher.ts';
+import type { ContainerContext } from '../launcher.ts';
 
 /** The default PATH of a container. */
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -25,7 +25,7 @@ export function programInRoot(
   { file, args, env }: Pick<ProgramToRun, 'file' | 'args' | 'env'>,
   files: MachineFiles,
   { folder, hostname }: MachineRoot,
-  surroundings?: Surroundings,
+  surroundings?: ContainerContext,
 ): TracedProgram | string {
   const { folder: cwd = '/', user } = surroundings ?? {};
   const baseEnv = surroundings?.env ?? { HOME: '/root', HOSTNAME: hostname };

@@ -8,14 +8,14 @@ import type { Host, HostListener, Running } from '../../../node/machine/host.ts'
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
-import { reportOddities } from '../../../traced/report-oddities.ts';
+import { blindSpotReporters } from '../../../traced/report-oddities.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { Scheduling } from '../../../traced/schedule/scheduling.ts';
 import type { TracedRun } from '../../../traced/snapshot/traced-run.ts';
 import { pinToCore } from '../../../traced/trace/core.ts';
 import { TracedHost } from '../../../traced/traced-host.ts';
 import { SERVER_PROGRAMS } from '../../installed-programs/servers.ts';
-import type { Launcher, LauncherOptions, StartListener, Surroundings } from '../launcher.ts';
+import type { ContainerContext, Launcher, LauncherOptions, StartListener } from '../launcher.ts';
 import { withFirstStart } from './first-start.ts';
 import { programFor } from './program-for.ts';
 import { programInRoot, programText } from './program-in-root.ts';
@@ -52,7 +52,7 @@ export class TracedLauncher implements Launcher, TracedRun {
   private readonly tracedHosts = new Map<Host, TracedHost>();
   /** Roots of containers, and roots that have received the files of a first start. They take precedence over `options.roots`. */
   private readonly roots = new Map<Host, MachineRoot>();
-  private readonly surroundings = new Map<Host, Surroundings>();
+  private readonly surroundings = new Map<Host, ContainerContext>();
 
   constructor(sim: Simulation, options: TracedOptions) {
     this.sim = sim;
@@ -110,7 +110,7 @@ export class TracedLauncher implements Launcher, TracedRun {
   }
 
   /** Gives an unused host the file system of a container. */
-  makeContainer(host: Host, root: MachineRoot, surroundings: Surroundings): TracedHost {
+  makeContainer(host: Host, root: MachineRoot, surroundings: ContainerContext): TracedHost {
     this.surroundings.set(host, surroundings);
     this.roots.set(host, root);
     return this.tracedHostOf(host);
@@ -175,7 +175,7 @@ export class TracedLauncher implements Launcher, TracedRun {
       root: this.rootOf(host),
       // Record each executed program, except for files in the run's directory, which the run itself created.
       onExecute: (path: string) => path.startsWith(this.folder) || options.started.add(path),
-      ...reportOddities(sim, host.name, (oddity) => recording.observe(oddity)),
+      ...blindSpotReporters(sim, host.name, (oddity) => recording.observe(oddity)),
     };
     const traced = new TracedHost(sim, host, withoutMessages(listener), hostOptions);
     this.tracedHosts.set(host, traced);

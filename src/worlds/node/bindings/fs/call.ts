@@ -95,7 +95,7 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
  * effect only if it began before the crash.
  */
 function callUnlessHostCrashed(files: ProcessFiles, operation: () => unknown): Outcome {
-  const hasHostCrashed = files.takesTime ? files.owner.cutOff?.() : undefined;
+  const hasHostCrashed = files.takesTime ? files.owner.watchHostCrash?.() : undefined;
   if (hasHostCrashed === undefined) return callSynchronously(files, operation);
   const outcome = callSynchronously(files, () => hasHostCrashed() || operation());
   return hasHostCrashed() ? { error: new FileError('EIO') } : outcome;

@@ -82,7 +82,7 @@ export class ProcessFiles implements Handle {
     if (!this.takesTime) return;
     const { owner, boundDisk } = this;
     this.boundDisk = null;
-    const hasHostCrashed = owner.cutOff?.();
+    const hasHostCrashed = owner.watchHostCrash?.();
     owner.wait();
     this.boundDisk = boundDisk;
     owner.kernel.called();
@@ -103,7 +103,7 @@ export class ProcessFiles implements Handle {
   /** Whether a write to this descriptor is only log output, which takes no virtual time. */
   isFreeLogWrite(fd: unknown): boolean {
     const { device } = this.descriptors.get(fd as number)?.inode ?? {};
-    return device?.isOutput === true && this.owner.clock.isFreeLook();
+    return device?.isOutput === true && this.owner.clock.isFreeCall();
   }
 
   /** Returns the inter-process pipe that a descriptor refers to, or null if it refers to something else. */

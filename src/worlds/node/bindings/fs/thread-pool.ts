@@ -79,7 +79,7 @@ export class ThreadPool {
   /** Runs `operation` on a pool thread, then calls `done` in the process with the outcome. */
   run(operation: () => unknown, done: (outcome: Outcome) => void): void {
     this.pendingCalls++;
-    const hasHostCrashed = this.owner.cutOff?.();
+    const hasHostCrashed = this.owner.watchHostCrash?.();
     // If the host of the calling test function has crashed, the call has no effect and never completes.
     const begin =
       hasHostCrashed === undefined

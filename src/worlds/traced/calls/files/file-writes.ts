@@ -1,6 +1,6 @@
 import { closeSync, type Stats, statSync, writeSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { openAnyway } from '../../../local/disk/open-anyway.ts';
+import { openIgnoringPermissions } from '../../../local/disk/open-anyway.ts';
 import { tryStat } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
 import { idOf } from '../../disk/volatile-names.ts';
@@ -146,7 +146,10 @@ function writeUnjournaled(thread: Thread, fd: number, bytes: Buffer, at: number)
   try {
     const { flags } = openState(thread, fd);
     if ((flags & O_ACCMODE) === 0) return ERRNO.EBADF;
-    const file = openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, O_WRONLY | (flags & O_APPEND));
+    const file = openIgnoringPermissions(
+      `/proc/${thread.tracee.tid}/fd/${fd}`,
+      O_WRONLY | (flags & O_APPEND),
+    );
     try {
       return writeSync(file, bytes, 0, bytes.length, at);
     } finally {

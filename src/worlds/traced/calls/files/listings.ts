@@ -3,11 +3,11 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
-import { SHARED_AT, SHARED_BYTES } from '../../trace/shared-place.ts';
+import { SHARED_BYTES, SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
 
 /** Scratch space in the shared page. The real kernel writes results there, and Momus translates them for the program. */
 const SCRATCH_OFFSET = 32_768;
-export const SCRATCH_ADDRESS = SHARED_AT + SCRATCH_OFFSET;
+export const SCRATCH_ADDRESS = SHARED_PAGE_ADDRESS + SCRATCH_OFFSET;
 const SCRATCH_BYTES = SHARED_BYTES - SCRATCH_OFFSET;
 
 /**

@@ -1,6 +1,6 @@
 import { closeSync, readSync, statSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { openAnyway } from '../../../local/disk/open-anyway.ts';
+import { openIgnoringPermissions } from '../../../local/disk/open-anyway.ts';
 import { ChannelEnd } from '../../descriptors/byte-channel.ts';
 import type { Description } from '../../descriptors/description.ts';
 import { isSocket } from '../../descriptors/socket.ts';
@@ -70,7 +70,7 @@ function peekSource(thread: Thread, from: End, length: number): Uint8Array | num
   if (description !== undefined) return isSocket(description) ? description.peek(length) : ERRNO.EINVAL;
   return outside(() => {
     const bytes = Buffer.alloc(Math.min(length, MAX_BYTES));
-    const file = openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, 'r');
+    const file = openIgnoringPermissions(`/proc/${thread.tracee.tid}/fd/${fd}`, 'r');
     try {
       return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, offsetOf(thread, from)));
     } finally {

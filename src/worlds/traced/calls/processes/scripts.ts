@@ -1,6 +1,6 @@
 import { closeSync, readSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { openAnyway } from '../../../local/disk/open-anyway.ts';
+import { openIgnoringPermissions } from '../../../local/disk/open-anyway.ts';
 import type { Executable } from '../../disk/executables.ts';
 import { tryStat } from '../../disk/look-at.ts';
 import { CallError } from '../../kernel/call-error.ts';
@@ -160,7 +160,7 @@ function readArgv(thread: Thread, address: number): bigint[] {
 function firstLine(path: string): string {
   const stats = tryStat(path);
   if (!stats?.isFile() || (stats.mode & EXECUTABLE) === 0) return '';
-  const file = openAnyway(path, 'r');
+  const file = openIgnoringPermissions(path, 'r');
   try {
     const bytes = Buffer.alloc(BINPRM_BUF_SIZE);
     return bytes.toString('utf8', 0, readSync(file, bytes, 0, BINPRM_BUF_SIZE, 0));

@@ -1,5 +1,5 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { openAnyway, withPermission } from '../../../local/disk/open-anyway.ts';
+import { openIgnoringPermissions, withPermission } from '../../../local/disk/open-anyway.ts';
 import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Description } from '../../descriptors/description.ts';
 import { PassedFile } from '../../descriptors/passed-file.ts';
@@ -58,7 +58,7 @@ function reopenFile(thread: Thread, fd: number): PassedFile | null {
       const { flags, position } = openState(thread, fd);
       const openFlags = flags & ~CREATION_FLAGS;
       return new PassedFile(
-        openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, openFlags),
+        openIgnoringPermissions(`/proc/${thread.tracee.tid}/fd/${fd}`, openFlags),
         openFlags,
         position,
       );

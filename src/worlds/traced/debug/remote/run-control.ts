@@ -3,7 +3,7 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { Region } from '../../../../core/runtime/regions.ts';
 import { regionAt } from '../../../../core/runtime/regions.ts';
 import { RIP } from '../../processors/x86-64/layout.ts';
-import { SHARED_AT } from '../../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
 import { SIGTRAP, type Stop, type Tracee, type TraceeControl } from '../../trace/tracee.ts';
 import type { AddressSpace } from '../address-space.ts';
 import { isStub } from '../shown-registers.ts';
@@ -87,7 +87,7 @@ export class RunControl implements TraceeControl {
   private begin(tracee: Tracee): void {
     this.regions = null;
     // After an execve(2), the open /proc/PID/mem still refers to the old address space, so the read fails.
-    if (this.memory.read(SHARED_AT, 1).length === 0) this.listener.onExec();
+    if (this.memory.read(SHARED_PAGE_ADDRESS, 1).length === 0) this.listener.onExec();
     else this.listener.onResume(tracee);
   }
 

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { removeTree } from '../../../../core/runtime/remove.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
-import { SHARED_AT } from '../../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
 import type { ResourceLimits } from '../resource-limits.ts';
 import { type Credentials, type Ids, SINGLE_USER } from '../users/credentials.ts';
 import { type MountTables, REAL_MOUNTS } from './mount-tables.ts';
@@ -117,7 +117,7 @@ export class ProcessFiles {
     '/maps': (text) =>
       text
         .split('\n')
-        .filter((line) => !line.startsWith(SHARED_AT.toString(16)))
+        .filter((line) => !line.startsWith(SHARED_PAGE_ADDRESS.toString(16)))
         .map((line) =>
           line.replace(/ \w+:\w+ [1-9]\d* +(\/.*)$/, (_, path: string) => ` 08:01 1 ${this.seen(path)}`),
         )

@@ -1,10 +1,10 @@
 import { load } from '../../../local/clock/arm64/assemble.ts';
-import { FIRST_DESCRIPTORS, PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
-import { SHARED_AT } from '../../trace/shared-place.ts';
+import { BITMAP_DESCRIPTORS, PLAIN_CALLS_FIELDS, PLAIN_CALLS_OFFSET } from '../../trace/plain-calls.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
 import { PARTS, QUERY_AT } from '../../trace/stat-cache.ts';
 import {
   FAST_CALL_NANOS,
-  FAST_PATH_AT,
+  FAST_PATH_OFFSET,
   HEADER,
   INCOMING_AT,
   MAX_WRITTEN,
@@ -20,8 +20,9 @@ import { LAYOUT } from './layout.ts';
 const EAGAIN = 11;
 
 /** Memory operands in the shared page, whose address is in x16. */
-const word = (name: keyof typeof WORDS) => `[x16, #${FAST_PATH_AT + 4 * WORDS[name]}]`;
-const plain = (name: keyof typeof PLAIN_PARTS) => `[x16, #${PLAIN_AT + PLAIN_PARTS[name]}]`;
+const word = (name: keyof typeof WORDS) => `[x16, #${FAST_PATH_OFFSET + 4 * WORDS[name]}]`;
+const plain = (name: keyof typeof PLAIN_CALLS_FIELDS) =>
+  `[x16, #${PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS[name]}]`;
 
 /** A memory operand in the cached path query, whose address is in x13. */
 const query = (name: keyof typeof PARTS) => `[x13, #${PARTS[name]}]`;
@@ -44,13 +45,13 @@ const FILE_FAST_PATH = `
   cmp w8, #${CALL.dup}
   b.ne stop
 plain:
-  cmp w0, #${FIRST_DESCRIPTORS}
+  cmp w0, #${BITMAP_DESCRIPTORS}
   b.hs stop
   movz w9, #5
   lsr w9, w0, w9
   movz x10, #4
   madd x9, x9, x10, x16
-  ldr w9, [x9, #${PLAIN_AT + PLAIN_PARTS.simulated}]
+  ldr w9, [x9, #${PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.simulated}]
   lsr w9, w9, w0
   tbnz w9, #0, stop
   ldr w9, ${plain('times')}
@@ -61,7 +62,7 @@ plain:
   blr x9
   b spend
 question:
-  ${load('x13', SHARED_AT + QUERY_AT)}
+  ${load('x13', SHARED_PAGE_ADDRESS + QUERY_AT)}
   ldr w9, ${query('call')}
   cmp w8, w9
   b.ne stop
@@ -102,7 +103,7 @@ answer:
   mrs x9, nzcv
   stp x13, x9, [sp, #32]
   str x30, [sp, #48]
-  ${load('x16', SHARED_AT)}
+  ${load('x16', SHARED_PAGE_ADDRESS)}
   cmp w8, #${CALL.read}
   b.eq read
   cmp w8, #${CALL.write}
@@ -136,7 +137,7 @@ part:
 take:
   str w9, ${word('taken')}
   mov x0, x9
-  ${load('x10', SHARED_AT + INCOMING_AT)}
+  ${load('x10', SHARED_PAGE_ADDRESS + INCOMING_AT)}
   mov x11, x1
   bl copy
   b spend
@@ -154,7 +155,7 @@ write:
   ${load('x9', OUTGOING_BYTES - MAX_WRITTEN - HEADER)}
   cmp x13, x9
   b.hi stop
-  add x10, x16, #${FAST_PATH_AT + 4 * WORDS.writable}
+  add x10, x16, #${FAST_PATH_OFFSET + 4 * WORDS.writable}
   movz x9, #${4 * WRITABLE}
 allowed:
   subs x9, x9, #4
@@ -162,7 +163,7 @@ allowed:
   ldr w11, [x10, x9]
   cmp w0, w11
   b.ne allowed
-  ${load('x11', SHARED_AT + OUTGOING_AT)}
+  ${load('x11', SHARED_PAGE_ADDRESS + OUTGOING_AT)}
   add x11, x11, x13
   stp w0, w2, [x11]
   add x11, x11, #${HEADER}

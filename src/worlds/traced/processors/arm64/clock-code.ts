@@ -5,9 +5,9 @@ import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
 import {
   AHEAD_AT,
   type ClockRules,
-  FREE_READS_AT,
+  FREE_READS_OFFSET,
   READS_PER_YIELD,
-  SHARED_AT,
+  SHARED_PAGE_ADDRESS,
 } from '../../trace/shared-place.ts';
 import { CALL } from './calls.ts';
 
@@ -34,10 +34,10 @@ clock_gettime:                      // int clock_gettime(clockid_t w0, struct ti
   tbz w2, #0, ask
   movz x7, #1                       // x7: the unit of the fraction, ns
 look:
-  ${load('x2', SHARED_AT)}
-  ldr x4, [x2, #${FREE_READS_AT}]
+  ${load('x2', SHARED_PAGE_ADDRESS)}
+  ldr x4, [x2, #${FREE_READS_OFFSET}]
   subs x4, x4, #1
-  str x4, [x2, #${FREE_READS_AT}]
+  str x4, [x2, #${FREE_READS_OFFSET}]
   movz x5, #0
   b.pl advance
   ${load('x5', look)}

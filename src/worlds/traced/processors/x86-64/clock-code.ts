@@ -1,7 +1,12 @@
 import type { MachineCode } from '../../../local/clock/machine-code.ts';
 import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
 import { assemble } from '../../../local/clock/x86-64/assemble.ts';
-import { type ClockRules, FREE_READS_AT, READS_PER_YIELD, SHARED_AT } from '../../trace/shared-place.ts';
+import {
+  type ClockRules,
+  FREE_READS_OFFSET,
+  READS_PER_YIELD,
+  SHARED_PAGE_ADDRESS,
+} from '../../trace/shared-place.ts';
 import { CALL } from './calls.ts';
 
 /**
@@ -9,7 +14,7 @@ import { CALL } from './calls.ts';
  * the free reads.
  */
 const yielding = (read: string, again: string) => `
-  cmp qword ptr [rax+${FREE_READS_AT}], ${-READS_PER_YIELD}
+  cmp qword ptr [rax+${FREE_READS_OFFSET}], ${-READS_PER_YIELD}
   jge ${read}
   mov eax, ${CALL.sched_yield}
   syscall
@@ -23,9 +28,9 @@ clock_gettime:                      # int clock_gettime(clockid_t edi, struct ti
   mov edx, ${WALL_CLOCKS | MONOTONIC_CLOCKS}
   bt edx, edi
   jnc ask
-  movabs rax, ${SHARED_AT}
+  movabs rax, ${SHARED_PAGE_ADDRESS}
   xor ecx, ecx
-  dec qword ptr [rax+${FREE_READS_AT}]
+  dec qword ptr [rax+${FREE_READS_OFFSET}]
   jns readClock
   mov ecx, ${look}
   ${yields ? yielding('readClock', 'clock_gettime') : ''}
@@ -52,9 +57,9 @@ ask:
 gettimeofday:                       # int gettimeofday(struct timeval *rdi, struct timezone *rsi)
   test rdi, rdi
   jz noTime
-  movabs rax, ${SHARED_AT}
+  movabs rax, ${SHARED_PAGE_ADDRESS}
   xor ecx, ecx
-  dec qword ptr [rax+${FREE_READS_AT}]
+  dec qword ptr [rax+${FREE_READS_OFFSET}]
   jns readTime
   mov ecx, ${look}
   ${yields ? yielding('readTime', 'gettimeofday') : ''}
@@ -76,8 +81,8 @@ noTime:
   ret
 
 time:                               # time_t time(time_t *rdi)
-  movabs rax, ${SHARED_AT}
-  ${countsTime ? `dec qword ptr [rax+${FREE_READS_AT}]${yielding('readSeconds', 'time')}` : ''}
+  movabs rax, ${SHARED_PAGE_ADDRESS}
+  ${countsTime ? `dec qword ptr [rax+${FREE_READS_OFFSET}]${yielding('readSeconds', 'time')}` : ''}
 readSeconds:
   mov rcx, [rax]
   add rcx, [rax+8]

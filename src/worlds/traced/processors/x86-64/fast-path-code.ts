@@ -1,8 +1,8 @@
 import { assemble, JUMP_BYTES } from '../../../local/clock/x86-64/assemble.ts';
-import { SHARED_AT } from '../../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
 import {
   FAST_CALL_NANOS,
-  FAST_PATH_AT,
+  FAST_PATH_OFFSET,
   HEADER,
   INCOMING_AT,
   MAX_WRITTEN,
@@ -33,7 +33,7 @@ const listing =
   ({ before, behind }: CallSite) =>
     `
   ${before}
-  movabs r11, ${SHARED_AT + FAST_PATH_AT}
+  movabs r11, ${SHARED_PAGE_ADDRESS + FAST_PATH_OFFSET}
   test eax, eax
   jz read
   cmp eax, ${CALL.write}
@@ -77,7 +77,7 @@ copy:
   mov [r11+${SAVED}], rsi
   mov [r11+${SAVED + 8}], rdi
   mov rdi, rsi
-  lea rsi, [r11+${INCOMING_AT - FAST_PATH_AT}]
+  lea rsi, [r11+${INCOMING_AT - FAST_PATH_OFFSET}]
   mov eax, ecx
   rep movsb
 restore:
@@ -104,14 +104,14 @@ write:
   repne scasd
   jne refused
   mov ecx, [r11+${word('written')}]
-  lea rdi, [r11+rcx+${OUTGOING_AT - FAST_PATH_AT}]
+  lea rdi, [r11+rcx+${OUTGOING_AT - FAST_PATH_OFFSET}]
   mov [rdi], eax
   mov [rdi+4], edx
   add rdi, ${HEADER}
   mov ecx, edx
   rep movsb
   sub rdi, r11
-  sub edi, ${OUTGOING_AT - FAST_PATH_AT}
+  sub edi, ${OUTGOING_AT - FAST_PATH_OFFSET}
   mov [r11+${word('written')}], edi
   mov eax, edx
   {disp32} jmp restore
@@ -127,7 +127,7 @@ poll:
   mov dword ptr [r11+${word('idlePoll')}], ${NONE}
   xor eax, eax
 spend:
-  add qword ptr [r11-${FAST_PATH_AT}], ${FAST_CALL_NANOS} # the monotonic clock
+  add qword ptr [r11-${FAST_PATH_OFFSET}], ${FAST_CALL_NANOS} # the monotonic clock
   jmp end
 call:
   ${beforeCall}

@@ -1,11 +1,17 @@
-import { FIRST_DESCRIPTORS, PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
-import { SHARED_AT } from '../../trace/shared-place.ts';
-import { FAST_CALL_NANOS, FAST_PATH_AT } from '../../trace/syscall-fast-path.ts';
+import { BITMAP_DESCRIPTORS, PLAIN_CALLS_FIELDS, PLAIN_CALLS_OFFSET } from '../../trace/plain-calls.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
+import { FAST_CALL_NANOS, FAST_PATH_OFFSET } from '../../trace/syscall-fast-path.ts';
 import { type CallSite, isJumpedTo, offsetsOf } from './call-site.ts';
 import { CALL } from './calls.ts';
 
-/** The offset of a field from r11, which points to the control words of `syscall-fast-path.ts`. */
-const part = (name: keyof typeof PLAIN_PARTS) => PLAIN_AT - FAST_PATH_AT + PLAIN_PARTS[name];
+// A plain call is a `read`, `dup` or `close` of a real file. It affects no other process, so it can run without a ptrace stop.
+
+/**
+ * The offset of a `PlainCalls` field from r11, which points to the fast path's area of the shared page. `times` counts down the plain
+ * calls left before a stop, `simulated` is the bitmap of emulated descriptors, and `address` points to the untraced stub.
+ */
+const fieldOffset = (name: keyof typeof PLAIN_CALLS_FIELDS) =>
+  PLAIN_CALLS_OFFSET - FAST_PATH_OFFSET + PLAIN_CALLS_FIELDS[name];
 
 /**
  * Calls the stub in the shared page, whose system calls the seccomp filter does not trace. It first skips the 128-byte red zone
@@ -13,7 +19,7 @@ const part = (name: keyof typeof PLAIN_PARTS) => PLAIN_AT - FAST_PATH_AT + PLAIN
  */
 const UNTRACED_CALL = `
   lea rsp, [rsp-128]
-  call qword ptr [r11+${part('address')}]
+  call qword ptr [r11+${fieldOffset('address')}]
   lea rsp, [rsp+128]`;
 
 /**
@@ -28,20 +34,21 @@ export const PLAIN_CALLS = `
   cmp eax, ${CALL.dup}
   jne stop
 plain:
-  cmp edi, ${FIRST_DESCRIPTORS}
+  cmp edi, ${BITMAP_DESCRIPTORS}
   jae stop
-  bt [r11+${part('simulated')}], edi
+  bt [r11+${fieldOffset('simulated')}], edi
   jc stop
-  dec dword ptr [r11+${part('times')}]
+  dec dword ptr [r11+${fieldOffset('times')}]
   js stop
   ${UNTRACED_CALL}
-  movabs r11, ${SHARED_AT}          # the monotonic clock
+  movabs r11, ${SHARED_PAGE_ADDRESS}          # the monotonic clock
   add qword ptr [r11], ${FAST_CALL_NANOS}
   jmp end
 stop:`;
 
+/** The assembly that replaces a call site. `behind` is the original instruction that followed the `syscall`. */
 export const listing = ({ behind }: CallSite) => `
-  movabs r11, ${SHARED_AT + FAST_PATH_AT}
+  movabs r11, ${SHARED_PAGE_ADDRESS + FAST_PATH_OFFSET}
   ${PLAIN_CALLS}
   syscall
 end:
@@ -55,7 +62,7 @@ const CALLS = [
   [CALL.dup, 'cmp rax, -4095'],
 ] as const;
 
-/** Finds the sites of these two calls. `fast-path-code.ts` finds the sites of `read`. */
+/** Finds the call sites of `close` and `dup`. `fast-path-code.ts` finds the sites of `read`. */
 export function plainSites(code: Buffer): CallSite[] {
   return CALLS.flatMap(([call, behind]) =>
     offsetsOf(`mov eax, ${call}\nsyscall\n${behind}`, code)

@@ -1,6 +1,6 @@
 import { assemble } from '../../../local/clock/x86-64/assemble.ts';
-import { PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
-import { SHARED_AT } from '../../trace/shared-place.ts';
+import { PLAIN_CALLS_FIELDS, PLAIN_CALLS_OFFSET } from '../../trace/plain-calls.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
 import { PARTS, QUERY_AT } from '../../trace/stat-cache.ts';
 import { FAST_CALL_NANOS } from '../../trace/syscall-fast-path.ts';
 import { type CallSite, isJumpedTo, lengthOf, offsetsOf } from './call-site.ts';
@@ -22,7 +22,7 @@ const listing =
     `
   cmp eax, ${call}
   {disp32} jne call
-  movabs r11, ${SHARED_AT + QUERY_AT}
+  movabs r11, ${SHARED_PAGE_ADDRESS + QUERY_AT}
   cmp [r11+${PARTS.call}], eax
   jne call
   ${flags}
@@ -60,7 +60,7 @@ export const OPEN = listing(CALL.openat, {
   ask: `
   lea rsp, [rsp-128]                # the red zone
   push rsi
-  movabs r11, ${SHARED_AT + PLAIN_AT + PLAIN_PARTS.code} # syscall; ret
+  movabs r11, ${SHARED_PAGE_ADDRESS + PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.code} # syscall; ret
   call r11
   pop rsi
   lea rsp, [rsp+128]`,

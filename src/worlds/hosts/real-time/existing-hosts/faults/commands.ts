@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from '../../../../../core/function-test/test-file/running-options.ts';
 import { removeTree } from '../../../../../core/runtime/remove.ts';
-import { stretched } from '../../../../../core/watchdog/deadline.ts';
+import { scaledByLoad } from '../../../../../core/watchdog/deadline.ts';
 
 /** The timeout for a command. It is long because commands on Kubernetes pods are slow. */
 const TIMEOUT_MS = 120_000;
@@ -41,7 +41,7 @@ async function run(line: string): Promise<{ readonly how: string | null; readonl
   const descriptor = openSync(file, 'w');
   try {
     const shell = spawn(line, { shell: true, stdio: ['ignore', descriptor, descriptor], detached: true });
-    const timer = setTimeout(() => shell.kill('SIGKILL'), stretched(TIMEOUT_MS));
+    const timer = setTimeout(() => shell.kill('SIGKILL'), scaledByLoad(TIMEOUT_MS));
     const [code] = (await once(shell, 'exit').finally(() => clearTimeout(timer))) as [number | null];
     const printed = readFileSync(file, 'utf8').trim().split('\n').slice(-LAST_LINES).join('\n');
     if (code === 0) return { how: null, output: printed };

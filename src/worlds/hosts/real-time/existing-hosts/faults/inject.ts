@@ -2,7 +2,7 @@ import { CLIENTS, type Fault, type Link, type NodeId } from '../../../../../core
 import { cutLinks } from '../../../../../core/faults/grudge.ts';
 import type { Healing } from '../../../../../core/faults/healing.ts';
 import { isNetworkFault, withLinks } from '../../../../../core/faults/other-links.ts';
-import { notCarriedOut, refuseForeign } from '../../../../../core/faults/worlds.ts';
+import { assertFaultSupported, unhandledFault } from '../../../../../core/faults/worlds.ts';
 import { TESTER } from '../../../../../core/function-test/run/tester.ts';
 import type {
   CommandName,
@@ -41,7 +41,7 @@ export class FaultInjector {
   }
 
   async inject(fault: Fault): Promise<unknown> {
-    refuseForeign('running', fault);
+    assertFaultSupported('running', fault);
     const { remotes, options } = this.hosts;
     if (remotes !== undefined && isHostFault(fault) && !hasCommand(fault.kind, options))
       return injectOnHosts(remotes, forClients(fault), dataDirectoriesOf(remotes));
@@ -89,7 +89,7 @@ export class FaultInjector {
       case 'disk/heal':
         throw new Error(String(this.hosts.can(fault.kind)));
       default:
-        return notCarriedOut(fault);
+        return unhandledFault(fault);
     }
   }
 

@@ -1,5 +1,5 @@
 import type { FaultKind } from '../../../../../core/faults/fault.ts';
-import { isCarriedOut, NO_MAINTENANCE, POWERED } from '../../../../../core/faults/worlds.ts';
+import { checkFaultSupport, NO_MAINTENANCE, POWERED } from '../../../../../core/faults/worlds.ts';
 import type {
   CommandName,
   RunningOptions,
@@ -39,7 +39,7 @@ export function canInject(
   options: RunningOptions,
   remotes: RemoteHosts | undefined,
 ): true | string {
-  const can = isCarriedOut('running', fault);
+  const can = checkFaultSupport('running', fault);
   if (can !== true) return can;
   if (remotes !== undefined && !hasCommand(fault, options)) return canInjectOn(remotes, fault);
   const name = COMMAND_FOR[fault];

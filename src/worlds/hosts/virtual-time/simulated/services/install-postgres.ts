@@ -8,7 +8,7 @@ import { makeFolder } from '../../../../node/files/place-file.ts';
 import { hostFoldersOf } from '../../../../node/files/project-folders.ts';
 import type { Host } from '../../../../node/machine/host.ts';
 import type { ProgramToRun } from '../../../../node/process/program.ts';
-import { isWritable, keptFolder, OWN_CACHE } from '../../../../servers/kept-folder.ts';
+import { cachedDirectory, isWritable, OWN_CACHE } from '../../../../servers/kept-folder.ts';
 import { placeProgram, programOf } from './place-program.ts';
 import { runAlone } from './run-alone.ts';
 
@@ -46,7 +46,7 @@ function newDatabase(folder: string): HostFolder {
     existsSync(join(projectCache, name)) || isWritable(projectCache) ? projectCache : OWN_CACHE,
     name,
   );
-  keptFolder(path, (draft) => makeDatabase(folder, draft));
+  cachedDirectory(path, (draft) => makeDatabase(folder, draft));
   let database = databases.get(path);
   if (database === undefined) databases.set(path, (database = new HostFolder(path)));
   return database;
