@@ -52,7 +52,7 @@ test('a total that stays wrong names the two transfers that changed one account 
   ];
   const found = judge(story);
   expect(found.blamed[0]).toBe('wrong-total: 1 read, 2 transfer, 3 transfer, 1 read');
-  expect(found.message).not.toContain('half of');
+  expect(found.message).not.toContain('one side of');
 });
 
 test('a first read before any transfer shows the right total, though later ones that are wrong are more', () => {

@@ -41,7 +41,7 @@ test.each(WORLDS)('%s: lost deposits are found, whatever the service answers', a
   await check(counter());`),
   );
   expect(verdicts[0]).toMatchObject({ checker: 'counter', valid: false });
-  expect(thrown?.message).toContain('should have been exactly 5');
+  expect(thrown?.message).toContain('exactly 5');
 });
 
 test.each(WORLDS)('%s: an operation ends, whatever is asked, answered or thrown', async (_, run) => {
