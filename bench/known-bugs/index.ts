@@ -51,11 +51,15 @@ const budget = parseDuration(flags.budget, '--budget') / SECOND;
 const starts = Number(flags.starts);
 if (!Number.isInteger(starts) || starts < 1) throw new Error('--starts: expected a positive whole number');
 const checkout = resolve(flags.checkout);
-const { build } = (await import(pathToFileURL(join(checkout, 'dist/src/run/campaign/build.js')).href)) as {
+// Release 0.3.0 named the function `build`.
+const { build, buildId = build } = (await import(
+  pathToFileURL(join(checkout, 'dist/src/run/campaign/build.js')).href
+)) as {
   build(): string;
+  buildId?(): string;
 };
 // Another build may find something else.
-const results = resolve(flags.results, build());
+const results = resolve(flags.results, buildId());
 if (flags.fresh) rmSync(results, { recursive: true, force: true });
 mkdirSync(results, { recursive: true });
 
