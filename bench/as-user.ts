@@ -14,7 +14,7 @@ import { __WALL } from '../src/worlds/traced/trace/tracee.ts';
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 /** How often the memory of all processes is added up, ms. */
-export const LOOKS_EVERY = 200;
+export const MEMORY_POLL_INTERVAL = 200;
 
 /** Means that Momus and all that it has started have used. */
 export interface UsedByMomus {
@@ -46,7 +46,7 @@ export async function runMomus(folder: string, args: readonly string[]): Promise
   let mb = 0;
   const look = setInterval(() => {
     mb = Math.max(mb, memoryOfDescendants());
-  }, LOOKS_EVERY);
+  }, MEMORY_POLL_INTERVAL);
   const [printed, errors, [code]] = await Promise.all([
     text(momus.stdout!),
     text(momus.stderr!),

@@ -16,12 +16,12 @@ import { measured, SHORT, USUAL, warm, warmUp } from './measured-campaign.ts';
 
 /** Runs of the large campaign, and of the others; fewer may be asked for on the command line. */
 const LARGE = Number(process.argv[2] ?? 100_000);
-const USUAL_RUNS = Number(process.argv[3] ?? 400);
+const DEFAULT_RUNS = Number(process.argv[3] ?? 400);
 
 const folder = mkdtempSync(join(tmpdir(), 'momus-bench-'));
 const rows: string[][] = [['measure', 'measured', 'aim']];
 try {
-  rows.push(...(await cores(USUAL_RUNS)));
+  rows.push(...(await cores(DEFAULT_RUNS)));
   await queue();
   await large();
 } finally {
@@ -43,8 +43,8 @@ async function queue(): Promise<void> {
   const redis = spawn('redis-server', options, { stdio: 'ignore' });
   try {
     for (const [what, text, runs] of [
-      ['raft, 10 s', USUAL, USUAL_RUNS],
-      ['paxos, 1 s', SHORT, USUAL_RUNS * 20],
+      ['raft, 10 s', USUAL, DEFAULT_RUNS],
+      ['paxos, 1 s', SHORT, DEFAULT_RUNS * 20],
     ] as const) {
       const local = await measured(`${text}${runs}`, () => warm(2, text), join(folder, 'store'));
       // Threads that have run another system before are slower: V8 has compiled for both.

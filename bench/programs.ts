@@ -11,7 +11,7 @@ import { registry } from '../src/run/registry.ts';
 import { runInVirtualTime } from '../src/worlds/hosts/virtual-time/run-in-virtual-time.ts';
 import { HostFolder } from '../src/worlds/node/files/host-folder.ts';
 import { Host } from '../src/worlds/node/machine/host.ts';
-import { lanIn } from '../src/worlds/node/machine/lan-in.ts';
+import { createLan } from '../src/worlds/node/machine/lan-in.ts';
 import { Simulation } from '../src/worlds/sim/simulation.ts';
 import type { Measure } from './sim.ts';
 
@@ -194,7 +194,7 @@ function start(file: string): number {
   const ignore = () => {};
   const host = new Host(sim, {
     name: 'machine',
-    network: lanIn(sim).join('machine', sim.join('machine')),
+    network: createLan(sim).join('machine', sim.join('machine')),
     random,
     date: 1.7e12,
     folders: FOLDERS,

@@ -5,7 +5,7 @@ import type { SpecInput } from '../src/core/spec/schema.ts';
 import { keepSent, type Sent } from '../src/core/world/happening.ts';
 import type { System } from '../src/core/world/system.ts';
 import { judgedRun } from '../src/report/judged-run.ts';
-import { type Judged, judgedOf } from '../src/report/record/judged.ts';
+import { type Judged, summarizeVerdicts } from '../src/report/record/judged.ts';
 import { recordOf } from '../src/report/record/record.ts';
 import { diagramOf } from '../src/report/space-time/diagram.ts';
 import { type Observed, sceneOfProof } from '../src/report/space-time/scene.ts';
@@ -79,7 +79,7 @@ function attempt(
 async function see(resolved: ResolvedSpec): Promise<Seen> {
   const messages: Sent[] = [];
   const { outcome, history } = await runSpec(resolved, { onHappening: keepSent(messages) });
-  const judged = judgedOf(outcome.verdicts, history);
+  const judged = summarizeVerdicts(outcome.verdicts, history);
   return { outcome, judged, observed: { history, messages, nodes: nodeNames(resolved.spec.nodes) } };
 }
 

@@ -9,7 +9,7 @@ import {
 } from './bank-totals.ts';
 import type { Checker, OnlineChecker, Verdict } from './checker.ts';
 import { Findings } from './findings.ts';
-import { describeOp, formatValue, ofKey } from './history/describe.ts';
+import { describeOp, formatValue, keySuffix } from './history/describe.ts';
 import { malformed } from './history/malformed.ts';
 import { type Operation, operationsByKey } from './history/operations.ts';
 import { type Phrase, phrase, type Words } from './history/phrase.ts';
@@ -68,7 +68,7 @@ function checkBanks(history: History, { total, negativeBalances = false }: BankO
     compared += reads.length - (usual === undefined ? 0 : 1);
     if (usual !== undefined && !isAnchored(reads, transfers))
       unanchored.push(
-        `bank inferred the total${ofKey(key)} from ${reads.length === 1 ? 'its only read' : 'reads with no transfer between them'}, so lost money would go unnoticed; pass the total, as in bank({ total: 100 })`,
+        `bank inferred the total${keySuffix(key)} from ${reads.length === 1 ? 'its only read' : 'reads with no transfer between them'}, so lost money would go unnoticed; pass the total, as in bank({ total: 100 })`,
       );
     const lastRight = statements.findLastIndex((statement) => statement.total === (total ?? usual?.total));
     let lost: LostTransfer | undefined;

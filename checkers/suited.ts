@@ -4,7 +4,7 @@ import type { ModelName } from './linearizable/models/named.ts';
 import { linearizableFrom } from './suited/initial.ts';
 import { unrelatedKinds } from './suited/reads.ts';
 import { type Suited, suitedFrom } from './suited/rule.ts';
-import { isOfAccounts, RULES } from './suited/rules.ts';
+import { describesAccounts, RULES } from './suited/rules.ts';
 import { only, type Vocabulary, vocabularyOf } from './suited/vocabulary.ts';
 
 export { type Suited, vocabularyOf };
@@ -38,7 +38,7 @@ function unknownIfUnrelated(suited: Suited, history: History): Suited {
 /** Infers the linearizability model from the functions in a history. */
 export function suitedModel(vocabulary: Vocabulary): ModelName | undefined {
   const fits = (...names: string[]) => only(...names)(vocabulary);
-  if (isOfAccounts(vocabulary)) return 'bank';
+  if (describesAccounts(vocabulary)) return 'bank';
   if (fits('read', 'write', 'cas')) return 'register';
   if (fits('get', 'put', 'append')) return 'key-value';
   if (fits('enqueue', 'dequeue')) return 'queue';

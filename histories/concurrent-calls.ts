@@ -10,7 +10,7 @@ import { jsonOf } from './plain-value.ts';
  * all of them are moved back to the first invocation, so that no false order is implied. Throws a `HistoryFileError` for
  * file `path` if a completion has no matching call or is ambiguous.
  */
-export function withCallsApart(history: History, path: string): History {
+export function separateConcurrentCalls(history: History, path: string): History {
   const { process, type, f } = history;
   const invokedFunctions = new Set(f.filter((_, i) => type[i] === INVOKE && process[i] !== NEMESIS));
   /** The open calls of each client, oldest first. */

@@ -1,6 +1,6 @@
 import type { Key, OpType, Process } from './op.ts';
 import { jsonOf } from './plain-value.ts';
-import { whyTooNew } from './stored-version.ts';
+import { newerVersionError } from './stored-version.ts';
 
 /** The JSON fields of an event. A missing index or time is filled in from the event's position in the file. */
 export interface EventLine {
@@ -30,7 +30,7 @@ export function isEvent(value: unknown): value is EventLine {
   if (typeof value !== 'object' || value === null) return false;
   const { index, time, process, type, f, key, node, formatVersion } = value as Record<string, unknown>;
   return (
-    (formatVersion === undefined || whyTooNew('history', value) === undefined) &&
+    (formatVersion === undefined || newerVersionError('history', value) === undefined) &&
     (index === undefined || isCount(index)) &&
     (time === undefined || (typeof time === 'number' && Number.isFinite(time))) &&
     (isCount(process) || process === 'nemesis') &&
@@ -86,7 +86,7 @@ const DATE = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)(?:[.,](\d+))?(Z|[+-]\d\d:?\d\
 export function explainInvalidEvent(value: unknown): string {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return `an event must be an object like {"process":0,"type":"invoke","f":"read","value":null}, not ${shown(value)}`;
-  const tooNew = whyTooNew('history', value);
+  const tooNew = newerVersionError('history', value);
   if (tooNew !== undefined) return tooNew;
   const { index, time, process, type, f, key, node } = value as Record<string, unknown>;
   if (index !== undefined && !isCount(index)) return `"index" must be a whole number, not ${shown(index)}`;

@@ -27,7 +27,7 @@ export function versionOf(format: StoredFormat): { readonly formatVersion: numbe
 }
 
 /** Returns an error message if the data has a newer format version than this release supports. Checks nothing else. */
-export function whyTooNew(format: StoredFormat, data: unknown): string | undefined {
+export function newerVersionError(format: StoredFormat, data: unknown): string | undefined {
   const version = (data as { readonly formatVersion?: unknown } | null | undefined)?.formatVersion;
   const supported = STORED_VERSIONS[format];
   if (typeof version !== 'number' || version <= supported) return undefined;

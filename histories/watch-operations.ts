@@ -101,7 +101,7 @@ export type WatchMessage =
   | { readonly watch: number; readonly compacted: number };
 
 /** The result of `put`, `delete` and `get`. */
-export interface Revised {
+export interface RevisionedResult {
   readonly revision: number;
   readonly deleted?: boolean;
   readonly value?: unknown;

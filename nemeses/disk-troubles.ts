@@ -4,7 +4,7 @@ import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN, type SystemModel } from '../src/core/world/system-model.ts';
 
 /** A kind of disk fault: the system model that it needs, its effect on a node, and its repair. */
-export interface Trouble {
+export interface DiskFaultDefinition {
   /** A power loss and a corruption end the process. A `condition` lasts until it is healed. */
   readonly type: 'power loss' | 'condition' | 'corruption';
   readonly needs: SystemModel;
@@ -29,7 +29,7 @@ export interface Strength {
 const MAY_CRASH: SystemModel = { ...BENIGN, nodes: 'crash-recovery' };
 
 /** Defines a corruption fault. It kills the process first, so that the process finds the damage when it restarts. */
-function corruption(how: Corruption | 'bit-flip'): Trouble {
+function corruption(how: Corruption | 'bit-flip'): DiskFaultDefinition {
   return {
     type: 'corruption',
     needs: { ...BENIGN, nodes: 'byzantine' },
@@ -43,7 +43,7 @@ function corruption(how: Corruption | 'bit-flip'): Trouble {
 }
 
 /** The `kinds` of the disk nemesis. */
-export const TROUBLES: Readonly<Record<string, Trouble>> = {
+export const TROUBLES: Readonly<Record<string, DiskFaultDefinition>> = {
   'lose-unsynced': {
     type: 'power loss',
     needs: MAY_CRASH,

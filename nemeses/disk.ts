@@ -3,7 +3,7 @@ import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN, combineModels } from '../src/core/world/system-model.ts';
-import { type Strength, TROUBLES, type Trouble } from './disk-troubles.ts';
+import { type DiskFaultDefinition, type Strength, TROUBLES } from './disk-troubles.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { type Episodes, episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
@@ -88,7 +88,7 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
 
   /** Injects the fault on the chosen nodes that are up, and returns those nodes. */
   function* inject(
-    trouble: Trouble,
+    trouble: DiskFaultDefinition,
     chosen: readonly NodeId[],
     stream: RandomStream,
   ): Generator<Move, NodeId[], Nanos> {
@@ -101,7 +101,7 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
     return victims;
   }
 
-  function* repair({ type, repair: repairs }: Trouble, victims: readonly NodeId[]): Script {
+  function* repair({ type, repair: repairs }: DiskFaultDefinition, victims: readonly NodeId[]): Script {
     // Restart a process that died of a disk error, but not one that another nemesis has killed since.
     for (const node of victims)
       for (const kind of repairs)
@@ -109,7 +109,7 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
   }
 
   /** Chooses a fault to overlap with this fault, if any. A power loss pairs with a condition (errors, a full disk or a slow disk). */
-  function partnerOf({ type }: Trouble): Trouble | null {
+  function partnerOf({ type }: DiskFaultDefinition): DiskFaultDefinition | null {
     const candidates = troubles.filter((other) => other.type !== type && other.type !== 'corruption');
     return type !== 'corruption' && candidates.length > 0 && extraRandom?.chance(overlap)
       ? extraRandom.pick(candidates)

@@ -1,9 +1,9 @@
-import { madeBy } from '../checkers/watches/writes.ts';
+import { writesMadeBy } from '../checkers/watches/writes.ts';
 import type { Op } from '../histories/op.ts';
 import type {
   PollRequest,
   PollResult,
-  Revised,
+  RevisionedResult,
   WatchRequest,
   WatchResult,
 } from '../histories/watch-operations.ts';
@@ -124,7 +124,7 @@ class Feed {
       this.streams.set(thread, { id, node: invocation.node, watches, finalPolls: 0 });
     } else if (f === 'poll') this.onPoll(thread, value as PollResult);
     else
-      for (const [key] of madeBy({
+      for (const [key] of writesMadeBy({
         f,
         key: invocation.key,
         argument: invocation.value,
@@ -132,7 +132,10 @@ class Feed {
         outcome: type,
       }))
         for (const watched of [key, null])
-          this.changed.set(watched, Math.max(this.changed.get(watched) ?? 0, (value as Revised).revision));
+          this.changed.set(
+            watched,
+            Math.max(this.changed.get(watched) ?? 0, (value as RevisionedResult).revision),
+          );
   }
 
   private onPoll(thread: Thread, { messages, closed }: PollResult): void {

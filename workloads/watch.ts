@@ -6,7 +6,7 @@ import type {
   BatchRequest,
   PollRequest,
   PollResult,
-  Revised,
+  RevisionedResult,
   WatchRequest,
 } from '../histories/watch-operations.ts';
 import type { Generator, GeneratorContext } from '../src/core/generator/generator.ts';
@@ -197,7 +197,7 @@ function watchOperations({ parameters, functions, legacyOperations }: WorkloadOp
     if (process === 'nemesis' || type === 'invoke') return;
     if (f !== 'watch' && f !== 'poll') {
       if (type !== 'ok' || f === 'compact') return;
-      const { revision } = value as Revised;
+      const { revision } = value as RevisionedResult;
       newestRevision = Math.max(newestRevision, revision);
       if (f === 'put' || f === 'delete') modified.set(key, f === 'put' ? revision : 0);
       return;

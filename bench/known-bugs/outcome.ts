@@ -7,11 +7,11 @@ export interface Failure {
   readonly seconds: number;
   readonly workload: string;
   readonly nodes: number;
-  readonly anomalies: readonly Shown[];
+  readonly anomalies: readonly ReportedAnomaly[];
 }
 
 /** An anomaly of a run. */
-export interface Shown {
+export interface ReportedAnomaly {
   /** `kind: message`. */
   readonly text: string;
   /** The kinds of the faults before it, and the names of the maintenance operations. */
@@ -65,12 +65,12 @@ export function findIn(
   return undefined;
 }
 
-function matches(shown: Shown, { anomaly, faults = [], without }: Signature): boolean {
+function matches(shown: ReportedAnomaly, { anomaly, faults = [], without }: Signature): boolean {
   const had = (fault: RegExp): boolean => shown.faults.some((name) => fault.test(name));
   return anomaly.test(shown.text) && faults.every(had) && !(without && had(without));
 }
 
-function kindOf({ text }: Shown): string {
+function kindOf({ text }: ReportedAnomaly): string {
   return text.split(':')[0]!;
 }
 
@@ -93,7 +93,7 @@ export function outcomeOf(
 }
 
 /** Whether the unmutated server is known to have this anomaly, which a short campaign may not show. */
-export type IsDocumented = (failure: Failure, shown: Shown) => boolean;
+export type IsDocumented = (failure: Failure, shown: ReportedAnomaly) => boolean;
 
 /**
  * A mutant is noticed by a symptom that no campaign of the unmutated server shows. Only a power loss can expose a
@@ -105,7 +105,7 @@ export function mutantOutcome(
   budget: number,
   isDocumented: IsDocumented = () => false,
 ): RowOutcome {
-  const relevant = (failure: Failure): Shown[] =>
+  const relevant = (failure: Failure): ReportedAnomaly[] =>
     failure.anomalies.filter(
       (shown) =>
         !isDocumented(failure, shown) &&
@@ -125,7 +125,7 @@ export function mutantOutcome(
 }
 
 /** The kind of an anomaly. Crashes differ by their error, without its numbers. */
-function symptomOf(shown: Shown): string {
+function symptomOf(shown: ReportedAnomaly): string {
   if (kindOf(shown) !== 'crashed') return kindOf(shown);
   return shown.text.replace(/^crashed: [^:]*/, '').replace(/\w*\d\w*/g, '');
 }

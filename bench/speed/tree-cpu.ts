@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
-import { LOOKS_EVERY, memoryOfDescendants, ofChildren, reapOrphans, statOf } from '../as-user.ts';
+import { MEMORY_POLL_INTERVAL, memoryOfDescendants, ofChildren, reapOrphans, statOf } from '../as-user.ts';
 
 /** How often the Node.js processes are sampled (ms). Each loses at most this much of its time to the system under test. */
 const INTERVAL = 20;
@@ -20,7 +20,7 @@ export interface TreeCpu {
   readonly momus: number;
   /** The CPU time of the main thread that switched context most often, for each switch. A ptrace stop is one switch. */
   readonly perStop: number;
-  /** The peak memory of the whole tree, in MB, sampled every `LOOKS_EVERY` ms. */
+  /** The peak memory of the whole tree, in MB, sampled every `MEMORY_POLL_INTERVAL` ms. */
   readonly megabytes: number;
 }
 
@@ -42,7 +42,7 @@ export async function measureTree(args: readonly string[], cwd: string): Promise
   let megabytes = 0;
   const memoryTimer = setInterval(() => {
     megabytes = Math.max(megabytes, memoryOfDescendants());
-  }, LOOKS_EVERY);
+  }, MEMORY_POLL_INTERVAL);
   const [out, err, [code]] = await Promise.all([
     text(child.stdout),
     text(child.stderr),

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { randomOf } from '../../src/core/world/random.ts';
 import { BEGINNING } from '../../src/worlds/node/machine/host.ts';
-import { lanIn } from '../../src/worlds/node/machine/lan-in.ts';
+import { createLan } from '../../src/worlds/node/machine/lan-in.ts';
 import { Simulation } from '../../src/worlds/sim/simulation.ts';
 import { VirtualKernel } from '../../src/worlds/traced/kernel/machine.ts';
 import type { Scheduling } from '../../src/worlds/traced/schedule/scheduling.ts';
@@ -21,7 +21,7 @@ export function onMachine<T>(
   const unpinCpu = pinToCore();
   const sim = new Simulation({ random: randomOf(seed) });
   const machine = new VirtualKernel(sim, {
-    ...{ name: 'n1', network: lanIn(sim).join('n1', sim.join('n1')), random: sim.random.fork('n1') },
+    ...{ name: 'n1', network: createLan(sim).join('n1', sim.join('n1')), random: sim.random.fork('n1') },
     ...{ date: BEGINNING, folder, restart() {}, ...scheduling },
   });
   const run: Run = (path, ...args) => {

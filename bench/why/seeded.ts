@@ -1,6 +1,6 @@
 import type { Fault } from '../../src/core/faults/fault.ts';
 import { inSeconds, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
-import { judgedOf } from '../../src/report/record/judged.ts';
+import { summarizeVerdicts } from '../../src/report/record/judged.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import type { RunPool } from '../../src/run/pool/run-pool.ts';
 import { findCause } from '../../src/run/why/find-cause.ts';
@@ -31,7 +31,7 @@ export async function measureSeeded(
     .flatMap(({ happening }) => (happening.what === 'fault' ? [happening] : []));
   const at = indexOfCause(cause, faults, violationOf(outcome.verdicts, history).complete);
   const culprit = faults[at];
-  const [finding] = judgedOf(outcome.verdicts, history).findings;
+  const [finding] = summarizeVerdicts(outcome.verdicts, history).findings;
   const ofVerdict =
     culprit === undefined
       ? { cause: 'always' }

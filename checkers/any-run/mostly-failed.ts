@@ -3,7 +3,7 @@ import { FAIL, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
 import { blindSpot } from '../blind-spot.ts';
 import type { BlindSpot } from '../checker.ts';
 import { faultsOf } from '../history/fault-spans.ts';
-import { killedForGood } from '../history/faulty-nodes.ts';
+import { permanentlyKilledNode } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
 import { ANSWERS, YIELDED } from './progress.ts';
 import { INVARIANT_EVENT, type InvariantRecord } from './promises.ts';
@@ -20,7 +20,7 @@ import { isObservation } from './reads.ts';
 export function mostlyFailed(history: History, excusesFaults = false): BlindSpot[] {
   const polls = pollsOfEventually(history);
   const operations: number[] = [];
-  for (let i = 0; i < history.length && killedForGood(history, i) === undefined; i++)
+  for (let i = 0; i < history.length && permanentlyKilledNode(history, i) === undefined; i++)
     if (
       history.type[i] === INVOKE &&
       history.process[i] !== NEMESIS &&

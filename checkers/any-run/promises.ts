@@ -53,12 +53,12 @@ export function promises(): Checker {
     name: 'promises',
     about: 'finds violations of the invariants declared with always and eventually',
     covers: [],
-    check: checkPromises,
+    check: checkInvariants,
     online: watchPromises,
   };
 }
 
-function checkPromises(history: History): Verdict {
+function checkInvariants(history: History): Verdict {
   const anomalies: Anomaly[] = [];
   const reached = new Map<string, boolean>();
   const names = new Map<string, string>();

@@ -3,7 +3,7 @@ import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import type { BlindSpotName } from '../glossary/blind-spots.ts';
-import { killedForGood } from '../history/faulty-nodes.ts';
+import { permanentlyKilledNode } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
 import { mostlyFailed } from './mostly-failed.ts';
 import { isSomething, valuesRead, writes } from './reads.ts';
@@ -60,7 +60,7 @@ function checkSuccesses(history: History, least: number): Verdict {
   let excusedFailures = 0;
   let hasLostNode = false;
   for (let i = 0; i < history.length; i++) {
-    hasLostNode ||= killedForGood(history, i) !== undefined;
+    hasLostNode ||= permanentlyKilledNode(history, i) !== undefined;
     if (history.type[i] !== INVOKE || history.process[i] === NEMESIS) continue;
     const end = history.pair[i]!;
     if (end >= 0 && history.type[end] === OK) {

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { FAIL, INVOKE } from '../../histories/op.ts';
-import { describeOp, formatValue, ofKey } from '../history/describe.ts';
+import { describeOp, formatValue, keySuffix } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 
@@ -53,7 +53,7 @@ export class UniqueWrites {
 
 function writtenTwice(history: History, a: number, b: number): string {
   return (
-    `the value ${formatValue(history.value(b))}${ofKey(history.key(b))} was written twice, by ` +
+    `the value ${formatValue(history.value(b))}${keySuffix(history.key(b))} was written twice, by ` +
     `${describeOp(history, a)} and ${describeOp(history, b)}, so it is unclear which of them a read has read`
   );
 }

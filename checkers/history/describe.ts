@@ -52,7 +52,7 @@ export function displayedValue(answer: unknown): unknown {
 }
 
 /** Formats a key as ` of key "x"`. Returns '' if there is no key. */
-export function ofKey(key: Key | undefined): string {
+export function keySuffix(key: Key | undefined): string {
   return key === undefined ? '' : ` of key ${formatValue(key)}`;
 }
 

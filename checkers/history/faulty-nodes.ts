@@ -18,14 +18,14 @@ export function faultyNodes(history: History): Set<string> {
 export function permanentlyKilled(history: History): Set<string> {
   const out = new Set<string>();
   for (let i = 0; i < history.length; i++) {
-    const node = killedForGood(history, i);
+    const node = permanentlyKilledNode(history, i);
     if (node !== undefined) out.add(node);
   }
   return out;
 }
 
 /** If event `i` invokes a permanent kill, returns its node. */
-export function killedForGood(history: History, i: number): string | undefined {
+export function permanentlyKilledNode(history: History, i: number): string | undefined {
   if (history.process[i] !== NEMESIS || history.type[i] !== INVOKE) return undefined;
   if (history.fName(i) !== 'process/kill') return undefined;
   const value = history.value(i) as { readonly node?: unknown; readonly forever?: unknown } | null;

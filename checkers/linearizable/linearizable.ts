@@ -7,7 +7,7 @@ import { screenModel } from './model-screen.ts';
 import { type ModelName, namedModel } from './models/named.ts';
 import { type OwnModel, wholeModel } from './own-model.ts';
 import { screenRegisters } from './register/screen.ts';
-import type { Screened } from './screened.ts';
+import type { ScreeningResults } from './screened.ts';
 import { searchAll } from './search/schedule.ts';
 
 /** Options of `linearizable`. */
@@ -57,7 +57,7 @@ export function linearizable<S = unknown>({
   };
 }
 
-function conclude(intervals: Intervals, screened: Screened, budget: Budget): Verdict {
+function conclude(intervals: Intervals, screened: ScreeningResults, budget: Budget): Verdict {
   const { tasks } = screened;
   // Skip the search if screening already found an anomaly.
   const decided = screened.anomalies.length > 0;

@@ -7,7 +7,7 @@ import { growOnlySetModel, setModel } from './models/set.ts';
 import { type Monitored, monitorQueue, monitorStack } from './monitors/containers.ts';
 import { monitorSet } from './monitors/set.ts';
 import { monitorKeyValue } from './register/key-value.ts';
-import type { Screened } from './screened.ts';
+import type { ScreeningResults } from './screened.ts';
 import { explainSearch } from './search/explain.ts';
 import { type ModelProblem, modelProblems } from './search/model-problem.ts';
 import { queueProblem } from './search/queue-problem.ts';
@@ -28,7 +28,7 @@ const MONITORS = new Map<AnyModel, (intervals: Intervals, object: ObjectRange) =
 const MAX_REPORTED = 100;
 
 /** Checks each object with the model's monitor. Objects that no monitor decides become search tasks. */
-export function screenModel(intervals: Intervals, model: AnyModel): Screened {
+export function screenModel(intervals: Intervals, model: AnyModel): ScreeningResults {
   const monitor = MONITORS.get(model);
   const searchModel = model === setModel && intervals.history.fCode('remove') < 0 ? growOnlySetModel : model;
   const anomalies: Anomaly[] = [];

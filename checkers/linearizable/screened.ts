@@ -2,7 +2,7 @@ import type { Anomaly } from '../checker.ts';
 import type { SearchTask } from './search/schedule.ts';
 
 /** Results of the fast checks that run on each object before any search. */
-export interface Screened {
+export interface ScreeningResults {
   readonly anomalies: readonly Anomaly[];
   /** Number of invalid objects beyond those in `anomalies`. */
   readonly unreported: number;

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatTime, ofKey } from '../history/describe.ts';
+import { describeOp, formatTime, keySuffix } from '../history/describe.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { PeriodicChecker } from '../online.ts';
@@ -197,7 +197,7 @@ function reportOverlap(
           ? 'never released it'
           : phrase`held it until ${describeOp(history, release.event)}`;
     const who = holder.process === next.process ? 'to the same process again' : `to process ${next.process}`;
-    return phrase`Process ${holder.process} acquired the lock${ofKey(next.key)} in ${describeOp(history, holder.event)} and ${until}.
+    return phrase`Process ${holder.process} acquired the lock${keySuffix(next.key)} in ${describeOp(history, holder.event)} and ${until}.
       During that time, the lock was granted ${who}: ${describeOp(history, next.event)}.`;
   };
   const events = [holder.event, next.event, ...(release === undefined ? [] : [release.event])];

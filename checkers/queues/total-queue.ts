@@ -3,7 +3,7 @@ import type { Key } from '../../histories/op.ts';
 import { EMPTY_MARKERS } from '../../histories/shapes/empty-queues.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { count, describeOp, formatValue, ofKey } from '../history/describe.ts';
+import { count, describeOp, formatValue, keySuffix } from '../history/describe.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { reportDuplicated, reportUnexpected } from './queue.ts';
@@ -56,7 +56,7 @@ function checkTotalQueue(history: History, duplicates: boolean): Verdict {
     const empty = seenEmpty(history, ops);
     if (empty === undefined)
       vacuous.push(
-        `the queue${ofKey(key)} was not drained after the last enqueue, so lost elements could go unnoticed`,
+        `the queue${keySuffix(key)} was not drained after the last enqueue, so lost elements could go unnoticed`,
       );
     else reportLost(history, findings, key, ops, lost, empty);
   }

@@ -3,7 +3,7 @@ import type { Key, Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatTime, formatValue, list, ofKey } from '../history/describe.ts';
+import { describeOp, formatTime, formatValue, keySuffix, list } from '../history/describe.ts';
 import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import {
   type FinalReads,
@@ -151,7 +151,7 @@ function agree({ history, findings, key, finals }: Subject, content: Content, is
       return `${list(reads.map(nodeOfOperation))} ${reads.length === 1 ? 'answers' : 'answer'} ${shown}`;
     });
     const difference = isSet ? `; ${oneDifference(history, most[0]!, fewer[0]!)}` : '';
-    return phrase`The final reads${ofKey(key)} differ:
+    return phrase`The final reads${keySuffix(key)} differ:
         ${list(answers)}${difference}. See ${describeOp(history, most[0]!.event)} and ${describeOp(history, fewer[0]!.event)}.`;
   };
   findings.add('unconverged', [most[0]!.event, fewer[0]!.event], explain, key);

@@ -1,5 +1,5 @@
 import type { Checker } from '../checker.ts';
-import { describeOp, formatValue, ofKey } from '../history/describe.ts';
+import { describeOp, formatValue, keySuffix } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
@@ -102,7 +102,7 @@ function reportDuplicated({ history, findings, key }: Case, observation: Observa
     ({ length }) => length > 1,
   )!;
   const explain = () =>
-    phrase`${describeOp(history, observation.op.event)} contains ${formatValue(element)}${ofKey(key)} more than once.`;
+    phrase`${describeOp(history, observation.op.event)} contains ${formatValue(element)}${keySuffix(key)} more than once.`;
   findings.add('duplicated', [observation.op.event], explain, key);
 }
 
@@ -137,7 +137,8 @@ function reportUnexpected(
   adds: readonly Update[],
   clearing: readonly Update[],
 ): void {
-  const shows = () => phrase`${describeOp(history, op.event)} contains ${formatValue(element)}${ofKey(key)}`;
+  const shows = () =>
+    phrase`${describeOp(history, op.event)} contains ${formatValue(element)}${keySuffix(key)}`;
   const add = adds.at(-1);
   if (add === undefined) {
     findings.add(

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue, list, ofKey } from '../history/describe.ts';
+import { describeOp, formatValue, keySuffix, list } from '../history/describe.ts';
 import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { finalReadsOf, healingOf, nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
@@ -115,7 +115,7 @@ function reportDivergence(
     const explain = () => {
       const n = observation.updates.size;
       const same = n === 0 ? 'no updates' : n === 1 ? 'the same update' : `the same ${n} updates`;
-      return phrase`${nodesOf(other, observation)} applied ${same}${ofKey(observation.read.key)}, but returned the different states
+      return phrase`${nodesOf(other, observation)} applied ${same}${keySuffix(observation.read.key)}, but returned the different states
       ${formatValue(other.state)} and ${formatValue(observation.state)}. See ${describeOp(history, other.read.event)} and
           ${describeOp(history, observation.read.event)}.`;
     };

@@ -30,7 +30,7 @@ export interface Element {
 }
 
 /** An element's final status. `never-read` means that no read shows whether it is present. */
-export type Fate = 'stable' | 'lost' | 'never-read';
+export type ElementStatus = 'stable' | 'lost' | 'never-read';
 
 /**
  * Collects the adds and reads of each element of one set. `ops` must be in invocation order. The cost is
@@ -123,7 +123,7 @@ export function knownBy(element: Element): Operation | undefined {
  * Classifies an element. With `lastCallDecides`, if two concurrent reads disagree, the read that was invoked later
  * decides whether the element is present.
  */
-export function fateOf(element: Element, lastCallDecides = false): Fate {
+export function elementStatus(element: Element, lastCallDecides = false): ElementStatus {
   const confirmation = knownBy(element);
   const { lastMissed, lastSeen, latestSeen } = element;
   if (confirmation === undefined) return 'never-read';

@@ -7,7 +7,7 @@ import { identity } from '../history/identity.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 import { quantiles } from '../structures/quantiles.ts';
-import { ADDS, type Element, fateOf, followElements, knownBy, staleLatency } from './set-elements.ts';
+import { ADDS, type Element, elementStatus, followElements, knownBy, staleLatency } from './set-elements.ts';
 
 /** Options of `setFull`. */
 export interface SetFullOptions {
@@ -71,7 +71,7 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
         unfollowed++;
         continue;
       }
-      const fate = fateOf(element, lastCallDecides);
+      const fate = elementStatus(element, lastCallDecides);
       if (fate === 'lost') reportLost(history, findings, key, element);
       else if (fate === 'never-read') counts.neverRead++;
       else counts.stable++;

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue, ofKey } from '../history/describe.ts';
+import { describeOp, formatValue, keySuffix } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
@@ -43,7 +43,7 @@ function checkSet(history: History): Verdict {
     counts.acknowledged += adds.filter((op) => op.outcome === 'ok').length;
     const last = ops.findLast((op) => op.f === 'read' && op.outcome === 'ok');
     if (last === undefined) {
-      vacuous.push(`no read${ofKey(key)} ever succeeded`);
+      vacuous.push(`no read${keySuffix(key)} ever succeeded`);
       continue;
     }
     const read = { history, findings, key, last, held: elementsOf(history, last) };

@@ -3,7 +3,7 @@ import type { Checker, Verdict } from '../checker.ts';
 import { formatTime } from '../history/describe.ts';
 import { operationsByKey } from '../history/operations.ts';
 import { quantiles } from '../structures/quantiles.ts';
-import { fateOf, followElements, staleLatency } from './set-elements.ts';
+import { elementStatus, followElements, staleLatency } from './set-elements.ts';
 
 /**
  * Measures how long reads can miss an element of a set after it was added (the stable latencies of Jepsen's
@@ -21,7 +21,7 @@ export function spreading(): Checker {
 function measureSpreading(history: History): Verdict {
   const latencies = [...operationsByKey(history, ['add', 'read'])].flatMap(([, ops]) =>
     followElements(history, ops)
-      .filter((element) => fateOf(element) === 'stable')
+      .filter((element) => elementStatus(element) === 'stable')
       .map(staleLatency),
   );
   const latency = quantiles(latencies);

@@ -40,7 +40,7 @@ import { type Rule, type Suited, suited, suitedFrom } from './rule.ts';
 import { hasFields, isObject, isPair, only, type Vocabulary, vocabularyOf } from './vocabulary.ts';
 
 /** Whether the history describes bank accounts: it has transfers, or only reads that return balances. */
-export function isOfAccounts({ functions, answers }: Vocabulary): boolean {
+export function describesAccounts({ functions, answers }: Vocabulary): boolean {
   const balances = answers.get('read');
   if ([...functions].some((f) => f !== 'read' && f !== 'transfer')) return false;
   if (functions.has('transfer')) return true;
@@ -194,7 +194,7 @@ export const RULES: readonly Rule[] = [
     judges: suited('accounts that are paid into and out of', ledger),
   },
   {
-    when: isOfAccounts,
+    when: describesAccounts,
     judges: suited('accounts, whose totals are judged; --model bank asks for linearizability', bank),
   },
   {

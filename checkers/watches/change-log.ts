@@ -5,7 +5,7 @@ import { firstIndex } from '../../src/core/binary-search.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
-import { idOf, madeBy, revisionOf } from './writes.ts';
+import { idOf, revisionOf, writesMadeBy } from './writes.ts';
 
 /** A change of one key, and the operation that shows it: the acknowledged write, or else a poll. */
 export interface Change {
@@ -39,14 +39,14 @@ export class ChangeLog {
 
   constructor(operations: readonly Operation[]) {
     for (const op of operations)
-      for (const [key, value] of madeBy(op)) {
+      for (const [key, value] of writesMadeBy(op)) {
         const id = idOf(key, value);
         if (!this.writers.has(id)) this.writers.set(id, []);
         this.writers.get(id)!.push(op);
       }
     const succeeded = operations.filter(({ outcome }) => outcome === 'ok');
     for (const witness of succeeded)
-      for (const [key, value] of madeBy(witness))
+      for (const [key, value] of writesMadeBy(witness))
         this.add({ revision: revisionOf(witness), key, value, witness });
     for (const witness of succeeded)
       for (const [revision, key, value] of eventsOf(witness)) this.add({ revision, key, value, witness });
@@ -56,7 +56,7 @@ export class ChangeLog {
     this.byKey = groupBy(this.all, ({ key }) => key);
     this.complete = this.revisions.filter((revision) => this.isComplete(revision));
     this.indeterminate = operations.filter(
-      (op) => op.outcome === 'info' && madeBy(op).length > 0 && this.revisionOfWriter(op) === undefined,
+      (op) => op.outcome === 'info' && writesMadeBy(op).length > 0 && this.revisionOfWriter(op) === undefined,
     );
   }
 
@@ -103,7 +103,7 @@ export class ChangeLog {
 
   /** The revision of a write with an unknown outcome, if a watch has reported one of its values. */
   revisionOfWriter(op: Operation): number | undefined {
-    return madeBy(op).flatMap(([key, value]) => this.located.get(idOf(key, value)) ?? [])[0]?.revision;
+    return writesMadeBy(op).flatMap(([key, value]) => this.located.get(idOf(key, value)) ?? [])[0]?.revision;
   }
 
   private add(change: Change): void {
@@ -143,14 +143,15 @@ export class ChangeLog {
     const written = known.find(({ key, value }) => value !== null && this.writersOf(key, value).length === 1);
     if (written?.witness.f !== 'poll') return;
     for (const batch of this.batchesOf(known))
-      for (const [key, value] of madeBy(batch)) if (value !== null) this.add({ ...written, key, value });
+      for (const [key, value] of writesMadeBy(batch))
+        if (value !== null) this.add({ ...written, key, value });
   }
 
   private isComplete(revision: number): boolean {
     const known = this.at(revision);
     if (known[0]!.witness.f !== 'poll') return true;
     const isKnown = (key: string): boolean => known.some((change) => change.key === key);
-    return this.batchesOf(known).every((batch) => madeBy(batch).every(([key]) => isKnown(key)));
+    return this.batchesOf(known).every((batch) => writesMadeBy(batch).every(([key]) => isKnown(key)));
   }
 }
 

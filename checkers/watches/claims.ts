@@ -1,13 +1,13 @@
 import type {
   BatchRequest,
   BatchResult,
-  Revised,
+  RevisionedResult,
   ScanRequest,
   ScanResult,
 } from '../../histories/watch-operations.ts';
 import type { Operation } from '../history/operations.ts';
 import type { Claim } from './key-states.ts';
-import { madeBy, requestedBy, revisionOf } from './writes.ts';
+import { requestedBy, revisionOf, writesMadeBy } from './writes.ts';
 
 /** Returns the revision that a `get` or a `scan` requested. Returns null for the current revision, and for other functions. */
 export function requestedRevision({ f, argument }: Operation): number | null {
@@ -22,7 +22,7 @@ export function requestedRevision({ f, argument }: Operation): number | null {
 export function claimsOf(op: Operation, keys: readonly string[]): Claim[] {
   const revision = requestedRevision(op) ?? revisionOf(op);
   if (op.f === 'get') {
-    const { value = null, modified, version } = op.result as Revised;
+    const { value = null, modified, version } = op.result as RevisionedResult;
     return [{ key: String(op.key), revision, value, modified, version }];
   }
   return op.f === 'scan' ? claimsOfScan(op.result as ScanResult, revision, keys) : claimsOfWrite(op);
@@ -40,7 +40,7 @@ function claimsOfScan({ count, entries }: ScanResult, revision: number, keys: re
 
 /** A write makes claims too: its guard and its deletions reveal the state just before it. */
 function claimsOfWrite(op: Operation): Claim[] {
-  const changes = madeBy(op);
+  const changes = writesMadeBy(op);
   const revision = revisionOf(op) - (changes.length > 0 ? 1 : 0);
   const claims: Claim[] = [];
   const guard = op.f === 'batch' ? (op.argument as BatchRequest).guard : undefined;

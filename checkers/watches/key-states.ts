@@ -4,7 +4,7 @@ import { formatValue } from '../history/describe.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 import { type Change, type ChangeLog, describeChange } from './change-log.ts';
-import { madeBy } from './writes.ts';
+import { writesMadeBy } from './writes.ts';
 
 /** A statement that a response makes about the state of one key at one revision. Undefined fields are not part of it. */
 export interface Claim {
@@ -39,7 +39,7 @@ export class KeyStates {
       .filter(({ outcome }) => outcome === 'info')
       .flatMap((op) => {
         const revision = log.revisionOfWriter(op);
-        return madeBy(op).map(([key, value]): Unseen => ({ op, key, value, revision }));
+        return writesMadeBy(op).map(([key, value]): Unseen => ({ op, key, value, revision }));
       })
       .filter(
         ({ key, revision }) => revision === undefined || log.upTo(revision, key)?.revision !== revision,

@@ -9,7 +9,7 @@ import { ChangeLog, describeChange, eventsOf } from './change-log.ts';
 import { claimsOf, requestedRevision } from './claims.ts';
 import { Compactions, UNRECORDED } from './compactions.ts';
 import { describeClaim, KeyStates } from './key-states.ts';
-import { madeBy, REVISED, revisionOf } from './writes.ts';
+import { REVISED, revisionOf, writesMadeBy } from './writes.ts';
 
 /**
  * Checks that revisions are a linearization: each write has a revision of its own, revisions never decrease in real time, a read returns
@@ -57,7 +57,7 @@ class RevisionCheck {
       this.checkIncrements();
       this.checkCompactions();
     }
-    const vacuous = revised.some((op) => madeBy(op).length > 0) ? [] : ['no change was acknowledged'];
+    const vacuous = revised.some((op) => writesMadeBy(op).length > 0) ? [] : ['no change was acknowledged'];
     return findings.verdict('revisions', {
       counts: { operations: revised.length },
       compared: { count: revised.length, unit: 'operation' },
@@ -79,7 +79,7 @@ class RevisionCheck {
         phrase`${describeOp(history, op.event)} ${what}, but the store had reached revision ${revision} before it began:
           ${describeOp(history, by.event)}.`;
       if (op.outcome === 'ok' && REVISED.includes(op.f)) {
-        if (revisionOf(op) < revision + (madeBy(op).length > 0 ? 1 : 0))
+        if (revisionOf(op) < revision + (writesMadeBy(op).length > 0 ? 1 : 0))
           findings.add(
             'revision-order',
             [by.event, op.event],
@@ -138,7 +138,10 @@ class RevisionCheck {
     const { at, limit = Number.POSITIVE_INFINITY } = op.argument as ScanRequest;
     const { revision: current, count: total, entries } = op.result as ScanResult;
     const revision = at ?? current;
-    const keys = new Set([...this.log.keys, ...this.log.indeterminate.flatMap(madeBy).map(([key]) => key)]);
+    const keys = new Set([
+      ...this.log.keys,
+      ...this.log.indeterminate.flatMap(writesMadeBy).map(([key]) => key),
+    ]);
     const may = (exists: boolean): number =>
       [...keys].filter((key) => states.allows({ key, revision, exists }, op)).length;
     const [least, most] = [keys.size - may(false), may(true)];

@@ -62,7 +62,7 @@ function isDigit(code: number): boolean {
 const STRING_OR_INTEGER = /"(?:[^"\\]|\\.)*"|(?<![\w.+-])-?\d+(?![\w.+-])/g;
 
 /** Returns the syntax error that `JSON.parse` reports for the text. */
-export function whyNotJson(text: string): string {
+export function jsonSyntaxError(text: string): string {
   try {
     JSON.parse(text);
     return '';

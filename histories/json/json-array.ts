@@ -3,7 +3,7 @@ import { Collector } from '../collector.ts';
 import type { Decoded, Decoder } from '../decoder.ts';
 import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
-import { ExactJson, whyNotJson } from './exact-json.ts';
+import { ExactJson, jsonSyntaxError } from './exact-json.ts';
 import { LeftOut } from './left-out.ts';
 
 /** The text of one array element, and the line on which it begins. */
@@ -57,7 +57,7 @@ export class JsonArrayDecoder implements Decoder {
       throw new HistoryFileError(
         this.collector.path,
         line,
-        `this is not JSON (${whyNotJson(text)}); repair or delete the event`,
+        `this is not JSON (${jsonSyntaxError(text)}); repair or delete the event`,
       );
     const event = this.leftOut.fill(normalizeFields(parsed));
     if (!isEvent(event)) throw new HistoryFileError(this.collector.path, line, explainInvalidEvent(event));

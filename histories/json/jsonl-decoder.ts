@@ -5,7 +5,7 @@ import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
 import { Lines } from '../text/lines.ts';
 import { TORN } from '../text/torn-end.ts';
-import { ExactJson, hasLongNumber, LONG, whyNotJson } from './exact-json.ts';
+import { ExactJson, hasLongNumber, jsonSyntaxError, LONG } from './exact-json.ts';
 
 /**
  * Parses JSON Lines, one event per line, skipping blank lines. A truncated last line, as a killed writer leaves it, is
@@ -54,7 +54,7 @@ export class JsonlDecoder implements Decoder {
       throw new HistoryFileError(
         this.collector.path,
         this.lines.count,
-        `this is not JSON (${whyNotJson(text)}); a history has one JSON event per line: repair or delete the line`,
+        `this is not JSON (${jsonSyntaxError(text)}); a history has one JSON event per line: repair or delete the line`,
       );
   }
 

@@ -1,7 +1,7 @@
 import { Collector } from '../collector.ts';
 import type { Decoded, Decoder } from '../decoder.ts';
 import { HistoryFileError } from '../history-file-error.ts';
-import { ExactJson, whyNotJson } from '../json/exact-json.ts';
+import { ExactJson, jsonSyntaxError } from '../json/exact-json.ts';
 import { type Call, withNames } from './calls.ts';
 import { momentsOf } from './moments.ts';
 import { readPrinted } from './printed.ts';
@@ -48,7 +48,7 @@ export class PorcupineDecoder implements Decoder {
 
   private parseJson(text: string, line: number): unknown {
     const value = new ExactJson().parse(text);
-    if (value === undefined) throw this.error(line, `this is not JSON: ${whyNotJson(text)}`);
+    if (value === undefined) throw this.error(line, `this is not JSON: ${jsonSyntaxError(text)}`);
     return value;
   }
 

@@ -1,4 +1,4 @@
-import { ExactJson, whyNotJson } from '../json/exact-json.ts';
+import { ExactJson, jsonSyntaxError } from '../json/exact-json.ts';
 import { type Micro, type RecordedTransaction, SessionsError } from './decoder.ts';
 
 /**
@@ -7,7 +7,7 @@ import { type Micro, type RecordedTransaction, SessionsError } from './decoder.t
  */
 export function parseDbcop(text: string): RecordedTransaction[] {
   const parsed = new ExactJson().parse(text);
-  if (parsed === undefined) throw new SessionsError(undefined, `this is not JSON: ${whyNotJson(text)}`);
+  if (parsed === undefined) throw new SessionsError(undefined, `this is not JSON: ${jsonSyntaxError(text)}`);
   const sessions = Array.isArray(parsed) ? parsed : fieldOf(parsed, 'data');
   return listOf(sessions, 'the sessions').flatMap((session, s) =>
     listOf(session, `session ${s}`).map((transaction, t) => {

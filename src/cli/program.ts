@@ -3,13 +3,13 @@ import { printable } from '../../histories/text/printable.ts';
 import { InvariantError } from '../core/faults/invariant.ts';
 import { quoted } from '../core/spec/quoted.ts';
 import { own } from '../core/world/own.ts';
-import { describeError, isUsage } from '../run/perform/describe-error.ts';
+import { describeError, isUserError } from '../run/perform/describe-error.ts';
 import { VERSION } from '../version.ts';
 import { runAgainAsRoot } from '../worlds/local/ordinary-user.ts';
 import { EXIT } from './exit-codes.ts';
 import { choose } from './flags/choose.ts';
 import { IN_CONTAINER_FLAG, type SetExitCode } from './flags/flags.ts';
-import { fitted } from './terminal/fitted.ts';
+import { reflowHelp } from './terminal/fitted.ts';
 import { NeedsRoot } from './terminal/need-root.ts';
 import { guarded, type Terminal } from './terminal/terminal.ts';
 
@@ -126,8 +126,8 @@ export async function programFor(
     .helpCommand('help [command]', 'print help for a command')
     .configureHelp({ helpWidth: terminal.width })
     .configureOutput({
-      writeOut: (text) => terminal.out(fitted(text.trimEnd(), terminal.width)),
-      writeErr: (text) => terminal.out(fitted(text.trimEnd(), terminal.width)),
+      writeOut: (text) => terminal.out(reflowHelp(text.trimEnd(), terminal.width)),
+      writeErr: (text) => terminal.out(reflowHelp(text.trimEnd(), terminal.width)),
       outputError: () => {},
     })
     .addHelpText('after', EXAMPLES)
@@ -149,7 +149,7 @@ function reportError(error: unknown, program: Command, argv: readonly string[], 
     terminal.err(`${momus} ${message}; see ${terminal.momus} ${commandPrefix}--help`);
     return EXIT.usage;
   }
-  if (isUsage(error)) {
+  if (isUserError(error)) {
     for (const line of error.message.split('\n')) terminal.err(`${momus} ${line}`);
     return EXIT.usage;
   }

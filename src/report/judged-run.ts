@@ -2,7 +2,7 @@ import { counted, grouped } from '../core/text/counts.ts';
 import { formatDuration, type Nanos, SECOND } from '../core/world/nanos.ts';
 import { isSimulated, type WorldKind } from '../core/world/world.ts';
 import { inevitableText } from './inevitable.ts';
-import { judgement } from './judgement.ts';
+import { formatJudgement } from './judgement.ts';
 import { wrap } from './layout.ts';
 import type { RunRecord } from './record/record.ts';
 import { serversText } from './servers.ts';
@@ -11,7 +11,7 @@ import { trailText } from './trail/trail-text.ts';
 
 /** The human-readable report of one run: the violation, whether the system model permits it, and the explanation. */
 export function judgedRun(record: RunRecord, style: Style): string {
-  return judgement(record, style, record.valid === false ? blame(record) : undefined);
+  return formatJudgement(record, style, record.valid === false ? blame(record) : undefined);
 }
 
 /**
@@ -73,7 +73,7 @@ export function pointers({ folder, report, commands, why }: RunRecord): Pointer[
 }
 
 /** The full report of a run: verdict, statistics and pointers. */
-export function wholeRun(record: RunRecord, style: Style): string {
+export function formatFullReport(record: RunRecord, style: Style): string {
   const pointerLines = pointers(record).map(([name, what]) => `  ${style.paint.dim(name)}  ${what}`);
   const cause = record.why === undefined ? [] : [inevitableText(record.why, style), ''];
   const trail = record.trail === undefined ? [] : [trailText(record.trail, style), ''];

@@ -3,7 +3,7 @@ import type { LastOutput } from '../core/spec/outcome.ts';
 import { counted } from '../core/text/counts.ts';
 import { BLIND_SPOTS, blindSpotTexts, remarkLines } from './blind-spots.ts';
 import { faultTable } from './fault-table.ts';
-import { cut, cutMiddle, nameText, wrap } from './layout.ts';
+import { cut, cutMiddle, sanitizeName, wrap } from './layout.ts';
 import { withSourcePaths } from './printed.ts';
 import { proofTable } from './proof-table.ts';
 import type { Check, Finding, Judged } from './record/judged.ts';
@@ -40,7 +40,7 @@ const MAX_MESSAGE_WIDTH = 2_000;
 type JudgedRecord = Judged & { readonly reason?: string | undefined };
 
 /** Formats the checkers' results: the violations with their counterexamples, then each verdict. `remark` follows the headline. */
-export function judgement(judged: JudgedRecord, style: Style, remark?: string): string {
+export function formatJudgement(judged: JudgedRecord, style: Style, remark?: string): string {
   const explained = judged.findings.flatMap((finding) => explanation(finding, judged.output, style));
   const parts = [wrap(headline(judged, remark, style), style.width), ...explained, summary(judged, style)];
   return parts.filter((part) => part !== '').join('\n\n');
@@ -50,7 +50,7 @@ export function judgement(judged: JudgedRecord, style: Style, remark?: string): 
 export function kindsOf({ findings }: Pick<Judged, 'findings'>): string {
   // Safety is the default, so only liveness is labelled.
   const kindsFor = (wanted: Finding['property']) => [
-    ...new Set(findings.flatMap(({ kind, property }) => (property === wanted ? [nameText(kind)] : []))),
+    ...new Set(findings.flatMap(({ kind, property }) => (property === wanted ? [sanitizeName(kind)] : []))),
   ];
   const [safety, liveness] = [kindsFor('safety').join(', '), kindsFor('liveness').join(', ')];
   return [safety, liveness === '' ? '' : `liveness: ${liveness}`].filter((part) => part !== '').join('; ');
@@ -114,7 +114,7 @@ function detailLines(lines: readonly string[], { width }: Style): string[] {
 export function lastOutput(output: LastOutput, { width }: Pick<Style, 'width'>, indent: string): string[] {
   return Object.entries(output).map(([host, lines]) =>
     [
-      `${indent}${nameText(host)} printed last:`,
+      `${indent}${sanitizeName(host)} printed last:`,
       ...lines.map((line) => `${indent}  ${cut(withSourcePaths(line), width - indent.length - 2)}`),
     ].join('\n'),
   );
@@ -132,7 +132,7 @@ function summary(judged: Judged, { paint, width }: Style): string {
       judged.valid !== false && compared
         ? paint.dim(`: compared ${counted(compared.count, compared.unit)}`)
         : '';
-    lines.push(wrap(`${mark} ${nameText(checker)}${kind}${tally(found) || amount}`, width, '  '));
+    lines.push(wrap(`${mark} ${sanitizeName(checker)}${kind}${tally(found) || amount}`, width, '  '));
     if (reason !== undefined) lines.push(wrap(paint.yellow(sentences(reason)), width, '    '));
     for (const note of notes) lines.push(wrap(sentences(note), width, '    '));
   }
@@ -153,6 +153,6 @@ export function sentences(text: string): string {
 
 /** Formats the anomaly counts as `: 3 stale-read, 1 lost`, or returns '' if there are none. */
 function tally(found: Check['found']): string {
-  const kinds = Object.entries(found).map(([kind, n]) => `${n} ${nameText(kind)}`);
+  const kinds = Object.entries(found).map(([kind, n]) => `${n} ${sanitizeName(kind)}`);
   return kinds.length === 0 ? '' : `: ${kinds.join(', ')}`;
 }

@@ -10,19 +10,19 @@ const MAX_NAME_WIDTH = 200;
 const NAME_COLUMN = 60;
 
 /** Sanitizes an untrusted name (of a test, checker or anomaly): one line, no control characters, limited length. */
-export function nameText(name: string): string {
+export function sanitizeName(name: string): string {
   return cut(name, MAX_NAME_WIDTH);
 }
 
 /** Pads a name with spaces up to `column`. */
 export function padded(name: string, column: number): string {
-  const text = nameText(name);
+  const text = sanitizeName(name);
   return text + ' '.repeat(Math.max(0, column - widthOf(text)));
 }
 
 /** The column at which text beside these names begins. Names wider than `NAME_COLUMN` are ignored, and overflow their column. */
 export function columnAfter(names: readonly string[]): number {
-  const widths = names.map((name) => widthOf(nameText(name)));
+  const widths = names.map((name) => widthOf(sanitizeName(name)));
   return Math.max(0, ...widths.filter((width) => width <= NAME_COLUMN));
 }
 

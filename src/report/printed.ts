@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { PROJECT } from '../core/runtime/path-view.ts';
-import type { Printed } from '../core/spec/outcome.ts';
+import type { ProgramOutput } from '../core/spec/outcome.ts';
 import { counted } from '../core/text/counts.ts';
 import { SECOND } from '../core/world/nanos.ts';
 import { table } from './layout.ts';
@@ -8,7 +8,7 @@ import type { Style } from './style.ts';
 
 /** Formats at most `maxLines` lines of program output, with time and host. `howToSeeRest` says how to see the remaining lines. */
 export function printedText(
-  { lines, more }: Printed,
+  { lines, more }: ProgramOutput,
   maxLines: number,
   howToSeeRest: string,
   { paint }: Pick<Style, 'paint'>,

@@ -4,7 +4,7 @@ import { shortNemesis, shortWorkload } from '../core/spec/short-form.ts';
 import { counted, grouped } from '../core/text/counts.ts';
 import { formatDuration } from '../core/world/nanos.ts';
 import { NEWEST_SEMANTICS } from '../core/world/semantics.ts';
-import { nameText, wrap } from './layout.ts';
+import { sanitizeName, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
 /** Describes the test that is about to run, in about two lines. */
@@ -15,7 +15,7 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
     (spec.semantics ?? NEWEST_SEMANTICS) < NEWEST_SEMANTICS ? [`semantics ${spec.semantics}`] : [];
   if (resolved.kind === 'function') {
     const details = [spec.workload, `${worldName(spec)} world`, seeds, ...semantics, ...sabotage];
-    return `${paint.bold(nameText(spec.system))}\n${wrapBetween(details.map(nameText), width)}`;
+    return `${paint.bold(sanitizeName(spec.system))}\n${wrapBetween(details.map(sanitizeName), width)}`;
   }
   const bugs = spec.bugs.length === 0 ? '' : ` with ${spec.bugs.join(' and ')}`;
   const nemeses = resolved.nemeses.map(shortNemesis).join(', ');
@@ -30,7 +30,7 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
     ...semantics,
     ...sabotage,
   ];
-  return `${paint.bold(nameText(`${spec.system}${bugs}`))}\n${paint.dim(wrapBetween(details.map(nameText), width))}`;
+  return `${paint.bold(sanitizeName(`${spec.system}${bugs}`))}\n${paint.dim(wrapBetween(details.map(sanitizeName), width))}`;
 }
 
 /** Wraps a list of details, breaking lines only between details or after a comma. */

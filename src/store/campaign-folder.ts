@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, statSync, truncateSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { versionOf, whyTooNew } from '../../histories/stored-version.ts';
+import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
 import { removeFile } from '../core/runtime/remove.ts';
 import { writeAtomically } from './atomic-write.ts';
@@ -186,7 +186,7 @@ function parseLine(file: string, text: string, onLine: (line: unknown) => void):
 
 /** Returns the data, or throws a `UsageError` if a newer release wrote it. */
 function checkVersion<T>(file: string, data: T): T {
-  const tooNew = whyTooNew('campaign', data);
+  const tooNew = newerVersionError('campaign', data);
   if (tooNew !== undefined) throw new UsageError(`${file}: ${tooNew}`);
   return data;
 }

@@ -1,6 +1,6 @@
 import { readFileSync, type Stats, statSync } from 'node:fs';
 import { UsageError } from '../core/errors/usage-error.ts';
-import { statsAt } from '../core/runtime/stats-at.ts';
+import { statUserPath } from '../core/runtime/stats-at.ts';
 
 // Guards for the files of a store. Its directory may contain anything, such as a pipe that blocks readers forever, or a symlink loop.
 
@@ -17,7 +17,7 @@ function notAFileError(path: string, stats: Stats): UsageError {
 
 /** Whether a user-supplied path leads to a regular file. */
 export function isFile(path: string): boolean {
-  return statsAt(path)?.isFile() ?? false;
+  return statUserPath(path)?.isFile() ?? false;
 }
 
 /** Throws a `UsageError` if the path exists but is not a regular file. `orDevice` also allows a character device, for append-only files. */

@@ -2,7 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Validity, Verdict } from '../../checkers/checker.ts';
 import type { History } from '../../histories/history.ts';
 import { readHistory } from '../../histories/read.ts';
-import { whyTooNew } from '../../histories/stored-version.ts';
+import { newerVersionError } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
 import { chosenWorld } from '../core/spec/auto-world.ts';
 import { readSpecFile } from '../core/spec/file/read-spec.ts';
@@ -157,7 +157,7 @@ function readVerdict(path: string): Partial<StoredVerdict> {
 
 /** Returns the data, or throws a `UsageError` if a newer release wrote it. */
 function checkVersion<T>(path: string, data: T): T {
-  const tooNew = whyTooNew('run', data);
+  const tooNew = newerVersionError('run', data);
   if (tooNew !== undefined) throw new UsageError(`${path}: ${tooNew}`);
   return data;
 }

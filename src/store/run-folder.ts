@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import type { History } from '../../histories/history.ts';
 import { JsonlWriter } from '../../histories/json/jsonl-writer.ts';
 import type { Op } from '../../histories/op.ts';
-import { versionOf, whyTooNew } from '../../histories/stored-version.ts';
+import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
 import { writeHistory } from '../../histories/write.ts';
 import { removeTree } from '../core/runtime/remove.ts';
-import { statsAt } from '../core/runtime/stats-at.ts';
+import { statUserPath } from '../core/runtime/stats-at.ts';
 import { formatSpec, isSameSpec } from '../core/spec/file/format.ts';
 import type { Inevitability } from '../core/spec/inevitability.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
@@ -199,7 +199,7 @@ function replaceLogs(from: string, to: string): void {
 
 /** Finds the newest later run with the same spec as run `id`. Such a run exists if the test was repeated after a code change. */
 export function newerRun(runs: string, id: string): string | undefined {
-  const storedAt = (name: string) => statsAt(join(runs, name, RUN_FILE))?.mtimeMs ?? 0;
+  const storedAt = (name: string) => statUserPath(join(runs, name, RUN_FILE))?.mtimeMs ?? 0;
   const specOf = (name: string) => textIn(join(runs, name, SPEC_FILE));
   let newest = id;
   for (let n = 2; existsSync(join(runs, numbered(id, n))); n++) {
@@ -268,9 +268,10 @@ function fingerprintIn(path: string): string | undefined {
     const [record, verdict] = [RUN_FILE, VERDICT_FILE].map((name) =>
       JSON.parse(textIn(join(path, name)) ?? ''),
     );
-    let isSupported = whyTooNew('run', record) === undefined && whyTooNew('run', verdict) === undefined;
+    let isSupported =
+      newerVersionError('run', record) === undefined && newerVersionError('run', verdict) === undefined;
     eachLine(join(path, HISTORY_FILE), 0, (first) => {
-      isSupported &&= whyTooNew('history', JSON.parse(first)) === undefined;
+      isSupported &&= newerVersionError('history', JSON.parse(first)) === undefined;
       return 'enough';
     });
     return isSupported ? record.fingerprint : undefined;

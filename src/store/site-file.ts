@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import * as z from 'zod';
-import { versionOf, whyTooNew } from '../../histories/stored-version.ts';
+import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { makeFolders } from './make-folders.ts';
@@ -42,7 +42,8 @@ export class SiteFile {
     const data = parseJson(text);
     const sites = schema.safeParse(data).data?.sites;
     const problem =
-      whyTooNew('campaign', data) ?? (sites === undefined ? 'it is not a table of fault sites' : undefined);
+      newerVersionError('campaign', data) ??
+      (sites === undefined ? 'it is not a table of fault sites' : undefined);
     if (problem !== undefined)
       throw new UsageError(`${this.path}: ${problem}; delete it to start a new table`);
     return sites!;

@@ -14,7 +14,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { History } from '../../histories/history.ts';
 import { versionOf } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
-import { statsAt } from '../core/runtime/stats-at.ts';
+import { statUserPath } from '../core/runtime/stats-at.ts';
 import { plainSpec } from '../core/spec/file/format.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
 import type { FailureRate } from '../core/spec/past-failure.ts';
@@ -193,7 +193,7 @@ export class Store {
     if (!existsSync(this.runs)) return [];
     // Skip entries that were deleted meanwhile or are not directories.
     const ages = withStoreErrors(this.folder, () => readdirSync(this.runs)).flatMap((id) => {
-      const stats = statsAt(join(this.runs, id));
+      const stats = statUserPath(join(this.runs, id));
       return stats?.isDirectory() ? [{ id, age: stats.mtimeMs }] : [];
     });
     return ages.sort((a, b) => b.age - a.age).map(({ id }) => id);

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../checkers/checker.ts';
 import { linearizable } from '../../checkers/linearizable/linearizable.ts';
-import { withCallsApart } from '../../histories/concurrent-calls.ts';
+import { separateConcurrentCalls } from '../../histories/concurrent-calls.ts';
 import { readHistory } from '../../histories/read.ts';
 import { temporaryFolder } from './temporary.ts';
 
@@ -91,7 +91,9 @@ test('calls that were made before a history begins count from its first event on
 });
 
 const judge = async (...lines: Line[]) =>
-  linearizable().check(withCallsApart(await read(lines, 'any'), 'h.jsonl'), { budget: DEFAULT_BUDGET }).valid;
+  linearizable().check(separateConcurrentCalls(await read(lines, 'any'), 'h.jsonl'), {
+    budget: DEFAULT_BUDGET,
+  }).valid;
 
 test('with a process for each call, concurrent calls of one client are judged', async () => {
   expect(await judge(...twoOpenReads)).toBe(false);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { historyOf } from '../../histories/builder.ts';
 import { formatManyRuns, type RunDescriptions } from '../../src/cli/reports/many-runs.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
-import { judgedOf } from '../../src/report/record/judged.ts';
+import { summarizeVerdicts } from '../../src/report/record/judged.ts';
 import { recordOf } from '../../src/report/record/record.ts';
 import type { CrashedRun, JudgedRun } from '../../src/run/pool/run-task.ts';
 
@@ -16,7 +16,7 @@ function judged(seed: number, valid: boolean, vacuous: string[] = []): JudgedRun
   const verdict = { checker: 'c', valid, anomalies, counts: {}, vacuous };
   const counts = { operations: 1_000, faults: 2 };
   const outcome = { spec, valid, verdicts: [verdict], beyond: [], fingerprint: 'f', counts };
-  const found = judgedOf([verdict], historyOf([]));
+  const found = summarizeVerdicts([verdict], historyOf([]));
   return { state: 'judged', seed, outcome, judged: found, took: 1, run: undefined, notKept: undefined };
 }
 
@@ -57,7 +57,7 @@ test('where nothing was violated, a run that could not be judged is told with it
   const [verdict] = run.outcome.verdicts;
   const verdicts = [{ ...verdict!, valid: 'unknown' as const, reason: 'the budget ran out' }];
   const outcome = { ...run.outcome, valid: 'unknown' as const, verdicts };
-  const unknown = { ...run, outcome, judged: judgedOf(verdicts, historyOf([])) };
+  const unknown = { ...run, outcome, judged: summarizeVerdicts(verdicts, historyOf([])) };
   expect(report(judged(1, true), unknown)).toContain('    the budget ran out');
 });
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nodeNames, resolveSpec } from '../../src/core/spec/resolve.ts';
 import { keepSent, type Sent } from '../../src/core/world/happening.ts';
-import { judgedOf } from '../../src/report/record/judged.ts';
+import { summarizeVerdicts } from '../../src/report/record/judged.ts';
 import { diagramOf } from '../../src/report/space-time/diagram.ts';
 import { sceneOfProof } from '../../src/report/space-time/scene.ts';
 import { timeAxis } from '../../src/report/space-time/time-axis.ts';
@@ -18,7 +18,7 @@ async function observe(bugs: readonly string[], seed: number) {
   const silent = await runSpec(resolved);
   const { outcome, history } = await runSpec(resolved, { onHappening: keepSent(messages) });
   expect(outcome.fingerprint, 'listening changes nothing').toBe(silent.outcome.fingerprint);
-  const judged = judgedOf(outcome.verdicts, history);
+  const judged = summarizeVerdicts(outcome.verdicts, history);
   return { outcome, judged, observed: { history, messages, nodes: nodeNames(3) } };
 }
 

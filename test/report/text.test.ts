@@ -6,11 +6,11 @@ import { historyOf } from '../../histories/builder.ts';
 import type { OpEvent } from '../../histories/op.ts';
 import { counted } from '../../src/core/text/counts.ts';
 import { describeFault, faultTable } from '../../src/report/fault-table.ts';
-import { judgement } from '../../src/report/judgement.ts';
+import { formatJudgement } from '../../src/report/judgement.ts';
 import { table, widthOf, wrap } from '../../src/report/layout.ts';
 import { type Proof, type ProofFault, proofOf as proofFrom } from '../../src/report/proof.ts';
 import { proofTable } from '../../src/report/proof-table.ts';
-import { judgedOf } from '../../src/report/record/judged.ts';
+import { summarizeVerdicts } from '../../src/report/record/judged.ts';
 
 const STYLE = { paint: new Chalk({ level: 0 }), width: 80 };
 const COLOURED = new Chalk({ level: 1 });
@@ -24,14 +24,14 @@ function proofOf(events: OpEvent[], key?: string): Proof {
   return proofFrom(anomaly, history, faultsOf(history).spans);
 }
 
-const judged = (...verdicts: Verdict[]) => judgedOf(verdicts, historyOf([]));
+const judged = (...verdicts: Verdict[]) => summarizeVerdicts(verdicts, historyOf([]));
 
 const lines = (text: string) => text.split('\n').map((line) => line.trim().replace(/ {2,}/g, '  '));
 
 test('a stack of the place that the message ends with is left out', () => {
   const textOf = (...stack: string[]) => {
     const anomaly = { kind: 'failed', message: 'SyntaxError: no JSON at a.test.mjs:19:20', ops: [], stack };
-    return judgement(judged({ ...verdict, anomalies: [anomaly] }), STYLE);
+    return formatJudgement(judged({ ...verdict, anomalies: [anomaly] }), STYLE);
   };
   expect(textOf('at a.test.mjs:19:20').match(/19:20/g)).toHaveLength(1);
   expect(textOf('at open (a.test.mjs:19:20)')).toContain('at open (');
@@ -181,7 +181,7 @@ test.each([
 
 test('the verdict comes first, then the story, then what each checker says', () => {
   const anomaly = (kind: string) => ({ kind, message: `story of ${kind}`, ops: [] });
-  const text = judgement(
+  const text = formatJudgement(
     judged(
       { ...verdict, checker: 'one', anomalies: [anomaly('stale'), anomaly('stale'), anomaly('lost')] },
       { ...verdict, checker: 'two', valid: 'unknown', anomalies: [], reason: 'out of steps' },
@@ -202,7 +202,7 @@ test('the verdict comes first, then the story, then what each checker says', () 
 test('a pass that proves little says so, and why, once', () => {
   const doubtful = { ...verdict, valid: true, anomalies: [], vacuous: ['no read saw a value'] } as const;
   const verdicts = [doubtful, { ...doubtful, checker: 'stats' }];
-  expect(judgement(judged(...verdicts), STYLE).split('\n')).toEqual([
+  expect(formatJudgement(judged(...verdicts), STYLE).split('\n')).toEqual([
     '✓ valid, but this pass proves little',
     '',
     '  ✓ c',
@@ -214,7 +214,7 @@ test('a pass that proves little says so, and why, once', () => {
 test('what breaks safety stands apart from what breaks liveness', () => {
   const headline = (...kinds: string[]) => {
     const verdicts = kinds.map((kind) => ({ ...verdict, anomalies: [{ kind, message: 'm', ops: [] }] }));
-    return judgement(judged(...verdicts), STYLE).split('\n')[0];
+    return formatJudgement(judged(...verdicts), STYLE).split('\n')[0];
   };
   expect(headline('stale-read')).toBe('✗ stale-read');
   expect(headline('undelivered', 'termination')).toBe('✗ liveness: undelivered, termination');

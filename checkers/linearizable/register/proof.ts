@@ -3,7 +3,7 @@ import { FAIL } from '../../../histories/op.ts';
 import type { Anomaly, Edge } from '../../checker.ts';
 import type { AnomalyName } from '../../glossary/anomalies.ts';
 import { counterexample } from '../../glossary/guarantees.ts';
-import { describeOp, formatValue, ofKey } from '../../history/describe.ts';
+import { describeOp, formatValue, keySuffix } from '../../history/describe.ts';
 import { identity } from '../../history/identity.ts';
 import { listed, type Phrase, phrase, sentences, type Words } from '../../history/phrase.ts';
 import { NEVER } from '../intervals.ts';
@@ -251,7 +251,7 @@ function firstHalf(evidence: Evidence, old: Zone, young: Zone): Phrase {
   const early = value(evidence, evidence.chains.value[old.firstCluster]!);
   const late = value(evidence, evidence.chains.value[young.lastCluster]!);
   if (old.first < 0) {
-    return phrase`The register${ofKey(evidence.ops.key)} initially held ${early}, and later ${late}, as shown by ${describe(evidence, young.last)}.`;
+    return phrase`The register${keySuffix(evidence.ops.key)} initially held ${early}, and later ${late}, as shown by ${describe(evidence, young.last)}.`;
   }
   return phrase`${describe(evidence, old.first)} completed before ${describe(evidence, young.last)} began, so the value ${late} is newer than ${early}.`;
 }

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../checker.ts';
 import { counterexample } from '../../glossary/guarantees.ts';
-import { count, formatValue, ofKey } from '../../history/describe.ts';
+import { count, formatValue, keySuffix } from '../../history/describe.ts';
 import { NEVER } from '../intervals.ts';
 import { CAS, installs, READ, type RegisterOperations } from './encode.ts';
 
@@ -116,7 +116,7 @@ function shortageAnomaly(
   { reappearances, writers }: Shortage,
 ): Anomaly {
   const message =
-    `The register${ofKey(key)} changed back to ${formatValue(value)} at least ${count(reappearances.length, 'time')}, ` +
+    `The register${keySuffix(key)} changed back to ${formatValue(value)} at least ${count(reappearances.length, 'time')}, ` +
     `but only ${count(writers.length, 'operation')} could have written that value in that period, including indeterminate operations.`;
   const involved = [...reappearances.flatMap(({ other, again }) => [other, again]), ...writers];
   const events = [...new Set(involved)].map((op) => (ret[op] === NEVER ? call[op]! : ret[op]!));

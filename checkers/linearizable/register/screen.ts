@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../checker.ts';
 import { type Intervals, NEVER } from '../intervals.ts';
-import type { Screened } from '../screened.ts';
+import type { ScreeningResults } from '../screened.ts';
 import type { SearchTask } from '../search/schedule.ts';
 import { ChainChecker } from './check.ts';
 import { encodeRegisters, INITIAL, READ, type RegisterOperations } from './encode.ts';
@@ -20,7 +20,7 @@ const MAX_REPORTED = 100;
 const MIN_REPAIR_SIZE = 2_000;
 
 /** Checks the registers whose values are written once, and returns search tasks for the others. */
-export function screenRegisters(intervals: Intervals, initial: unknown): Screened {
+export function screenRegisters(intervals: Intervals, initial: unknown): ScreeningResults {
   const { history } = intervals;
   const registers = encodeRegisters(intervals, initial);
   const { values } = registers;

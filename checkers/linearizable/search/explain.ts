@@ -2,7 +2,7 @@ import type { History } from '../../../histories/history.ts';
 import type { Key } from '../../../histories/op.ts';
 import type { Anomaly } from '../../checker.ts';
 import { counterexample } from '../../glossary/guarantees.ts';
-import { count, describeOp, ofKey } from '../../history/describe.ts';
+import { count, describeOp, keySuffix } from '../../history/describe.ts';
 import { joined, listed, phrase } from '../../history/phrase.ts';
 import { NEVER } from '../intervals.ts';
 import { operationsThatMatter } from './minimal.ts';
@@ -41,7 +41,7 @@ export function explainSearch(
   const source = sourceOf?.(problem.call[stuck]!);
   const text = joined(
     [
-      phrase`No order of the operations${ofKey(key)} explains ${describeRow(stuck)}.`,
+      phrase`No order of the operations${keySuffix(key)} explains ${describeRow(stuck)}.`,
       ...(source === undefined
         ? []
         : [phrase`Only ${describeOp(history, source)} wrote the value that it saw.`]),

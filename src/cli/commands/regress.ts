@@ -6,13 +6,13 @@ import { isSimulated } from '../../core/world/world.ts';
 import { BLIND_SPOTS, blindSpotTexts } from '../../report/blind-spots.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from '../../report/formats/suite-case.ts';
 import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
-import { columnAfter, nameText, wrap } from '../../report/layout.ts';
+import { columnAfter, sanitizeName, wrap } from '../../report/layout.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { searchInPool } from '../../run/crash-points/in-pool.ts';
 import { DEFAULT_STATE_LIMIT } from '../../run/crash-points/search.ts';
 import { acrossRuns } from '../../run/judging/across-runs.ts';
-import { describeError, isUsage } from '../../run/perform/describe-error.ts';
+import { describeError, isUserError } from '../../run/perform/describe-error.ts';
 import { otherRuns, performExtraRuns } from '../../run/pool/other-runs.ts';
 import type { RunPool } from '../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
@@ -89,7 +89,7 @@ async function open(file: string, { strict }: RegressFlags): Promise<Opened> {
     return { file, past, resolved: strict ? withStrictMode(resolved) : resolved };
   } catch (error) {
     if (error instanceof InvariantError) throw error;
-    return { file, mistake: isUsage(error) ? error.message : `${file}: ${describeError(error)}` };
+    return { file, mistake: isUserError(error) ? error.message : `${file}: ${describeError(error)}` };
   }
 }
 
@@ -158,21 +158,21 @@ function recordFrom(
 function report(suite: Suite, terminal: Terminal): void {
   const { paint } = terminal;
   for (const { file, explanation } of casesToExplain(suite.cases))
-    terminal.out(`\n${paint.bold(nameText(file))}\n${explanation.replace(/^(?=.)/gm, '  ')}`);
+    terminal.out(`\n${paint.bold(sanitizeName(file))}\n${explanation.replace(/^(?=.)/gm, '  ')}`);
   const withBlindSpots = suite.cases.filter(({ blindSpots }) => blindSpots !== undefined);
   if (withBlindSpots.length > 0) terminal.out(`\n${paint.yellow(BLIND_SPOTS)}`);
   for (const suiteCase of withBlindSpots)
     for (const spot of blindSpotTexts(suiteCase))
-      terminal.out(wrap(paint.yellow(`! ${nameText(suiteCase.file)}: ${spot}`), terminal.width));
+      terminal.out(wrap(paint.yellow(`! ${sanitizeName(suiteCase.file)}: ${spot}`), terminal.width));
   for (const { file, remarks = [] } of suite.cases)
     for (const remark of remarks)
-      terminal.out(wrap(paint.dim(`${nameText(file)}: ${remark}`), terminal.width));
+      terminal.out(wrap(paint.dim(`${sanitizeName(file)}: ${remark}`), terminal.width));
   const failed = suite.cases.filter(({ state }) => state === 'failed');
   const noLongerFailing = failed.filter(({ kind }) => kind === NO_LONGER_FAILS).map(({ file }) => file);
   if (failed.length > 0) terminal.out('');
   if (noLongerFailing.length > 0)
     terminal.out(
-      `no longer ${noLongerFailing.length === 1 ? 'fails' : 'fail'}: ${noLongerFailing.map(nameText).join(', ')}`,
+      `no longer ${noLongerFailing.length === 1 ? 'fails' : 'fail'}: ${noLongerFailing.map(sanitizeName).join(', ')}`,
     );
   for (const { look = [] } of failed)
     for (const [name, value] of look) if (name !== 'kept in') terminal.out(`${paint.dim(name)}  ${value}`);

@@ -1,5 +1,5 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { statsAt } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stats-at.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { ServeFlags } from '../flags/flags.ts';
@@ -10,7 +10,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** `momus serve`: serves the store to a browser until interrupted, and then exits successfully. */
 export async function serve(flags: ServeFlags, terminal: Terminal): Promise<number> {
   const store = new Store(flags.store);
-  if (!statsAt(store.folder)?.isDirectory())
+  if (!statUserPath(store.folder)?.isDirectory())
     throw new UsageError(`${store.folder} is not a store; momus test creates one, and --store names another`);
   const port = flags.port === undefined ? undefined : readCount(flags.port, '--port', 65_535);
   const { url, close } = await serveStore(store, terminal.momus, port);

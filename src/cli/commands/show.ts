@@ -1,4 +1,4 @@
-import { wholeRun } from '../../report/judged-run.ts';
+import { formatFullReport } from '../../report/judged-run.ts';
 import { sentences } from '../../report/judgement.ts';
 import { storedRecord } from '../../run/stored-runs/stored-record.ts';
 import { Store } from '../../store/store.ts';
@@ -12,6 +12,7 @@ export async function show(run: string | undefined, flags: ShowFlags, terminal: 
   const store = new Store(flags.store);
   const record = await storedRecord(store, run ?? store.newest(), terminal.momus);
   if (flags.json) terminal.out(jsonOutput(record, 2));
-  else terminal.out(`${terminal.paint.bold(sentences(record.tested))}\n\n${wholeRun(record, terminal)}`);
+  else
+    terminal.out(`${terminal.paint.bold(sentences(record.tested))}\n\n${formatFullReport(record, terminal)}`);
   return exitCode(record.valid);
 }

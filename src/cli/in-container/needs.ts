@@ -5,7 +5,7 @@ import { requirementsOf } from '../../core/spec/requirements.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { type System, worldsOf } from '../../core/world/system.ts';
 import { AUTO } from '../../core/world/world.ts';
-import { isUsage } from '../../run/perform/describe-error.ts';
+import { isUserError } from '../../run/perform/describe-error.ts';
 import { registry } from '../../run/registry.ts';
 import { hasFunctionTests } from '../../run/user-files/declared-tests.ts';
 import { isPath } from '../../run/user-files/user-module.ts';
@@ -55,7 +55,7 @@ export async function needsOf(command: Command, platform: NodeJS.Platform): Prom
   try {
     return combine([commandNeeds(command), ...(await allTestNeeds(command, platform))]);
   } catch (error) {
-    if (!isUsage(error)) throw error;
+    if (!isUserError(error)) throw error;
     return combine([worldNeeds(command.opts().world)]);
   }
 }

@@ -6,7 +6,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { formatModel } from '../../core/world/system-model.ts';
 import { BLIND_SPOTS, blindSpotLine, remarkLines } from '../../report/blind-spots.ts';
-import { cut, nameText, table, wrap } from '../../report/layout.ts';
+import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunSummary } from '../../run/campaign/chunk.ts';
 import type { CellCounts, Tally } from '../../run/campaign/tally.ts';
@@ -76,8 +76,8 @@ function cellTable(
   );
   const lines = shown.map(({ resolved, counts, good: isExpected, isDrawn, open }) => [
     open ? paint.dim('-') : isExpected ? paint.green('✓') : paint.red.bold('✗'),
-    nameText(resolved.spec.system),
-    nameText(resolved.spec.bugs.join(', ')) || paint.dim('none'),
+    sanitizeName(resolved.spec.system),
+    sanitizeName(resolved.spec.bugs.join(', ')) || paint.dim('none'),
     cut(isDrawn ? variantName(resolved) : shortWorkload(resolved), width / 3),
     isDrawn ? 'drawn by seed' : cut(shortNemeses(resolved), width / 3),
     ...(showsModel ? [formatModel(resolved.spec.model)] : []),
@@ -118,7 +118,7 @@ function variantName(resolved: ResolvedSpec): string {
   const varied = [...new Set(variants.flatMap((variant) => Object.keys(variant)))].filter(
     (name) => name !== 'settings' && name in systemParameters,
   );
-  return nameText([workload, ...varied.map((name) => `${name}=${systemParameters[name]}`)].join(', '));
+  return sanitizeName([workload, ...varied.map((name) => `${name}=${systemParameters[name]}`)].join(', '));
 }
 
 /** Whether a test is undecided: it never ran, or was stopped before any of its runs failed. */
@@ -160,5 +160,5 @@ function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): 
 
 function cellName(resolved: ResolvedSpec): string {
   const { system, bugs } = resolved.spec;
-  return nameText([system, ...bugs, shortWorkload(resolved)].join(' '));
+  return sanitizeName([system, ...bugs, shortWorkload(resolved)].join(' '));
 }

@@ -1,6 +1,6 @@
 import { counted } from '../../core/text/counts.ts';
 import type { Pointer } from '../../report/judged-run.ts';
-import { cut, nameText, table, wrap } from '../../report/layout.ts';
+import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { Finding } from '../../run/campaign/findings/findings.ts';
 import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts';
@@ -22,7 +22,7 @@ export interface FindingReport {
 
 /** Formats the name of a finding: `stale-read in raft with stale-leader-read`. */
 export function findingName({ subject, kinds, valid }: Finding, width: number): string {
-  return `${cut(`${valid === 'crashed' ? 'crash: ' : ''}${kinds[0]}`, width)} in ${nameText(subject)}`;
+  return `${cut(`${valid === 'crashed' ? 'crash: ' : ''}${kinds[0]}`, width)} in ${sanitizeName(subject)}`;
 }
 
 /** Whether a finding makes the campaign fail. Without a known-findings file, every finding does. */
@@ -59,7 +59,7 @@ export function findingList(report: FindingReport, style: Style): string {
   const entries = (status: Finding['status']) =>
     withStatus(status).map((finding) => entry(finding, report, style));
   const line = (id: string, text: string, note = '') =>
-    cut(`  ${id}  ${nameText(text)}${note && `: ${nameText(note)}`}`, width);
+    cut(`  ${id}  ${sanitizeName(text)}${note && `: ${sanitizeName(note)}`}`, width);
   const knownLines = withStatus('known').map((finding) =>
     line(
       finding.id,
@@ -91,10 +91,10 @@ function entry(finding: Finding, report: FindingReport, { paint, width }: Style)
   const { id, count, summary, status, valid } = finding;
   const color = status === 'new' && valid !== 'unknown' ? paint.red : paint.yellow;
   const title = `${id}  ${color(findingName(finding, width / 2))}, ${count} of ${counted(report.runs, 'run')}`;
-  const facts = factsOf(finding, report).map(([name, text]) => [paint.dim(name), nameText(text)]);
+  const facts = factsOf(finding, report).map(([name, text]) => [paint.dim(name), sanitizeName(text)]);
   return [
     `  ${title}`,
-    ...(summary === '' ? [] : [wrap(nameText(summary), width, '    ')]),
+    ...(summary === '' ? [] : [wrap(sanitizeName(summary), width, '    ')]),
     table(facts, '    '),
   ].join('\n');
 }

@@ -1,6 +1,6 @@
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { testArguments } from '../../core/spec/short-form.ts';
-import { isChanged } from '../../core/spec/test-spec.ts';
+import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
 import { recordOf } from '../../report/record/record.ts';
 import { testedOf } from '../../report/record/tested.ts';
 import type { Store } from '../../store/store.ts';
@@ -39,7 +39,9 @@ export function descriptionsOf(
       // A steered run that passed is not stored, and its seed alone gives a different run. Only repeating the whole search
       // replays it.
       const replayCommand =
-        searchCommand !== undefined && isChanged(result.outcome.spec) ? searchCommand : replay(result);
+        searchCommand !== undefined && hasNonFlagSettings(result.outcome.spec)
+          ? searchCommand
+          : replay(result);
       const location = result.run === undefined ? { replay: replayCommand } : store.place(result.run);
       return recordOf(result.outcome, result.judged, { momus, ...location });
     },

@@ -2,7 +2,7 @@ import { relative } from 'node:path';
 import { formatCoarseDuration } from '../../cli/reports/campaign-progress.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
-import { cut, nameText, wrap } from '../../report/layout.ts';
+import { cut, sanitizeName, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
 import type { SiteCoverage } from '../../run/campaign/site-tables.ts';
@@ -24,10 +24,12 @@ function paragraph(system: string, coverage: SiteCoverage, elapsed: number, { pa
   const { reached, crashed, trials, untried, lastNew, file } = coverage;
   const sinceLastNew = Math.floor((elapsed - lastNew) / 1_000) * 1_000;
   const headline =
-    `${nameText(system)}: crashed at ${grouped(crashed)} of ${counted(reached, 'site')}, ${counted(trials, 'trial')} in all` +
+    `${sanitizeName(system)}: crashed at ${grouped(crashed)} of ${counted(reached, 'site')}, ${counted(trials, 'trial')} in all` +
     (sinceLastNew === 0 ? '' : `; no new site for ${formatCoarseDuration(sinceLastNew * MILLISECOND)}`);
-  const listed = untried.slice(0, MAX_UNTRIED).map((name) => cut(`  no crash yet: ${nameText(name)}`, width));
+  const listed = untried
+    .slice(0, MAX_UNTRIED)
+    .map((name) => cut(`  no crash yet: ${sanitizeName(name)}`, width));
   const omitted = untried.length - listed.length;
-  const rest = omitted > 0 ? [`  and ${grouped(omitted)} more in ${nameText(relative('.', file))}`] : [];
+  const rest = omitted > 0 ? [`  and ${grouped(omitted)} more in ${sanitizeName(relative('.', file))}`] : [];
   return [wrap(headline, width), ...[...listed, ...rest].map((line) => paint.dim(line))].join('\n');
 }

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { statsAt } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stats-at.ts';
 import { html, runsIn } from '../../report/html/html.ts';
 import { storedRecord } from '../../run/stored-runs/stored-record.ts';
 import { hasFile, textIn } from '../../store/plain-file.ts';
@@ -55,7 +55,7 @@ export class StorePages {
 
   private summarize(id: string): ListedRun {
     const folder = this.store.folderOf(id);
-    const base = { id, stored: statsAt(folder)?.mtimeMs ?? 0 };
+    const base = { id, stored: statUserPath(folder)?.mtimeMs ?? 0 };
     try {
       ensureInside(this.store.folder, folder);
       const { valid, anomalies } = openRun(folder);
@@ -80,7 +80,7 @@ export class StorePages {
 
   private campaigns(): string[] {
     const folder = join(this.store.folder, 'campaigns');
-    return statsAt(folder)?.isDirectory() ? readdirSync(folder) : [];
+    return statUserPath(folder)?.isDirectory() ? readdirSync(folder) : [];
   }
 
   /** Returns a campaign's state, or its error, so that an unreadable campaign does not hide the other campaigns. */

@@ -4,7 +4,7 @@ import { wrap } from '../../report/layout.ts';
 const MIN_TWO_COLUMN_WIDTH = 80;
 
 /** Reflows help for a narrow terminal: a description that does not fit moves below its name, so no word is broken. */
-export function fitted(text: string, width: number): string {
+export function reflowHelp(text: string, width: number): string {
   if (width >= MIN_TWO_COLUMN_WIDTH) return text;
   return text
     .split('\n')

@@ -5,7 +5,7 @@ export class LastFault {
   /** The earliest fault after which nothing was verified, such as `process/kill on db`. */
   unchecked: string | undefined;
   /** Whether the test's source has checks that Momus would not see pass. Called only if a fault seems unchecked. */
-  mayCheckUnseen: () => boolean = () => false;
+  mayHaveHiddenChecks: () => boolean = () => false;
   private hasOperation = false;
   private hasHiddenChecks = false;
 

@@ -146,11 +146,11 @@ export class Ledger {
   }
 
   get evidence(): LedgerEvidence {
-    const { unchecked, mayCheckUnseen } = this.lastFault;
+    const { unchecked, mayHaveHiddenChecks } = this.lastFault;
     return {
       checked: this.checks.scopes,
       unanswered: Object.fromEntries(this.unanswered),
-      uncheckedFault: unchecked === undefined || mayCheckUnseen() ? undefined : unchecked,
+      uncheckedFault: unchecked === undefined || mayHaveHiddenChecks() ? undefined : unchecked,
     };
   }
 

@@ -8,7 +8,7 @@ export const ACCEPT_FORM =
   'expected the names of blind spots, each with a reason, as in { "pending-work": "the client polls forever" }';
 
 /** Returns the error message for an entry of `accept`, or undefined if the entry is valid. */
-export function mistakeInAccept(name: string, reason: unknown): string | undefined {
+export function findAcceptError(name: string, reason: unknown): string | undefined {
   const kind = kindOf(name);
   const kinds = Object.keys(BLIND_SPOT_KINDS);
   if (!kinds.includes(kind))

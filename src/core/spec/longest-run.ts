@@ -1,5 +1,5 @@
 import { formatDuration, HOUR } from '../world/nanos.ts';
-import type { Mistakes } from './mistakes.ts';
+import type { SpecErrors } from './mistakes.ts';
 import type { RunSettings } from './test-spec.ts';
 
 /** 100 days. Times in ns are exact as doubles for 104 days, which leaves room for the final reads. */
@@ -8,7 +8,7 @@ const MAX_DURATION = 2_400 * HOUR;
 /** Rejects a run so long that its event times would no longer be exact. */
 export function rejectTooLongRun(
   { timeLimit, recovery, settle, timeout }: RunSettings,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): void {
   const total = timeLimit + recovery + settle + timeout;
   if (total > MAX_DURATION)

@@ -5,7 +5,7 @@ import { own } from '../world/own.ts';
 import type { DataPath } from './file/yaml-file.ts';
 
 /** Collects the mistakes in a spec, so that a user sees all of them at once. */
-export class Mistakes {
+export class SpecErrors {
   private readonly lines: string[] = [];
   /** The first error that was caught. */
   private cause: UsageError | undefined;

@@ -11,7 +11,7 @@ export function anomalyKinds({ verdicts }: { readonly verdicts: readonly Verdict
 }
 
 /** The output of a run's programs, in chronological order: the first lines, and the number of lines omitted. */
-export interface Printed {
+export interface ProgramOutput {
   readonly lines: readonly { readonly host: string; readonly at: Nanos; readonly text: string }[];
   readonly more: number;
 }

@@ -3,12 +3,12 @@ import { unsupportedSemantics } from '../world/semantics.ts';
 import type { System } from '../world/system.ts';
 import type { SystemModel } from '../world/system-model.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
-import type { Mistakes } from './mistakes.ts';
+import type { SpecErrors } from './mistakes.ts';
 import type { SpecInput } from './schema.ts';
 import { LINUX_DEFAULTS } from './test-spec.ts';
 
 /** Rejects a version of the semantics that this release does not have. */
-export function validateSemantics({ semantics }: SpecInput, mistakes: Mistakes): void {
+export function validateSemantics({ semantics }: SpecInput, mistakes: SpecErrors): void {
   const problem = semantics === undefined ? undefined : unsupportedSemantics(semantics);
   if (problem !== undefined) mistakes.add(['semantics'], `semantics: ${problem}`);
 }
@@ -18,7 +18,7 @@ export function rejectVirtualTimeSettings(
   { branch, steering, switches, schedule = 'uniform', cores = 1 }: SpecInput,
   world: WorldKind,
   mayTrace: boolean,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): void {
   const onlyTraced = `applies only to traced programs, and this test has none in the ${world} world`;
   if (switches === 'instructions' && !mayTrace) mistakes.add(['switches'], `switches: ${onlyTraced}`);
@@ -35,7 +35,7 @@ export function validateHosts(
   { hosts }: SpecInput,
   world: WorldKind,
   nodes: number,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): void {
   if (world !== 'running') {
     if (hosts !== undefined) mistakes.add(['hosts'], 'hosts: applies only to the running world');
@@ -51,7 +51,7 @@ export function validateHosts(
 export function rejectLinuxSettings(
   { linux = {} }: SpecInput,
   deployed: Deployed | undefined,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): void {
   const hasServers = deployed !== undefined && deployed.kind !== 'programs';
   // Allow default values, since an already resolved spec includes them.
@@ -74,7 +74,7 @@ export function validateMachineSettings(
   { name }: System,
   assumes: SystemModel,
   deployed: Deployed | undefined,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): void {
   if (deployed === undefined) return;
   const hasActors = deployed.kind === 'programs';

@@ -5,7 +5,7 @@ import { FAULT_KINDS, type FaultKind, type Field, type FieldType, KINDS } from '
 import { LIES } from '../faults/lie.ts';
 import { inQuotes } from '../text/in-quotes.ts';
 import { type DataPath, rewordZodMessage } from './file/yaml-file.ts';
-import type { Mistakes } from './mistakes.ts';
+import type { SpecErrors } from './mistakes.ts';
 import type { Script, ScriptedFault } from './script.ts';
 import { A_TIME } from './settings/values.ts';
 
@@ -63,7 +63,7 @@ export function validateScript(
   { operations = [], faults, until }: Script,
   names: readonly NodeId[] | null,
   clients: number,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): void {
   const rejectNode = (name: string, path: DataPath) => {
     if (names?.includes(name) === false) mistakes.add(path, `unknown node ${inQuotes(name)}`);

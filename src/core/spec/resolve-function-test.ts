@@ -15,7 +15,7 @@ import type { SystemModel } from '../world/system-model.ts';
 import { AUTO, isSimulated, type WorldKind } from '../world/world.ts';
 import { mergeAccept } from './accept.ts';
 import { chosenWorld } from './auto-world.ts';
-import type { Mistakes } from './mistakes.ts';
+import type { SpecErrors } from './mistakes.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
 import { rejectVirtualTimeSettings } from './refuse-machine.ts';
 import { validateScript } from './refuse-script.ts';
@@ -48,7 +48,7 @@ const REPLACEMENT_CALLS = new Map(
 export function resolveFunctionTest(
   input: SpecInput & { readonly system: string; readonly seed: Seed },
   file: FunctionTests,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): FunctionTest {
   const { tests } = file;
   const byName = Object.fromEntries(tests.map((test) => [test.name, test]));
@@ -61,7 +61,7 @@ export function resolveFunctionTest(
   const isPinned = input.world === AUTO && input.traced !== undefined;
   const chosen = isPinned ? 'sim' : (chosenWorld(input.world) ?? test?.world);
   const world = chosen ?? 'sim';
-  const traced = input.traced ?? usualTracing(chosen);
+  const traced = input.traced ?? defaultTracing(chosen);
   if (!TEST_WORLDS.includes(world as TestWorld))
     mistakes.add(
       ['world'],
@@ -116,7 +116,7 @@ export function resolveFunctionTest(
 }
 
 /** Returns the default of `traced`, which is `as needed` unless a world was chosen explicitly. */
-export function usualTracing(world: WorldKind | undefined): TestSpec['traced'] {
+export function defaultTracing(world: WorldKind | undefined): TestSpec['traced'] {
   return world === undefined ? 'as needed' : undefined;
 }
 

@@ -5,7 +5,7 @@ import { randomOf } from '../world/random.ts';
 import type { System } from '../world/system.ts';
 import { beyond, formatModel, type SystemModel } from '../world/system-model.ts';
 import { faultyNodes } from './faulty-nodes.ts';
-import type { Mistakes } from './mistakes.ts';
+import type { SpecErrors } from './mistakes.ts';
 import { readNemesisParameters } from './nemesis-parameters.ts';
 import type { NemesisSpec } from './nemesis-text.ts';
 import type { Registry } from './registry.ts';
@@ -41,7 +41,7 @@ export function resolveNemeses(
   given: readonly NemesisSpec[],
   bounds: FaultBounds,
   registry: Registry,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): ResolvedNemesis[] {
   return given.flatMap((entry, i) => {
     const nemesis = mistakes.named('nemesis', entry.name, registry.nemeses, ['nemeses', i, 'name']);

@@ -18,7 +18,7 @@ import { autoWorld, chosenWorld } from './auto-world.ts';
 import { defaultNemeses } from './default-nemeses.ts';
 import type { DataPath } from './file/yaml-file.ts';
 import { rejectTooLongRun } from './longest-run.ts';
-import { Mistakes } from './mistakes.ts';
+import { SpecErrors } from './mistakes.ts';
 import { withPlaces } from './nemesis-parameters.ts';
 import { plainParameters, readPlainParameters } from './plain-parameters.ts';
 import {
@@ -100,7 +100,7 @@ export function resolveSpec(
   registry: Registry & Partial<TestRegistry>,
   locate: LocateSetting = () => undefined,
 ): ResolvedSpec {
-  const mistakes = new Mistakes(locate);
+  const mistakes = new SpecErrors(locate);
   validateSemantics(input, mistakes);
   const file = own(registry.functionTests ?? {}, input.system);
   if (file !== undefined) return resolveFunctionTest(input, file, mistakes);
@@ -223,7 +223,7 @@ export function beyondAssumptions({ assumes, nemeses, spec, bears }: SystemTest)
   return [...beyond(assumes, permitted.reduce(combineModels, BENIGN)), ...liars];
 }
 
-function resolveWorld(system: System, input: SpecInput, mistakes: Mistakes): WorldKind {
+function resolveWorld(system: System, input: SpecInput, mistakes: SpecErrors): WorldKind {
   const worlds = worldsOf(system);
   const world = chosenWorld(input.world) ?? autoWorld(system, input);
   if (!worlds.includes(world)) {
@@ -245,7 +245,7 @@ function resolveSystem(
   system: System,
   bugs: readonly string[],
   input: SpecInput,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): (Deployed & { readonly parameters: AnyParameterValues }) | undefined {
   return mistakes.attempt(['systemParameters'], () => {
     const parameters = readPlainParameters(system.parameters, input.systemParameters ?? {}, system.name);
@@ -292,7 +292,7 @@ function rejectNodes(
   system: System,
   deployment: Deployed['deployment'] | undefined,
   nodes: number,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): void {
   if (deployment?.nodes === undefined) return;
   const { min, max } = deployment.nodes;
@@ -306,7 +306,7 @@ function resolveWorkload(
   { system, bugs, promises, inTime, settings }: WorkloadContext,
   input: SpecInput,
   registry: Registry,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): { workload: Workload; workloadOptions: WorkloadOptions } | undefined {
   const name = workloadName(system, bugs, input);
   const workload = mistakes.named('workload', name, registry.workloads, ['workload']);

@@ -72,7 +72,7 @@ export function isFunctionTest({ written }: Pick<TestSpec, 'written'>): boolean 
 }
 
 /** Whether a spec has settings that flags cannot express, so that its seed alone does not reproduce its run. */
-export function isChanged({
+export function hasNonFlagSettings({
   script,
   steering,
   crash,
@@ -83,7 +83,7 @@ export function isChanged({
 
 /** Whether a guided search may steer a test: its runs must be deterministic and depend only on their seeds. */
 export function canBeExplored(spec: TestSpec): boolean {
-  return isSimulated(spec.world) && !isChanged(spec) && spec.branch === undefined;
+  return isSimulated(spec.world) && !hasNonFlagSettings(spec) && spec.branch === undefined;
 }
 
 /** Whether the only nemesis is `swarm`, in which case the test does not prescribe a fault rate. */

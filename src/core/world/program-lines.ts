@@ -3,7 +3,7 @@ import type { NodeId } from '../faults/fault.ts';
 import type { Observation } from './world.ts';
 
 /** The environment variable that names the file to which programs write lines for their test (docs/databases-and-other-languages.md). */
-export const LINES_TO = 'MOMUS_OUTPUT';
+export const OUTPUT_FILE_VARIABLE = 'MOMUS_OUTPUT';
 
 /** The equivalent variable of the Antithesis SDKs. */
 export const ANTITHESIS_LINES_TO = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
@@ -18,7 +18,10 @@ export const SDK_STUB = 'program/sdk-stub';
 export const LINES_FILE = '/dev/momus';
 
 /** The environment variables that point programs on simulated machines to that file. */
-export const LINE_VARIABLES = { [LINES_TO]: LINES_FILE, [ANTITHESIS_LINES_TO]: LINES_FILE } as const;
+export const LINE_VARIABLES = {
+  [OUTPUT_FILE_VARIABLE]: LINES_FILE,
+  [ANTITHESIS_LINES_TO]: LINES_FILE,
+} as const;
 
 /** The only field of a line that `momus/test` writes. */
 export const MESSAGE_FIELD = 'momus_message';
@@ -44,7 +47,7 @@ export const PROGRAM_LINE = 'program/line';
 export const PROGRAM_OUTPUT = 'program/output';
 
 /** Returns the observation for a line that a program on a node wrote for its test. */
-export function lineFrom(node: NodeId, line: string): Observation {
+export function lineObservation(node: NodeId, line: string): Observation {
   return { f: PROGRAM_LINE, node, value: line };
 }
 
@@ -52,7 +55,7 @@ export function lineFrom(node: NodeId, line: string): Observation {
 export const PROGRAM_MARK = 'MOMUS_PROGRAM';
 
 /** The environment variable that names the file for a program's JSON messages. If it is empty, they go to `MOMUS_OUTPUT`. */
-export const MESSAGES_TO = 'MOMUS_TELLS_TO';
+export const MESSAGES_FILE_VARIABLE = 'MOMUS_TELLS_TO';
 
 /** The `f` of an observation that describes a client's uncaught exception. It goes to the ledger, not to the history. */
 export const CLIENT_ERROR = 'client/uncaught';

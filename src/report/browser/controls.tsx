@@ -1,7 +1,7 @@
 import { OUTCOMES } from './format/tables.ts';
 import { type Filter, NO_FILTER } from './run/filter.ts';
 import { type Store, useView } from './view/store.ts';
-import { wholeRun } from './view/view.ts';
+import { fullTimeRange } from './view/view.ts';
 
 /** The maximum number of keys that the filter offers. A list of thousands would be useless. */
 const MAX_KEYS = 200;
@@ -53,7 +53,7 @@ export function Controls({ store }: { readonly store: Store }) {
         <button
           type="button"
           title="The whole run (0)"
-          onClick={() => store.set({ ...wholeRun(store.run), lanes: 'all' })}
+          onClick={() => store.set({ ...fullTimeRange(store.run), lanes: 'all' })}
         >
           Whole run
         </button>

@@ -1,7 +1,7 @@
 import { toggleTheme } from './theme.ts';
 import { togglePlay } from './view/play.ts';
 import type { Store } from './view/store.ts';
-import { wholeRun } from './view/view.ts';
+import { fullTimeRange } from './view/view.ts';
 
 export const KEYS: readonly (readonly [keys: string, does: string])[] = [
   ['← →', 'previous or next event'],
@@ -52,7 +52,7 @@ function actionsOn(store: Store): Readonly<Record<string, () => void>> {
     s: zoomOut,
     '-': zoomOut,
     p: () => store.open(store.view.finding),
-    0: () => store.set({ ...wholeRun(store.run), lanes: 'all' }),
+    0: () => store.set({ ...fullTimeRange(store.run), lanes: 'all' }),
     n: () => store.open((store.view.finding + 1) % Math.max(1, store.run.header.findings.length)),
     Escape: () => store.set({ selected: null, help: false }),
     t: toggleTheme,

@@ -1,5 +1,5 @@
 import { blindSpotTexts } from '../blind-spots.ts';
-import { nameText } from '../layout.ts';
+import { sanitizeName } from '../layout.ts';
 import { type CaseState, countOf, failureText, nameOf, type Suite, type SuiteCase } from './suite-case.ts';
 import { xmlText } from './xml.ts';
 
@@ -41,8 +41,8 @@ function caseElement({ name }: Suite, testCase: SuiteCase): string {
   const { file, state, found, kind, explanation, seconds, remarks = [] } = testCase;
   const element = ELEMENTS[state];
   const open = `    <testcase${attributes({ name: nameOf(testCase), classname: name, file, time: seconds.toFixed(3) })}`;
-  const message = nameText(found);
-  const resultAttributes = element === 'skipped' ? { message } : { message, type: nameText(kind) };
+  const message = sanitizeName(found);
+  const resultAttributes = element === 'skipped' ? { message } : { message, type: sanitizeName(kind) };
   const text = explanation === '' ? '' : xmlText(failureText(testCase));
   const lines = [...blindSpotTexts(testCase).map((spot) => `blind spot: ${spot}`), ...remarks].join('\n');
   const children = [

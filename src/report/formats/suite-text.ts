@@ -1,5 +1,5 @@
 import { counted } from '../../core/text/counts.ts';
-import { nameText, padded } from '../layout.ts';
+import { padded, sanitizeName } from '../layout.ts';
 import type { Style } from '../style.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from './suite-case.ts';
 
@@ -16,7 +16,7 @@ const MARKS: Readonly<Record<CaseState, string>> = {
 /** Formats a case as one line. `column` is the width of the file column, which aligns the lines of a suite. */
 export function caseLine({ file, state, found }: SuiteCase, column: number, { paint }: Style): string {
   const colour = state === 'passed' ? paint.green : state === 'unknown' ? paint.yellow : paint.red;
-  const what = state === 'passed' ? paint.dim(nameText(found)) : nameText(found);
+  const what = state === 'passed' ? paint.dim(sanitizeName(found)) : sanitizeName(found);
   return `${colour(MARKS[state])} ${padded(file, column)}  ${what}`;
 }
 

@@ -5,7 +5,7 @@ import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import { own } from '../../core/world/own.ts';
 import { type Edge, type Finding, MESSAGE } from '../browser/format/header.ts';
-import { nameText } from '../layout.ts';
+import { sanitizeName } from '../layout.ts';
 import { relevantFaults } from '../relevant-faults.ts';
 import { crashesFirst, eventOf } from '../violation-time.ts';
 import { linkedMessage } from './linked-message.ts';
@@ -62,8 +62,8 @@ function findingOf(
   const { spans, title } = relevantFaults(anomaly, history, faultsOf(history).spans);
   const node = locatingEvent === undefined ? undefined : history.node(locatingEvent);
   return {
-    checker: nameText(checker),
-    kind: nameText(kind),
+    checker: sanitizeName(checker),
+    kind: sanitizeName(kind),
     meaning: own<string>(ANOMALIES, kind) ?? '',
     [MESSAGE]: linkedMessage(
       [

@@ -8,7 +8,7 @@ import type { Happening } from '../../core/world/happening.ts';
 import { blindSpotText, remarkLines } from '../blind-spots.ts';
 import type { Check, Command, Fact, Turn } from '../browser/format/header.ts';
 import { sentencesOf } from '../inevitable.ts';
-import { nameText } from '../layout.ts';
+import { sanitizeName } from '../layout.ts';
 import { trailTitle } from '../trail/trail-text.ts';
 import { downsByFaults, pageFaults } from './faults.ts';
 import { findingsOf } from './findings.ts';
@@ -24,7 +24,7 @@ import { TraceTables } from './trace-tables.ts';
 const MAX_MESSAGES = 40_000;
 
 /** The data about a run that a page shows. */
-export interface Shown {
+export interface PageData {
   readonly title: string;
   readonly facts: readonly Fact[];
   readonly commands: readonly Command[];
@@ -57,7 +57,7 @@ export class PageMaker {
   }
 
   /** Packs the run into one compressed buffer, which `html` embeds in a page. */
-  pack(shown: Shown): Buffer {
+  pack(shown: PageData): Buffer {
     const { trace, nodes, texts } = this;
     const { history, verdicts, atHome, title, facts, commands, valid, why, trail } = shown;
     const end = history.length === 0 ? 1 : Math.max(1, history.time[history.length - 1]!);
@@ -82,7 +82,7 @@ export class PageMaker {
     };
     return pack(
       {
-        title: nameText(title),
+        title: sanitizeName(title),
         facts,
         commands,
         ...(why && { turn: turnOf(why) }),
@@ -126,6 +126,6 @@ function processIndex(process: number, processes: number): number {
 function checkOf({ checker, valid, anomalies, reason, notes = [] }: Verdict): Check {
   const kinds = new Map<string, number>();
   for (const { kind } of anomalies) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
-  const found = [...kinds].map(([kind, times]) => `${times} ${nameText(kind)}`).join(', ');
+  const found = [...kinds].map(([kind, times]) => `${times} ${sanitizeName(kind)}`).join(', ');
   return { name: checker, valid, text: valid === true ? notes.join('; ') : (reason ?? found) };
 }

@@ -3,14 +3,14 @@ import { worldName } from '../../core/spec/auto-world.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { shortNemeses, shortWorkload, testArguments } from '../../core/spec/short-form.ts';
-import { isChanged } from '../../core/spec/test-spec.ts';
+import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
 import { formatDuration } from '../../core/world/nanos.ts';
 import { NEWEST_SEMANTICS } from '../../core/world/semantics.ts';
 import { formatModel } from '../../core/world/system-model.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { Command, Fact } from '../browser/format/header.ts';
 import { commandForRun } from '../record/commands.ts';
-import type { Shown } from './page.ts';
+import type { PageData } from './page.ts';
 
 /** The command with which the user invokes Momus, and the id of the run if it was stored. */
 export interface Origin {
@@ -21,7 +21,12 @@ export interface Origin {
 }
 
 /** Collects the data that a page shows about a run of a spec. */
-export function shownRun(resolved: ResolvedSpec, outcome: Outcome, history: History, origin: Origin): Shown {
+export function shownRun(
+  resolved: ResolvedSpec,
+  outcome: Outcome,
+  history: History,
+  origin: Origin,
+): PageData {
   const { spec } = resolved;
   const name = [spec.system, ...spec.bugs].join(' with ');
   return {
@@ -67,7 +72,7 @@ function commandsOf(resolved: ResolvedSpec, { valid }: Outcome, { momus, run }: 
   // A page outlives the release that wrote it, so its command specifies `--semantics` even if that is the newest version today.
   const version =
     isSimulated(spec.world) && spec.semantics === NEWEST_SEMANTICS ? ['--semantics', spec.semantics] : [];
-  if (!isChanged(spec))
+  if (!hasNonFlagSettings(spec))
     commands.push(['Run it again, anywhere', [momus, ...testArguments(resolved), ...version].join(' ')]);
   else if (run !== undefined) commands.push(['Run it again', commandForRun('replay', { momus, run })]);
   if (valid === false && run !== undefined && isSimulated(spec.world))

@@ -131,13 +131,13 @@ export interface Crash {
 export type Traces = Pick<Judged, 'crashes' | 'output' | 'injected'>;
 
 /** Combines the findings of all checkers with the crashes, output and faults in the history. */
-export function judgedOf(verdicts: readonly Verdict[], history: History): Judged {
+export function summarizeVerdicts(verdicts: readonly Verdict[], history: History): Judged {
   const findings = verdicts.map((verdict) => findingOf(verdict, history));
-  return judgedWith(verdicts, findings, tracesOf(history));
+  return summarizeFindings(verdicts, findings, tracesOf(history));
 }
 
-/** Like `judgedOf`, from findings and traces that were already computed. `findings` has one entry per verdict. */
-export function judgedWith(
+/** Like `summarizeVerdicts`, from findings and traces that were already computed. `findings` has one entry per verdict. */
+export function summarizeFindings(
   verdicts: readonly Verdict[],
   findings: readonly (Finding | undefined)[],
   traces: Traces,

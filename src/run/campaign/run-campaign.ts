@@ -1,7 +1,7 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Campaign, Cell } from '../../core/spec/campaign/campaign.ts';
 import { cellId, plainCell } from '../../core/spec/campaign/cell-id.ts';
-import { isChanged } from '../../core/spec/test-spec.ts';
+import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import { CampaignFolder } from '../../store/campaign-folder.ts';
@@ -321,7 +321,7 @@ export class CampaignRun {
 
   /** Stores a failing run and returns its ID. Returns undefined if the run's index line is enough to reproduce it. */
   private keep({ line, whole }: RunReport, { spec }: Chunk): string | undefined {
-    const changed = isChanged(spec);
+    const changed = hasNonFlagSettings(spec);
     if (whole !== undefined)
       return this.store.keep(whole.outcome, whole.history, {
         trial: changed ? line.trial : undefined,

@@ -2,7 +2,7 @@ import { together } from '../../../checkers/compose.ts';
 import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { judgedWith } from '../../report/record/judged.ts';
+import { summarizeFindings } from '../../report/record/judged.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { JudgedRun, RunResult } from '../pool/run-task.ts';
 import { historyOf } from '../shrink/shrink-run.ts';
@@ -70,7 +70,7 @@ export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOp
       valid: together(verdicts.map(({ valid }) => valid)),
       verdicts,
     },
-    judged: judgedWith(verdicts, findings, { crashes, output, injected }),
+    judged: summarizeFindings(verdicts, findings, { crashes, output, injected }),
     printed: undefined,
   };
 }

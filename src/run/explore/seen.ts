@@ -21,7 +21,10 @@ export function isGoal(feature: number): boolean {
 }
 
 /** Collects the coverage of a steered run from its world and its history. Returns undefined if the run is not steered. */
-export function seenIn({ moments, history }: UnjudgedRun, { steering }: TestSpec): RunCoverage | undefined {
+export function runCoverageOf(
+  { moments, history }: UnjudgedRun,
+  { steering }: TestSpec,
+): RunCoverage | undefined {
   const coverage = coverageOf(steering);
   if (coverage === undefined) return undefined;
   for (const [feature, time] of moments ?? []) coverage.note(feature & ~1, time);

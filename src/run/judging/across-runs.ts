@@ -1,5 +1,5 @@
 import { BlindSpots, evidenceOf, runBlindSpots, strictVerdicts } from '../../core/spec/blind-spots.ts';
-import { blindSpotFields, judgedWith } from '../../report/record/judged.ts';
+import { blindSpotFields, summarizeFindings } from '../../report/record/judged.ts';
 import type { RunResult } from '../pool/run-task.ts';
 
 /**
@@ -22,7 +22,7 @@ export function acrossRuns(results: readonly RunResult[]): RunResult[] {
     return {
       ...result,
       outcome: { ...outcome, valid: 'unknown', verdicts },
-      judged: { ...judgedWith(verdicts, [], { crashes, output, injected }), ...fields },
+      judged: { ...summarizeFindings(verdicts, [], { crashes, output, injected }), ...fields },
     };
   });
 }

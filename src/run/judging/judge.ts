@@ -17,7 +17,7 @@ import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import type { LedgerEvidence } from '../../core/ledger/ledger.ts';
 import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
 import { withHints } from '../../core/spec/hints.ts';
-import type { LastOutput, Outcome, Printed } from '../../core/spec/outcome.ts';
+import type { LastOutput, Outcome, ProgramOutput } from '../../core/spec/outcome.ts';
 import { beyondAssumptions, type ResolvedSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
 import { inStoredOrder, type TestSpec } from '../../core/spec/test-spec.ts';
@@ -56,7 +56,7 @@ export interface UnjudgedRun {
   /** The last output of the hosts of a function test. */
   readonly output?: LastOutput | undefined;
   /** The hosts' complete output, if it was kept. */
-  readonly printed?: Printed | undefined;
+  readonly printed?: ProgramOutput | undefined;
   /** The faults that a function test injected. */
   readonly faults?: readonly ScriptedFault[] | undefined;
   /** The start time of each `faults(...)` call of a function test. */

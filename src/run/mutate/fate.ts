@@ -16,7 +16,7 @@ import { explainSurvival } from './survival.ts';
 export const STATUSES = ['noticed', 'survived', 'inconclusive', 'not-applicable'] as const;
 
 /** The result of a mutant. Plain data. */
-export interface Fate {
+export interface MutantFate {
   readonly status: (typeof STATUSES)[number];
   /** The kinds of violation that were found, or a sentence that explains any other status. */
   readonly reason: string;
@@ -32,7 +32,12 @@ const INJECTED_ERROR = /\b(EIO|ENOSPC)\b|input\/output error|no space left/i;
 const MAX_KINDS = 3;
 
 /** Classifies a sabotaged run: did the test notice the sabotage? */
-export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: UnjudgedRun, outcome: Outcome): Fate {
+export function classifyMutant(
+  sabotage: Sabotage,
+  log: SabotageLog,
+  performed: UnjudgedRun,
+  outcome: Outcome,
+): MutantFate {
   const { valid, verdicts } = outcome;
   if (log.effects.length === 0) return { status: 'not-applicable', reason: whyNoEffect(sabotage, log) };
   const crash = crashAfter(log, performed.history);

@@ -3,12 +3,12 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
-import { type Fate, STATUSES } from './fate.ts';
+import { type MutantFate, STATUSES } from './fate.ts';
 import { type Mutant, planMutants } from './plan.ts';
 import type { Survey } from './survey.ts';
 
 /** A mutant with its result over all seeds. */
-export interface MutantResult extends Fate {
+export interface MutantResult extends MutantFate {
   readonly sabotage: Sabotage;
   /** The seed that gave this result; absent if the mutant was not run. */
   readonly seed?: Seed | undefined;
@@ -63,7 +63,7 @@ export async function runMutant(
   spec: TestSpec,
   { sabotage, seeds, obstacle }: Mutant,
 ): Promise<MutantResult> {
-  const fates: (Fate & { readonly seed: Seed })[] = [];
+  const fates: (MutantFate & { readonly seed: Seed })[] = [];
   for (
     let from = 0;
     from < seeds.length && !fates.some(({ status }) => status === 'noticed');
@@ -75,7 +75,7 @@ export async function runMutant(
   return { sabotage, runs: fates.length, ...(best ?? { status: 'not-applicable', reason: obstacle }) };
 }
 
-function fateOfResult(result: RunResult): Fate {
+function fateOfResult(result: RunResult): MutantFate {
   if (result.state === 'judged' && result.fate !== undefined) return result.fate;
   const why = result.state === 'crashed' ? result.error.split('\n')[0] : 'it was stopped';
   return { status: 'inconclusive', reason: `the run ended without a verdict: ${why}` };

@@ -3,7 +3,7 @@ import { escapeVerdict } from '../../../checkers/compose.ts';
 import { blindSpotVerdicts } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { UnjudgedRun } from '../judging/judge.ts';
-import { type Fate, fateOf } from './fate.ts';
+import { classifyMutant, type MutantFate } from './fate.ts';
 import { sabotageOf } from './sabotage-of.ts';
 import { type Survey, surveyOf } from './survey.ts';
 
@@ -11,7 +11,7 @@ import { type Survey, surveyOf } from './survey.ts';
 export interface Observed {
   readonly outcome: Outcome;
   readonly survey?: Survey | undefined;
-  readonly fate?: Fate | undefined;
+  readonly fate?: MutantFate | undefined;
 }
 
 /** Evaluates a run if it is part of a mutation test. A sabotage without effect becomes a blind spot. */
@@ -20,7 +20,7 @@ export function observeMutant(outcome: Outcome, performed: UnjudgedRun): Observe
   const log = performed.sabotaged;
   if (sabotage === undefined || log === undefined) return { outcome };
   if (sabotage.kind === 'observe') return { outcome, survey: surveyOf(performed.history, log) };
-  const fate = fateOf(sabotage, log, performed, outcome);
+  const fate = classifyMutant(sabotage, log, performed, outcome);
   const spots =
     fate.status === 'not-applicable'
       ? [blindSpot('ineffective-fault:sabotage', `the sabotage had no effect: ${fate.reason}`)]

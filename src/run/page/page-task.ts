@@ -1,7 +1,7 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import type { HistoryFormat } from '../../../histories/format.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { Shown } from '../../report/html/page.ts';
+import type { PageData } from '../../report/html/page.ts';
 
 /** The runs that a page is to show, and the file of the page. Plain data. */
 export interface PageTask {
@@ -38,7 +38,7 @@ export interface RecordedHistory {
   readonly concurrentProcesses: boolean;
   /** The verdicts, which refer to events by their numbers in the file. */
   readonly verdicts: readonly Verdict[];
-  readonly facts: Shown['facts'];
+  readonly facts: PageData['facts'];
 }
 
 /** A test that is run only for the page. */

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Verdict } from '../../../checkers/checker.ts';
 import { together } from '../../../checkers/compose.ts';
 import { renumbered } from '../../../checkers/renumbered.ts';
-import { withCallsApart } from '../../../histories/concurrent-calls.ts';
+import { separateConcurrentCalls } from '../../../histories/concurrent-calls.ts';
 import type { History } from '../../../histories/history.ts';
 import { readHistory } from '../../../histories/read.ts';
 import { quoted } from '../../core/spec/quoted.ts';
@@ -16,7 +16,7 @@ export async function recordedHistory(request: RecordedHistory, momus: string): 
   const { history: file, name, format, tuples, concurrentProcesses, facts } = request;
   const processes = concurrentProcesses ? 'any' : 'sequential';
   const read = await readHistory(file, { format, processes, tuples, name });
-  const history = concurrentProcesses ? withCallsApart(read.history, name) : read.history;
+  const history = concurrentProcesses ? separateConcurrentCalls(read.history, name) : read.history;
   const page = new PageMaker(nodesOf(history));
   page.addAll(worldEvents(history));
   const verdicts = withHistoryIndexes(request.verdicts, history);

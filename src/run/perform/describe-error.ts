@@ -6,7 +6,7 @@ import { InvariantError } from '../../core/faults/invariant.ts';
 import { ProtocolError } from '../../core/world/message-deployment.ts';
 
 /** Whether an error is the user's mistake, so that its message is enough. */
-export function isUsage(error: unknown): error is UsageError | HistoryFileError {
+export function isUserError(error: unknown): error is UsageError | HistoryFileError {
   return error instanceof UsageError || error instanceof HistoryFileError;
 }
 
@@ -15,7 +15,7 @@ export type Blame = 'user' | 'servers' | 'machine' | 'disk' | 'momus';
 
 export function blameOf(error: unknown): Blame {
   if (isDiskError(error)) return 'disk';
-  if (isUsage(error)) return 'user';
+  if (isUserError(error)) return 'user';
   return error instanceof StartError || error instanceof ProtocolError ? 'servers' : 'momus';
 }
 

@@ -1,7 +1,7 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import type { Counts, TestWorld } from '../../core/world/function-tests.ts';
-import { isReal } from '../../worlds/hosts/real-time/providers.ts';
+import { isRealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { runInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
 import type { SnapshotUse } from '../../worlds/hosts/worker-process/protocol.ts';
 import { runInWorker, type WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
@@ -30,7 +30,7 @@ export async function performFunctionTest(
     sabotage: sabotageOf(spec),
   };
   const isTrial = listeners.snapshots !== undefined && listeners.snapshots !== 'none';
-  const result = await (isReal(world)
+  const result = await (isRealWorld(world)
     ? runInRealTime(task, world, listeners, timeZone)
     : runInWorker(task, listeners, timeZone, isTrial ? TRIALS.href : undefined));
   if (result.mistake !== undefined) throw new UsageError(result.mistake);

@@ -4,9 +4,9 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import { judgedOf, judgedWith } from '../../report/record/judged.ts';
+import { summarizeFindings, summarizeVerdicts } from '../../report/record/judged.ts';
 import type { Store } from '../../store/store.ts';
-import { seenIn } from '../explore/seen.ts';
+import { runCoverageOf } from '../explore/seen.ts';
 import { judge, type UnjudgedRun } from '../judging/judge.ts';
 import { judgeInThread } from '../judging/judge-in-thread.ts';
 import { observeMutant } from '../mutate/observe-mutant.ts';
@@ -65,7 +65,7 @@ export async function recordRun(
       return await recordRun(seed, task, store, outcome);
     const took = performance.now() - began;
     // Discard the coverage of a failing run, because branches from it would only repeat the failure.
-    const seen = outcome.valid === false ? undefined : seenIn(performed, resolved.spec);
+    const seen = outcome.valid === false ? undefined : runCoverageOf(performed, resolved.spec);
     const printed = seed === task.spec.seed ? performed.printed : undefined;
     const common = {
       state: 'judged',
@@ -82,11 +82,11 @@ export async function recordRun(
     if (task.keep === 'brought') {
       const attachments =
         outcome.valid === true && repeatable ? {} : { history: encodeHistory(history), logs: logs?.read() };
-      const judged = judgedWith(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
+      const judged = summarizeFindings(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
       return { ...common, ...attachments, judged, run: undefined, notKept: undefined };
     }
     if (!isMutant) recorder.finish(outcome, history);
-    const judged = judgedOf(outcome.verdicts, history);
+    const judged = summarizeVerdicts(outcome.verdicts, history);
     return { ...common, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {
     if (isStopped(task.signs) && !(error instanceof InvariantError))

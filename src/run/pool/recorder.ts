@@ -4,7 +4,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
-import { describeError, isUsage } from '../perform/describe-error.ts';
+import { describeError, isUserError } from '../perform/describe-error.ts';
 import type { Keep } from './run-task.ts';
 
 /** Writes one run to the store. A disk error stops the recording, but does not fail the run. */
@@ -72,7 +72,7 @@ export class Recorder {
     try {
       write();
     } catch (error) {
-      if (!isUsage(error)) throw error;
+      if (!isUserError(error)) throw error;
       this.problem = describeError(error);
     }
   }

@@ -18,7 +18,7 @@ import {
   HEARTBEAT,
   isBroken,
   JUDGING,
-  newSigns,
+  newSharedCounters,
   PROGRESS,
   RUNS_DONE,
   type RunResult,
@@ -168,7 +168,7 @@ export class RunPool {
 
   private async attempt(runs: SeedRuns, apart = false): Promise<RunResult[]> {
     if (this.stopping) return [];
-    const signs = newSigns();
+    const signs = newSharedCounters();
     this.activeTasks.add(signs);
     const watch = this.watch(signs);
     try {

@@ -1,5 +1,5 @@
 import { isAssertionReport } from '../../core/faults/invariant.ts';
-import type { Outcome, Printed } from '../../core/spec/outcome.ts';
+import type { Outcome, ProgramOutput } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashReport } from '../../core/world/crash-points.ts';
 import type { Seed } from '../../core/world/random.ts';
@@ -7,7 +7,7 @@ import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Judged } from '../../report/record/judged.ts';
 import type { Logs } from '../../store/run-folder.ts';
 import type { RunCoverage } from '../explore/seen.ts';
-import type { Fate } from '../mutate/fate.ts';
+import type { MutantFate } from '../mutate/fate.ts';
 import type { Survey } from '../mutate/survey.ts';
 import type { Blame } from '../perform/describe-error.ts';
 
@@ -64,7 +64,7 @@ export const JUDGING = 4;
 export const THREAD_NUMBER = 5;
 export const WORKER_ID = 6;
 
-export function newSigns(): Int32Array<SharedArrayBuffer> {
+export function newSharedCounters(): Int32Array<SharedArrayBuffer> {
   return new Int32Array(new SharedArrayBuffer(7 * Int32Array.BYTES_PER_ELEMENT));
 }
 
@@ -90,10 +90,10 @@ export interface JudgedRun {
   /** The fault sites that it reached, if a nemesis watched them. */
   readonly sites?: SiteVisits | undefined;
   /** The output of a function test's programs. To limit memory, only the run with the spec's own seed has it. */
-  readonly printed?: Printed | undefined;
+  readonly printed?: ProgramOutput | undefined;
   /** In a mutation test, a baseline run has a `survey` of what can be sabotaged, and a mutant has a `fate`. */
   readonly survey?: Survey | undefined;
-  readonly fate?: Fate | undefined;
+  readonly fate?: MutantFate | undefined;
   /** The result for a search of crash points. */
   readonly crash?: CrashReport | undefined;
   /** Whether it continued from a snapshot. */

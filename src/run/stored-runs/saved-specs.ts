@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { statsAt } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stats-at.ts';
 
 /** The spec files in a directory, sorted by name. Throws a `UsageError` if the directory is missing or has none. */
 export function savedSpecs(dir: string): string[] {
-  const stats = statsAt(dir);
+  const stats = statUserPath(dir);
   if (stats === undefined)
     throw new UsageError(`${dir}: no such directory; momus save RUN ${dir} creates it and puts a spec there`);
   if (!stats.isDirectory())

@@ -1,5 +1,5 @@
 import { activity } from '../../core/controller/activity.ts';
-import { judgedOf } from '../../report/record/judged.ts';
+import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { openRun } from '../../store/recorded-run.ts';
 import type { Store } from '../../store/store.ts';
@@ -29,5 +29,5 @@ export async function storedRecord(store: Store, run: string, momus: string): Pr
     reason,
     why,
   };
-  return recordOf(fields, judgedOf(verdicts, history), { momus, ...location });
+  return recordOf(fields, summarizeVerdicts(verdicts, history), { momus, ...location });
 }

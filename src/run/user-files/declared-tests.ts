@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import type { UsedVariables } from '../../core/spec/test-spec.ts';
 import type { FunctionTests } from '../../core/world/function-tests.ts';
-import { isReal } from '../../worlds/hosts/real-time/providers.ts';
+import { isRealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { declaredInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
 import { declaredInWorker, prepareProcess } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { stampOf } from './follow-imports.ts';
@@ -40,7 +40,7 @@ export async function declaredTests(
   const tests = await declaredInWorker(file, variables).catch(async (error) => {
     if (error instanceof InvariantError) throw error;
     const realTimeTests = await declaredInRealTime(file).catch(() => []);
-    if (realTimeTests.some(({ world }) => isReal(world))) return realTimeTests;
+    if (realTimeTests.some(({ world }) => isRealWorld(world))) return realTimeTests;
     throw error;
   });
   if (tests.length === 0)

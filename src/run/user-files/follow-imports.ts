@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import type { MessagePort } from 'node:worker_threads';
-import { statsAt } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stats-at.ts';
 
 /** An imported user file. `stamp` identifies its version (see `stampOf`). */
 export interface Followed {
@@ -46,7 +46,7 @@ export function follow<R extends Resolved>(
 
 /** A string that changes whenever the file does. */
 export function stampOf(file: string): string {
-  const stats = statsAt(file);
+  const stats = statUserPath(file);
   return stats === undefined ? 'none' : `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
 }
 

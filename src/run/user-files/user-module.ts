@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { statsAt } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stats-at.ts';
 import { importUserModule } from './import-own.ts';
 
 const MODULE = /\.[cm]?[jt]s$/;
@@ -35,7 +35,7 @@ function namesIn(exports: Readonly<Record<string, unknown>>): string {
 /** Resolves a path to an importable module. Throws a `UsageError` for anything else. */
 function moduleAt(path: string, exportName: string): string {
   const file = resolve(path);
-  const stats = statsAt(file);
+  const stats = statUserPath(file);
   if (stats === undefined)
     throw new UsageError(`${path}: no such file; name a module that exports a ${exportName}`);
   if (!stats.isFile() || !MODULE.test(file))

@@ -1,5 +1,5 @@
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
-import { LINES_TO } from '../../core/world/program-lines.ts';
+import { OUTPUT_FILE_VARIABLE } from '../../core/world/program-lines.ts';
 import type { WorldListeners } from './world-factory.ts';
 
 /** Adds `MOMUS_OUTPUT` to the environment of each process of a deployment. */
@@ -9,9 +9,10 @@ export function withLineFiles<D extends Pick<ProcessDeployment, 'processes'>>(
 ): D {
   if (lineFileOf === undefined) return deployment;
   const processes: D['processes'] = (site, ...rest) =>
-    deployment
-      .processes(site, ...rest)
-      .map((process) => ({ ...process, env: { [LINES_TO]: lineFileOf(site.id), ...process.env } }));
+    deployment.processes(site, ...rest).map((process) => ({
+      ...process,
+      env: { [OUTPUT_FILE_VARIABLE]: lineFileOf(site.id), ...process.env },
+    }));
   // Use a proxy instead of a spread, because a deployment may be a class instance.
   return new Proxy(deployment, {
     get: (target, name) => (name === 'processes' ? processes : Reflect.get(target, name)),

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import type { Declared } from '../../core/function-test/test-file/declared-tests.ts';
+import type { LoadedTest } from '../../core/function-test/test-file/declared-tests.ts';
 import { defaultTimeLimit, type Mark, type TestWorld } from '../../core/world/function-tests.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { annotateBlindSpot, annotateReport } from '../../report/formats/annotation.ts';
@@ -14,7 +14,7 @@ export type Add = (
   name: string,
   all: readonly Seed[],
   mark: Mark | undefined,
-  here: Declared | undefined,
+  here: LoadedTest | undefined,
   world: TestWorld,
 ) => void;
 
@@ -81,7 +81,7 @@ interface NewerContext {
 }
 
 /** Returns the runner's timeout in ms. In real time, this is the test's time limit plus the time for teardown. */
-function timeoutOf(here: Declared | undefined, world: TestWorld): number {
+function timeoutOf(here: LoadedTest | undefined, world: TestWorld): number {
   return here === undefined ? TIMEOUT : (here.timeLimit ?? defaultTimeLimit(world)) / 1e6 + GRACE;
 }
 

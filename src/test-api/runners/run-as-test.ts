@@ -6,26 +6,26 @@ import { InvariantError } from '../../core/faults/invariant.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { TestResult, TestTask } from '../../core/function-test/run/task.ts';
 import { TestRun } from '../../core/function-test/run/test-run.ts';
-import type { Declared } from '../../core/function-test/test-file/declared-tests.ts';
+import type { LoadedTest } from '../../core/function-test/test-file/declared-tests.ts';
 import { runBlindSpots } from '../../core/spec/blind-spots.ts';
-import type { Printed } from '../../core/spec/outcome.ts';
+import type { ProgramOutput } from '../../core/spec/outcome.ts';
 import { quoted } from '../../core/spec/quoted.ts';
-import { functionTestSpec, usualTracing } from '../../core/spec/resolve-function-test.ts';
+import { defaultTracing, functionTestSpec } from '../../core/spec/resolve-function-test.ts';
 import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { type DeclaredTest, type TestWorld, worldOfTest } from '../../core/world/function-tests.ts';
 import { blindSpotText } from '../../report/blind-spots.ts';
 import { escapeForOutput } from '../../report/harmless.ts';
 import { pointers } from '../../report/judged-run.ts';
-import { judgement, lastOutput } from '../../report/judgement.ts';
+import { formatJudgement, lastOutput } from '../../report/judgement.ts';
 import { printedText } from '../../report/printed.ts';
-import { judgedOf } from '../../report/record/judged.ts';
+import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
 import { serversText } from '../../report/servers.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
 import { StartedPrograms } from '../../worlds/hosts/installed-programs/started-programs.ts';
-import { isReal, providerFor, type RealWorld } from '../../worlds/hosts/real-time/providers.ts';
+import { isRealWorld, providerFor, type RealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { RealHosts } from '../../worlds/hosts/real-time/real-hosts.ts';
 import { declaredInWorker, runInWorker } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { performAsDeclared } from './perform-as-declared.ts';
@@ -35,7 +35,7 @@ import { askedWorld } from './test-here.ts';
 export interface RunnerContext {
   readonly seeds?: SeedsOfTest;
   /** The test with its function, if it runs in this process, in real time. */
-  readonly here?: Declared | undefined;
+  readonly here?: LoadedTest | undefined;
   /** Receives the record of a run that did not pass and was stored. */
   onFailure?(record: RunRecord): unknown;
   /** Attaches a blind spot of a pass to the runner's own report. */
@@ -68,7 +68,7 @@ export async function runAsTest(
   const { date, timeZone, timeLimit, fileSystem, parameters: systemParameters } = test;
   const chosen = askedWorld() ?? test.world;
   const world = chosen ?? worldOfTest(test);
-  const traced = usualTracing(chosen);
+  const traced = defaultTracing(chosen);
   const file = `./${relative('', task.file)}`;
   const spec = functionTestSpec({
     system: file,
@@ -85,7 +85,7 @@ export async function runAsTest(
   const perform = async ({ script, crash, fileSystem: tried }: TestSpec): Promise<TestResult> => {
     const inWorker = { ...task, world, traced, date, timeLimit, script, crash };
     const result =
-      here !== undefined && isReal(world)
+      here !== undefined && isRealWorld(world)
         ? await runHere(here, { ...task, timeLimit }, world, signal)
         : await runInWorker({ ...inWorker, fileSystem: tried ?? fileSystem }, { signal }, timeZone);
     if (result.mistake !== undefined) throw new UsageError(result.mistake);
@@ -97,7 +97,7 @@ export async function runAsTest(
       : error;
   });
   // A test in this process has printed its output already.
-  if (here === undefined || !isReal(world)) showPrinted(task.test, performed.printed);
+  if (here === undefined || !isRealWorld(world)) showPrinted(task.test, performed.printed);
   showServers(performed);
   const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec)];
   const outcome = { ...judged, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
@@ -108,14 +108,17 @@ export async function runAsTest(
   }
   const { history, thrown } = performed;
   const place = { replay: replayOf(file, task, chosen), ...(await keepFailure(outcome, history)) };
-  const record = recordOf(outcome, judgedOf(outcome.verdicts, history), { momus: 'npx momus', ...place });
+  const record = recordOf(outcome, summarizeVerdicts(outcome.verdicts, history), {
+    momus: 'npx momus',
+    ...place,
+  });
   await context.onFailure?.(record);
   throw asError(escapeForOutput(messageOf(record, thrown)), thrown);
 }
 
 /** Runs a test in this process, in real time. */
 async function runHere(
-  test: Declared,
+  test: LoadedTest,
   task: TestTask,
   world: RealWorld,
   signal: AbortSignal,
@@ -128,7 +131,7 @@ async function runHere(
 }
 
 /** Prints the output of a test and its programs. If the test has several seeds, only the first seed's output is printed. */
-function showPrinted(test: string, printed: Printed | undefined): void {
+function showPrinted(test: string, printed: ProgramOutput | undefined): void {
   if (printed === undefined || shown.has(test)) return;
   shown.add(test);
   console.log(
@@ -174,7 +177,7 @@ function messageOf(record: RunRecord, thrown: ThrownInside | undefined): string 
   const isNewInformation = thrown !== undefined && !found.some((message) => thrown.message.includes(message));
   return [
     ...(isNewInformation ? [thrown.message.trimEnd()] : []),
-    ...(valid === true ? [] : [judgement(others, STYLE)]),
+    ...(valid === true ? [] : [formatJudgement(others, STYLE)]),
     ...record.checks.flatMap((check) => (isOther(check) ? [] : (check.notes ?? []))),
     // The report of a program's crash already includes its output.
     ...(thrown === undefined ? [] : lastOutput(record.output, STYLE, '')),

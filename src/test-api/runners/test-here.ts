@@ -1,6 +1,6 @@
 import {
   createModule,
-  type Declared,
+  type LoadedTest,
   type TestOptions,
 } from '../../core/function-test/test-file/declared-tests.ts';
 import { createSuites } from '../../core/function-test/test-file/suites.ts';
@@ -8,14 +8,14 @@ import { chosenWorld } from '../../core/spec/auto-world.ts';
 import { TEST_WORLDS, type TestWorld, worldOfTest } from '../../core/world/function-tests.ts';
 import { AUTO } from '../../core/world/world.ts';
 import * as tools from '../../worlds/hosts/real-time/current-tools.ts';
-import { isReal } from '../../worlds/hosts/real-time/providers.ts';
+import { isRealWorld } from '../../worlds/hosts/real-time/providers.ts';
 
 /**
  * Returns the declaration of a real-time test, including its function, or undefined for any other test. Such a test runs in the
  * runner's process, so it can use anything that its file and hooks have set up. `rest` holds the arguments after the test's name.
  */
-export function testHere(name: string, rest: readonly unknown[], world: TestWorld): Declared | undefined {
-  if (!isReal(world)) return undefined;
+export function testHere(name: string, rest: readonly unknown[], world: TestWorld): LoadedTest | undefined {
+  if (!isRealWorld(world)) return undefined;
   const { exports, declared } = createModule(tools, createSuites());
   (exports as { readonly test: (...declared: unknown[]) => void }).test(name, ...rest);
   return { ...declared[0]!, world };

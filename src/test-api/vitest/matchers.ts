@@ -12,8 +12,8 @@ import { historyOf } from '../../../histories/builder.ts';
 import { History } from '../../../histories/history.ts';
 import type { Op, OpEvent } from '../../../histories/op.ts';
 import { escapeForOutput } from '../../report/harmless.ts';
-import { judgement } from '../../report/judgement.ts';
-import { judgedOf } from '../../report/record/judged.ts';
+import { formatJudgement } from '../../report/judgement.ts';
+import { summarizeVerdicts } from '../../report/record/judged.ts';
 
 /**
  * Matchers for `expect(history)`, where `history` is a `History` or a list of events. A failure explains the
@@ -88,7 +88,7 @@ function applyChecker({ isNot }: MatcherState, history: History, checker: Checke
     message: () =>
       isNot && valid === true
         ? `expected a history that ${checker.name} rejects, but it found no violation`
-        : escapeForOutput(judgement(judgedOf(verdicts, history), STYLE)),
+        : escapeForOutput(formatJudgement(summarizeVerdicts(verdicts, history), STYLE)),
   };
 }
 

@@ -16,8 +16,8 @@ import type { Seed } from '../../core/world/random.ts';
 import { blindSpotText } from '../../report/blind-spots.ts';
 import { annotateBlindSpot, annotateReport } from '../../report/formats/annotation.ts';
 import { escapeForOutput } from '../../report/harmless.ts';
-import { wholeRun } from '../../report/judged-run.ts';
-import { judgedOf } from '../../report/record/judged.ts';
+import { formatFullReport } from '../../report/judged-run.ts';
+import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { recordOf } from '../../report/record/record.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
 import { runSpec } from '../../run/perform/run-spec.ts';
@@ -134,10 +134,10 @@ async function fail(
   own: string | undefined,
   context: TestContext,
 ): Promise<never> {
-  const judged = judgedOf(outcome.verdicts, history);
+  const judged = summarizeVerdicts(outcome.verdicts, history);
   const replay = own ?? `npx momus ${testArguments(resolved).join(' ')}`;
   const place = { momus: 'npx momus', replay, ...(await keepFailure(outcome, history, own)) };
   const record = recordOf(outcome, judged, place);
   await annotateReport(context, record);
-  throw withoutStack(new Error(escapeForOutput(wholeRun(record, STYLE))));
+  throw withoutStack(new Error(escapeForOutput(formatFullReport(record, STYLE))));
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { statsAt } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stats-at.ts';
 import { runnableTemplates } from '../../core/world/test-commands.ts';
 import { testCommandsOf } from './host/test-commands.ts';
 import { ImageCache } from './images/cache.ts';
@@ -31,5 +31,5 @@ export async function hasTemplates({ services }: ComposeProject): Promise<boolea
 
 function dockerfileOf({ inline, context, dockerfile }: Build): string {
   const path = resolve(context, dockerfile ?? 'Dockerfile');
-  return inline ?? (statsAt(path)?.isFile() ? readFileSync(path, 'utf8') : '');
+  return inline ?? (statUserPath(path)?.isFile() ? readFileSync(path, 'utf8') : '');
 }

@@ -9,7 +9,7 @@ import { prepareImages } from './images/prepare-images.ts';
 import type { ComposeProject } from './project.ts';
 
 /** Time allowed for a service to become ready. It is generous because databases are initialized in every run. */
-export const STARTS_WITHIN = 120 * SECOND;
+export const START_TIMEOUT = 120 * SECOND;
 
 /** A Compose project with unpacked images, ready for its services to be started on hosts. */
 export interface Stack {

@@ -13,7 +13,7 @@ import type { System } from '../../core/world/system.ts';
 import { type LinuxStack, prepareForHosts, processOf, provision } from './linux/stack-on-hosts.ts';
 import type { ComposeProject } from './project.ts';
 import { type ComposeOptions, readCompose } from './read/read-compose.ts';
-import { STARTS_WITHIN, startInOrder, withNotes } from './stack.ts';
+import { START_TIMEOUT, startInOrder, withNotes } from './stack.ts';
 
 /** The argument of `ComposeSystem.newClient`. */
 export interface ComposeClientContext extends ServerClientContext {
@@ -78,7 +78,7 @@ function composeDeployment(
   return {
     requires: [],
     nodes: { default: count, min: count, max: count },
-    startsWithin: STARTS_WITHIN,
+    startsWithin: START_TIMEOUT,
     keepsSetUp: true,
     notes: () => stack.notes,
     images: () => images,

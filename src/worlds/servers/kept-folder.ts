@@ -14,7 +14,7 @@ import { dirname, join } from 'node:path';
 import { removeTree } from '../../core/runtime/remove.ts';
 
 /** The cache directory for projects whose packages are read-only, as in many containers. */
-export const OWN_CACHE = join(tmpdir(), `momus-${process.getuid?.()}`);
+export const FALLBACK_CACHE = join(tmpdir(), `momus-${process.getuid?.()}`);
 
 /**
  * Returns the cached directory `path`. If it does not exist, `fill` populates a temporary directory, which is then

@@ -17,7 +17,7 @@ export function singleStreamSource(random: RandomStream): RandomSource {
  * Derives random numbers from the line and the time alone, and not from earlier draws. When shrinking removes part of a schedule,
  * unrelated messages therefore keep their latencies and losses.
  */
-export class SteadyChance implements RandomSource, Dice {
+export class StatelessRandomSource implements RandomSource, Dice {
   private seed: number;
   /** For each line, the time of the last draw and the number of earlier draws at that same time. */
   private lastDrawAt: Float64Array;

@@ -14,7 +14,7 @@ export interface SimulationOptions {
   readonly random: RandomStream;
   /** Periodic correction of all wall clocks, as by NTP. */
   readonly ntp?: ClockCorrection;
-  /** Whether a message's delay and loss depend only on its link and time, and not on earlier messages (`SteadyChance`). */
+  /** Whether a message's delay and loss depend only on its link and time, and not on earlier messages (`StatelessRandomSource`). */
   readonly steady?: boolean;
   /** The version of the simulator's behaviour, for replaying older runs. Default: the newest. */
   readonly semantics?: Semantics | undefined;

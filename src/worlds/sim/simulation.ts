@@ -11,7 +11,7 @@ import type { RandomStream } from '../../core/world/random.ts';
 import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { ActorRunner } from './actor-runner.ts';
-import { type RandomSource, SteadyChance, singleStreamSource } from './chance.ts';
+import { type RandomSource, StatelessRandomSource, singleStreamSource } from './chance.ts';
 import { SimClient } from './client.ts';
 import { SimCoverage } from './coverage/sim-coverage.ts';
 import { diskOptions, SimDisk } from './disk.ts';
@@ -95,7 +95,7 @@ export class Simulation {
     this.nodeIds = nodes;
     this.indexOf = new Map(nodes.map((id, i) => [id, i]));
     const chance = (random: RandomStream, lines: number): RandomSource =>
-      options.steady ? new SteadyChance(random, lines) : singleStreamSource(random);
+      options.steady ? new StatelessRandomSource(random, lines) : singleStreamSource(random);
     this.network = new Network(nodes, chance(this.random.fork('network'), nodes.length ** 2));
     this.clientLinks = chance(this.random.fork('client-links'), 2 * nodes.length);
     this.clientCuts = new ClientCuts(this.indexOf);

@@ -19,7 +19,7 @@ import { crashSitesOf } from './faults/crash-sites.ts';
 import { durabilityHints, watchResponses } from './faults/early-responses.ts';
 import { healAll, perform } from './faults/inject.ts';
 import { isTaken } from './faults/special-faults.ts';
-import { haltIn } from './moments/halt.ts';
+import { scheduleHalt } from './moments/halt.ts';
 import { runSimulation } from './run.ts';
 import { Simulation } from './simulation.ts';
 import type { SimulationOptions } from './simulation-options.ts';
@@ -51,7 +51,7 @@ export function simWorld(options: SimOptions): SimWorld {
   const onHappening = allOf([options.onHappening, legacyListener && wrapAsHostCode(legacyListener)]);
   const coverage = options.coverage === true ? new Coverage() : options.coverage || undefined;
   const sim = new Simulation({ ...options, coverage, ...(onHappening && { onHappening }) });
-  haltIn({ sim }, options.halt);
+  scheduleHalt({ sim }, options.halt);
   const noteCrash = ({ f, node, error }: Observation) => {
     if (f === 'process/crash' && node !== undefined)
       trace.push({ time: sim.now, node, event: { crashed: error } });

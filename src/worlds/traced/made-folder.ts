@@ -8,8 +8,8 @@ import { MINUTE } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
 import { NEWEST } from '../../core/world/semantics.ts';
 import { BEGINNING } from '../node/machine/host.ts';
-import { lanIn } from '../node/machine/lan-in.ts';
-import { cachedDirectory, OWN_CACHE } from '../servers/kept-folder.ts';
+import { createLan } from '../node/machine/lan-in.ts';
+import { cachedDirectory, FALLBACK_CACHE } from '../servers/kept-folder.ts';
 import { Simulation } from '../sim/simulation.ts';
 import type { Lan } from '../sim/sockets/lan.ts';
 import { lendCopy } from './disk/lent-copies.ts';
@@ -41,7 +41,7 @@ export function placeSetupDirectory(
   const name = createHash('sha256')
     .update(JSON.stringify([folder, path, args, env, versions, ...(showsHost ? [] : [visibleCpu()])]))
     .digest('hex');
-  const cached = cachedDirectory(join(OWN_CACHE, `made-${name.slice(0, 16)}`), (into) =>
+  const cached = cachedDirectory(join(FALLBACK_CACHE, `made-${name.slice(0, 16)}`), (into) =>
     runSetup(folder, command, into, showsHost),
   );
   const target = files.real(folder);
@@ -76,7 +76,7 @@ export function isolatedMachine(
     showsHost,
   };
   const sim = new Simulation({ random: randomOf(1), semantics });
-  const lan = lanIn(sim);
+  const lan = createLan(sim);
   const networks = new Map(
     neighbours.map((neighbour) => [neighbour, lan.join(neighbour, sim.join(neighbour))]),
   );

@@ -4,7 +4,7 @@ import { StartError } from '../../core/errors/start-error.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { SECOND } from '../../core/world/nanos.ts';
 import type { NodeSite } from '../../core/world/process-deployment.ts';
-import { lineFrom } from '../../core/world/program-lines.ts';
+import { lineObservation } from '../../core/world/program-lines.ts';
 import { findProgram, searchPath } from '../local/programs/search-path.ts';
 import { ServerLog } from '../node/servers/server-log.ts';
 import { lastLines } from '../servers/last-words.ts';
@@ -119,7 +119,7 @@ export class MessageNode {
       name: NODE,
       input: new ChannelEnd(input, null),
       onOutput: (stream, text) => (stream === 'stdout' ? read(text) : this.log.add(NODE, text)),
-      onLine: (line) => sim.observer(lineFrom(site.id, line)),
+      onLine: (line) => sim.observer(lineObservation(site.id, line)),
       onEnd: (code) => this.exited(code),
     };
     this.input = input;

@@ -14,8 +14,8 @@ import type { Semantics } from '../../core/world/semantics.ts';
 import type { World } from '../../core/world/world.ts';
 import { searchPath } from '../local/programs/search-path.ts';
 import { BEGINNING } from '../node/machine/host.ts';
-import { lanIn } from '../node/machine/lan-in.ts';
-import { haltIn } from '../sim/moments/halt.ts';
+import { createLan } from '../node/machine/lan-in.ts';
+import { scheduleHalt } from '../sim/moments/halt.ts';
 import { Simulation } from '../sim/simulation.ts';
 import { worldOf } from '../sim/world.ts';
 import { Greeter } from '../stdio/greeter.ts';
@@ -55,11 +55,11 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
   inputs.entry = process.cwd();
   inputs.searchPath = searchPath();
   if (process.env.HOME) inputs.paths.add('home', process.env.HOME);
-  haltIn({ sim }, options.halt);
+  scheduleHalt({ sim }, options.halt);
   const sites = options.nodes.map((id, i): NodeSite => {
     return { id, number: i + 1, address: '127.0.0.1', data: '/node/data', home: '/node/home' };
   });
-  const lan = lanIn(sim);
+  const lan = createLan(sim);
   const nodes = new Map(
     sites.map((site) => {
       const node = new MessageNode({

@@ -38,7 +38,7 @@ export interface TracedProgram extends ProgramToRun {
 }
 
 /** A chunk of a program's output. */
-export type Printed = readonly [stream: 'stdout' | 'stderr', text: string];
+export type OutputChunk = readonly [stream: 'stdout' | 'stderr', text: string];
 
 /** The home directory of traced programs. */
 export const HOME = '/node/home';
@@ -190,7 +190,7 @@ export class TracedHost implements Machine {
   }
 
   /** Starts a program. `before` is the output of an earlier start, which is prepended to its log. */
-  run(program: TracedProgram, before: readonly Printed[] = []): Running {
+  run(program: TracedProgram, before: readonly OutputChunk[] = []): Running {
     const running: Running = { program, pid: ++this.lastPid, process: null };
     this.running.add(running);
     this.host.isUsed = true;

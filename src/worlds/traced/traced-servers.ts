@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { outside } from '../../core/determinism/thread-state.ts';
 import { StartError } from '../../core/errors/start-error.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
-import { lineFrom } from '../../core/world/program-lines.ts';
+import { lineObservation } from '../../core/world/program-lines.ts';
 import type { FindCommand } from '../local/programs/required.ts';
 import { pathsOf } from '../node/files/program-paths.ts';
 import type { EndedCommand } from '../node/servers/control-process/protocol.ts';
@@ -191,7 +191,7 @@ export class TracedServers implements NodeServers {
   ): void {
     const { machine } = this;
     const { sim, site } = this.options;
-    job.onLine = (line) => sim.observer(lineFrom(site.id, line));
+    job.onLine = (line) => sim.observer(lineObservation(site.id, line));
     machine.run({ ...this.commandOf(command, env, version), folder: machine.files.real(folder) }, job);
   }
 

@@ -3,7 +3,7 @@ import type { History } from '../../../histories/history.ts';
 import type {
   BatchRequest,
   PollRequest,
-  Revised,
+  RevisionedResult,
   ScanRequest,
   WatchEvent,
   WatchMessage,
@@ -122,7 +122,7 @@ function revisionStore(random: RandomStream): Reference {
       const deleted = succeeded ? write(writes) : [];
       return ok({ revision: current, succeeded, deleted });
     }
-    const deleted = write([[String(key), f === 'put' ? (value as Revised).value : null]]).length > 0;
+    const deleted = write([[String(key), f === 'put' ? (value as RevisionedResult).value : null]]).length > 0;
     return ok({ revision: current, ...(f === 'delete' && { deleted }) });
   };
 }

@@ -8,7 +8,7 @@ import type { History } from '../../../histories/history.ts';
 import type {
   PollRequest,
   PollResult,
-  Revised,
+  RevisionedResult,
   WatchEvent,
   WatchMessage,
   WatchRequest,
@@ -308,7 +308,7 @@ test('any wrong number in the result of a read is a violation', () => {
     const { event, result } = random.pick(
       operationsOf(history).filter(({ f, outcome }) => outcome === 'ok' && (f === 'get' || f === 'scan')),
     );
-    const { revision, ...state } = result as Revised;
+    const { revision, ...state } = result as RevisionedResult;
     const text = JSON.stringify(state);
     const { index, 0: digits } = random.pick([...text.matchAll(/(?<!k)\b\d+/g)]);
     const value = {
@@ -357,12 +357,12 @@ test('the watch checker agrees with the definition on histories with a damaged p
     const [history, random] = [referenceHistory('watch', seed), randomOf(seed).fork('damage')];
     const succeeded = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
     const log = succeeded
-      .filter(({ f, result }) => f === 'put' || (f === 'delete' && (result as Revised).deleted))
+      .filter(({ f, result }) => f === 'put' || (f === 'delete' && (result as RevisionedResult).deleted))
       .map(
         ({ key, argument, result }): WatchEvent => [
-          (result as Revised).revision,
+          (result as RevisionedResult).revision,
           String(key),
-          (argument as Revised | null)?.value ?? null,
+          (argument as RevisionedResult | null)?.value ?? null,
         ],
       )
       .sort((a, b) => a[0] - b[0]);

@@ -10,7 +10,7 @@ import { read } from '../../../src/report/browser/run/unpack.ts';
 import { answered, asked } from '../../../src/report/browser/run/words.ts';
 import { document } from '../../../src/report/html/document.ts';
 import { html } from '../../../src/report/html/html.ts';
-import { PageMaker, type Shown } from '../../../src/report/html/page.ts';
+import { type PageData, PageMaker } from '../../../src/report/html/page.ts';
 
 /** Two writes, and a read that missed the second. */
 const STALE: readonly OpEvent[] = [
@@ -22,7 +22,7 @@ const STALE: readonly OpEvent[] = [
   { time: 65, process: 1, type: 'ok', f: 'read', key: 'x', value: 1, node: 'n2' },
 ].map((event) => ({ ...event, time: event.time * 1e6 }) as OpEvent);
 
-function shown(events: readonly OpEvent[], rest: Partial<Shown> = {}): Shown {
+function shown(events: readonly OpEvent[], rest: Partial<PageData> = {}): PageData {
   const builder = new HistoryBuilder();
   for (const event of events) builder.append(event);
   const history = builder.build();

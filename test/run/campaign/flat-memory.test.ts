@@ -6,7 +6,7 @@ import type { Executor } from '../../../src/run/campaign/chunk.ts';
 import { CampaignRun } from '../../../src/run/campaign/run-campaign.ts';
 import { reportsOf } from '../../../src/run/campaign/run-report.ts';
 import { runSeeds } from '../../../src/run/pool/run-seeds.ts';
-import { newSigns } from '../../../src/run/pool/run-task.ts';
+import { newSharedCounters } from '../../../src/run/pool/run-task.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { campaignOf } from './fake-executor.ts';
@@ -40,7 +40,13 @@ test('memory does not grow with the runs of a campaign', async () => {
     async perform(chunk) {
       const { runs } = run.tally.total;
       if (runs >= 1000 * (measured.length + 1)) measured.push({ runs, heap: heap() });
-      const task = { ...chunk, store: '', keep: 'brought', apart: false, signs: newSigns() } as const;
+      const task = {
+        ...chunk,
+        store: '',
+        keep: 'brought',
+        apart: false,
+        signs: newSharedCounters(),
+      } as const;
       return reportsOf(
         chunk,
         (await runSeeds(task)).map((result) => deserialize(result)),

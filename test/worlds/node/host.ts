@@ -3,7 +3,7 @@ import { type Nanos, SECOND } from '../../../src/core/world/nanos.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { HostFolder } from '../../../src/worlds/node/files/host-folder.ts';
 import { Host } from '../../../src/worlds/node/machine/host.ts';
-import { lanIn } from '../../../src/worlds/node/machine/lan-in.ts';
+import { createLan } from '../../../src/worlds/node/machine/lan-in.ts';
 import { Simulation } from '../../../src/worlds/sim/simulation.ts';
 
 /** How a program and all processes that it started went. */
@@ -42,7 +42,7 @@ function startOnHost(file: string, { seed = 1, killAfter = 60 * SECOND }: HostRu
   const sim = new Simulation({ random });
   const ignore = () => {};
   const host = new Host(sim, {
-    ...{ name: 'machine', network: lanIn(sim).join('machine', sim.join('machine')), random },
+    ...{ name: 'machine', network: createLan(sim).join('machine', sim.join('machine')), random },
     ...{ date: 1.7e12, folders: [new HostFolder(dirname(file))] },
     listener: {
       ...{ onStart: ignore, onLoaded: ignore, onListening: ignore, onKilled: ignore },

@@ -5,21 +5,21 @@ import type { ScriptedOperation } from '../../../src/core/spec/script.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
-import { SteadyChance } from '../../../src/worlds/sim/chance.ts';
+import { StatelessRandomSource } from '../../../src/worlds/sim/chance.ts';
 
-const chance = () => new SteadyChance(randomOf('steady'), 4);
+const chance = () => new StatelessRandomSource(randomOf('steady'), 4);
 
 test('steady chance follows from the line and the moment, whatever was drawn before', () => {
   const [one, other] = [chance(), chance()];
   for (let i = 0; i < 10; i++) one.at(2, i).float();
-  const draw = (from: SteadyChance) => {
+  const draw = (from: StatelessRandomSource) => {
     const dice = from.at(1, 5_000_000_000);
     return [dice.float(), dice.float(), dice.int(100)];
   };
   const drawn = draw(one);
   expect(draw(other)).toEqual(drawn);
   expect(draw(other)).not.toEqual(drawn);
-  expect(draw(new SteadyChance(randomOf('another seed'), 4))).not.toEqual(drawn);
+  expect(draw(new StatelessRandomSource(randomOf('another seed'), 4))).not.toEqual(drawn);
 });
 
 test('steady chance is spread evenly over moments and lines', () => {

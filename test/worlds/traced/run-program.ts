@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
-import { lanIn } from '../../../src/worlds/node/machine/lan-in.ts';
+import { createLan } from '../../../src/worlds/node/machine/lan-in.ts';
 import { Simulation } from '../../../src/worlds/sim/simulation.ts';
 import { VirtualKernel } from '../../../src/worlds/traced/kernel/machine.ts';
 import type { MachineOptions } from '../../../src/worlds/traced/kernel/machine-options.ts';
@@ -36,7 +36,7 @@ export function withMachine<T>(
   const folder = mkdtempSync(join(tmpdir(), 'momus-test-'));
   const sim = new Simulation({ random: randomOf(seed) });
   const machine = new VirtualKernel(sim, {
-    ...{ name: 'n1', network: lanIn(sim).join('n1', sim.join('n1')), random: sim.random.fork('n1') },
+    ...{ name: 'n1', network: createLan(sim).join('n1', sim.join('n1')), random: sim.random.fork('n1') },
     ...{ date: Date.UTC(2026, 0, 5, 9), folder, restart() {}, ...options },
   });
   let calls: string[] = [];

@@ -1,5 +1,5 @@
 // The entry point of a small bundle that lets `momus check` start quickly on histories from other tools.
-import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stats-at.ts';
 import { showProgramOutput } from '../../../run/perform/program-output.ts';
 import { IN_CONTAINER_FLAG } from '../../flags/flags.ts';
 import { run } from '../../program.ts';
@@ -15,8 +15,8 @@ export function supports(argv: readonly string[]): boolean {
   const needsFullCli = (arg: string): boolean =>
     [IN_CONTAINER_FLAG, '-h', '--help'].includes(arg) ||
     arg.startsWith('--report') ||
-    statsAt(arg)?.isDirectory() === true ||
-    (statsAt(arg)?.isFile() === true && storedRunOf(arg, {}) !== undefined);
+    statUserPath(arg)?.isDirectory() === true ||
+    (statUserPath(arg)?.isFile() === true && storedRunOf(arg, {}) !== undefined);
   return process.env.MOMUS_CALLED_AS === undefined && !argv.slice(1).some(needsFullCli);
 }
 

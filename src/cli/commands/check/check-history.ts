@@ -3,12 +3,12 @@ import type { Verdict } from '../../../../checkers/checker.ts';
 import { runChecker } from '../../../../checkers/compose.ts';
 import { renumbered } from '../../../../checkers/renumbered.ts';
 import { strongestFirst } from '../../../../checkers/strongest-first.ts';
-import { withCallsApart } from '../../../../histories/concurrent-calls.ts';
+import { separateConcurrentCalls } from '../../../../histories/concurrent-calls.ts';
 import type { History } from '../../../../histories/history.ts';
 import { HistoryTooLarge } from '../../../../histories/history-file-error.ts';
 import { readHistory } from '../../../../histories/read.ts';
 import { findingOf, tracesOf } from '../../../report/record/judged.ts';
-import { describeError, isUsage } from '../../../run/perform/describe-error.ts';
+import { describeError, isUserError } from '../../../run/perform/describe-error.ts';
 import type { CheckMessage, CheckTask } from './check-task.ts';
 import { checkerChooser, requireInvocations, requireRecognizedWrites } from './chosen-checkers.ts';
 import { withHints } from './hints.ts';
@@ -22,7 +22,7 @@ export async function checkHistory(task: CheckTask, send: Send): Promise<void> {
     await judgeFile(task, send);
   } catch (error) {
     if (error instanceof HistoryTooLarge) send({ news: 'too-large', message: error.message });
-    else send({ news: 'failed', message: describeError(error), usage: isUsage(error) });
+    else send({ news: 'failed', message: describeError(error), usage: isUserError(error) });
   }
 }
 
@@ -32,7 +32,7 @@ async function judgeFile({ file, path, format, flags, budget, from }: CheckTask,
   const splitsCalls = flags.concurrentProcesses === true;
   const processes = splitsCalls ? 'any' : 'sequential';
   const parsed = await readHistory(path, { format, processes, tuples: tuplesOf(flags), name: file });
-  const history = splitsCalls ? withCallsApart(parsed.history, file) : parsed.history;
+  const history = splitsCalls ? separateConcurrentCalls(parsed.history, file) : parsed.history;
   const { checkers, takenFor } = chooseCheckers(history, file);
   requireInvocations(checkers, history, file);
   requireRecognizedWrites(checkers, history, file);

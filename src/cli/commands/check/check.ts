@@ -3,7 +3,7 @@ import { HISTORY_FORMATS } from '../../../../histories/format.ts';
 import { printable } from '../../../../histories/text/printable.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { counted } from '../../../core/text/counts.ts';
-import { judgement } from '../../../report/judgement.ts';
+import { formatJudgement } from '../../../report/judgement.ts';
 import { EXIT, exitCode } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
@@ -60,7 +60,7 @@ async function checkFile(task: Omit<CheckTask, 'from'>, terminal: Terminal): Pro
   } else {
     const detected = takenFor === undefined ? '' : `, detected as ${takenFor}`;
     terminal.out(terminal.paint.dim(`${printable(file)}: ${counted(events, 'event')}${detected}\n`));
-    terminal.out(judgement(result, terminal));
+    terminal.out(formatJudgement(result, terminal));
   }
   await writePage(judged);
   return exitCode(result.valid);

@@ -1,7 +1,7 @@
 import { createReadStream, createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stats-at.ts';
 import { newRunFolder, removeRunFolder } from '../../../worlds/traced/run-folder.ts';
 
 /** The command-line names for standard input. */
@@ -19,7 +19,7 @@ export interface Copy {
  */
 export async function copyOfStream(path: string): Promise<Copy | undefined> {
   const isStdin = STDIN_NAMES.includes(path);
-  const stats = statsAt(path);
+  const stats = statUserPath(path);
   if (!isStdin && !stats?.isFIFO() && !stats?.isCharacterDevice()) return undefined;
   const folder = newRunFolder();
   const copy = {

@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../../checkers/checker.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { type Finding, type Judged, judgedWith } from '../../../report/record/judged.ts';
+import { type Finding, type Judged, summarizeFindings } from '../../../report/record/judged.ts';
 import {
   memoryAdvice,
   runInThread,
@@ -53,7 +53,7 @@ export async function judgeFile(task: Omit<CheckTask, 'from'>): Promise<JudgedFi
     const { events, warnings, takenFor, checkers, traces } = read;
     const interrupted = checkers[verdicts.length];
     if (interrupted === undefined) {
-      const judged = judgedWith(verdicts, findings, traces);
+      const judged = summarizeFindings(verdicts, findings, traces);
       return { state: 'judged', events, warnings, takenFor, verdicts, judged };
     }
     verdicts.push(withoutVerdict(interrupted, events, end));

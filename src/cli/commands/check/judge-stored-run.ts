@@ -5,10 +5,10 @@ import type { History } from '../../../../histories/history.ts';
 import { judgeFunctionTest } from '../../../core/function-test/judging/judge.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
-import { judgedOf } from '../../../report/record/judged.ts';
+import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { checkersOf, outcomeOf } from '../../../run/judging/judge.ts';
 import { judgeInThread } from '../../../run/judging/judge-in-thread.ts';
-import { isUsage } from '../../../run/perform/describe-error.ts';
+import { isUserError } from '../../../run/perform/describe-error.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { openRun, type RecordedRun } from '../../../store/recorded-run.ts';
 import type { JudgedFile } from './judge-file.ts';
@@ -46,7 +46,7 @@ export async function judgeStoredRun(folder: string, budget: Budget): Promise<Ju
       : []),
   ];
   const takenFor = `a run of ${spec.system}, ${isFunctionTest(spec) ? 'test' : 'workload'} ${JSON.stringify(spec.workload)}`;
-  const judged = { ...judgedOf(verdicts, history), ...(run.output && { output: run.output }) };
+  const judged = { ...summarizeVerdicts(verdicts, history), ...(run.output && { output: run.output }) };
   return { state: 'judged', events: history.length, warnings, takenFor, verdicts, judged };
 }
 
@@ -71,7 +71,7 @@ async function recheckSystem(
     if (budget.steps === DEFAULT_BUDGET.steps) return await judgeInThread(resolved, performed);
     return outcomeOf(resolved, performed, runCheckers(checkersOf(resolved), history, { budget }));
   } catch (error) {
-    if (!isUsage(error)) throw error;
+    if (!isUserError(error)) throw error;
     return { verdicts: [], obstacle: (error as Error).message.split('\n')[0]! };
   }
 }

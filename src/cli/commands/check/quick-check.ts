@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import type { Budget } from '../../../../checkers/checker.ts';
 import { withoutOptimizer } from '../../../core/runtime/optimizer.ts';
-import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stats-at.ts';
 import type { CheckMessage, CheckTask } from './check-task.ts';
 
 /** A history of at most this many bytes cannot make a checker run out of memory. */
@@ -58,7 +58,7 @@ function holdsForLargerBudgets(message: CheckMessage): boolean {
  * of events.
  */
 function plainSize(file: string): number {
-  const stats = statsAt(file);
+  const stats = statUserPath(file);
   if (!stats?.isFile() || stats.size > SMALL_BYTES) return Number.POSITIVE_INFINITY;
   return readFileSync(file).subarray(0, 2).equals(GZIP_MAGIC) ? Number.POSITIVE_INFINITY : stats.size;
 }

@@ -2,7 +2,7 @@ import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
 import { judgedRun } from '../../../report/judged-run.ts';
 import { wrap } from '../../../report/layout.ts';
-import { judgedOf } from '../../../report/record/judged.ts';
+import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../../report/record/record.ts';
 import type { StagedRuns } from '../../../run/confirm/stage-runs.ts';
 import type { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
@@ -68,6 +68,6 @@ export function sentencesOf(
 function storeRun({ outcome, history }: JudgedRun, store: Store, { momus }: Terminal): RunRecord {
   store.prepare();
   const id = store.keep(outcome, history!);
-  const judged = judgedOf(outcome.verdicts, historyOf({ history: history! }));
+  const judged = summarizeVerdicts(outcome.verdicts, historyOf({ history: history! }));
   return recordOf(outcome, judged, { momus, ...store.place(id) });
 }

@@ -1,7 +1,7 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { worldsOf } from '../../../core/world/system.ts';
 import { table } from '../../../report/layout.ts';
-import { isUsage } from '../../../run/perform/describe-error.ts';
+import { isUserError } from '../../../run/perform/describe-error.ts';
 import { registry } from '../../../run/registry.ts';
 import { type Finding, finding } from '../../../worlds/local/doctor.ts';
 import { removeImagesAndVolumes } from '../../container/clean.ts';
@@ -111,7 +111,7 @@ async function examineLinuxWorld(
     const { machine } = JSON.parse(stdout) as { machine: Finding[] };
     return machine.filter(({ what }) => LINUX_WORLD_FINDINGS.includes(what));
   } catch (error) {
-    if (!isUsage(error)) throw error;
+    if (!isUserError(error)) throw error;
     return [
       finding(
         'container',

@@ -1,6 +1,6 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { counted } from '../../../core/text/counts.ts';
-import { nameText, table, widthOf } from '../../../report/layout.ts';
+import { sanitizeName, table, widthOf } from '../../../report/layout.ts';
 import { openRun } from '../../../store/recorded-run.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -30,7 +30,7 @@ export function listRuns(store: Store, json: boolean, terminal: Terminal): numbe
   const rows = shown.map(({ run, valid, anomalies, problem }) => [
     valid === true ? paint.green('✓') : valid === false ? paint.red('✗') : paint.yellow('?'),
     run,
-    valid === true ? 'valid' : (problem ?? (nameText(anomalies.join(', ')) || 'unknown')),
+    valid === true ? 'valid' : (problem ?? (sanitizeName(anomalies.join(', ')) || 'unknown')),
   ]);
   const tableText = table(rows);
   const isWide = tableText.split('\n').some((line) => widthOf(line) > terminal.columns);

@@ -1,5 +1,5 @@
 import { anomalyKinds } from '../../../core/spec/outcome.ts';
-import { nameText } from '../../../report/layout.ts';
+import { sanitizeName } from '../../../report/layout.ts';
 import { describeError } from '../../../run/perform/describe-error.ts';
 import { RunPool } from '../../../run/pool/run-pool.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
@@ -47,6 +47,6 @@ function verdictOf(run: string, result: RunResult | undefined, { out }: Terminal
   const onlyCrashed = counts.ok === 0 && anomalyKinds({ verdicts }).every((kind) => kind === 'crashed');
   if (onlyCrashed) return skip('no operation ever succeeded');
   const [first] = verdicts.flatMap((verdict) => verdict.anomalies);
-  out(first === undefined ? `✓ ${run}: valid` : `✗ ${run}: ${nameText(first.kind)}: ${first.message}`);
+  out(first === undefined ? `✓ ${run}: valid` : `✗ ${run}: ${sanitizeName(first.kind)}: ${first.message}`);
   return valid ? EXIT.valid : EXIT.invalid;
 }

@@ -8,7 +8,7 @@ import { allOf, keepSent, type Sent } from '../../../core/world/happening.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import { judgedRun, runFacts } from '../../../report/judged-run.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
-import { judgedOf } from '../../../report/record/judged.ts';
+import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { recordOf } from '../../../report/record/record.ts';
 import { diagramOf } from '../../../report/space-time/diagram.ts';
 import { testHeader } from '../../../report/test-header.ts';
@@ -72,7 +72,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   });
   log?.end();
   await inspected?.end();
-  const judged = judgedOf(fresh.verdicts, history);
+  const judged = summarizeVerdicts(fresh.verdicts, history);
   const compared = recorded && (await compareRuns(recorded, history, fresh.fingerprint));
   // An identical replay keeps the fingerprint under which the run was stored.
   const outcome = compared?.same

@@ -9,7 +9,7 @@ import { courseOf } from '../../../report/course.ts';
 import { judgedRun } from '../../../report/judged-run.ts';
 import { table } from '../../../report/layout.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
-import { judgedOf } from '../../../report/record/judged.ts';
+import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { recordOf } from '../../../report/record/record.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { PageRun } from '../../../run/page/page-task.ts';
@@ -63,7 +63,7 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const { outcome, history } = search.confirmed ?? (await runJudgedInThread(shrunk, { snapshots }));
   smallest.keep(spec, anomalyKinds(outcome), !interrupted && !isOverBudget);
   const replay = commandForRun('replay', { momus, run: file });
-  const record = recordOf(outcome, judgedOf(outcome.verdicts, history), { momus, replay });
+  const record = recordOf(outcome, summarizeVerdicts(outcome.verdicts, history), { momus, replay });
   if (flags.json) {
     out(jsonOutput({ file, tried: runs, ...record }));
   } else {

@@ -1,6 +1,6 @@
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import type { Seed } from '../../../core/world/random.ts';
-import { wholeRun } from '../../../report/judged-run.ts';
+import { formatFullReport } from '../../../report/judged-run.ts';
 import { testHeader } from '../../../report/test-header.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import type { Store } from '../../../store/store.ts';
@@ -53,7 +53,7 @@ function printSingleRun(
     if (showPrinted(result, MAX_PRINTED, fullOutputCommand, terminal)) terminal.err('');
     if (resolved.spec.bugs.length > 0 && result.outcome.valid === true)
       terminal.out(`${paint.yellow('the bug did not occur with this seed; --runs 50 tries more')}\n`);
-    terminal.out(wholeRun(record(result), terminal));
+    terminal.out(formatFullReport(record(result), terminal));
     return;
   }
   if (result.state === 'stopped') {

@@ -1,5 +1,5 @@
 import type { Verdict } from '../../../../checkers/checker.ts';
-import { columnAfter, nameText } from '../../../report/layout.ts';
+import { columnAfter, sanitizeName } from '../../../report/layout.ts';
 import { CRASH_POINTS } from '../../../run/crash-points/verdict.ts';
 import { blindSpotList, formatManyRuns } from '../../reports/many-runs.ts';
 import { showServers } from '../../reports/run-results.ts';
@@ -18,7 +18,7 @@ const isCrashPointVerdict = ({ checker }: Verdict): boolean => checker === CRASH
 export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, terminal: Terminal): Reporter {
   const column = columnAfter(tests.map(({ resolved }) => resolved.spec.workload));
   return {
-    onStart: () => terminal.out(`${terminal.paint.bold(nameText(tests[0]!.resolved.spec.system))}\n`),
+    onStart: () => terminal.out(`${terminal.paint.bold(sanitizeName(tests[0]!.resolved.spec.system))}\n`),
     onTestEnd({ resolved, seeds, results, descriptions }) {
       terminal.out(testLine(resolved.spec.workload, results, seeds.length, column, terminal));
       for (const result of results) {
@@ -50,6 +50,6 @@ function explain({ resolved, seeds, results, descriptions }: FinishedTest, termi
   const ended = results.filter(({ state }) => state !== 'stopped');
   const isValid = ended.every((result) => result.state === 'judged' && result.outcome.valid === true);
   if (isValid && blindSpots === '') return;
-  terminal.out(`\n${terminal.paint.bold(nameText(resolved.spec.workload))}`);
+  terminal.out(`\n${terminal.paint.bold(sanitizeName(resolved.spec.workload))}`);
   terminal.out(isValid ? blindSpots : formatManyRuns(results, seeds.length, descriptions, terminal));
 }

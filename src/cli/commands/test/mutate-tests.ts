@@ -4,9 +4,9 @@ import { formatSabotage } from '../../../core/faults/sabotage/sabotage.ts';
 import { BlindSpots, evidenceOf } from '../../../core/spec/blind-spots.ts';
 import { quoted } from '../../../core/spec/quoted.ts';
 import { testArguments } from '../../../core/spec/short-form.ts';
-import { isChanged } from '../../../core/spec/test-spec.ts';
+import { hasNonFlagSettings } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
-import { nameText, wrap } from '../../../report/layout.ts';
+import { sanitizeName, wrap } from '../../../report/layout.ts';
 import {
   type MutantResult,
   mutantsOf,
@@ -115,7 +115,7 @@ async function mutateTest(test: ChosenTest, session: Session): Promise<Mutated |
     if (result.state === 'judged') spots.add(evidenceOf(result.outcome.verdicts), null);
   const blindSpots = spots.all.map(({ text }) => text);
   if (!flags.json) {
-    out(`${paint.bold(nameText(spec.system))} · ${nameText(spec.workload)}`);
+    out(`${paint.bold(sanitizeName(spec.system))} · ${sanitizeName(spec.workload)}`);
     out(`  passes unchanged with ${seeds.length === 1 ? `seed ${seeds[0]}` : counted(seeds.length, 'seed')}`);
     for (const spot of blindSpots) out(wrap(paint.yellow(`! ${printable(spot)}`), width, '  '));
     out('');
@@ -149,6 +149,6 @@ function commandFor(
 ): string | undefined {
   if (seed === undefined) return undefined;
   const spec = { ...withSabotage(resolved.spec, sabotage), seed };
-  const file = flags.spec !== undefined && isChanged(spec) ? ['--spec', quoted(flags.spec)] : [];
+  const file = flags.spec !== undefined && hasNonFlagSettings(spec) ? ['--spec', quoted(flags.spec)] : [];
   return [terminal.momus, ...testArguments({ ...resolved, spec }), ...file].join(' ');
 }

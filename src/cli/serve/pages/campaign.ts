@@ -1,6 +1,6 @@
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
-import { cut, nameText } from '../../../report/layout.ts';
+import { cut, sanitizeName } from '../../../report/layout.ts';
 import type { Finding } from '../../../run/campaign/findings/findings.ts';
 import type { CellCounts } from '../../../run/campaign/tally.ts';
 import { failuresText, formatCoarseDuration, rateText } from '../../reports/campaign-progress.ts';
@@ -70,7 +70,7 @@ function testLine(spec: TestSpec, counts: CellCounts, record: CampaignState['rec
   const nemeses = (spec.nemeses ?? []).map(({ name }) => name).join(', ');
   const className = runs === 0 ? 'soft' : isExpected ? 'right' : 'accent';
   return markup`<tr><td class="sign"><b class="${className}">${runs === 0 ? '-' : isExpected ? '✓' : '✗'}</b></td>
-<td class="name">${nameText([spec.system, ...(spec.bugs ?? [])].join(' with '))}</td><td>${nameText(spec.workload)}</td><td>${nemeses || 'none'}</td>
+<td class="name">${sanitizeName([spec.system, ...(spec.bugs ?? [])].join(' with '))}</td><td>${sanitizeName(spec.workload)}</td><td>${nemeses || 'none'}</td>
 <td class="number">${grouped(runs)}</td><td class="${isExpected ? 'soft' : 'accent'}">${cut(found.join(', '), MAX_NAME_LENGTH) || (runs > 0 && 'nothing')}</td></tr>`;
 }
 

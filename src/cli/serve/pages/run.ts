@@ -4,7 +4,7 @@ import { remarkLines } from '../../../report/blind-spots.ts';
 import { headlineOf } from '../../../report/browser/format/headline.ts';
 import { faultName } from '../../../report/browser/format/names.ts';
 import { sentences } from '../../../report/judgement.ts';
-import { nameText } from '../../../report/layout.ts';
+import { sanitizeName } from '../../../report/layout.ts';
 import { earlier, proofLines } from '../../../report/proof-table.ts';
 import type { Check, Finding } from '../../../report/record/judged.ts';
 import type { RunRecord } from '../../../report/record/record.ts';
@@ -45,8 +45,8 @@ function violation(finding: Finding): Markup {
     stack,
     faults,
   } = finding;
-  return markup`<section class="violation"><p class="kicker"><b>✗ ${nameText(checker)}</b> found a violation${propertyOf(kind) === 'liveness' && ' of liveness'}</p>
-<h2>${nameText(headlineOf({ kind, keys: keys.map(String) }).join(''))}</h2>
+  return markup`<section class="violation"><p class="kicker"><b>✗ ${sanitizeName(checker)}</b> found a violation${propertyOf(kind) === 'liveness' && ' of liveness'}</p>
+<h2>${sanitizeName(headlineOf({ kind, keys: keys.map(String) }).join(''))}</h2>
 <p class="message">${sentences(message)}</p>
 ${meaning !== undefined && markup`<p class="soft"><b>${kind}</b>: ${meaning}</p>`}
 ${finding.operations.length > 0 && operations(finding)}
@@ -82,7 +82,7 @@ function checkLine({
 }
 
 function textOf({ found, vacuous, reason, notes = [] }: Check): string {
-  const kinds = Object.entries(found).map(([kind, times]) => `${grouped(times)} ${nameText(kind)}`);
+  const kinds = Object.entries(found).map(([kind, times]) => `${grouped(times)} ${sanitizeName(kind)}`);
   const parts = [
     ...(reason === undefined ? [] : [reason]),
     ...kinds,

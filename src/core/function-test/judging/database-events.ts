@@ -5,4 +5,4 @@
 export const TOOK_TURNS = 'database/turns';
 
 /** History event: two transactions that ran serially might have conflicted. The value names the `table`. */
-export const KEPT_APART = 'database/kept-apart';
+export const SERIALIZED_EVENT = 'database/kept-apart';

@@ -1,6 +1,6 @@
 import type { Checker } from '../../../../checkers/checker.ts';
 import type { History } from '../../../../histories/history.ts';
-import { KEPT_APART, TOOK_TURNS } from './database-events.ts';
+import { SERIALIZED_EVENT, TOOK_TURNS } from './database-events.ts';
 
 /** Advice on how to get a database that runs transactions concurrently. */
 const REAL_DATABASE_ADVICE = 'on Linux, the real PostgreSQL runs instead if it is installed';
@@ -15,7 +15,7 @@ export function turns(): Checker {
 
 function check(history: History) {
   const common = { checker: 'transactions', anomalies: [], counts: {}, vacuous: [] };
-  const [conflict] = eventsOf(history, KEPT_APART);
+  const [conflict] = eventsOf(history, SERIALIZED_EVENT);
   if (conflict !== undefined) return { ...common, valid: 'unknown' as const, reason: reasonFor(conflict) };
   const nodes = eventsOf(history, TOOK_TURNS).map(({ node }) => node);
   const note =

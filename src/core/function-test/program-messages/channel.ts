@@ -1,5 +1,11 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { LINES_FILE, LINES_TO, MESSAGES_TO, messageLine, PROGRAM_MARK } from '../../world/program-lines.ts';
+import {
+  LINES_FILE,
+  MESSAGES_FILE_VARIABLE,
+  messageLine,
+  OUTPUT_FILE_VARIABLE,
+  PROGRAM_MARK,
+} from '../../world/program-lines.ts';
 import type { Message } from './messages.ts';
 
 /** Sends a message to the test synchronously, so it arrives even if the program is killed right afterwards. */
@@ -26,9 +32,9 @@ export function channelToTest(): Send | undefined {
 }
 
 function channelIn({
-  [MESSAGES_TO]: file,
+  [MESSAGES_FILE_VARIABLE]: file,
   [PROGRAM_MARK]: program,
-  [LINES_TO]: lines,
+  [OUTPUT_FILE_VARIABLE]: lines,
 }: Environment): Send | undefined {
   if (!file) return lines ? linesTo(lines) : undefined;
   // The leading newline ends any partial line left by a program that was killed while writing.

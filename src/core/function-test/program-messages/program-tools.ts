@@ -6,7 +6,7 @@ import { portableError } from '../../world/program-lines.ts';
 import type { Backend } from '../tools/backend.ts';
 import { countSent } from '../tools/connections.ts';
 import { createTools } from '../tools/create-tools.ts';
-import { announcePromises } from '../tools/promises.ts';
+import { declareInvariants } from '../tools/promises.ts';
 import type { TestTools } from '../tools/test-tools.ts';
 import { channelToTest, type Send } from './channel.ts';
 
@@ -16,7 +16,7 @@ export const programTools: TestTools | undefined = toolsFor(channelToTest());
 function toolsFor(send: Send | undefined): TestTools | undefined {
   if (send === undefined) return undefined;
   const backend = sendingBackend(send);
-  announcePromises(backend, readOwnSource());
+  declareInvariants(backend, readOwnSource());
   process.on('uncaughtExceptionMonitor', (error) => {
     const isHandled = process.listenerCount('uncaughtException') > 0;
     backend.raise(error, isHandled ? 'handler' : isMainThread ? 'process' : 'thread');

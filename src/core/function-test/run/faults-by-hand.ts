@@ -9,10 +9,10 @@ export function faultsByHand(
   hosts: Pick<Hosts, 'names' | 'isUsed'>,
   inject: (fault: Fault, done: Done) => void,
   defaultFate: UnsyncedFate,
-): Pick<Backend, 'mistakeIn' | 'kill' | 'pause' | 'resume' | 'losePower' | 'cut' | 'heal' | 'reset'> {
+): Pick<Backend, 'validateHostName' | 'kill' | 'pause' | 'resume' | 'losePower' | 'cut' | 'heal' | 'reset'> {
   const links = (host: NodeId, other?: NodeId, way?: 'in' | 'out') => linksOf(hosts.names, host, other, way);
   return {
-    mistakeIn(name, has) {
+    validateHostName(name, has) {
       const all = has === 'name' ? hosts.names : hosts.names.filter((host) => hosts.isUsed(host));
       if (all.includes(name)) return null;
       const hint = didYouMean(name, all);

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../faults/fault.ts';
-import type { Printed } from '../../spec/outcome.ts';
+import type { ProgramOutput } from '../../spec/outcome.ts';
 import { lastToShow } from '../../text/last-lines.ts';
 import { inSeconds, type Nanos } from '../../world/nanos.ts';
 
@@ -56,7 +56,7 @@ export class Outputs {
   }
 
   /** Returns the output of all hosts in chronological order, or undefined if there is none. */
-  printed(): Printed | undefined {
+  printed(): ProgramOutput | undefined {
     if (this.lineCount === 0) return undefined;
     const lines = this.firstLines.map(({ host, at, text }) => ({
       host,

@@ -5,7 +5,7 @@ import type { EventListener } from '../../controller/interpreter.ts';
 import type { Moments } from '../../coverage/coverage.ts';
 import type { Sabotage, SabotageLog } from '../../faults/sabotage/sabotage.ts';
 import type { LedgerEvidence } from '../../ledger/ledger.ts';
-import type { LastOutput, Printed, Servers } from '../../spec/outcome.ts';
+import type { LastOutput, ProgramOutput, Servers } from '../../spec/outcome.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
 import type { CrashReport } from '../../world/crash-points.ts';
@@ -108,7 +108,7 @@ export interface TestResult {
   /** The last lines of output of each host. */
   readonly output: LastOutput;
   /** The output of all hosts, if it was kept. */
-  readonly printed?: Printed | undefined;
+  readonly printed?: ProgramOutput | undefined;
   /** The violation that ended the run early. */
   readonly endedBy?: EarlyEnd | undefined;
   /** The reason why a connection was last refused, if the world knows it. */

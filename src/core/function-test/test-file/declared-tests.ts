@@ -1,5 +1,5 @@
 import { FILE_SYSTEMS } from '../../faults/durability.ts';
-import { ACCEPT_FORM, mistakeInAccept } from '../../spec/accept.ts';
+import { ACCEPT_FORM, findAcceptError } from '../../spec/accept.ts';
 import { chosenWorld } from '../../spec/auto-world.ts';
 import type { Counts, DeclaredTest, FileSystemName, Mark, TestWorld } from '../../world/function-tests.ts';
 import type { Seed } from '../../world/random.ts';
@@ -7,7 +7,7 @@ import type { Backend } from '../tools/backend.ts';
 import { areClientsLeft, UNFINISHED } from '../tools/clients.ts';
 import { allSettled } from '../tools/create-tools.ts';
 import { MisuseError, rejectUnknownOptions } from '../tools/options.ts';
-import { announcePromises, lastChecks, stopWatching } from '../tools/promises.ts';
+import { declareInvariants, lastChecks, stopWatching } from '../tools/promises.ts';
 import type { TestTools, Time } from '../tools/test-tools.ts';
 import { timeOf } from '../tools/time.ts';
 import type { RunningOptions } from './running-options.ts';
@@ -92,7 +92,7 @@ const SUGGESTIONS = {
 const MAX_SEEDS = 1_000_000;
 
 /** A declared test with its function, which exists only in the process that has loaded its file. */
-export interface Declared extends DeclaredTest {
+export interface LoadedTest extends DeclaredTest {
   readonly act: TestFunction<Counts>;
   readonly running?: TestOptions['running'];
   readonly serialTransactions?: boolean | undefined;
@@ -105,14 +105,14 @@ export interface Declared extends DeclaredTest {
 export function createModule(
   tools: TestTools,
   suites: Suites,
-): { readonly exports: object; readonly declared: Declared[] } {
-  const declared: Declared[] = [];
+): { readonly exports: object; readonly declared: LoadedTest[] } {
+  const declared: LoadedTest[] = [];
   const testWithMark = (mark?: Mark) => {
     const each =
       (seeds: number | readonly Seed[]) =>
       (
         title: string,
-        ...rest: readonly [Declared['act']] | readonly [TestOptions, Declared['act']]
+        ...rest: readonly [LoadedTest['act']] | readonly [TestOptions, LoadedTest['act']]
       ): void => {
         suites.rejectNested(`test "${title}"`);
         const [options, act] = rest.length === 2 ? rest : [{}, rest[0]];
@@ -150,10 +150,10 @@ export function createModule(
 }
 
 /** If a test has invalid options, returns a replacement body that throws, so that only this test fails. */
-function misuseOf(name: string, options: TestOptions): Declared['act'] | undefined {
+function misuseOf(name: string, options: TestOptions): LoadedTest['act'] | undefined {
   try {
     rejectUnknownOptions(`test "${name}"`, options, OPTIONS, SUGGESTIONS);
-    const mistake = mistakeIn(options);
+    const mistake = findOptionsError(options);
     if (mistake !== undefined) throw new MisuseError(`test "${name}": accept: ${mistake}`);
     return undefined;
   } catch (error) {
@@ -162,10 +162,10 @@ function misuseOf(name: string, options: TestOptions): Declared['act'] | undefin
 }
 
 /** Returns the first mistake in the `accept` option, or undefined if it is valid. */
-function mistakeIn({ accept = {} }: TestOptions): string | undefined {
+function findOptionsError({ accept = {} }: TestOptions): string | undefined {
   if (typeof accept !== 'object' || accept === null || Array.isArray(accept)) return ACCEPT_FORM;
   return Object.entries(accept)
-    .map(([name, reason]) => mistakeInAccept(name, reason))
+    .map(([name, reason]) => findAcceptError(name, reason))
     .find((mistake) => mistake !== undefined);
 }
 
@@ -204,7 +204,7 @@ function readOptions(options: TestOptions, name: string): Omit<DeclaredTest, 'na
     parameters,
     crashPoints: crashPoints === false ? undefined : crashPoints,
     strict: strict === undefined ? undefined : Boolean(strict),
-    accept: options.accept && mistakeIn(options) === undefined ? { ...options.accept } : undefined,
+    accept: options.accept && findOptionsError(options) === undefined ? { ...options.accept } : undefined,
     fewSuccesses: fewSuccesses === undefined ? undefined : Boolean(fewSuccesses),
   };
 }
@@ -214,14 +214,14 @@ const GRACE_PERIOD = '10 s';
 
 /** Calls a test function with its tools and parameters. `done` receives the error, if it throws. */
 export function runTest(
-  { act, parameters, text, begin }: Declared,
+  { act, parameters, text, begin }: LoadedTest,
   tools: TestTools,
   backend: Backend,
   overrides: Counts,
   done: (failure?: { readonly error: unknown }) => void,
 ): void {
   begin(backend.misuse);
-  announcePromises(backend, text);
+  declareInvariants(backend, text);
   Promise.resolve()
     .then(() => act({ ...tools, parameters: { ...parameters, ...overrides } }))
     .then((result) => {

@@ -32,7 +32,7 @@ export interface TestSource {
  * Whether a test may verify something without Momus noticing: with its own `throw`, or with an assertion that is
  * not reported when it passes.
  */
-export function mayCheckUnseen({ file, text, others, reportsAssertions }: TestSource): boolean {
+export function mayHaveHiddenChecks({ file, text, others, reportsAssertions }: TestSource): boolean {
   if (/\bthrow\b/.test(text)) return true;
   const fileSource = textOf(file);
   const withoutOtherTests = others.reduce(

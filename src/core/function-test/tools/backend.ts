@@ -89,7 +89,7 @@ export interface Backend {
   /** Sets a host's root directory, relative to the test's directory. Returns an error message, or null on success. */
   setRoot(host: string, folder: string, kept: readonly string[]): string | null;
   /** Checks a fault's target. Returns an error message if the host does not exist or, for `program`, if nothing was started on it. */
-  mistakeIn(host: string, has: 'name' | 'program'): string | null;
+  validateHostName(host: string, has: 'name' | 'program'): string | null;
   outputOf(host: string): string;
   start(host: string, program: string, args: readonly string[], env: object, done: Done): void;
   /** Runs a program to completion. */

@@ -136,7 +136,7 @@ export function createTools(
   /** Rejects a mistyped host name, because a fault on that host would have no effect. */
   const rejectUnknown = (has: 'name' | 'program', ...names: readonly (string | undefined)[]) => {
     for (const name of names) {
-      const mistake = name === undefined ? null : backend.mistakeIn(name, has);
+      const mistake = name === undefined ? null : backend.validateHostName(name, has);
       if (mistake !== null) throw new Error(mistake);
     }
   };

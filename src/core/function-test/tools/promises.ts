@@ -216,7 +216,7 @@ const INVARIANT_CALL =
   /\b(always|eventually|sometimes)\(\s*(?:'((?:[^'\\\n]|\\.)+)'|"((?:[^"\\\n]|\\.)+)"|`([^`$\\]+)`)/g;
 
 /** Declares the invariants that appear in source code, so that Momus can report an invariant that no run reaches. */
-export function announcePromises(backend: Backend, text: string): void {
+export function declareInvariants(backend: Backend, text: string): void {
   for (const [, promise, ...quoted] of text.matchAll(INVARIANT_CALL)) {
     const name = unescaped(quoted.find((match) => match !== undefined)!);
     backend.note('promise', { promise, name });

@@ -8,7 +8,7 @@ import { mergeAccept } from '../accept.ts';
 import { readText } from '../file/read-text.ts';
 import type { DataPath, Locate, YamlFile } from '../file/yaml-file.ts';
 import { readYaml } from '../file/yaml-file.ts';
-import { Mistakes } from '../mistakes.ts';
+import { SpecErrors } from '../mistakes.ts';
 import type { Registry, TestRegistry } from '../registry.ts';
 import { type ResolvedSpec, resolveSpec } from '../resolve.ts';
 import type { SpecInput } from '../schema.ts';
@@ -120,7 +120,7 @@ function earlier(a: Nanos | undefined, b: Nanos | undefined): Nanos | undefined 
 /** Expands systems × workloads × nemesis sets × models, skipping the workloads that a system does not serve. */
 function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Combination[] {
   const result: Combination[] = [];
-  const mistakes = new Mistakes(locate);
+  const mistakes = new SpecErrors(locate);
   for (const [i, entry] of data.systems.entries()) {
     const file = own(registry.functionTests, entry.system);
     if (file !== undefined) {
@@ -255,7 +255,7 @@ function rejectUnserved(
   path: DataPath,
   { systems }: CampaignInput,
   registry: TestRegistry,
-  mistakes: Mistakes,
+  mistakes: SpecErrors,
 ): void {
   const serves = ({ system }: { system: string }) =>
     Object.hasOwn(registry.systems[system]?.serves ?? {}, workload) ||

@@ -1,6 +1,6 @@
 import type { System } from '../../world/system.ts';
 import type { Locate } from '../file/yaml-file.ts';
-import { Mistakes } from '../mistakes.ts';
+import { SpecErrors } from '../mistakes.ts';
 import type { TestRegistry } from '../registry.ts';
 import type { SpecInput } from '../schema.ts';
 import type { CampaignInput } from './campaign-schema.ts';
@@ -36,7 +36,7 @@ export function rejectUselessPatterns(
   { systems, functionTests, workloads, nemeses }: TestRegistry,
   locate: Locate,
 ): void {
-  const mistakes = new Mistakes(locate);
+  const mistakes = new SpecErrors(locate);
   for (const [i, pattern] of patterns.entries()) {
     const { system, workload, nemesis } = pattern;
     if (used.has(pattern)) continue;

@@ -35,7 +35,7 @@ const MESSAGES: Readonly<Partial<Record<YAMLError['code'], string>>> = {
 };
 
 /** Converts the parser's errors, replacing its jargon with plain messages. */
-export function syntaxOddities(errors: readonly YAMLError[]): YamlProblem[] {
+export function syntaxProblems(errors: readonly YAMLError[]): YamlProblem[] {
   return errors.map(({ code, message, pos }) => ({ offset: pos[0], message: MESSAGES[code] ?? message }));
 }
 

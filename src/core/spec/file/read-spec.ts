@@ -1,4 +1,4 @@
-import { whyTooNew } from '../../../../histories/stored-version.ts';
+import { newerVersionError } from '../../../../histories/stored-version.ts';
 import { UsageError } from '../../errors/usage-error.ts';
 import { NEWEST_SEMANTICS, unsupportedSemantics, withStoredSemantics } from '../../world/semantics.ts';
 import { type SpecInput, specSchema } from '../schema.ts';
@@ -10,7 +10,7 @@ import { readYaml, rewordZodMessage, type YamlFile } from './yaml-file.ts';
 /** Reads a spec file. Throws a `UsageError` with `file:line:column` for each mistake. */
 export function readSpecFile(file: string): YamlFile<SpecInput> {
   const text = readText(file, 'spec file');
-  const tooNew = whyTooNew('spec', { formatVersion: specVersion(text) });
+  const tooNew = newerVersionError('spec', { formatVersion: specVersion(text) });
   if (tooNew !== undefined) throw new UsageError(`${file}: ${tooNew}`);
   // A newer release may also have written settings that the schema rejects, so the version is checked first.
   const version = Number(/^semantics: (\d+)$/m.exec(text)?.[1]);

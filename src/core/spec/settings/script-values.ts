@@ -36,7 +36,7 @@ export const faults = z
   )
   .readonly();
 
-/** Schema of a script. `refuseScript` checks its threads and nodes later, once they are known. */
+/** Schema of a script. `validateScript` checks its threads and nodes later, once they are known. */
 export const script = settings({
   operations: z
     .array(

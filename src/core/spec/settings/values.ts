@@ -3,7 +3,7 @@ import { UsageError } from '../../errors/usage-error.ts';
 import { didYouMean } from '../../text/did-you-mean.ts';
 import { inQuotes } from '../../text/in-quotes.ts';
 import { type Nanos, parseDuration } from '../../world/nanos.ts';
-import { ACCEPT_FORM, mistakeInAccept } from '../accept.ts';
+import { ACCEPT_FORM, findAcceptError } from '../accept.ts';
 import { parseNemeses, parseNemesis } from '../nemesis-text.ts';
 
 const MAX_NEMESES = 100;
@@ -70,7 +70,7 @@ export const parameters = z.preprocess(
 export const accept = z.preprocess((given, context) => {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) return given;
   for (const [name, reason] of Object.entries(given)) {
-    const message = mistakeInAccept(name, reason);
+    const message = findAcceptError(name, reason);
     if (message !== undefined) context.addIssue({ code: 'custom', message, path: [name] });
   }
   return given;

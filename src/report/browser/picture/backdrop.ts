@@ -2,7 +2,7 @@ import type { Fault } from '../format/header.ts';
 import { faultName } from '../format/names.ts';
 import { digits, unitName } from '../run/clock.ts';
 import type { Frame } from './frame.ts';
-import { fitted, line, pill, widthOf, write } from './pen.ts';
+import { line, pill, truncateToWidth, widthOf, write } from './pen.ts';
 import { GUTTER, RIGHT, ticks } from './scene.ts';
 
 /** A group of overlapping faults. They are drawn as one band, because a darker overlap would suggest a worse fault. */
@@ -99,7 +99,7 @@ function drawBandLabel(
     .join('; ');
   const room = to - from - 10;
   const hasRoom = room > 120 || widthOf(pen, full) <= room;
-  const label = hasRoom ? fitted(pen, full, room) : widthOf(pen, brief) <= room ? brief : '';
+  const label = hasRoom ? truncateToWidth(pen, full, room) : widthOf(pen, brief) <= room ? brief : '';
   if (label !== '')
     write(pen, label, from + 5, top - 10.5, isSelected ? ink.paper : ink.fault, 11, 'left', 500);
   // A band that is too narrow gets its label beside it.

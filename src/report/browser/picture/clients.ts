@@ -1,7 +1,7 @@
 import { first, firstAfter } from '../run/search.ts';
 import { answered, asked } from '../run/words.ts';
 import type { Frame } from './frame.ts';
-import { fitted, write } from './pen.ts';
+import { truncateToWidth, write } from './pen.ts';
 import { GUTTER, RIGHT, type Row } from './scene.ts';
 
 /** The top and height of the operation bars in a lane. */
@@ -86,7 +86,7 @@ function drawLabel(
   if (width <= 34 || height <= 11 || proof?.ops.includes(op)) return;
   const answer = answered(run, op);
   const label = answer === 'ok' ? asked(run, op) : `${asked(run, op)}: ${answer}`;
-  write(pen, fitted(pen, label, width - 8), x + 4, y, ink);
+  write(pen, truncateToWidth(pen, label, width - 8), x + 4, y, ink);
 }
 
 /** Calls `draw` for each operation that is distinguishable at this zoom level. */

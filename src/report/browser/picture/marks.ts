@@ -1,12 +1,12 @@
 import { barOf } from './clients.ts';
 import type { Frame } from './frame.ts';
-import { fitted, fittedEnd, line, pill, widthOf, write } from './pen.ts';
+import { fittedEnd, line, pill, truncateToWidth, widthOf, write } from './pen.ts';
 import { GUTTER, LEGEND, RIGHT } from './scene.ts';
 
 /** Draws the names of the lanes and nodes. */
 export function drawNames({ pen, run, view, scene, ink }: Frame): void {
   const { names, byEnds } = run.nodeNames;
-  const shorten = byEnds ? fittedEnd : fitted;
+  const shorten = byEnds ? fittedEnd : truncateToWidth;
   pen.fillStyle = ink.paper;
   pen.fillRect(0, 0, GUTTER - 1, scene.height);
   scene.rows.forEach(({ name, lane, node, y, height }, i) => {

@@ -3,7 +3,7 @@ import { eventAt, SOURCE } from '../run/cursor.ts';
 import { gistOf } from '../run/log-gist.ts';
 import { first } from '../run/search.ts';
 import type { Frame } from './frame.ts';
-import { cross, fitted, hatch, line, pill, widthOf, write, writeAbove } from './pen.ts';
+import { cross, hatch, line, pill, truncateToWidth, widthOf, write, writeAbove } from './pen.ts';
 import { GUTTER, RIGHT } from './scene.ts';
 
 /** The side of the square that marks a sync, px. */
@@ -28,7 +28,7 @@ function drawReigns({ pen, run, view, scene, ink }: Frame): void {
     const size = Math.min(16, row.height - 3);
     pill(pen, from, row.y + (row.height - size) / 2, Math.max(2, to - from), size, ink.lead, undefined, 2);
     if (size <= 10) continue;
-    const label = fitted(pen, name, to - from - 12);
+    const label = truncateToWidth(pen, name, to - from - 12);
     write(pen, label, from + 6, row.y + row.height / 2 + 0.5, ink.ink, Math.min(11, size - 2), 'left', 500);
   }
 }
@@ -39,7 +39,7 @@ function drawDowns({ pen, run, view, scene, ink }: Frame): void {
     if (row === undefined || end < view.from || begin > view.to) continue;
     const [from, to] = [Math.max(GUTTER, scene.x(begin)), Math.min(scene.width - RIGHT, scene.x(end))];
     hatch(pen, from, row.y + 3, Math.max(2, to - from), row.height - 6, ink);
-    const label = row.height > 15 ? fitted(pen, why, to - from - 20) : '';
+    const label = row.height > 15 ? truncateToWidth(pen, why, to - from - 20) : '';
     if (label === '') continue;
     const middle = row.y + row.height / 2;
     pill(pen, from + 8, middle - 8, widthOf(pen, label, 11, 600) + 10, 16, ink.paper);
@@ -128,7 +128,7 @@ export function drawStepLabels({ pen, run, view, scene, ink }: Frame): void {
       const room = (labels[labelIndex + 1]?.x ?? scene.width - RIGHT) - x - 10;
       const { what } = eventAt(run, { time: 0, source: SOURCE.step, index: i })!;
       const text = what.startsWith('log: ') ? `log: ${gistOf(what.slice('log: '.length))}` : what;
-      writeAbove(pen, ink.paper, fitted(pen, text, room), x + 4, y, colour);
+      writeAbove(pen, ink.paper, truncateToWidth(pen, text, room), x + 4, y, colour);
     });
   }
 }

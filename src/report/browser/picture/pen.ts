@@ -51,7 +51,7 @@ export function fittedEnd(pen: Pen, text: string, width: number, size = 11, weig
 }
 
 /** Truncates text to a width with an ellipsis. Returns an empty string if not even a few characters fit. */
-export function fitted(pen: Pen, text: string, width: number, size = 11, weight = 400): string {
+export function truncateToWidth(pen: Pen, text: string, width: number, size = 11, weight = 400): string {
   if (width < 18) return '';
   const full = widthOf(pen, text, size, weight);
   if (full <= width) return text;

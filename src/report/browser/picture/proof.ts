@@ -4,7 +4,7 @@ import type { Run } from '../run/run.ts';
 import { answered, asked } from '../run/words.ts';
 import { barOf } from './clients.ts';
 import type { Frame } from './frame.ts';
-import { arrowHead, badge, fitted, pill, widthOf, write, writeAbove } from './pen.ts';
+import { arrowHead, badge, pill, truncateToWidth, widthOf, write, writeAbove } from './pen.ts';
 import { GUTTER, RIGHT, type Row } from './scene.ts';
 
 /** The minimum lane height, in px, for labels above or below the bars. */
@@ -69,7 +69,7 @@ function drawLogged({ pen, scene, view, ink }: Frame, { logged, ops }: Finding):
   visible.forEach(({ op, text, row, x }, i) => {
     const next = visible.slice(i + 1).find((other) => other.row === row)?.x ?? scene.width;
     const y = row.y + row.height / 2;
-    const words = fitted(pen, text, next - x - 26, 12, 600);
+    const words = truncateToWidth(pen, text, next - x - 26, 12, 600);
     if (words !== '') writeAbove(pen, ink.paper, words, x + 13, y + 0.5, ink.ink, 12, 'left', 600);
     badge(pen, String(ops.indexOf(op) + 1), x, y, ink.proof, ink.paper);
   });
@@ -112,7 +112,7 @@ function labelOf(
   earlier: readonly Placement[],
 ): Label {
   const { pen, scene } = frame;
-  const text = fitted(pen, labelText(frame, op), 250, 12, 600);
+  const text = truncateToWidth(pen, labelText(frame, op), 250, 12, 600);
   const width = widthOf(pen, text, 12, 600) + 16;
   const preferredLeft = Math.max(GUTTER + 9, Math.min(x0 + 2, scene.width - RIGHT - width));
   const firstFreeX = Math.max(

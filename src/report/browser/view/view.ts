@@ -78,7 +78,7 @@ function windowOf(run: Run, number: number): Pick<View, 'from' | 'to' | 'lanes'>
   const { end: runEnd, findings } = run.header;
   const finding = findings[number];
   const span = finding === undefined ? undefined : spanOf(run, finding);
-  if (finding === undefined || span === undefined) return { ...wholeRun(run), at: runEnd, lanes: 'all' };
+  if (finding === undefined || span === undefined) return { ...fullTimeRange(run), at: runEnd, lanes: 'all' };
   const begin = Math.min(span.begin, finding.since || span.begin);
   const { end } = span;
   if (finding.event === null || finding.since) {
@@ -92,7 +92,7 @@ function windowOf(run: Run, number: number): Pick<View, 'from' | 'to' | 'lanes'>
   const { time } = run.step;
   const before = time[first(time.length, (i) => time[i]! >= end) - STEPS_BEFORE] ?? 0;
   const duration = Math.min(runEnd, Math.max(end - before, 15e8));
-  const from = Math.max(wholeRun(run).from, end - duration * 1.05);
+  const from = Math.max(fullTimeRange(run).from, end - duration * 1.05);
   return { from, to: end + duration * 0.5, at: end, lanes: 'all' };
 }
 
@@ -101,6 +101,6 @@ function contextStart({ message: { sent } }: Run, time: number): number {
   return sent[Math.max(0, first(sent.length, (i) => sent[i]! >= time) - MESSAGES_BEFORE)] ?? time;
 }
 
-export function wholeRun({ header }: Run): Pick<View, 'from' | 'to'> {
+export function fullTimeRange({ header }: Run): Pick<View, 'from' | 'to'> {
   return { from: -header.end * 0.005, to: header.end * 1.005 };
 }

@@ -12,11 +12,11 @@ import {
 import { logScale } from '../../../core/world/log-scale.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { beyond, type SystemModel } from '../../../core/world/system-model.ts';
-import type { Trouble } from './factors.ts';
+import type { FaultFamily } from './factors.ts';
 
 export interface FaultSetting {
   readonly random: RandomStream;
-  readonly troubles: readonly Trouble[];
+  readonly troubles: readonly FaultFamily[];
   readonly nodes: number;
   readonly model: SystemModel;
   /** The names of the system's maintenance operations. */
@@ -43,7 +43,7 @@ type Sequence = 'lag' | 'retry' | 'sites';
 /** The nemesis of each kind of fault, and the parameters in which it differs from a member of a swarm. */
 const NEMESES: Readonly<
   Record<
-    Exclude<Trouble, Sequence>,
+    Exclude<FaultFamily, Sequence>,
     (setting: FaultSetting) => readonly [name: string, changes: PlainParameters]
   >
 > = {
@@ -145,14 +145,14 @@ function drawSites({ model, slowness }: FaultSetting): NemesisSpec[] {
 function drawExtra(setting: FaultSetting): NemesisSpec[] {
   const { random, troubles } = setting;
   const name = random.pick(EXTRAS);
-  if (!random.chance(1 / 4) || troubles.includes(name as Trouble)) return [];
+  if (!random.chance(1 / 4) || troubles.includes(name as FaultFamily)) return [];
   // A clock that runs fast ends leases early by design.
   const kinds = name === 'clock' ? { kinds: ['bump', 'strobe'] } : {};
   return member(name, setting, { ...pace(logScale(random, 100, 1_600), 1_500), ...kinds });
 }
 
 /** Durations are in ms. Crashes are brief, and leave time to recover and acknowledge something. */
-function paceOf(trouble: Trouble, { random, nodes, slowness }: FaultSetting): PlainParameters {
+function paceOf(trouble: FaultFamily, { random, nodes, slowness }: FaultSetting): PlainParameters {
   const isCrash = trouble === 'power loss' || trouble === 'kill' || trouble === 'corruption';
   return isCrash
     ? pace(slowness * logScale(random, SHORTEST, LONGEST / 4), slowness * (nodes < 3 ? 1_200 : 2_000))

@@ -4,7 +4,7 @@ import { logScale } from '../../../core/world/log-scale.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { FaultSetting } from './draw-faults.ts';
-import type { Trouble } from './factors.ts';
+import type { FaultFamily } from './factors.ts';
 
 /** Faults wait for the next burst, so bursts should be at most this far apart, s. */
 const MAX_PERIOD = 0.5;
@@ -30,7 +30,7 @@ const SHARED_CLIENTS = [6, 9, 12];
 const DENSITY = 3;
 
 /** An episode of these troubles takes seconds, so their runs last this many times as long. */
-const LONGER: Readonly<Partial<Record<Trouble, number>>> = { retry: 3, sites: 2 };
+const LONGER: Readonly<Partial<Record<FaultFamily, number>>> = { retry: 3, sites: 2 };
 
 /** The time between the bursts of a run with retries, s. A later write to a lost page would repair it, so a whole episode must fit in between. */
 const RETRY_PERIOD = 4;

@@ -4,7 +4,7 @@ import { randomOf, type Seed } from '../../../core/world/random.ts';
 import { coveringRow } from './covering-array.ts';
 
 /** The kinds of fault from which a run is composed. */
-export type Trouble = 'sites' | (typeof OF_CLUSTERS)[number] | (typeof OF_SINGLE_SERVERS)[number];
+export type FaultFamily = 'sites' | (typeof OF_CLUSTERS)[number] | (typeof OF_SINGLE_SERVERS)[number];
 
 const OF_ALL = ['power loss', 'kill', 'slow disk', 'disk errors'] as const;
 const OF_CLUSTERS = [...OF_ALL, 'pause', 'partition', 'lag', 'corruption'] as const;
@@ -22,7 +22,7 @@ const MODES = ['sites', 'sites with lag', 'one fault', 'two faults', 'no faults'
 /** The choices of one run. */
 export interface Choices {
   /** The kinds of fault, which overlap. */
-  readonly troubles: readonly Trouble[];
+  readonly troubles: readonly FaultFamily[];
   /** Whether the run has three or more nodes. */
   readonly isCluster: boolean;
   readonly tunables: PlainParameters;
@@ -60,7 +60,7 @@ export function choicesOf(
     coveringRow(`${name}/${isCluster}`, factors, Math.floor(numberOf(one) / (alternates ? 2 : 1)));
   const row = rowOf(seed);
   const { first, second } = row;
-  const troubles: Record<(typeof MODES)[number], readonly Trouble[]> = {
+  const troubles: Record<(typeof MODES)[number], readonly FaultFamily[]> = {
     sites: ['sites'],
     'sites with lag': isCluster ? ['lag', 'sites'] : ['sites'],
     'one fault': [first],

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { versionOf, whyTooNew } from '../../../../histories/stored-version.ts';
+import { newerVersionError, versionOf } from '../../../../histories/stored-version.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { plainSpec } from '../../../core/spec/file/format.ts';
 import { specSchema } from '../../../core/spec/schema.ts';
@@ -137,7 +137,7 @@ export function sentChunk(chunk: Chunk): SentChunk {
 
 /** Parses a queue job as a chunk. Throws a `UsageError` if it is invalid or from a newer release. */
 export function readChunk(data: unknown): Chunk {
-  const tooNew = whyTooNew('message', data);
+  const tooNew = newerVersionError('message', data);
   if (tooNew !== undefined) throw new UsageError(`invalid job: ${tooNew}`);
   const parsed = chunkSchema.safeParse(data);
   if (!parsed.success) throw new UsageError(`invalid job: ${firstIssue(parsed.error)}`);
@@ -147,7 +147,7 @@ export function readChunk(data: unknown): Chunk {
 
 /** Parses a worker's response. Throws a `UsageError` if it is invalid or does not match `chunk`. */
 export function readAnswer(data: unknown, chunk: Chunk): ChunkAnswer {
-  const tooNew = whyTooNew('message', data);
+  const tooNew = newerVersionError('message', data);
   if (tooNew !== undefined) throw invalidResponse(tooNew);
   const parsed = answerSchema.safeParse(data);
   if (!parsed.success) throw invalidResponse(firstIssue(parsed.error));

@@ -1,7 +1,7 @@
 import { realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stats-at.ts';
 import { isPath } from '../../user-files/user-module.ts';
 
 /** Returns why a worker rejects the system that a job names, or undefined if it may run that system. */
@@ -28,7 +28,7 @@ export function onlySystemsIn(folder: string | undefined): Refuse {
 }
 
 function realFolder(folder: string): string {
-  if (statsAt(folder)?.isDirectory() !== true)
+  if (statUserPath(folder)?.isDirectory() !== true)
     throw new UsageError(
       `--systems: ${folder} is not a directory; name the directory that holds your systems`,
     );

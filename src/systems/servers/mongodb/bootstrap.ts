@@ -16,7 +16,7 @@ import {
   seedList,
 } from './topology.ts';
 
-export const STARTS_WITHIN: Nanos = 120 * SECOND;
+export const START_TIMEOUT: Nanos = 120 * SECOND;
 
 /** The pause between retries of a setup step, in ms. */
 const RETRY_DELAY = 250;
@@ -95,9 +95,9 @@ async function createSharded(run: Run, nodes: readonly NodeSite[]): Promise<void
     await run('admin', { shardCollection: `${DATABASE}.${collection}`, key: { _id: 'hashed' } });
 }
 
-/** Retries an idempotent step until it succeeds, a server exits, or `STARTS_WITHIN` has elapsed. */
+/** Retries an idempotent step until it succeeds, a server exits, or `START_TIMEOUT` has elapsed. */
 async function withRetries(cluster: Cluster, step: () => Promise<unknown>): Promise<void> {
-  const deadline = performance.now() + STARTS_WITHIN / 1e6;
+  const deadline = performance.now() + START_TIMEOUT / 1e6;
   for (;;) {
     try {
       await step();

@@ -7,7 +7,7 @@ import {
   SECOND,
   type ServerBinary,
 } from '../toolkit.ts';
-import { bootstrap, isServing, STARTS_WITHIN } from './bootstrap.ts';
+import { bootstrap, isServing, START_TIMEOUT } from './bootstrap.ts';
 import { MongoClient } from './client.ts';
 import { hello } from './commands.ts';
 import { integrityOf } from './integrity.ts';
@@ -34,7 +34,7 @@ export function mongodbDeployment({ workload, parameters }: DeployOptions): Proc
     nodes: { default: 3, min: 1, max: 7 },
     // The timeout leaves time to retry a commit after an election.
     defaults: { rate: 20, concurrency: 5, settle: 20 * SECOND, timeout: 10 * SECOND },
-    startsWithin: STARTS_WITHIN,
+    startsWithin: START_TIMEOUT,
     keepsSetUp: true,
     processes: (node, nodes) => processesOf(topology, userSettings, node, nodes),
     bootstrap: (cluster) => bootstrap(cluster, topology, workload),

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stats-at.ts';
 import { kindOfCommand, TEMPLATES, type TestCommand } from '../../../core/world/test-commands.ts';
 import type { Mount } from '../project.ts';
 import { resolveWithin } from './image-files.ts';
@@ -21,7 +21,7 @@ export function testCommandsOf(host: string, root: string | null, mounts: readon
   };
   const statsOf = (path: string) => {
     const real = realPath(path);
-    return real === undefined ? undefined : statsAt(real);
+    return real === undefined ? undefined : statUserPath(real);
   };
   const namesIn = (directory: string): string[] => {
     const onDisk = statsOf(directory)?.isDirectory() ? readdirSync(realPath(directory)!) : [];

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { inShellQuotes as quote } from '../../../core/text/in-quotes.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
-import { ANTITHESIS_LINES_TO, LINES_TO } from '../../../core/world/program-lines.ts';
+import { ANTITHESIS_LINES_TO, OUTPUT_FILE_VARIABLE } from '../../../core/world/program-lines.ts';
 import { RUN_MARK } from '../../local/run-mark.ts';
 import type { Container } from '../host/container.ts';
 import { engineSocketsIn } from '../host/engine-sockets.ts';
@@ -102,7 +102,7 @@ for device in null zero full random urandom tty; do
   : >"$R/dev/$device"
   mount --bind "/dev/$device" "$R/dev/$device"
 done
-[ -z "$${LINES_TO}" ] || { mkdir "$R${MESSAGE_DIRECTORY}"; mount --bind "\${${LINES_TO}%/*}" "$R${MESSAGE_DIRECTORY}"; }
+[ -z "$${OUTPUT_FILE_VARIABLE}" ] || { mkdir "$R${MESSAGE_DIRECTORY}"; mount --bind "\${${OUTPUT_FILE_VARIABLE}%/*}" "$R${MESSAGE_DIRECTORY}"; }
 mkdir "$R/dev/pts" "$R/dev/shm"
 mount -t devpts -o newinstance,ptmxmode=0666,mode=0620 devpts "$R/dev/pts"
 ln -s pts/ptmx "$R/dev/ptmx"
@@ -133,7 +133,7 @@ function environment({ environment }: Container): string {
   const assignments = Object.entries(environment).map(([name, value]) => quote(`${name}=${value}`));
   // Keep `RUN_MARK`, which identifies the run's processes, and rewrite the paths of the message files to be under
   // `MESSAGE_DIRECTORY`.
-  const messageVariables = [LINES_TO, ANTITHESIS_LINES_TO].map(
+  const messageVariables = [OUTPUT_FILE_VARIABLE, ANTITHESIS_LINES_TO].map(
     (name) => `\${${name}:+${name}=${MESSAGE_DIRECTORY}/"\${${name}##*/}"}`,
   );
   return ['"$(command -v env)" -i', `${RUN_MARK}="$${RUN_MARK}"`, ...messageVariables, ...assignments].join(

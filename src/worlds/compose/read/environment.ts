@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stats-at.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 import { readDotEnv, readRawEnv } from './dot-env.ts';
 import type { Lookup } from './interpolate.ts';
@@ -54,7 +54,7 @@ function readEnvFile(
   const place = positionOf(file.map, 'path');
   const path = pathAt(file.text('path') ?? '', place);
   const displayPath = pathForDisplay(path);
-  const stats = statsAt(path);
+  const stats = statUserPath(path);
   if (!stats || stats.isDirectory()) {
     if (stats) findings.refuse(place, `${displayPath}: is a directory`);
     else if (file.map.required === undefined || isTrue(file.map.required))

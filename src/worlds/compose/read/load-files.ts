@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stats-at.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 import { canonical } from './canonical.ts';
@@ -162,7 +162,7 @@ function includesOf(data: DataMap, context: LoadContext, trail: readonly string[
 export function withEnvFiles(files: readonly string[], lookup: Lookup, findings: Findings): Lookup {
   const variables: Record<string, string> = Object.create(null);
   const extendedLookup: Lookup = (name) => lookup(name) ?? variables[name];
-  for (const file of files.filter((item) => statsAt(item)?.isFile()))
+  for (const file of files.filter((item) => statUserPath(item)?.isFile()))
     Object.assign(variables, readDotEnv(readFile(file), pathForDisplay(file), extendedLookup, findings));
   return extendedLookup;
 }

@@ -1,6 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stats-at.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 import { NEWEST, type Semantics } from '../../../core/world/semantics.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
@@ -138,7 +138,7 @@ function envFilesOf(folder: string, shell: Lookup): string[] {
   // Compose resolves these paths against its working directory. Use the project directory instead, so that a test does
   // not depend on where it is started.
   const files = listed.map((file) => resolve(folder, file));
-  const missing = files.find((file) => !statsAt(file)?.isFile());
+  const missing = files.find((file) => !statUserPath(file)?.isFile());
   if (missing !== undefined)
     throw new UsageError(`COMPOSE_ENV_FILES: ${pathForDisplay(missing)}: no such file`);
   if (files.length > 0) return files;

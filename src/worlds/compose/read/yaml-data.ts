@@ -11,7 +11,7 @@ import {
   type Scalar,
 } from 'yaml';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { syntaxOddities, tooDeep } from '../../../core/spec/file/plain-yaml.ts';
+import { syntaxProblems, tooDeep } from '../../../core/spec/file/plain-yaml.ts';
 import { placeText } from '../../../core/text/place.ts';
 import type { Findings } from './findings.ts';
 import { InterpolationError, interpolate, type Lookup } from './interpolate.ts';
@@ -58,7 +58,7 @@ interface ParsedYaml {
 
 /** Parses the text. If it has errors, retries with the indentation that Compose does not require (see `reindented`). */
 function parseWithRepair(text: string, file: string): ParsedYaml {
-  const errorsOf = ({ documents }: ParsedYaml) => syntaxOddities(documents.flatMap(({ errors }) => errors));
+  const errorsOf = ({ documents }: ParsedYaml) => syntaxProblems(documents.flatMap(({ errors }) => errors));
   const strict = parse(text, file, new Set());
   const errors = errorsOf(strict);
   if (errors.length === 0) return strict;

@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 import { basename, resolve } from 'node:path';
 import { NOT_INSTALLED } from '../../../../histories/recorded-texts.ts';
-import { inFolders, isExecutable } from '../../local/programs/search-path.ts';
-import { fileAt, pathOfTests } from './test-path.ts';
+import { findExecutableIn, isExecutable } from '../../local/programs/search-path.ts';
+import { fileAt, testSearchPath } from './test-path.ts';
 
 const SCRIPT = /\.[cm]?js$/;
 const TYPESCRIPT = /\.[cm]?ts$/;
@@ -22,7 +22,7 @@ export function commandFor(
   name: string,
   args: readonly string[],
   folder: string,
-  path: readonly string[] = pathOfTests(folder),
+  path: readonly string[] = testSearchPath(folder),
 ): Command | string {
   const file = fileAt(resolve(folder, name));
   if (file === null) {
@@ -30,7 +30,7 @@ export function commandFor(
     if (name.includes('/') || SCRIPT.test(name) || TYPESCRIPT.test(name)) return notFound;
     // `node` always means the running Node.js. The simulator cannot run another version, and a program must behave the same whether it
     // is simulated or traced.
-    const executable = name === 'node' ? process.execPath : inFolders(name, path);
+    const executable = name === 'node' ? process.execPath : findExecutableIn(name, path);
     return executable === null
       ? `${notFound}, and no program "${name}${NOT_INSTALLED}`
       : { file: name, command: [executable, ...args] };

@@ -6,7 +6,7 @@ import { describePrograms } from '../../local/programs/describe-program.ts';
 import { locateBinary } from '../../local/programs/required.ts';
 import { versionOf } from '../../traced/platform.ts';
 import { SERVER_PROGRAMS } from './servers.ts';
-import { pathOfTests } from './test-path.ts';
+import { testSearchPath } from './test-path.ts';
 
 /** Tracks the installed programs that one run of a function test started or failed to start. */
 export class StartedPrograms {
@@ -39,7 +39,7 @@ export class StartedPrograms {
    * history, the searched directories are added only to the usage error. Pass `why` if `error` does not give the reason.
    */
   cannotStart(error: string, folder: string, why = error): void {
-    const searched = why.endsWith(NOT_INSTALLED) ? pathOfTests(folder) : [];
+    const searched = why.endsWith(NOT_INSTALLED) ? testSearchPath(folder) : [];
     const searchNote = `; Momus searched your PATH, the system's directories and node_modules/.bin: ${searched.join(', ')}`;
     this.usageErrors.set(error, searched.length === 0 ? why : why + searchNote);
   }

@@ -5,7 +5,7 @@ import { searchPath } from '../../local/programs/search-path.ts';
 import { SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
 
 /** Returns the directories that are searched, in order, for the programs of a test in `folder`. This is also the programs' PATH. */
-export function pathOfTests(folder?: string): string[] {
+export function testSearchPath(folder?: string): string[] {
   return [...new Set([...searchPath(folder), dirname(process.execPath)])];
 }
 

@@ -2,7 +2,7 @@ import module, { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import * as checkers from '../../../../checkers/index.ts';
 import * as histories from '../../../../histories/index.ts';
-import { createModule, type Declared } from '../../../core/function-test/test-file/declared-tests.ts';
+import { createModule, type LoadedTest } from '../../../core/function-test/test-file/declared-tests.ts';
 import { createNodeTest, createVitest } from '../../../core/function-test/test-file/runner-imports.ts';
 import { createSuites } from '../../../core/function-test/test-file/suites.ts';
 import { runTypeScript } from '../../../core/runtime/run-typescript.ts';
@@ -12,7 +12,7 @@ import * as tools from './current-tools.ts';
 const MODULES_KEY = 'momus/given';
 
 /** Loads an unmodified test file in this process, and returns the tests that it declares. */
-export async function loadTests(file: string): Promise<readonly Declared[]> {
+export async function loadTests(file: string): Promise<readonly LoadedTest[]> {
   const suites = createSuites();
   const { exports, declared } = createModule(tools, suites);
   const requireFromTest = createRequire(file);

@@ -12,8 +12,8 @@ import { failureByExitCode, type TestFailure, uncaughtIn } from '../../../core/f
 import type { Caller, Hosts, ProgramToStart } from '../../../core/function-test/run/hosts.ts';
 import type { TestRun } from '../../../core/function-test/run/test-run.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
-import { type Declared, runTest } from '../../../core/function-test/test-file/declared-tests.ts';
-import { mayCheckUnseen } from '../../../core/function-test/test-file/hidden-checks.ts';
+import { type LoadedTest, runTest } from '../../../core/function-test/test-file/declared-tests.ts';
+import { mayHaveHiddenChecks } from '../../../core/function-test/test-file/hidden-checks.ts';
 import type { Done } from '../../../core/function-test/tools/backend.ts';
 import * as connections from '../../../core/function-test/tools/connections.ts';
 import { createTools } from '../../../core/function-test/tools/create-tools.ts';
@@ -42,7 +42,7 @@ const WATCH_DURATION: Nanos = 5 * SECOND;
 const { setImmediate } = globalThis;
 
 export interface RealHostsOptions {
-  readonly test: Declared;
+  readonly test: LoadedTest;
   readonly open: OpenProvider;
   /** Aborts the run. */
   readonly signal: AbortSignal;
@@ -232,8 +232,8 @@ export class RealHosts implements Hosts {
       placeOf: (name: string) => provider.placeOf(name),
       here: () => visits.here(),
     };
-    run.ledger.lastFault.mayCheckUnseen = () =>
-      mayCheckUnseen({ file: run.task.file, text: test.text, others: [], reportsAssertions: false });
+    run.ledger.lastFault.mayHaveHiddenChecks = () =>
+      mayHaveHiddenChecks({ file: run.task.file, text: test.text, others: [], reportsAssertions: false });
     const call = () =>
       runTest(test, tools, backend, parameters, (thrown) =>
         TestWork.outside(() =>

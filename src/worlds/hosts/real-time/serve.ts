@@ -7,7 +7,7 @@ import { describeLoadFailure, failureOf, uncaughtIn } from '../../../core/functi
 import { Outputs } from '../../../core/function-test/run/outputs.ts';
 import { TestRun } from '../../../core/function-test/run/test-run.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
-import type { Declared } from '../../../core/function-test/test-file/declared-tests.ts';
+import type { LoadedTest } from '../../../core/function-test/test-file/declared-tests.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import { recordEnvironment } from '../shell/real-environment.ts';
 import {
@@ -97,7 +97,7 @@ async function handle(request: Request): Promise<ResultOf> {
   if (request.type === 'listTests')
     return tests.map(({ act, begin, text, running, ...declared }) => declared);
   const { task } = request;
-  const test = tests.find(({ name }) => name === task.test) as Declared;
+  const test = tests.find(({ name }) => name === task.test) as LoadedTest;
   const started = new StartedPrograms();
   started.add(file);
   const options = {

@@ -9,7 +9,7 @@ import type { Process } from '../../node/process/process.ts';
 import { inputsOf, type RunInputs } from '../../servers/run-inputs.ts';
 import type { Simulation } from '../../sim/simulation.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
-import { formerPathOfTests, pathOfTests } from '../installed-programs/test-path.ts';
+import { formerPathOfTests, testSearchPath } from '../installed-programs/test-path.ts';
 import { ShellVariables } from '../shell/shell-variables.ts';
 import { TestEnvironment } from '../shell/test-environment.ts';
 
@@ -31,7 +31,7 @@ export class MachineInputs {
   constructor(task: Task) {
     this.task = task;
     this.ignoresShell = semanticsOf({ ...task, written: true }).ignoresShell;
-    this.path = this.ignoresShell ? formerPathOfTests() : pathOfTests(dirname(task.file));
+    this.path = this.ignoresShell ? formerPathOfTests() : testSearchPath(dirname(task.file));
     this.shell = new ShellVariables(process.env, task.variables);
     this.environment = new TestEnvironment(this.shell, task.file, {
       real: (path) => this.paths!.real(path),

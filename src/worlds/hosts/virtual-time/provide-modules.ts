@@ -3,8 +3,8 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import * as checkers from '../../../../checkers/index.ts';
 import * as histories from '../../../../histories/index.ts';
-import type { Declared, runTest } from '../../../core/function-test/test-file/declared-tests.ts';
-import { mayCheckUnseen } from '../../../core/function-test/test-file/hidden-checks.ts';
+import type { LoadedTest, runTest } from '../../../core/function-test/test-file/declared-tests.ts';
+import { mayHaveHiddenChecks } from '../../../core/function-test/test-file/hidden-checks.ts';
 import type { Suites } from '../../../core/function-test/test-file/suites.ts';
 import type { Backend } from '../../../core/function-test/tools/backend.ts';
 import type { Connections } from '../../../core/function-test/tools/connections.ts';
@@ -17,9 +17,9 @@ import { watchAssertions } from './watch-assertions.ts';
 
 /** A test file that is loaded in its simulated process. */
 export interface TestFile {
-  readonly declared: readonly Declared[];
+  readonly declared: readonly LoadedTest[];
   /** Runs a test of this file. `done` receives the error if the test throws. */
-  run(test: Declared, parameters: Counts, done: Parameters<typeof runTest>[4]): void;
+  run(test: LoadedTest, parameters: Counts, done: Parameters<typeof runTest>[4]): void;
 }
 
 const moduleAt = (path: string) => fileURLToPath(new URL(path, import.meta.url));
@@ -51,7 +51,7 @@ export function provideModules(
     // Announce the invariants in the program's source, unless the test file has started itself as a worker: the invariants of its other
     // tests are not part of this run.
     if (file !== paths.seen(testFile))
-      modules.load(FILES.promises).announcePromises(backend, readSource(paths.real(file)));
+      modules.load(FILES.promises).declareInvariants(backend, readSource(paths.real(file)));
     return { ...toolsOf(modules, backend), test: IGNORED_TEST };
   });
 }
@@ -76,9 +76,9 @@ export function provideTestModules(
     const tools = toolsOf(modules, backend);
     const { exports, declared } = createModule(tools, getSuites());
     const run: TestFile['run'] = (test, parameters, done) => {
-      const testSources = (declared as readonly Declared[]).map(({ text }) => text);
-      lastFault.mayCheckUnseen = () =>
-        mayCheckUnseen({ file, text: test.text, others: testSources, reportsAssertions: true });
+      const testSources = (declared as readonly LoadedTest[]).map(({ text }) => text);
+      lastFault.mayHaveHiddenChecks = () =>
+        mayHaveHiddenChecks({ file, text: test.text, others: testSources, reportsAssertions: true });
       watchAssertions(process, lastFault);
       runTest(test, tools, backend, parameters, done);
     };

@@ -2,7 +2,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { coverHappenings } from '../../../core/coverage/happenings.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
-import { KEPT_APART } from '../../../core/function-test/judging/database-events.ts';
+import { SERIALIZED_EVENT } from '../../../core/function-test/judging/database-events.ts';
 import type { Place } from '../../../core/function-test/run/failure.ts';
 import type { Hosts, ProgramToStart } from '../../../core/function-test/run/hosts.ts';
 import type { TestRun } from '../../../core/function-test/run/test-run.ts';
@@ -17,14 +17,14 @@ import { semanticsOf, worded } from '../../../core/world/semantics.ts';
 import type { Cancel, World } from '../../../core/world/world.ts';
 import type { ProgramPaths } from '../../node/files/program-paths.ts';
 import { BEGINNING, Host, type HostListener } from '../../node/machine/host.ts';
-import { lanIn } from '../../node/machine/lan-in.ts';
+import { createLan } from '../../node/machine/lan-in.ts';
 import { keepScopes } from '../../node/modules/scopes.ts';
 import { declareSourceUrls } from '../../node/modules/source-urls.ts';
 import { evaluateOn } from '../../node/process/evaluate.ts';
 import type { Process } from '../../node/process/process.ts';
 import { type ProgramToRun, withRealPaths } from '../../node/process/program.ts';
 import { watchResponses } from '../../sim/faults/early-responses.ts';
-import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
+import { type HostsOfRun, scheduleHalt } from '../../sim/moments/halt.ts';
 import { runSimulation } from '../../sim/run.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import type { Lan } from '../../sim/sockets/lan.ts';
@@ -86,7 +86,7 @@ export class VirtualHosts implements Hosts {
   private usedImages: TestSpec['images'];
   private usedVariables: TestSpec['variables'];
   private readonly databases = new DatabaseWatch((observation) => {
-    if (observation.f !== KEPT_APART || !this.tester.allowsSerialTransactions)
+    if (observation.f !== SERIALIZED_EVENT || !this.tester.allowsSerialTransactions)
       this.run.recording.observe(observation);
   });
 
@@ -107,7 +107,7 @@ export class VirtualHosts implements Hosts {
     this.paths = options.inputs.attach(this.sim, run.recording);
     this.tester = new TesterProcess(run, this.sim);
     this.date = date;
-    this.lan = lanIn(this.sim);
+    this.lan = createLan(this.sim);
     this.lan.onRefused = this.hints.onRefused;
     this.states = new ProgramStates(this.sim, (host) => [
       ...host.running,
@@ -118,7 +118,7 @@ export class VirtualHosts implements Hosts {
     watchResponses(this.sim);
     keepScopes(halt?.evaluates ?? false);
     declareSourceUrls(halt?.isInspected ?? false);
-    haltIn({ sim: this.sim, hosts: this.hostsAtHalt() }, halt);
+    scheduleHalt({ sim: this.sim, hosts: this.hostsAtHalt() }, halt);
   }
 
   get names(): readonly NodeId[] {

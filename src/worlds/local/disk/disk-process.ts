@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isAssertionReport } from '../../../core/faults/invariant.ts';
 import { removeTree } from '../../../core/runtime/remove.ts';
-import type { DiskCommand, DiskSetup, DiskTrouble, FromDisk, ToDisk } from './messages.ts';
+import type { DiskCommand, DiskSetup, FromDisk, OngoingDiskFaults, ToDisk } from './messages.ts';
 import { Session } from './session.ts';
 
 const { backing, mountPoint, source, seed, fileSystem }: DiskSetup = JSON.parse(process.argv[2]!);
@@ -12,7 +12,7 @@ const { backing, mountPoint, source, seed, fileSystem }: DiskSetup = JSON.parse(
 const SHUTDOWN_TIMEOUT_MS = 5_000;
 
 const objects = join(backing, 'objects');
-let trouble: DiskTrouble = { eio: 0, full: false, slow: 0 };
+let trouble: OngoingDiskFaults = { eio: 0, full: false, slow: 0 };
 let shutdown: Promise<void> | null = null;
 /** Tail of the command queue. Commands run one at a time. */
 let lastCommand: Promise<unknown> = Promise.resolve();

@@ -8,7 +8,7 @@ import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import { RUN_MARK, runMark } from '../run-mark.ts';
 import { within } from '../within.ts';
 import { mountedDisks, removeDisk, sourceOf } from './leftovers.ts';
-import type { DiskAnswers, DiskCommand, DiskSetup, DiskTrouble, FromDisk, ToDisk } from './messages.ts';
+import type { DiskAnswers, DiskCommand, DiskSetup, FromDisk, OngoingDiskFaults, ToDisk } from './messages.ts';
 import type { DiskPowerLoss } from './volatile-disk.ts';
 
 export interface DiskOptions {
@@ -34,7 +34,7 @@ const COMMAND_TIMEOUT_MS = 30_000;
 const EXIT_TIMEOUT_MS = 5_000;
 
 /** The fault settings of a healthy disk. */
-export const NO_TROUBLE: DiskTrouble = { eio: 0, full: false, slow: 0 };
+export const NO_TROUBLE: OngoingDiskFaults = { eio: 0, full: false, slow: 0 };
 
 /**
  * A node's disk: a FUSE file system that tracks unsynced changes so that a power loss can discard them. Like a newly
@@ -86,7 +86,7 @@ export class NodeDisk {
   }
 
   /** Updates the given fault settings and keeps the rest. */
-  async change(trouble: Partial<DiskTrouble>): Promise<void> {
+  async change(trouble: Partial<OngoingDiskFaults>): Promise<void> {
     await this.request('change', { do: 'change', trouble });
   }
 

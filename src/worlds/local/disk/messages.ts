@@ -15,7 +15,7 @@ export interface DiskSetup {
 }
 
 /** Faults of a disk that last until they are healed. */
-export interface DiskTrouble {
+export interface OngoingDiskFaults {
   /** Probability that a write or sync fails with EIO. */
   readonly eio: number;
   /** Calls that need space fail with ENOSPC. */
@@ -26,7 +26,7 @@ export interface DiskTrouble {
 
 /** A command from the controller to a disk's process. */
 export type DiskCommand =
-  | { readonly do: 'change'; readonly trouble: Partial<DiskTrouble> }
+  | { readonly do: 'change'; readonly trouble: Partial<OngoingDiskFaults> }
   | { readonly do: 'lose-power'; readonly fate: UnsyncedFate }
   | { readonly do: 'corrupt'; readonly how: Corruption | 'bit-flip'; readonly file: string }
   | { readonly do: 'sync' }

@@ -7,7 +7,7 @@ import { scaledByLoad } from '../../../core/watchdog/deadline.ts';
 import { encodeInvalidation } from './fuse.ts';
 import { MOUNT_TIMEOUT_MS } from './leftovers.ts';
 import type { FromLoop, LoopSetup, ToLoop } from './loop-messages.ts';
-import type { DiskTrouble } from './messages.ts';
+import type { OngoingDiskFaults } from './messages.ts';
 import type { DiskPowerLoss } from './volatile-disk.ts';
 
 const LOOP = new URL('./fuse-loop.js', import.meta.url);
@@ -59,7 +59,7 @@ export class Session {
     this.fd = -1;
   }
 
-  async change({ eio, full, slow }: DiskTrouble): Promise<void> {
+  async change({ eio, full, slow }: OngoingDiskFaults): Promise<void> {
     await this.requestWhileServing('change', { do: 'change', faults: { eio, full }, slow });
     // When the slowdown ends, delayed syncs complete immediately.
     if (slow === 0) for (const sync of [...this.slowSyncs.keys()]) this.finishSync(sync);

@@ -2,7 +2,7 @@ import { chmodSync, constants, mkdirSync, openSync, readSync, watch } from 'node
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { JsonLines } from '../../../core/text/json-lines.ts';
-import { ANTITHESIS_LINES_TO, LINES_TO } from '../../../core/world/program-lines.ts';
+import { ANTITHESIS_LINES_TO, OUTPUT_FILE_VARIABLE } from '../../../core/world/program-lines.ts';
 import type { Libc } from '../libc.ts';
 import { OverwrittenFile } from './overwritten-file.ts';
 
@@ -67,7 +67,7 @@ export class LineFiles {
       lines,
       antithesis: new OverwrittenFile(antithesisPath),
     });
-    return { [LINES_TO]: path, [ANTITHESIS_LINES_TO]: antithesisPath };
+    return { [OUTPUT_FILE_VARIABLE]: path, [ANTITHESIS_LINES_TO]: antithesisPath };
   }
 
   /** Returns the lines written since the last call. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
-import { MESSAGES_TO } from '../../../core/world/program-lines.ts';
+import { MESSAGES_FILE_VARIABLE } from '../../../core/world/program-lines.ts';
 import type { Libc } from '../libc.ts';
 import { LineFiles } from './line-files.ts';
 import { MessageFile } from './message-file.ts';
@@ -63,7 +63,7 @@ export class ProgramMessages {
   /** Registers a program, and returns the environment variables that name its output files. */
   add(mark: string, program: StartedProgram): Readonly<Record<string, string>> {
     this.programs.set(mark, program);
-    return { [MESSAGES_TO]: this.file.file, ...this.lines.add(mark) };
+    return { [MESSAGES_FILE_VARIABLE]: this.file.file, ...this.lines.add(mark) };
   }
 
   /** Returns the messages, then the lines, that arrived since the last call, each in order. */

@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { isDistributionFile, pathTo, SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
-import { findProgram, inFolders, installedProgram, isExecutable } from './search-path.ts';
+import { findExecutableIn, findProgram, installedProgram, isExecutable } from './search-path.ts';
 
 /**
  * Returns the path of a required program or library. Returns null if it is missing, or if a program that must be in the
@@ -63,7 +63,7 @@ export function commandsWith(requires: readonly ServerBinary[] = []): FindComman
     const programFile = file === null || isAbsolute(program) ? [] : [file];
     return {
       file,
-      PATH: pathTo([...files, ...programFile], (entry) => inFolders(basename(entry), SYSTEM_FOLDERS)),
+      PATH: pathTo([...files, ...programFile], (entry) => findExecutableIn(basename(entry), SYSTEM_FOLDERS)),
     };
   };
 }

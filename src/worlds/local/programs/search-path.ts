@@ -32,7 +32,7 @@ export function findProgram(name: string): string | null {
   if (isAbsolute(name)) return isExecutable(name) ? name : null;
   const found = firstMatch(name);
   const isUserInstalled = found !== null && !DISTRIBUTION.includes(dirname(found));
-  return isUserInstalled ? found : (inFolders(name, offPathFolders()) ?? found);
+  return isUserInstalled ? found : (findExecutableIn(name, offPathFolders()) ?? found);
 }
 
 /**
@@ -40,8 +40,8 @@ export function findProgram(name: string): string | null {
  * that runs do not depend on the order of `/bin` and `/usr/bin` in the PATH.
  */
 function firstMatch(name: string): string | null {
-  const found = inFolders(name, searchPath());
-  const systemFile = inFolders(name, SYSTEM_FOLDERS);
+  const found = findExecutableIn(name, searchPath());
+  const systemFile = findExecutableIn(name, SYSTEM_FOLDERS);
   return found !== null && systemFile !== null && realpathSync(found) === realpathSync(systemFile)
     ? systemFile
     : found;
@@ -52,7 +52,10 @@ function firstMatch(name: string): string | null {
  * it is not there.
  */
 export function installedProgram(name: string, root: string): string | null {
-  return inFolders(name, [...offPathFolders(root), ...SYSTEM_FOLDERS.map((folder) => join(root, folder))]);
+  return findExecutableIn(name, [
+    ...offPathFolders(root),
+    ...SYSTEM_FOLDERS.map((folder) => join(root, folder)),
+  ]);
 }
 
 function offPathFolders(root = '/'): string[] {
@@ -71,7 +74,7 @@ function postgresFolders(root: string): string[] {
 }
 
 /** Returns the first executable of this name in `folders`, or null. */
-export function inFolders(name: string, folders: readonly string[]): string | null {
+export function findExecutableIn(name: string, folders: readonly string[]): string | null {
   return folders.map((folder) => join(folder, name)).find(isExecutable) ?? null;
 }
 

@@ -31,7 +31,7 @@ import { options } from './process/options.ts';
 import { processMethods } from './process/process-methods.ts';
 import { report } from './process/report.ts';
 import { os, performance, signals } from './process/surroundings.ts';
-import { OFTEN_PROBED, refusal, refusedClass, unusable } from './refused.ts';
+import { OFTEN_PROBED, refusal, refusedClass, unsupportedBinding } from './refused.ts';
 import { messaging } from './threads/messaging.ts';
 import { worker } from './threads/worker.ts';
 import { tls } from './tls.ts';
@@ -132,7 +132,7 @@ export function bindingFor(name: string, owner: Owner): Binding {
   const factory = SIMULATED[name];
   if (factory !== undefined) return factory(owner, internals().binding(name));
   const feature = UNUSABLE[name];
-  if (feature !== undefined) return unusable(feature)(owner, internals().binding(name));
+  if (feature !== undefined) return unsupportedBinding(feature)(owner, internals().binding(name));
   if (PASSED_THROUGH.has(name)) return passThrough(internals().binding(name));
   throw refusal(owner, `Node's ${name}`, OFTEN_PROBED);
 }

@@ -29,7 +29,7 @@ export function refusedClass(owner: ReportingProcess, feature: string): Binding[
 }
 
 /** Creates a binding that packages may load, but whose functions and classes throw. */
-export function unusable(
+export function unsupportedBinding(
   feature: string,
   isMissed?: () => boolean,
 ): (owner: Owner, real: Binding) => Binding {

@@ -3,7 +3,7 @@ import { Lan } from '../../sim/sockets/lan.ts';
 import type { PacketListener } from '../../sim/sockets/surroundings.ts';
 
 /** Creates the LAN for a simulation's machines, connected to its network faults and packet trace. */
-export function lanIn(sim: Simulation): Lan {
+export function createLan(sim: Simulation): Lan {
   const lan = new Lan(sim);
   lan.listener = packetLog(sim);
   sim.network.connections = lan;

@@ -1,5 +1,5 @@
 /** Exception that unwinds the code of a process that has ended. */
-export class Ended extends Error {
+export class ProcessEndedError extends Error {
   constructor() {
     super('this process has ended');
   }

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { internals, type Untyped } from '../realm/internals.ts';
-import { Ended } from './ended.ts';
+import { ProcessEndedError } from './ended.ts';
 
 /** After a process has ended, its calls to bindings throw. If it catches more than this many of those errors, it is interrupted. */
 const MAX_CALLS = 100;
@@ -55,7 +55,7 @@ export class Interruption {
 
   /** Handles a call by the process after it has ended: throws, or interrupts the process's code. */
   leave(): never {
-    if (++this.calls <= MAX_CALLS) throw new Ended();
+    if (++this.calls <= MAX_CALLS) throw new ProcessEndedError();
     isOwnInterrupt = true;
     outside(() => process.kill(process.pid, 'SIGINT'));
     for (;;);

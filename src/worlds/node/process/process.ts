@@ -15,7 +15,7 @@ import { type Thread, ThreadGroup, type ThreadToRun } from '../threads/thread-gr
 import { AsyncContext } from './async-context.ts';
 import { ProcessClock } from './clock.ts';
 import { isRunning, type Runner, runAs, setHooks } from './current-process.ts';
-import { Ended } from './ended.ts';
+import { ProcessEndedError } from './ended.ts';
 import { EventLoop } from './event-loop.ts';
 import { emitExit } from './exit-event.ts';
 import { describeFatal, handlesUncaught } from './fatal-error.ts';
@@ -209,7 +209,7 @@ export class Process implements Owner, Runner {
   }
 
   fail(error: unknown, isRejection = false): void {
-    if (error instanceof Ended || !this.alive || this.watchHostCrash?.()?.()) return;
+    if (error instanceof ProcessEndedError || !this.alive || this.watchHostCrash?.()?.()) return;
     const on = this.here.name;
     let uncaught = error;
     let code: number | undefined;
@@ -217,7 +217,7 @@ export class Process implements Owner, Runner {
     try {
       if (this.realm.process._fatalException(error, isRejection) === true) return;
     } catch (handlerError) {
-      if (handlerError instanceof Ended) return;
+      if (handlerError instanceof ProcessEndedError) return;
       uncaught = handlerError;
       code = HANDLER_FAILED;
     }
@@ -252,7 +252,7 @@ export class Process implements Owner, Runner {
       if (isSelf) this.block('a stop signal', () => true);
     } else if (effect === 'ends') {
       this.end({ code: 128 + signal, signal });
-      if (isSelf) throw new Ended();
+      if (isSelf) throw new ProcessEndedError();
     }
   }
 

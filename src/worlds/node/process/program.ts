@@ -1,4 +1,4 @@
-import type { AskForInput } from '../../../core/world/program-input.ts';
+import type { InputRequester } from '../../../core/world/program-input.ts';
 import type { OpenFile } from '../files/open-file.ts';
 import type { ProgramPaths } from '../files/program-paths.ts';
 import type { SocketPairEnd } from '../machine/socket-pair.ts';
@@ -23,7 +23,7 @@ export interface ProgramToRun {
   /** Inherited files and pipes, keyed by descriptor. By default, the standard streams go to the machine's output. */
   readonly inherited?: ReadonlyMap<number, OpenFile | SocketPairEnd> | undefined;
   /** The source of a traced program's standard input. Default: no input. */
-  readonly input?: AskForInput | undefined;
+  readonly input?: InputRequester | undefined;
   /** Whether the test awaits the program's exit. A command is not restarted after a fault. */
   readonly isCommand?: boolean | undefined;
   /** Set for a worker thread. */

@@ -19,7 +19,7 @@ import type { Owner } from '../bindings/owner.ts';
 import type { Kernel } from '../machine/kernel.ts';
 import type { AsyncContext } from './async-context.ts';
 import { afterCall, isRunning, mayWait, meanwhile, type Runner } from './current-process.ts';
-import { Ended } from './ended.ts';
+import { ProcessEndedError } from './ended.ts';
 
 /**
  * A file call takes `MAX_FILE_CALL / 2 ** n` for a random n below `HALVINGS`, so at least a microsecond. The duration is
@@ -169,7 +169,7 @@ export class Waits {
     }
     pendingCalls.pop();
     this.isInCall = wasInCall;
-    if (!process.alive) throw new Ended();
+    if (!process.alive) throw new ProcessEndedError();
   }
 }
 

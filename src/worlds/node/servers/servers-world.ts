@@ -11,7 +11,7 @@ import type { HappeningListener } from '../../../core/world/happening.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { nodeScript } from '../../../core/world/node-script.ts';
 import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
-import { lineFrom, PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
+import { lineObservation, PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
 import type { IntegrityResult, World } from '../../../core/world/world.ts';
@@ -21,13 +21,13 @@ import { inputsOf } from '../../servers/run-inputs.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
 import { performAimed, performAtSite } from '../../sim/faults/aimed-faults.ts';
 import { healAll } from '../../sim/faults/inject.ts';
-import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
+import { type HostsOfRun, scheduleHalt } from '../../sim/moments/halt.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import { worldOf } from '../../sim/world.ts';
 import { fixPaths, pathsOf } from '../files/program-paths.ts';
 import { hostFoldersOf } from '../files/project-folders.ts';
 import { BEGINNING, Host, type HostListener } from '../machine/host.ts';
-import { lanIn } from '../machine/lan-in.ts';
+import { createLan } from '../machine/lan-in.ts';
 import { keepScopes } from '../modules/scopes.ts';
 import { declareSourceUrls } from '../modules/source-urls.ts';
 import { evaluateOn } from '../process/evaluate.ts';
@@ -52,7 +52,7 @@ export interface ServersOptions
   readonly changesMembers?: boolean | undefined;
   /** Timeout of an operation, in ns. */
   readonly timeout: Nanos;
-  /** Whether a packet's delay and loss depend only on its link and send time (see `SteadyChance`). */
+  /** Whether a packet's delay and loss depend only on its link and send time (see `StatelessRandomSource`). */
   readonly steady?: boolean | undefined;
   readonly onHappening?: HappeningListener | undefined;
   readonly coverage?: Coverage | undefined;
@@ -105,7 +105,7 @@ class ServersRun {
     if (options.isOfUser) inputs.entry = module;
     this.portable = (text) => (sim.semantics.showsHost ? text : inputs.paths.seenIn(text));
     this.control = new ControlNode(sim, this.portable);
-    const lan = lanIn(sim);
+    const lan = createLan(sim);
     const networks = [...nodes, CLIENTS].map((name) => lan.join(name, sim.join(name)));
     this.sites = nodes.map((id, i) => ({
       id,
@@ -142,7 +142,7 @@ class ServersRun {
     sim.machines.set(CLIENTS, this.controlHost);
     keepScopes(options.halt?.evaluates ?? false);
     declareSourceUrls(options.halt?.isInspected ?? false);
-    haltIn({ sim, hosts: this.hostsAtHalt() }, options.halt);
+    scheduleHalt({ sim, hosts: this.hostsAtHalt() }, options.halt);
   }
 
   world(): World {
@@ -293,7 +293,7 @@ class ServersRun {
   private controlListener(): HostListener {
     const { sim, control } = this;
     return {
-      onLine: (_, __, line) => sim.observer(lineFrom(CLIENTS, line)),
+      onLine: (_, __, line) => sim.observer(lineObservation(CLIENTS, line)),
       onStart: () => control.equip(this.simulationCalls()),
       onLoaded() {},
       onListening() {},

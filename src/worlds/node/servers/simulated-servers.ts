@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { nodeScript } from '../../../core/world/node-script.ts';
 import type { NodeSite, ServerProcess } from '../../../core/world/process-deployment.ts';
-import { lineFrom } from '../../../core/world/program-lines.ts';
+import { lineObservation } from '../../../core/world/program-lines.ts';
 import type { CommandOptions } from '../../servers/server-processes.ts';
 import type { OutputStream } from '../bindings/owner.ts';
 import type { HostFolder } from '../files/host-folder.ts';
@@ -50,8 +50,8 @@ export class SimulatedServers implements NodeServers {
       folders,
       restart,
       listener: {
-        observer: reportCrashedChildren((line) => sim.observer(lineFrom(site.id, line))),
-        onLine: (_, __, line) => sim.observer(lineFrom(site.id, line)),
+        observer: reportCrashedChildren((line) => sim.observer(lineObservation(site.id, line))),
+        onLine: (_, __, line) => sim.observer(lineObservation(site.id, line)),
         onStart: () => listener.onStart(site.id),
         onLoaded() {},
         onListening() {},

@@ -1,5 +1,5 @@
 import { THREAD } from '../../../core/determinism/thread-state.ts';
-import { type Advice, refuse, refusing } from './refuse.ts';
+import { type Advice, refuse, throwingWrapper } from './refuse.ts';
 import { replaceClass, replaceFunction, replaceGetter } from './replace.ts';
 
 const CLOCK_ADVICE: Advice = { instead: 'context.wallClock() or context.monotonic()' };
@@ -13,8 +13,8 @@ const CLOCKS: readonly (readonly [name: string, owner: object, functions: readon
 /** Forbids all functions that read a real clock. */
 export function guardClocks(): void {
   for (const [name, owner, functions] of CLOCKS)
-    for (const f of functions) replaceFunction(owner, f, `${name}.${f}`, refusing(CLOCK_ADVICE));
-  replaceGetter(performance, 'timeOrigin', 'performance.timeOrigin', refusing(CLOCK_ADVICE));
+    for (const f of functions) replaceFunction(owner, f, `${name}.${f}`, throwingWrapper(CLOCK_ADVICE));
+  replaceGetter(performance, 'timeOrigin', 'performance.timeOrigin', throwingWrapper(CLOCK_ADVICE));
   guardDate();
   guardFormats();
   guardTemporal();
@@ -36,7 +36,7 @@ function guardDate(): void {
 
 /** Forbids formatting without a date argument, which formats the current time. */
 function guardFormats(): void {
-  const forbidWithoutDate = refusing({ ...CLOCK_ADVICE, when: ([date]) => date === undefined });
+  const forbidWithoutDate = throwingWrapper({ ...CLOCK_ADVICE, when: ([date]) => date === undefined });
   for (const f of ['format', 'formatToParts'])
     replaceFunction(Intl.DateTimeFormat.prototype, f, `Intl.DateTimeFormat.${f}`, forbidWithoutDate);
 }
@@ -46,5 +46,6 @@ function guardTemporal(): void {
   const { Temporal } = globalThis as { readonly Temporal?: { readonly Now: object } };
   if (Temporal === undefined) return;
   for (const f of Object.getOwnPropertyNames(Temporal.Now))
-    if (f !== 'timeZoneId') replaceFunction(Temporal.Now, f, `Temporal.Now.${f}`, refusing(CLOCK_ADVICE));
+    if (f !== 'timeZoneId')
+      replaceFunction(Temporal.Now, f, `Temporal.Now.${f}`, throwingWrapper(CLOCK_ADVICE));
 }

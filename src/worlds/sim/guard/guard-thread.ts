@@ -1,7 +1,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { THREAD } from '../../../core/determinism/thread-state.ts';
 import { guardClocks } from './clocks.ts';
-import { refusing } from './refuse.ts';
+import { throwingWrapper } from './refuse.ts';
 import { replaceFunction } from './replace.ts';
 import { seedCrypto } from './seeded-crypto.ts';
 import { guardSurroundings } from './surroundings.ts';
@@ -19,7 +19,7 @@ export function guardThread(): void {
   void process.stdout;
   void process.stderr;
   guardClocks();
-  replaceFunction(Math, 'random', 'Math.random', refusing({ instead: 'context.random' }));
+  replaceFunction(Math, 'random', 'Math.random', throwingWrapper({ instead: 'context.random' }));
   seedCrypto();
   guardTimers();
   guardSurroundings();

@@ -14,7 +14,7 @@ export interface Advice {
 }
 
 /** Builds a wrapper that throws in simulated programs, and calls the original function in all other code. */
-export function refusing(advice: Advice): Replacer {
+export function throwingWrapper(advice: Advice): Replacer {
   const { when = () => true } = advice;
   return (original, call) => {
     // Defined as a method, because a plain function would have a `prototype` property.

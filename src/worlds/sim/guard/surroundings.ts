@@ -8,7 +8,7 @@ import os from 'node:os';
 import threads from 'node:worker_threads';
 import zlib from 'node:zlib';
 import { THREAD } from '../../../core/determinism/thread-state.ts';
-import { type Advice, refuse, refusing } from './refuse.ts';
+import { type Advice, refuse, throwingWrapper } from './refuse.ts';
 import { replaceClass, replaceFunction } from './replace.ts';
 
 const DISK: Advice = { instead: 'context.disk' };
@@ -67,8 +67,8 @@ const FORBIDDEN_CLASSES: readonly (readonly [name: string, owners: readonly obje
 export function guardSurroundings(): void {
   for (const [name, owner, functions, advice] of FORBIDDEN_FUNCTIONS)
     for (const f of typeof functions === 'function' ? functionsOf(owner).filter(functions) : functions)
-      replaceFunction(owner, f, `${name}.${f}`, refusing(advice));
-  replaceFunction(globalThis, 'fetch', 'fetch', refusing(MESSAGE));
+      replaceFunction(owner, f, `${name}.${f}`, throwingWrapper(advice));
+  replaceFunction(globalThis, 'fetch', 'fetch', throwingWrapper(MESSAGE));
   for (const [name, owners, advice] of FORBIDDEN_CLASSES) {
     const construct = (target: object, args: unknown[], newTarget: unknown): object => {
       if (THREAD.watch !== null) refuse(`new ${name}()`, advice, construct);

@@ -1,9 +1,9 @@
 import timers from 'node:timers';
 import timersPromises from 'node:timers/promises';
-import { refusing } from './refuse.ts';
+import { throwingWrapper } from './refuse.ts';
 import { replaceFunction } from './replace.ts';
 
-const FORBID_TIMER = refusing({ instead: 'context.setTimer(), or context.sleep() in a client' });
+const FORBID_TIMER = throwingWrapper({ instead: 'context.setTimer(), or context.sleep() in a client' });
 
 const TIMERS = ['setTimeout', 'setInterval', 'setImmediate'] as const;
 

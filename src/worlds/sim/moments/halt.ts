@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Halt } from '../../../core/world/halt.ts';
-import type { AskForInput } from '../../../core/world/program-input.ts';
+import type { InputRequester } from '../../../core/world/program-input.ts';
 import type { Simulation } from '../simulation.ts';
 
 /** A run that is halted at a point in time. All earlier events have happened, and no event at that time or later has. */
@@ -31,7 +31,7 @@ export interface Evaluated {
 export interface CommandAtHalt {
   readonly command: readonly [program: string, ...args: string[]];
   /** Standard input, if the command has any. */
-  readonly input?: AskForInput | undefined;
+  readonly input?: InputRequester | undefined;
   onOutput(stream: 'stdout' | 'stderr', text: string): void;
   /** `exitCode` is null if a fault killed the command or it could not start. `error` then gives the reason. */
   onEnd(end: { readonly exitCode: number | null; readonly error: string | null }): void;
@@ -44,7 +44,7 @@ export interface CommandAtHalt {
 export type HaltCallback = (run: HaltedRun, task: unknown) => void | Promise<void>;
 
 /** Schedules a halt in a run that has not started. A program that is blocked at that time, as by `execFileSync`, first completes its call. */
-export function haltIn(run: HaltedRun, halt: Halt | undefined): void {
+export function scheduleHalt(run: HaltedRun, halt: Halt | undefined): void {
   if (halt === undefined) return;
   const { at, module, task } = halt;
   run.sim.halts.add(at, () =>

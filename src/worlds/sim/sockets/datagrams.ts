@@ -4,7 +4,7 @@ import { type Endpoint, isBroadcast, isMulticast } from './address.ts';
 import type { Datagram, DatagramSocket } from './datagram-socket.ts';
 import type { Ports } from './ports.ts';
 import { shown } from './segment.ts';
-import { BARE, type PacketTransport, type Peer } from './wires.ts';
+import { EMPTY_PACKET, type PacketTransport, type Peer } from './wires.ts';
 
 /** A machine that receives datagrams. */
 export interface Receiver extends Peer {
@@ -30,7 +30,7 @@ export function sendDatagram(
       if (!receiver.powered) return;
       wires.listener?.received(message, host.name, receiver.name, content, arrived);
       if (deliver(receiver, to, { from: source, bytes: arrived, to: to.address, at, marks })) return;
-      const icmpAt = wires.carry(receiver, host, BARE);
+      const icmpAt = wires.carry(receiver, host, EMPTY_PACKET);
       if (icmpAt !== LOST) wires.at(icmpAt, () => socket.unreachable());
     });
   };

@@ -4,7 +4,7 @@ import type { Endpoint } from './address.ts';
 import { Flow } from './flow.ts';
 import type { Listener } from './listener.ts';
 import type { Kernel, StreamSocket } from './stream-socket.ts';
-import { BARE, type PacketTransport } from './wires.ts';
+import { EMPTY_PACKET, type PacketTransport } from './wires.ts';
 
 /** A SYN is retransmitted after 1 s, 2 s, 4 s and so on, and times out after 127 s (`tcp_syn_retries`). */
 const FIRST_RETRY: Nanos = SECOND;
@@ -32,7 +32,7 @@ export function dial(wires: PacketTransport, caller: StreamSocket, callee: Calle
     wires.onRefused(host.name, { name: callee.name, ...remote }, byFault);
   const content = { protocol: 'tcp', ports: `${local.port} > ${remote.port}`, flag: 'SYN' } as const;
 
-  const at = wires.carry(host, callee, BARE);
+  const at = wires.carry(host, callee, EMPTY_PACKET);
   const message = wires.listener?.sent(host.name, callee.name, at === LOST ? null : at, content) ?? 0;
   if (at === LOST) {
     if (wires.resets(host, callee)) {
@@ -48,7 +48,7 @@ export function dial(wires: PacketTransport, caller: StreamSocket, callee: Calle
       return;
     }
     wires.listener?.received(message, host.name, callee.name, content);
-    const replyAt = wires.carry(callee, host, BARE);
+    const replyAt = wires.carry(callee, host, EMPTY_PACKET);
     if (replyAt === LOST) retry();
     else if (listener === undefined) {
       reportRefusal(false);

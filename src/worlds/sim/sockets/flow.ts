@@ -8,7 +8,7 @@ import { Flight } from './flight.ts';
 import { type ProbeResult, probe } from './probe.ts';
 import { RetryTimer } from './retry-timer.ts';
 import { contentOf, DATA, FIN, OPEN, RESET, type Segment, type SegmentKind } from './segment.ts';
-import { BARE, type PacketTransport } from './wires.ts';
+import { EMPTY_PACKET, type PacketTransport } from './wires.ts';
 
 /** The size of the send buffer, which holds bytes that are written and not yet acknowledged. */
 const SEND_BUFFER = 256 * 1024;
@@ -95,7 +95,7 @@ export class Flow {
   /** Sends a reset, and discards the unsent data. */
   abort(): void {
     this.stop();
-    this.sendSegment(RESET, BARE);
+    this.sendSegment(RESET, EMPTY_PACKET);
   }
 
   /** Stops sending. Segments in flight still arrive. */
@@ -109,7 +109,7 @@ export class Flow {
   /** Called after the receiver has read. Sends a window update if the sender is waiting for one. */
   drained(): void {
     if (!this.isWindowClosed || this.to.window < RECEIVE_BUFFER / 2) return;
-    const at = this.wires.carry(this.to.host, this.from.host, BARE);
+    const at = this.wires.carry(this.to.host, this.from.host, EMPTY_PACKET);
     if (at !== LOST) this.wires.at(at, () => this.reopen());
   }
 
@@ -151,7 +151,7 @@ export class Flow {
     while (!this.stalled && !this.isHeld && this.from.isOpen) {
       if (this.opening) {
         this.opening = false;
-        this.sendSegment(OPEN, BARE);
+        this.sendSegment(OPEN, EMPTY_PACKET);
       } else if (this.unsent.size > 0) {
         const window = this.to.window - this.flight.bytes;
         if (window <= 0) {
@@ -163,7 +163,7 @@ export class Flow {
         this.sendSegment(DATA, this.unsent.take(Math.min(window, maxSegment)));
       } else if (this.finishing) {
         this.finishing = false;
-        this.sendSegment(FIN, BARE);
+        this.sendSegment(FIN, EMPTY_PACKET);
       } else return;
     }
   }
@@ -252,7 +252,7 @@ export class Flow {
     const { wires, from, to } = this;
     if (!from.isOpen) return;
     if (this.writerWaits || !wires.faultless(to.host, from.host)) {
-      const at = wires.carry(to.host, from.host, BARE);
+      const at = wires.carry(to.host, from.host, EMPTY_PACKET);
       if (at === LOST && wires.resets(to.host, from.host)) {
         this.resetBothEnds();
         return;
@@ -312,7 +312,7 @@ export class Flow {
   /** Responds with a reset, because the receiver has dropped the connection. */
   private respondWithReset(segment: Segment): void {
     const { wires, from, to } = this;
-    const at = wires.carry(to.host, from.host, BARE);
+    const at = wires.carry(to.host, from.host, EMPTY_PACKET);
     if (at === LOST) {
       this.requeue(segment);
       return;

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { LOST } from '../../../core/faults/link.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
-import { SteadyChance } from '../chance.ts';
+import { StatelessRandomSource } from '../chance.ts';
 import type { Alarm } from '../event-queue.ts';
 import type { Links, NetworkContext, PacketListener, RefusalListener } from './surroundings.ts';
 
@@ -15,7 +15,7 @@ export interface Peer {
 }
 
 /** A placeholder for a packet without payload. Its size is that of the TCP and IP headers. */
-export const BARE = new Uint8Array(40);
+export const EMPTY_PACKET = new Uint8Array(40);
 
 /** The minimum loopback latency, and the maximum random addition (ns). */
 const LOOPBACK_LATENCY = 15_000;
@@ -44,14 +44,14 @@ export class PacketTransport {
   onRefused: RefusalListener = () => {};
   private readonly surroundings: NetworkContext;
   private readonly links: Links;
-  private readonly chance: SteadyChance;
+  private readonly chance: StatelessRandomSource;
   /** The arrival time of each machine's last loopback datagram, by machine index. */
   private readonly lastLoopbackArrival = new Map<number, Nanos>();
 
   constructor(surroundings: NetworkContext) {
     this.surroundings = surroundings;
     this.links = surroundings.network;
-    this.chance = new SteadyChance(surroundings.random.fork('sockets'), 64);
+    this.chance = new StatelessRandomSource(surroundings.random.fork('sockets'), 64);
   }
 
   get now(): Nanos {

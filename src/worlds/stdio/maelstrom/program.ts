@@ -1,7 +1,7 @@
 import { accessSync, closeSync, constants, openSync, readSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stats-at.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 
 /** The shebang line that a script needs, by file extension. */
@@ -19,7 +19,7 @@ export function programAt(path: string): string {
   if (path === '') throw new UsageError('maelstrom: specify the executable of a node: --param bin=./my-node');
   const file = resolve(path);
   const displayPath = pathForDisplay(file);
-  const stats = statsAt(file);
+  const stats = statUserPath(file);
   if (stats === undefined) throw new UsageError(`maelstrom: bin: no such file: ${displayPath}`);
   if (!stats.isFile())
     throw new UsageError(`maelstrom: bin: ${displayPath} is a directory; specify an executable file`);

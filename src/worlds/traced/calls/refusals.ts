@@ -16,7 +16,7 @@ export type Refusal = 'missed' | 'unknown' | 'forbidden' | 'unsupported';
 const REFUSALS = new Map<Handler, Refusal>();
 
 /** Marks a handler as one that rejects its call. */
-export function refusing(refusal: Refusal, handler: Handler): Handler {
+export function markAsRejecting(refusal: Refusal, handler: Handler): Handler {
   REFUSALS.set(handler, refusal);
   return handler;
 }
@@ -44,13 +44,14 @@ export function unsupported(thread: Thread, feature: string, errno: number): num
   return process.unsupported.add(thread, feature, errno, true);
 }
 
-const missedWith = (error: number) => refusing('missed', (thread) => miss(thread, nameOfCall(thread), error));
+const missedWith = (error: number) =>
+  markAsRejecting('missed', (thread) => miss(thread, nameOfCall(thread), error));
 
 /** Fails with ENOSYS and records the call as unsupported. Calls without a handler get this one. */
 export const missed = missedWith(ERRNO.ENOSYS);
 export const missedAsForbidden = missedWith(ERRNO.EPERM);
-export const unknown = refusing('unknown', () => ERRNO.ENOSYS);
-export const forbidden = refusing('forbidden', () => ERRNO.EPERM);
+export const unknown = markAsRejecting('unknown', () => ERRNO.ENOSYS);
+export const forbidden = markAsRejecting('forbidden', () => ERRNO.EPERM);
 
 /** Unsupported features of otherwise supported calls. The verdict mentions them too. */
 export const REFUSED_PARTS = {

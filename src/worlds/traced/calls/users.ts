@@ -12,7 +12,7 @@ import {
   UNCHANGED,
 } from '../kernel/users/credentials.ts';
 import type { Handler, HandlerTable } from './handler.ts';
-import { refusing } from './refusals.ts';
+import { markAsRejecting } from './refusals.ts';
 
 type Kind = 'user' | 'group';
 
@@ -98,7 +98,7 @@ export const USER_CALLS: HandlerTable = {
     return groups.length;
   },
   // Always fails on a single-user machine, where no program has CAP_SETGID.
-  setgroups: refusing('forbidden', (thread) => {
+  setgroups: markAsRejecting('forbidden', (thread) => {
     if (!has(thread.credentials, CAP_SETGID)) return ERRNO.EPERM;
     const count = thread.int(0);
     if (count < 0 || count > NGROUPS_MAX) return ERRNO.EINVAL;

@@ -1,14 +1,14 @@
-import type { AskForInput } from '../../../core/world/program-input.ts';
+import type { InputRequester } from '../../../core/world/program-input.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import { ByteChannel, ChannelEnd } from './byte-channel.ts';
 
 /** Interactive standard input. It requests more input whenever a program starts waiting for it. */
 export class AskedInput extends ChannelEnd {
   private readonly channel: ByteChannel;
-  private readonly requestInput: AskForInput;
+  private readonly requestInput: InputRequester;
   private isRequestPending = false;
 
-  constructor(requestInput: AskForInput, channel = new ByteChannel()) {
+  constructor(requestInput: InputRequester, channel = new ByteChannel()) {
     super(channel, null);
     this.channel = channel;
     this.requestInput = requestInput;

@@ -1,6 +1,6 @@
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { CALL, type CallName } from './calls.ts';
-import { PLAIN_CODE_AT } from './plain-calls.ts';
+import { PLAIN_STUB_ADDRESS } from './plain-calls.ts';
 
 /** Calls that run without a ptrace stop, because their result depends only on the program and no other process can observe them. */
 export const FREE = [
@@ -62,7 +62,7 @@ const TCGETS_RULE: readonly BpfInstruction[] = [
 ];
 
 /** The instruction pointer that the kernel reports for the system call instruction in the shared page. */
-export const PLAIN_STUB_RETURN = PLAIN_CODE_AT + PROCESSOR.instructions.call.length;
+export const PLAIN_STUB_RETURN = PLAIN_STUB_ADDRESS + PROCESSOR.instructions.call.length;
 
 /** Allows `read`, `close` and `dup` from the stub in the shared page, which the fast path uses for real files (`plain-calls.ts`). */
 const allowFromStub = (stopsForReads: boolean): readonly BpfInstruction[] => [

@@ -5,7 +5,7 @@ export const PLAIN_CALLS_OFFSET = 1_024;
 export const PLAIN_CALLS_FIELDS = { times: 0, address: 8, code: 16, simulated: 32 };
 
 /** The address of the system call stub in the tracee. */
-export const PLAIN_CODE_AT = SHARED_PAGE_ADDRESS + PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.code;
+export const PLAIN_STUB_ADDRESS = SHARED_PAGE_ADDRESS + PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.code;
 
 /** The number of descriptors that the bitmap covers. Databases use hundreds. */
 export const BITMAP_DESCRIPTORS = 1_024;
@@ -31,7 +31,7 @@ export class PlainCalls {
     );
     new DataView(shared).setBigUint64(
       PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.address,
-      BigInt(PLAIN_CODE_AT),
+      BigInt(PLAIN_STUB_ADDRESS),
       true,
     );
     new Uint8Array(shared, PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.code).set(code);

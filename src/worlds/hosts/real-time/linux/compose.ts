@@ -15,7 +15,7 @@ import {
   serviceSiteOn,
 } from '../../../compose/linux/stack-on-hosts.ts';
 import { readCompose } from '../../../compose/read/read-compose.ts';
-import { STARTS_WITHIN, startInOrder } from '../../../compose/stack.ts';
+import { START_TIMEOUT, startInOrder } from '../../../compose/stack.ts';
 import type { HostProgram } from '../../../local/hosts/program.ts';
 import type { LinuxProvider } from '../../../local/hosts/provider.ts';
 
@@ -76,6 +76,6 @@ function programOf(service: string, stack: LinuxStack, hosts: Provider): HostPro
     command: (site) => processOf(service, site).command,
     prepare: async () => provision(stack, service, (host) => hosts.siteOf(host)),
     ready: (site, run) => ready(serviceSiteOn(site, service), { run: (_, command) => run(command) }),
-    readyWithin: STARTS_WITHIN / 1e6,
+    readyWithin: START_TIMEOUT / 1e6,
   };
 }

@@ -11,7 +11,7 @@ import { requireReadablePrograms } from '../../../local/programs/within-reach.ts
 import { commandFor } from '../../installed-programs/command-for.ts';
 import { SERVERS, type ServerRecipe } from '../../installed-programs/servers.ts';
 import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
-import { pathOfTests } from '../../installed-programs/test-path.ts';
+import { testSearchPath } from '../../installed-programs/test-path.ts';
 
 /** Resolves the program for `start(...)`: a known server, a file next to the test, or any installed program. */
 export function programFor(requested: ProgramToStart, started: StartedPrograms): HostProgram {
@@ -35,7 +35,7 @@ function resolveProgram(requested: ProgramToStart, started: StartedPrograms): Ho
   started.addCommand(file, found.command, folder);
   return {
     name: basename(file),
-    env: { PATH: pathOfTests(folder).join(delimiter), ...env },
+    env: { PATH: testSearchPath(folder).join(delimiter), ...env },
     project: { root: projectOf(folder), folder },
     command: () => found.command,
   };

@@ -4,7 +4,7 @@ import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
 import { AwaitedPorts, FIRST_PORT_WITHIN, OTHER_PORTS_WITHIN } from '../../../compose/host/awaited-ports.ts';
 import type { Health } from '../../../compose/host/container.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
-import { STARTS_WITHIN } from '../../../compose/stack.ts';
+import { START_TIMEOUT } from '../../../compose/stack.ts';
 import { isLoopback } from '../../../sim/sockets/address.ts';
 import type { Readiness } from '../../../traced/readiness-watch.ts';
 import { checkHealth, dockerSchedule, eagerSchedule, type RunCommand } from './health-check.ts';
@@ -17,11 +17,11 @@ const LISTEN_TIMEOUT: Nanos = 10 * SECOND;
  * it.
  */
 export function readyWithin(health: Health | null, { legacyCompose }: Semantics): Nanos {
-  if (health === null || legacyCompose) return STARTS_WITHIN;
+  if (health === null || legacyCompose) return START_TIMEOUT;
   const { startPeriod, startInterval, retries, interval, timeout } = health;
   const unhealthyAfter =
     startPeriod + (startPeriod > 0 ? startInterval : 0) + retries * interval + timeout * MILLISECOND;
-  return Math.max(STARTS_WITHIN, unhealthyAfter);
+  return Math.max(START_TIMEOUT, unhealthyAfter);
 }
 
 /** A service is ready when its health check passes or, without one, when its ports accept connections. A job is ready when it has exited. */

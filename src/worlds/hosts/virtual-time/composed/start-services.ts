@@ -14,7 +14,7 @@ import type { Lan } from '../../../sim/sockets/lan.ts';
 import { tryLstat } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
-import type { Printed, TracedHost } from '../../../traced/traced-host.ts';
+import type { OutputChunk, TracedHost } from '../../../traced/traced-host.ts';
 import type { ProgramStates } from '../program-states.ts';
 import type { TracedLauncher } from '../traced/traced-launcher.ts';
 import { rootOf } from './machine-root.ts';
@@ -37,7 +37,7 @@ export interface RunOfServices {
 interface NewContainer extends ServiceContainer {
   readonly host: TracedHost;
   /** The output of the program's first start, which happened before this run. */
-  readonly output: readonly Printed[];
+  readonly output: readonly OutputChunk[];
 }
 
 /**

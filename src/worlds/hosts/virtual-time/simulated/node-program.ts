@@ -1,10 +1,10 @@
 import { closeSync, openSync, readFileSync, readSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { inFolders } from '../../../local/programs/search-path.ts';
+import { findExecutableIn } from '../../../local/programs/search-path.ts';
 import { type CommandFiles, commandOf, nodeCommand } from '../../../node/commands/command.ts';
 import { NODE } from '../../../node/process/process-fields.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
-import { fileAt, pathOfTests } from '../../installed-programs/test-path.ts';
+import { fileAt, testSearchPath } from '../../installed-programs/test-path.ts';
 
 /** Commands that may end up running a Node.js program, such as `npm start`. */
 const RUNS_NODE = /^(npm|npx|pnpm|yarn|tsx|ts-node|ts-node-esm|sh|bash)$/;
@@ -38,7 +38,7 @@ export function nodeProgram(program: ProgramToRun): ProgramToRun | string {
 /** Resolves a command in `node_modules/.bin`. Returns null unless it is a Node.js program. */
 export function packageProgram(program: ProgramToRun, path: readonly string[]): ProgramToRun | string | null {
   const found =
-    program.file.includes('/') || RUNS_NODE.test(program.file) ? null : inFolders(program.file, path);
+    program.file.includes('/') || RUNS_NODE.test(program.file) ? null : findExecutableIn(program.file, path);
   if (found === null || !found.includes('/node_modules/.bin/') || !/^#!.*\bnode\b/.test(firstLineOf(found)))
     return null;
   return nodeProgram({ ...program, file: realpathSync(found) });
@@ -58,7 +58,7 @@ function withFlags(program: ProgramToRun, args: readonly string[]): ProgramToRun
  */
 function isNonNodeProgram(name: string, path: string, cwd: string): boolean {
   const file = fileAt(path);
-  if (file === null) return !name.includes('/') && inFolders(name, pathOfTests(cwd)) !== null;
+  if (file === null) return !name.includes('/') && findExecutableIn(name, testSearchPath(cwd)) !== null;
   const firstLine = firstLineOf(file);
   return (
     firstLine.startsWith('\x7fELF') ||

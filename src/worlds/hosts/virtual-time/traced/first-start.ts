@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { EVENTS, THREAD } from '../../../../core/determinism/thread-state.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
-import { cachedDirectory, OWN_CACHE, touchAndEvict } from '../../../servers/kept-folder.ts';
+import { cachedDirectory, FALLBACK_CACHE, touchAndEvict } from '../../../servers/kept-folder.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
 import { AskedInput } from '../../../traced/descriptors/asked-input.ts';
 import { tryLstat } from '../../../traced/disk/look-at.ts';
@@ -21,7 +21,7 @@ import {
 } from '../../../traced/made-folder.ts';
 import { ReadinessWatch } from '../../../traced/readiness-watch.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
-import type { Printed, TracedProgram } from '../../../traced/traced-host.ts';
+import type { OutputChunk, TracedProgram } from '../../../traced/traced-host.ts';
 import { programInRoot } from './program-in-root.ts';
 
 /** Virtual time allowed for a program to start listening, then to settle, and to exit after the stop signal. */
@@ -76,7 +76,7 @@ export interface KeptStart {
   /** The root that the program sees at all later starts. */
   readonly root: MachineRoot;
   /** Output of its first start. */
-  readonly output: readonly Printed[];
+  readonly output: readonly OutputChunk[];
 }
 
 /**
@@ -94,7 +94,7 @@ export function afterFirstStart(first: FirstStart): KeptStart {
   const key = createHash('sha256')
     .update(JSON.stringify([folders, how, date, name, neighbours, versions]))
     .digest('hex');
-  const cacheDirectory = cachedDirectory(join(OWN_CACHE, `${PREFIX}${key.slice(0, 16)}`), (into) =>
+  const cacheDirectory = cachedDirectory(join(FALLBACK_CACHE, `${PREFIX}${key.slice(0, 16)}`), (into) =>
     runFirstStart(first, into),
   );
   touchAndEvict(cacheDirectory, PREFIX, MAX_CACHED_STARTS);
@@ -107,7 +107,7 @@ export function afterFirstStart(first: FirstStart): KeptStart {
   const output = join(cacheDirectory, OUTPUT);
   return {
     root: { ...root, mounts: [...mounts.values()] },
-    output: existsSync(output) ? (JSON.parse(readFileSync(output, 'utf8')) as Printed[]) : [],
+    output: existsSync(output) ? (JSON.parse(readFileSync(output, 'utf8')) as OutputChunk[]) : [],
   };
 }
 
@@ -154,7 +154,7 @@ function runFirstStart(first: FirstStart, into: string): void {
   try {
     first.prepare?.(machine, lan);
     const program = first.program(machine);
-    const output: Printed[] = [];
+    const output: OutputChunk[] = [];
     if (typeof program === 'string' || !endsCleanly(program, machine, { sim, output }, first)) return;
     if (first.isLost?.(machine)) return;
     writeFileSync(join(into, OUTPUT), JSON.stringify(output));
@@ -170,7 +170,10 @@ function runFirstStart(first: FirstStart, into: string): void {
 function endsCleanly(
   { command, env, user, cwd, input, isFirst = false, ready }: TracedProgram,
   machine: VirtualKernel,
-  { sim, output }: { readonly sim: { readonly now: number; step(): boolean }; readonly output: Printed[] },
+  {
+    sim,
+    output,
+  }: { readonly sim: { readonly now: number; step(): boolean }; readonly output: OutputChunk[] },
   { readyWithin = READY_TIMEOUT, stopSignal = SIGTERM, stopsWithin }: FirstStart,
 ): boolean {
   const { files } = machine;

@@ -1,6 +1,6 @@
 import { delimiter } from 'node:path';
 import { own } from '../../../../core/world/own.ts';
-import { LINE_VARIABLES, MESSAGES_TO } from '../../../../core/world/program-lines.ts';
+import { LINE_VARIABLES, MESSAGES_FILE_VARIABLE } from '../../../../core/world/program-lines.ts';
 import type { Semantics } from '../../../../core/world/semantics.ts';
 import { howToGet } from '../../../local/programs/missing.ts';
 import { locateBinary } from '../../../local/programs/required.ts';
@@ -32,7 +32,7 @@ export function programFor(
       PATH: files.host ? portablePath(path, files.host.view) : path.join(delimiter),
       HOME: home,
       TMPDIR: '/tmp',
-      [MESSAGES_TO]: '',
+      [MESSAGES_FILE_VARIABLE]: '',
       ...env,
     },
   };

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
-import { LINE_VARIABLES, MESSAGES_TO } from '../../../../core/world/program-lines.ts';
+import { LINE_VARIABLES, MESSAGES_FILE_VARIABLE } from '../../../../core/world/program-lines.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { tryLstat } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
@@ -29,7 +29,7 @@ export function programInRoot(
 ): TracedProgram | string {
   const { folder: cwd = '/', user } = surroundings ?? {};
   const baseEnv = surroundings?.env ?? { HOME: '/root', HOSTNAME: hostname };
-  const fullEnv = { PATH, ...LINE_VARIABLES, [MESSAGES_TO]: '', ...baseEnv, ...env };
+  const fullEnv = { PATH, ...LINE_VARIABLES, [MESSAGES_FILE_VARIABLE]: '', ...baseEnv, ...env };
   const candidates = file.includes('/')
     ? [posix.resolve(cwd, file)]
     : fullEnv.PATH.split(':').map((path) => posix.join('/', path, file));

@@ -1,7 +1,7 @@
 import type { Binding } from '../../realm/internals.ts';
 import { passThrough } from '../lent.ts';
 import type { Owner } from '../owner.ts';
-import { unusable } from '../refused.ts';
+import { unsupportedBinding } from '../refused.ts';
 
 /**
  * `internalBinding('config')`: `hasInspector` is false while Node's library boots, and true afterwards, so that
@@ -15,7 +15,7 @@ export function config(owner: Owner, real: Binding): Binding {
 export function inspector(owner: Owner, real: Binding): Binding {
   const console = Object.fromEntries(Object.keys(real.console).map((name) => [name, () => {}]));
   return {
-    ...unusable('node:inspector')(owner, real),
+    ...unsupportedBinding('node:inspector')(owner, real),
     url: () => undefined,
     isEnabled: () => false,
     console,

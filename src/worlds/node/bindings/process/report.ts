@@ -1,6 +1,6 @@
 import type { Binding } from '../../realm/internals.ts';
 import type { Owner } from '../owner.ts';
-import { OFTEN_PROBED, unusable } from '../refused.ts';
+import { OFTEN_PROBED, unsupportedBinding } from '../refused.ts';
 
 /** The glibc version in reports, fixed for determinism. Packages read it to choose a native addon. */
 const GLIBC_VERSION = '2.36';
@@ -12,7 +12,7 @@ const GLIBC_VERSION = '2.36';
 export function report(owner: Owner, real: Binding): Binding {
   const settings = Object.keys(real).filter((name) => /^(set|should|get)(?!Report$)/.test(name));
   return {
-    ...unusable('process.report', OFTEN_PROBED)(owner, real),
+    ...unsupportedBinding('process.report', OFTEN_PROBED)(owner, real),
     getReport() {
       const { version: nodejsVersion, arch, platform } = owner.realm.process!;
       const header = {

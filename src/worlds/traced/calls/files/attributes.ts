@@ -21,7 +21,7 @@ import type { TracedCall } from '../../trace/filter.ts';
 import { statInto } from '../../trace/libc.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
-import { refusing, unknown } from '../refusals.ts';
+import { markAsRejecting, unknown } from '../refusals.ts';
 import { changeRoot } from './change-root.ts';
 import { pathOf } from './file-names.ts';
 import { changeMode, changeOwner, checkedAccessHandler, recordCreator } from './owners.ts';
@@ -159,7 +159,7 @@ const EXTENDED_ATTRIBUTES = [
 export const ATTRIBUTE_CALLS: HandlerTable = {
   access: byUsers(accessHandler(0), checkedAccessHandler(0, 1)),
   faccessat: byUsers(accessHandler(1), checkedAccessHandler(1, 2)),
-  faccessat2: refusing('unknown', byUsers(unknown, checkedAccessHandler(1, 2, 3))),
+  faccessat2: markAsRejecting('unknown', byUsers(unknown, checkedAccessHandler(1, 2, 3))),
   chdir: changingDirectory(withPaths(0)),
   fchdir: changingDirectory(() => PASS_THROUGH),
   chroot: changeRoot,
@@ -183,7 +183,7 @@ export const ATTRIBUTE_CALLS: HandlerTable = {
   ...Object.fromEntries(
     EXTENDED_ATTRIBUTES.map((name) => [
       name,
-      refusing('unsupported', (thread) =>
+      markAsRejecting('unsupported', (thread) =>
         name.startsWith('f') && !isUsable(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EOPNOTSUPP,
       ),
     ]),

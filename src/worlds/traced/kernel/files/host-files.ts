@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, readlinkSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type PathView, PROJECT } from '../../../../core/runtime/path-view.ts';
-import { findProgram, inFolders } from '../../../local/programs/search-path.ts';
+import { findExecutableIn, findProgram } from '../../../local/programs/search-path.ts';
 import { SYSTEM_FOLDERS } from '../../../servers/program-folders.ts';
 import { tryLstat, tryStat } from '../../disk/look-at.ts';
 import { isBelow } from './paths.ts';
@@ -80,10 +80,10 @@ export class HostFiles {
     mkdirSync(this.links, { recursive: true });
     if (name === '' || name !== basename(name) || tryLstat(link) !== null) return link;
     const path = this.searchPath();
-    const found = path === undefined ? findProgram(name) : inFolders(name, path);
+    const found = path === undefined ? findProgram(name) : findExecutableIn(name, path);
     if (found === null) return link;
     // Prefer the system's name for the same file: `/bin/sh` and `/usr/bin/sh` are often one file, and a PATH may list either first.
-    const system = inFolders(name, SYSTEM_FOLDERS);
+    const system = findExecutableIn(name, SYSTEM_FOLDERS);
     const file = system !== null && tryStat(system)?.ino === tryStat(found)?.ino ? system : found;
     this.view.addProgram(file);
     symlinkSync(file, link);

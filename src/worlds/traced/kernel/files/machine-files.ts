@@ -16,8 +16,8 @@ import { HostFiles } from './host-files.ts';
 import type { MachineFilesOptions } from './machine-files-options.ts';
 import { mountTables, REAL_MOUNTS } from './mount-tables.ts';
 import {
-  isOfRealDisk,
   isOnPseudoFs,
+  isOnRealDisk,
   isPrivatePath,
   onDisk,
   PRIVATE_DIRECTORIES,
@@ -291,7 +291,7 @@ export class MachineFiles {
   /** Moves the directories of simulated programs below `/node`, so that disk faults affect them. */
   private toDiskPath(path: string): string {
     const folder = this.isShared && SIMULATED_DIRECTORIES.find((candidate) => isBelow(path, candidate));
-    return folder && !isOfRealDisk(path, folder) ? onDisk(path) : path;
+    return folder && !isOnRealDisk(path, folder) ? onDisk(path) : path;
   }
 
   /** Returns the entry of a real directory that programs must not see, which is the directory of copy-on-write files, or null. */

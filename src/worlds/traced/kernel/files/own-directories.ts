@@ -18,11 +18,11 @@ const PSEUDO_FILE_SYSTEMS = ['/proc', '/dev', '/sys'] as const;
 export function isPrivatePath(path: string): boolean {
   if (!PRIVATE_DIRECTORIES.some((directory) => isBelow(path, directory))) return false;
   const tempDirectory = TEMP_DIRECTORIES.find((directory) => path.startsWith(`${directory}/`));
-  return tempDirectory === undefined || !isOfRealDisk(path, tempDirectory);
+  return tempDirectory === undefined || !isOnRealDisk(path, tempDirectory);
 }
 
 /** Whether the first component of `path` below `directory` is a directory on the real disk. */
-export function isOfRealDisk(path: string, directory: string): boolean {
+export function isOnRealDisk(path: string, directory: string): boolean {
   const [first = ''] = path.slice(directory.length + 1).split('/');
   if (first === '') return false;
   const stats = outside(() => tryStat(join(directory, first)));

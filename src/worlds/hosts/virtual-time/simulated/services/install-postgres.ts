@@ -8,7 +8,7 @@ import { makeFolder } from '../../../../node/files/place-file.ts';
 import { hostFoldersOf } from '../../../../node/files/project-folders.ts';
 import type { Host } from '../../../../node/machine/host.ts';
 import type { ProgramToRun } from '../../../../node/process/program.ts';
-import { cachedDirectory, isWritable, OWN_CACHE } from '../../../../servers/kept-folder.ts';
+import { cachedDirectory, FALLBACK_CACHE, isWritable } from '../../../../servers/kept-folder.ts';
 import { placeProgram, programOf } from './place-program.ts';
 import { runAlone } from './run-alone.ts';
 
@@ -43,7 +43,7 @@ function newDatabase(folder: string): HostFolder {
   const name = `postgres-${version}-node${major}`;
   const projectCache = join(dirname(dirname(packageRoot)), '.cache', 'momus');
   const path = join(
-    existsSync(join(projectCache, name)) || isWritable(projectCache) ? projectCache : OWN_CACHE,
+    existsSync(join(projectCache, name)) || isWritable(projectCache) ? projectCache : FALLBACK_CACHE,
     name,
   );
   cachedDirectory(path, (draft) => makeDatabase(folder, draft));

@@ -1,5 +1,8 @@
 import type { NodeId } from '../../../../../../core/faults/fault.ts';
-import { KEPT_APART, TOOK_TURNS } from '../../../../../../core/function-test/judging/database-events.ts';
+import {
+  SERIALIZED_EVENT,
+  TOOK_TURNS,
+} from '../../../../../../core/function-test/judging/database-events.ts';
 import type { Observation } from '../../../../../../core/world/world.ts';
 import { Overlaps } from './overlaps.ts';
 
@@ -28,7 +31,7 @@ export class DatabaseWatch {
   /** Creates the report callbacks for a database that starts or restarts on this machine. */
   reportsOf(node: NodeId): DatabaseReports {
     const overlaps =
-      this.databases.get(node) ?? new Overlaps((table) => this.reportOnce(KEPT_APART, node, { table }));
+      this.databases.get(node) ?? new Overlaps((table) => this.reportOnce(SERIALIZED_EVENT, node, { table }));
     this.databases.set(node, overlaps);
     overlaps.endAll();
     return {
