@@ -3,6 +3,7 @@ import { int32Column, uint8Column } from '../columns.ts';
 import { type Intervals, NEVER } from '../intervals.ts';
 import type { ModelOperation } from '../model.ts';
 import { foundNothing, queueModel } from '../models/containers.ts';
+import { unknownFunction } from '../models/unknown-function.ts';
 import { type Element, lazyQueue } from './lazy-queue.ts';
 import { kindsOf, type ModelProblem, operationsOf } from './model-problem.ts';
 import { ANY, GIVEN, LATE, NONE } from './problem.ts';
@@ -50,6 +51,8 @@ export function queueProblem(intervals: Intervals, from: number, to: number): Mo
 
 function queueOperation(operation: ModelOperation, call: number, ret: number): QueueOperation {
   const isPut = operation.f === 'enqueue';
+  if (!isPut && operation.f !== 'dequeue')
+    throw unknownFunction('queue', operation.f, ['enqueue', 'dequeue']);
   const value = isPut ? operation.argument : operation.result;
   const shared = { call, ret, value, id: identity(value), optional: false };
   if (isPut) return { ...shared, action: 'put' };

@@ -189,6 +189,9 @@ test('an operation that the model does not have is named', () => {
   expect(() => check(events(...alone(1, 'write', 1)), { model: 'counter' })).toThrow(
     /counter has no function "write"/,
   );
+  expect(() => check(events(...alone(1, 'write', 1)), { model: 'queue' })).toThrow(
+    /queue has no function "write"/,
+  );
   expect(() => check(events(...alone(1, 'cas', 1)))).toThrow(
     /event 0 \(cas\): the value must be \[from, to\], not 1/,
   );
