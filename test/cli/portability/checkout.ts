@@ -119,7 +119,8 @@ function copyOfMomus(to: string): string {
   mkdirSync(to, { recursive: true });
   // Other tests may be writing a code cache, whose temporary file would vanish during the copy.
   const filter = (path: string) => !path.endsWith('.cache');
-  for (const name of ['bin', 'dist', 'package.json']) cpSync(join(ROOT, name), join(to, name), { recursive: true, filter });
+  for (const name of ['bin', 'dist', 'package.json'])
+    cpSync(join(ROOT, name), join(to, name), { recursive: true, filter });
   symlinkSync(join(ROOT, 'node_modules'), join(to, 'node_modules'));
   return to;
 }
