@@ -3,19 +3,19 @@
  * data; a field that they can safely ignore needs no increment. Data without a version is version 1.
  */
 export const STORED_VERSIONS = {
-  /** `history.jsonl` and the output of `momus convert`. Recorded in the first event. */
+  /** `history.jsonl` and the output of `momus convert`. The version is in the first event. */
   history: 1,
-  /** Spec files of runs and saved regressions. Recorded in a comment on the first line, since older releases reject unknown settings. */
+  /** Spec files, which hold a test's settings. The version is in a first-line comment, since older releases reject unknown settings. */
   spec: 1,
   /** `run.json` and `verdict.json`. */
   run: 1,
-  /** `index.jsonl`. Recorded in each line, since several releases may append to the file. */
+  /** `index.jsonl`. The version is in each line, since several releases may append to the file. */
   index: 1,
-  /** `campaign.json` and `runs.jsonl`. */
+  /** `campaign.json` and `runs.jsonl`, the files of a campaign (a batch of runs). */
   campaign: 1,
-  /** Messages between campaigns and workers. */
+  /** Messages between a campaign and its workers. */
   message: 1,
-  /** The output of commands with `--json`, unless it is a list. */
+  /** The output of commands with `--json`, except for JSON arrays, which have no version. */
   output: 1,
 } as const satisfies Readonly<Record<string, number>>;
 

@@ -11,30 +11,32 @@ import { groupBy } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 
 export interface ProgressOptions extends Deadline {
-  /** Whether the test was meant to inject faults. If so, a run without any is a blind spot. */
+  /** Whether the test was meant to inject faults. If so, a run without faults gets a warning that its pass proves little. */
   readonly faultsExpected?: boolean;
 }
 
-/** Errors that are valid results for the given data. Any other error means that the system was unavailable. */
+/** Error codes that are normal responses, such as a compare-and-set mismatch. Any other error means that the system was unavailable. */
 export const ANSWERS: ReadonlySet<string> = new Set([
   ...['mismatch', 'insufficient', 'empty', 'fenced', 'lease-over', 'not-held'],
   // An abort is a valid decision of atomic commitment.
   ...['aborted', 'vote-no'],
-  // RFC 5905 requires this of a clock whose offset is too large to correct.
+  // NTP (RFC 5905) requires a panic if a clock's offset is too large to correct.
   'panic',
 ]);
 
-/** Rejections due to contention. They count as results as long as some client succeeds. */
+/** Error codes for contention, such as a lock that is already held. They count as responses unless every attempt is rejected. */
 export const YIELDED: ReadonlySet<string> = new Set(['held']);
 
-/** Number of attempts, all rejected due to contention, that counts as starvation. */
-const MAX_YIELDS = 20;
+/** The minimum number of attempts, all rejected due to contention, that counts as starvation. */
+const STARVATION_THRESHOLD = 20;
 
 /**
- * Checks liveness: once all faults have healed and the deadline has passed, every operation on a live node
- * must get a response. *no-progress*: an operation did not, or all operations of one function and key were
- * rejected due to contention. No algorithm can guarantee progress during faults (Fischer, Lynch and Paterson
- * 1985), so earlier operations are only measured.
+ * Checks liveness: once all faults have healed and the recovery period (`within`) has passed, every operation on a
+ * live node must get a response. Reports *no-progress* if an operation gets none, or if all operations with the same
+ * function and key are rejected due to contention.
+ *
+ * Earlier operations only serve to measure the recovery time, since no algorithm can guarantee progress during faults
+ * (Fischer, Lynch and Paterson 1985).
  */
 export function progress(options: ProgressOptions): Checker {
   return {
@@ -47,67 +49,70 @@ export function progress(options: ProgressOptions): Checker {
 
 /** An operation invoked on a live node after the last fault. */
 interface Attempt {
-  /** Index of its invocation. */
+  /** The index of the invocation event in the history. */
   readonly begin: number;
+  /** `yielded` means rejected due to contention. */
   readonly outcome: 'answered' | 'yielded' | 'unanswered';
 }
 
 function checkProgress(history: History, { within, tolerates, faultsExpected }: ProgressOptions): Verdict {
   const healing = healingOf(history);
   const healedAt = healing.time ?? 0;
+  // `faulty` means that a fault was injected after the last heal.
   const attempts = healing.faulty ? [] : attemptsAfter(history, healing.index);
-  const due = attempts.filter(({ begin }) => history.time[begin]! >= healedAt + within);
+  const dueAttempts = attempts.filter(({ begin }) => history.time[begin]! >= healedAt + within);
   const findings = new Findings(history);
-  for (const { begin, outcome } of due)
+  for (const { begin, outcome } of dueAttempts)
     if (outcome === 'unanswered')
       findings.add(
         'no-progress',
-        eventsOf(history, begin),
+        evidenceEvents(history, begin),
         () => unansweredText(history, begin, healedAt),
         history.key(begin),
       );
-  for (const tries of groupBy(due, ({ begin }) =>
+  for (const group of groupBy(dueAttempts, ({ begin }) =>
     JSON.stringify([history.fName(begin), history.key(begin)]),
   ).values())
-    if (tries.length >= MAX_YIELDS && tries.every(({ outcome }) => outcome === 'yielded'))
+    if (group.length >= STARVATION_THRESHOLD && group.every(({ outcome }) => outcome === 'yielded'))
       findings.add(
         'no-progress',
-        [tries[0]!, tries.at(-1)!].flatMap(({ begin }) => eventsOf(history, begin)),
-        () => starvation(history, tries, healedAt),
-        history.key(tries[0]!.begin),
+        [group[0]!, group.at(-1)!].flatMap(({ begin }) => evidenceEvents(history, begin)),
+        () => starvationText(history, group, healedAt),
+        history.key(group[0]!.begin),
       );
 
-  const faults = faultsOf(history).spans.length;
-  const late = attempts.filter(({ outcome }) => outcome === 'unanswered').at(-1);
+  const faultCount = faultsOf(history).spans.length;
+  const lastUnanswered = attempts.filter(({ outcome }) => outcome === 'unanswered').at(-1);
+  // Reasons why a pass would prove nothing.
   const vacuous = [];
   if (healing.faulty) vacuous.push('faults were never healed, so recovery was not checked');
-  else if (due.length === 0)
+  else if (dueAttempts.length === 0)
     vacuous.push(
       `recovery was not checked: no operation began after the last fault plus the recovery period of ${formatTime(within)} (--recovery, --settle)`,
     );
-  if (faults === 0 && faultsExpected === true)
+  if (faultCount === 0 && faultsExpected === true)
     vacuous.push('no fault was injected, so recovery was not checked');
-  const counts = { due: due.length, faults };
+  const counts = { due: dueAttempts.length, faults: faultCount };
   const verdict = findings.verdict('progress', {
-    compared: { count: due.length, unit: 'operation' },
+    compared: { count: dueAttempts.length, unit: 'operation' },
     counts,
     vacuous,
   });
-  const took = late === undefined ? 0 : history.time[late.begin]! - healedAt;
-  const notes = attempts.length === 0 ? [] : [recoveryNote(attempts, took, faults)];
-  const details = { recoveryTime: late === undefined ? 0 : took };
+  const recoveryTime = lastUnanswered === undefined ? 0 : history.time[lastUnanswered.begin]! - healedAt;
+  const notes = attempts.length === 0 ? [] : [recoveryNote(attempts, recoveryTime, faultCount)];
+  const details = { recoveryTime: lastUnanswered === undefined ? 0 : recoveryTime };
   return livenessVerdict(history, 'progress', { within, tolerates }, { ...verdict, notes, details });
 }
 
-function attemptsAfter(history: History, healed: number): Attempt[] {
-  const gone = permanentlyKilled(history);
-  const out: Attempt[] = [];
-  for (let begin = healed + 1; begin < history.length; begin++) {
+function attemptsAfter(history: History, healIndex: number): Attempt[] {
+  const killedNodes = permanentlyKilled(history);
+  const attempts: Attempt[] = [];
+  for (let begin = healIndex + 1; begin < history.length; begin++) {
     if (history.type[begin] !== INVOKE || history.process[begin] === NEMESIS) continue;
-    if (nodesOf(history, begin).some((node) => gone.has(node))) continue;
-    out.push({ begin, outcome: outcomeOf(history, begin) });
+    if (nodesOf(history, begin).some((node) => killedNodes.has(node))) continue;
+    attempts.push({ begin, outcome: outcomeOf(history, begin) });
   }
-  return out;
+  return attempts;
 }
 
 /** The node that received the request and the node that responded, which differ if the client switched nodes. */
@@ -125,31 +130,33 @@ function outcomeOf(history: History, begin: number): Attempt['outcome'] {
   return history.type[end] === FAIL && YIELDED.has(error) ? 'yielded' : 'unanswered';
 }
 
-function eventsOf(history: History, begin: number): number[] {
+/** The event to cite for an operation: its completion (`history.pair`), or its invocation if it never completed. */
+function evidenceEvents(history: History, begin: number): number[] {
   const end = history.pair[begin]!;
   return [end < 0 ? begin : end];
 }
 
 function unansweredText(history: History, begin: number, healedAt: Nanos): Phrase {
   const end = history.pair[begin]!;
-  const why =
+  const failureText =
     end < 0 ? 'got no response' : `did not succeed (error: ${history.error(end) ?? 'none recorded'})`;
-  return phrase`${describeOp(history, begin)} ${why}, although its node was up and the last fault had ended
+  return phrase`${describeOp(history, begin)} ${failureText}, although its node was up and the last fault had ended
     ${formatTime(history.time[begin]! - healedAt)} before the operation began.`;
 }
 
-function starvation(history: History, tries: readonly Attempt[], healedAt: Nanos): Phrase {
-  const { begin } = tries[0]!;
+function starvationText(history: History, group: readonly Attempt[], healedAt: Nanos): Phrase {
+  const { begin } = group[0]!;
   const key = history.key(begin);
-  const of = key === undefined ? '' : ` on key ${formatValue(key)}`;
-  return phrase`All ${count(tries.length, `${history.fName(begin)} operation`)}${of} failed because of contention. The first was
+  const keyText = key === undefined ? '' : ` on key ${formatValue(key)}`;
+  return phrase`All ${count(group.length, `${history.fName(begin)} operation`)}${keyText} failed because of contention. The first was
     ${describeOp(history, begin)}, ${formatTime(history.time[begin]! - healedAt)} after the last fault ended.`;
 }
 
-function recoveryNote(attempts: readonly Attempt[], took: Nanos, faults: number): string {
-  const before = faults === 0 ? '; no fault had come before' : '';
-  const all = count(attempts.length, 'operation');
-  const unanswered = attempts.filter(({ outcome }) => outcome === 'unanswered').length;
-  if (unanswered === 0) return `${all} started after the last fault and got an answer${before}`;
-  return `${unanswered} of ${all} got no answer although all faults had ended (the last started ${formatTime(took)} later)${before}`;
+function recoveryNote(attempts: readonly Attempt[], recoveryTime: Nanos, faultCount: number): string {
+  const noFaultSuffix = faultCount === 0 ? '; no fault had come before' : '';
+  const totalText = count(attempts.length, 'operation');
+  const unansweredCount = attempts.filter(({ outcome }) => outcome === 'unanswered').length;
+  if (unansweredCount === 0)
+    return `${totalText} started after the last fault and got an answer${noFaultSuffix}`;
+  return `${unansweredCount} of ${totalText} got no answer although all faults had ended (the last started ${formatTime(recoveryTime)} later)${noFaultSuffix}`;
 }

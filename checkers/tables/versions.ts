@@ -7,20 +7,21 @@ import { malformed } from '../history/malformed.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 
-const FUNCTIONS = ['write', 'read'];
+const OPERATION_NAMES = ['write', 'read'];
 
 /**
- * Rows that are read with their version (Jepsen's `version-divergence` for Crate). Operations: `write` (value: the new value) and `read`
- * (completion value: `{ value, _version }`). The key identifies the row.
+ * Checks that each version of a row has only one value, as in Jepsen's `version-divergence` test for CrateDB. An
+ * operation's key identifies the row. `write` takes the new value, and `read` returns `{ value, _version }`.
  *
- * *version-divergence*: one version of a row has two values.
+ * Reports *version-divergence* if two reads return the same version with different values.
  */
 export function versions(): Checker {
   return {
     name: 'versions',
     about: 'each version of a row has one value',
+    // The check needs only reads, but it also counts as verifying the writes.
     looksAt: ['read'],
-    covers: FUNCTIONS,
+    covers: OPERATION_NAMES,
     check: checkVersions,
   };
 }
@@ -28,8 +29,9 @@ export function versions(): Checker {
 function checkVersions(history: History): Verdict {
   const findings = new Findings(history);
   const counts = { reads: 0, versions: 0 };
-  for (const [, ops] of operationsByKey(history, FUNCTIONS)) {
-    const first = new Map<unknown, { readonly read: Operation; readonly value: unknown }>();
+  for (const [, ops] of operationsByKey(history, OPERATION_NAMES)) {
+    // Keyed by `identity(version)`, which is equal for values with equal JSON.
+    const firstReadByVersion = new Map<unknown, { readonly read: Operation; readonly value: unknown }>();
     for (const read of ops) {
       if (read.f !== 'read' || read.outcome !== 'ok' || read.result === null) continue;
       const { _version: version, value } = read.result as {
@@ -38,17 +40,18 @@ function checkVersions(history: History): Verdict {
       };
       if (version === undefined) throw malformed(history, read.event, '{ value, _version }');
       counts.reads++;
-      const known = first.get(identity(version));
-      if (known === undefined) first.set(identity(version), { read, value });
-      else if (identity(known.value) !== identity(value)) {
+      const firstRead = firstReadByVersion.get(identity(version));
+      if (firstRead === undefined) firstReadByVersion.set(identity(version), { read, value });
+      else if (identity(firstRead.value) !== identity(value)) {
         const explain = () =>
-          phrase`Version ${formatValue(version)} had the value ${formatValue(known.value)} in ${describeOp(history, known.read.event)}, but
+          phrase`Version ${formatValue(version)} had the value ${formatValue(firstRead.value)} in ${describeOp(history, firstRead.read.event)}, but
         ${formatValue(value)} in ${describeOp(history, read.event)}.`;
-        findings.add('version-divergence', [known.read.event, read.event], explain, read.key);
+        findings.add('version-divergence', [firstRead.read.event, read.event], explain, read.key);
       }
     }
-    counts.versions += first.size;
+    counts.versions += firstReadByVersion.size;
   }
+  // Reasons why a pass would prove nothing.
   const vacuous = counts.reads > counts.versions ? [] : ['no version was read twice'];
   return findings.verdict('versions', {
     compared: { count: counts.reads - counts.versions, unit: 'repeated read' },

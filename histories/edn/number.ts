@@ -1,11 +1,12 @@
 /**
- * Parses an EDN number: `12`, `-3.5e7`, `1.5M`, `12N`, `0x1f`. Ratios and integers beyond 2^53 are returned as strings, since a
- * JavaScript number cannot hold them exactly. Returns undefined if the token is not a number.
+ * Parses a number in EDN, Clojure's data notation: `12`, `-3.5e7`, `1.5M`, `12N`, `0x1f`. Ratios, and integers
+ * beyond 2^53, are returned as strings, since a JavaScript number cannot hold them exactly.
+ * Returns undefined if the token is not a number.
  */
 export function ednNumber(token: string): number | string | undefined {
-  const integer = /^([+-]?)0*(\d+)N?$/.exec(token);
-  if (integer !== null) {
-    const [, sign, digits] = integer;
+  const integerMatch = /^([+-]?)0*(\d+)N?$/.exec(token);
+  if (integerMatch !== null) {
+    const [, sign, digits] = integerMatch;
     const value = Number(digits);
     if (!Number.isSafeInteger(value)) return sign === '-' ? `-${digits}` : digits;
     return sign === '-' && value !== 0 ? -value : value;

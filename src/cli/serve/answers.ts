@@ -13,56 +13,64 @@ import { type ListedRun, overviewPage, RUNS_ON_A_PAGE, type UnreadableCampaign }
 import { runPage } from './pages/run.ts';
 import { type CampaignState, WatchedCampaign } from './watched-campaign.ts';
 
-/** Maps URLs to the pages of a store. It never writes to the store. */
+/**
+ * Renders the pages of `momus serve` from a store, the directory of recorded test runs and campaigns (batches of
+ * runs). It never writes to the store. The URLs are `/`, `/campaigns/<name>`, `/runs/<id>` and `/runs/<id>/report`.
+ */
 export class StorePages {
   private readonly store: Store;
-  private readonly momus: string;
-  private readonly watched = new Map<string, WatchedCampaign>();
+  private readonly momusCommand: string;
+  private readonly watchers = new Map<string, WatchedCampaign>();
 
-  /** `momus` is the command that the user runs Momus with. */
-  constructor(store: Store, momus: string) {
+  /** `momusCommand` is how the user invokes Momus, such as `npx momus`. The pages show it in suggested commands. */
+  constructor(store: Store, momusCommand: string) {
     this.store = store;
-    this.momus = momus;
+    this.momusCommand = momusCommand;
   }
 
   /** Renders the page at a URL, or returns undefined if there is no such page. Throws a `UsageError` if the store cannot be read. */
   async page({ pathname, searchParams }: URL): Promise<string | undefined> {
-    const [kind = '', name = '', part, ...extraSegments] = pathname.slice(1).split('/').map(decoded);
+    const [section = '', name = '', subpage, ...extraSegments] = pathname
+      .slice(1)
+      .split('/')
+      .map(decodeSegment);
     if (extraSegments.length > 0) return undefined;
     const { folder } = this.store;
-    if (kind === '') return this.overview(Math.max(1, Math.trunc(Number(searchParams.get('page'))) || 1));
+    if (section === '') return this.overview(Math.max(1, Math.trunc(Number(searchParams.get('page'))) || 1));
     // Accept only names from the store's own listings, which prevents path traversal.
-    if (kind === 'campaigns' && part === undefined && this.campaigns().includes(name))
+    if (section === 'campaigns' && subpage === undefined && this.campaignNames().includes(name))
       return campaignPage(folder, this.campaignState(name));
-    if (kind !== 'runs' || !this.store.ids().includes(name)) return undefined;
+    if (section !== 'runs' || !this.store.ids().includes(name)) return undefined;
+    // Throws if a symlink leads out of the store.
     ensureInside(folder, this.store.folderOf(name));
-    if (part === undefined) return runPage(folder, name, await storedRecord(this.store, name, this.momus));
-    return part === 'report' ? this.report(name) : undefined;
+    if (subpage === undefined)
+      return runPage(folder, name, await storedRecord(this.store, name, this.momusCommand));
+    return subpage === 'report' ? this.report(name) : undefined;
   }
 
   private overview(page: number): string {
     const ids = this.store.ids();
     const runs = ids.slice((page - 1) * RUNS_ON_A_PAGE, page * RUNS_ON_A_PAGE);
-    const campaigns = page > 1 ? [] : this.campaigns().map((name) => this.stateOrError(name));
-    const latest = (campaign: CampaignState | UnreadableCampaign) =>
+    const campaigns = page > 1 ? [] : this.campaignNames().map((name) => this.stateOrError(name));
+    const lastRunTime = (campaign: CampaignState | UnreadableCampaign) =>
       'last' in campaign ? (campaign.last ?? 0) : 0;
     return overviewPage(
       this.store.folder,
-      campaigns.sort((a, b) => latest(b) - latest(a)),
+      campaigns.sort((a, b) => lastRunTime(b) - lastRunTime(a)),
       { runs: runs.map((id) => this.summarize(id)), total: ids.length, page },
     );
   }
 
   private summarize(id: string): ListedRun {
     const folder = this.store.folderOf(id);
-    const base = { id, stored: statUserPath(folder)?.mtimeMs ?? 0 };
+    const idAndTime = { id, stored: statUserPath(folder)?.mtimeMs ?? 0 };
     try {
       ensureInside(this.store.folder, folder);
       const { valid, anomalies } = openRun(folder);
-      return { ...base, valid, anomalies, hasReport: hasFile(join(folder, REPORT_FILE)) };
+      return { ...idAndTime, valid, anomalies, hasReport: hasFile(join(folder, REPORT_FILE)) };
     } catch (error) {
       return {
-        ...base,
+        ...idAndTime,
         valid: 'unknown',
         anomalies: [],
         hasReport: false,
@@ -71,14 +79,14 @@ export class StorePages {
     }
   }
 
-  /** Rebuilds a report from the run data in its file, so that scripts in an untrusted file are never served. */
+  /** Extracts the data from a run's stored HTML report and renders it again. The stored file may contain untrusted scripts. */
   private report(id: string): string | undefined {
     const file = join(this.store.folderOf(id), REPORT_FILE);
     const runs = runsIn(textIn(file) ?? '');
     return runs.length === 0 ? undefined : html(id, runs);
   }
 
-  private campaigns(): string[] {
+  private campaignNames(): string[] {
     const folder = join(this.store.folder, 'campaigns');
     return statUserPath(folder)?.isDirectory() ? readdirSync(folder) : [];
   }
@@ -93,20 +101,20 @@ export class StorePages {
   }
 
   private campaignState(name: string): CampaignState {
-    let watched = this.watched.get(name);
-    if (watched === undefined) {
+    let watcher = this.watchers.get(name);
+    if (watcher === undefined) {
       ensureInside(this.store.folder, join(this.store.folder, 'campaigns', name));
-      this.watched.set(name, (watched = new WatchedCampaign(this.store.folder, name)));
+      this.watchers.set(name, (watcher = new WatchedCampaign(this.store.folder, name)));
     }
-    return watched.look();
+    return watcher.look();
   }
 }
 
 /** Decodes a path segment. A malformed segment is returned unchanged. */
-function decoded(part: string): string {
+function decodeSegment(segment: string): string {
   try {
-    return decodeURIComponent(part);
+    return decodeURIComponent(segment);
   } catch {
-    return part;
+    return segment;
   }
 }

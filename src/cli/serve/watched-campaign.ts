@@ -6,11 +6,13 @@ import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts
 import { Tally } from '../../run/campaign/tally.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
 
-/** A snapshot of a campaign's state. */
+/** A snapshot of a campaign, which is a batch of tests that each run with many seeds. */
 export interface CampaignState {
+  /** The contents of `campaign.json`. */
   readonly record: CampaignRecord;
-  /** The campaign's tests, keyed by cell ID. */
+  /** The settings of each test, keyed by the ID of its cell (its entry in the campaign's test matrix). */
   readonly specs: ReadonlyMap<string, TestSpec>;
+  /** The aggregated results of the runs so far. */
   readonly tally: Tally;
   /** The elapsed real time in ms, excluding interruptions. */
   readonly took: number;
@@ -20,12 +22,12 @@ export interface CampaignState {
   readonly isOpen: boolean;
 }
 
-/** Follows a campaign that another process is running. Each call of `look` reads only the new lines. */
+/** Follows the files of a campaign that another process is running. */
 export class WatchedCampaign {
   private readonly folder: CampaignFolder;
-  private begun: number | undefined;
+  private recordWrittenAt: number | undefined;
   private readOffset = 0;
-  private took = 0;
+  private elapsedMs = 0;
   private specs: ReadonlyMap<string, TestSpec> = new Map();
   private tally = new Tally(this.specs);
 
@@ -33,34 +35,41 @@ export class WatchedCampaign {
     this.folder = new CampaignFolder(store, name);
   }
 
+  /** Returns the current state. It reads only the lines that were appended to `runs.jsonl` since the previous call. */
   look(): CampaignState {
-    const begun = this.folder.begun();
+    const recordWrittenAt = this.folder.begun();
     const record = this.folder.record();
     if (record === undefined) throw new UsageError(`${this.folder.path} holds no campaign`);
-    // Start over if the record was rewritten. That happens when a campaign begins, resumes, has reduced a run, or ends.
-    if (begun !== this.begun) {
-      this.begun = begun;
+    // Start over if the record was rewritten. That happens when a campaign begins, resumes, has shrunk a failing run, or ends.
+    if (recordWrittenAt !== this.recordWrittenAt) {
+      this.recordWrittenAt = recordWrittenAt;
       this.readOffset = 0;
-      this.took = 0;
+      this.elapsedMs = 0;
       this.specs = new Map(Object.entries(record.cells as Readonly<Record<string, TestSpec>>));
+      // `isGeneral` marks a server's general campaign, which counts each kind of anomaly as a separate failure.
       this.tally = new Tally(
         this.specs,
         record.isGeneral === true,
         record.known as KnownFinding[] | undefined,
       );
+      // A reduction is the result of shrinking a failing run.
       for (const [id, reduction] of Object.entries(record.reductions ?? {}))
         this.tally.findings.addReduction(id, reduction as Reduction);
     }
     this.readOffset = this.folder.follow(this.readOffset, (line) =>
-      this.count(line as RunSummary & { readonly at: number }),
+      this.addRun(line as RunSummary & { readonly at: number }),
     );
-    const { specs, tally, took } = this;
+    const { specs, tally, elapsedMs: took } = this;
     return { record, specs, tally, took, last: this.folder.touched(), isOpen: this.folder.isOpen() };
   }
 
-  private count({ at, seen: _, ...line }: RunSummary & { readonly at: number }): void {
-    if (!this.specs.has(line.cell)) return;
-    this.tally.add(line);
-    this.took = Math.max(this.took, at);
+  private addRun({
+    at: finishedAtMs,
+    seen: _coverage,
+    ...summary
+  }: RunSummary & { readonly at: number }): void {
+    if (!this.specs.has(summary.cell)) return;
+    this.tally.add(summary);
+    this.elapsedMs = Math.max(this.elapsedMs, finishedAtMs);
   }
 }

@@ -4,7 +4,10 @@ import type { Workload } from '../../../workloads/shared/workload.ts';
 import type { FunctionTests } from '../world/function-tests.ts';
 import type { System } from '../world/system.ts';
 
-/** The systems, workloads, nemeses and checkers that a spec can refer to by name. */
+/**
+ * The components that a spec (a test's settings) can refer to by name. A system is the software under test, a workload
+ * generates client operations, a nemesis injects faults, and a checker verifies the recorded history.
+ */
 export interface Registry {
   readonly systems: Readonly<Record<string, System>>;
   readonly workloads: Readonly<Record<string, Workload>>;
@@ -13,7 +16,10 @@ export interface Registry {
   readonly checkers?: Readonly<Record<string, () => Checker>>;
 }
 
-/** A registry that also has function test files, by path. A spec can name such a file instead of a system. */
+/**
+ * A registry that also has the user's files of function tests (tests written as JavaScript functions), keyed by path.
+ * A spec can name such a file instead of a system.
+ */
 export interface TestRegistry extends Registry {
   readonly functionTests: Readonly<Record<string, FunctionTests>>;
 }

@@ -1,10 +1,12 @@
 import type { NodeId } from '../faults/fault.ts';
 
 /**
- * A statement with a simulated digital signature, which the signer cannot deny and nobody can forge. It uses no cryptography:
- * nodes sign only in their own name, and the simulator enforces this for Byzantine nodes.
+ * A statement with a simulated digital signature. The signature is a plain hash, with no cryptography. It is still
+ * unforgeable in a simulation, because correct nodes sign only as themselves, and the simulator lets a Byzantine node
+ * re-sign only its own statements.
  */
 export interface Signed<T> {
+  /** The statement. */
   readonly signed: T;
   readonly by: NodeId;
   readonly signature: string;
@@ -20,12 +22,15 @@ export function isAuthentic(message: unknown): message is Signed<unknown> {
   return isSigned(message) && message.signature === signatureOf(message.by, message.signed);
 }
 
-/** Re-signs the parts of a forged message that `by` had signed. The signatures of other nodes are left unchanged. */
+/**
+ * Returns a copy of a message that the Byzantine node `by` has altered, with that node's signatures recomputed. Other
+ * nodes' signatures are unchanged, so altering their statements is detectable.
+ */
 export function signAgain(by: NodeId, message: unknown): unknown {
   if (typeof message !== 'object' || message === null || ArrayBuffer.isView(message)) return message;
   if (Array.isArray(message)) return message.map((part) => signAgain(by, part));
-  const parts = Object.entries(message).map(([name, part]) => [name, signAgain(by, part)] as const);
-  const copy: unknown = Object.fromEntries(parts);
+  const entries = Object.entries(message).map(([name, part]) => [name, signAgain(by, part)] as const);
+  const copy: unknown = Object.fromEntries(entries);
   return isSigned(copy) && copy.by === by ? sign(by, copy.signed) : copy;
 }
 
@@ -33,14 +38,14 @@ function isSigned(message: unknown): message is Signed<unknown> {
   return typeof message === 'object' && message !== null && 'signed' in message && 'signature' in message;
 }
 
-/** A 64-bit hash of the signer and the statement, from two runs of FNV-1a. */
+/** A 64-bit hash of the signer and the statement, made of two 32-bit FNV-1a hashes with different seeds. */
 function signatureOf(by: unknown, statement: unknown): string {
   const text = `${by}\n${JSON.stringify(statement)}`;
-  return hash(text, 0x811c9dc5) + hash(text, 0x1b873593);
+  return fnv1a(text, 0x811c9dc5) + fnv1a(text, 0x1b873593);
 }
 
-function hash(text: string, seed: number): string {
-  let h = seed;
-  for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193);
-  return (h >>> 0).toString(16).padStart(8, '0');
+function fnv1a(text: string, seed: number): string {
+  let hash = seed;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+  return (hash >>> 0).toString(16).padStart(8, '0');
 }

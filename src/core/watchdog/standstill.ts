@@ -6,20 +6,21 @@ import { isAnyAtWork, usedByThread } from './cpu-time.ts';
  */
 export type Standstill = 'computes' | 'waits';
 
-/** CPU time (ms) that a thread may use without progress. Loading a large program takes part of it. */
+/** CPU time (ms) that a thread may use without progress. It is generous, because loading a large program reports no progress. */
 const MAX_CPU_TIME = 60_000;
-/** CPU time (ms) that a checker may use, far more than any checker needs within its budget. */
+/** The CPU time limit (ms) while the thread runs a checker, which analyses a test's history and can take minutes. */
 export const CHECKS_FOR = 1_200_000;
 
-/** CPU time without progress after which a notice names the busy program, ms. */
+/** CPU time (ms) without progress after which `onBusy` is called, so that the user can be warned. */
 export const BUSY_AFTER = 10_000;
 
-/** The polling interval (ms), and the number of consecutive idle polls that count as a hang. */
+/** The polling interval, in ms. */
 const POLL_INTERVAL = 1_000;
+/** The number of consecutive idle polls that counts as a hang. */
 const MAX_IDLE_POLLS = 600;
 
 export interface WatchedThread {
-  /** The thread's TID (`threadNumber`). */
+  /** The kernel's ID of the thread (TID). */
   number(): number;
   /** A number that changes whenever the thread makes progress; null while it has nothing to do. */
   progress(): number | null;
@@ -33,28 +34,29 @@ export interface WatchedThread {
 
 /** Polls a thread of this process, and calls `onStandstill` if it hangs. Returns a function that stops the polling. */
 export function watchThread(
-  { number, progress, isChecking, onBusy, patience = MAX_CPU_TIME }: WatchedThread,
+  { number: threadId, progress, isChecking, onBusy, patience: cpuTimeLimit = MAX_CPU_TIME }: WatchedThread,
   onStandstill: (kind: Standstill) => void,
 ): () => void {
   let lastProgress: number | null = null;
   let cpuTimeAtProgress = 0;
   let idlePolls = 0;
-  let wasBusy = false;
+  let hasReportedBusy = false;
   const poll = (): Standstill | null => {
-    const now = progress();
-    const cpuTime = usedByThread(number());
-    if (now === null || now !== lastProgress) {
-      lastProgress = now;
+    const currentProgress = progress();
+    const cpuTime = usedByThread(threadId());
+    if (currentProgress === null || currentProgress !== lastProgress) {
+      lastProgress = currentProgress;
       cpuTimeAtProgress = cpuTime;
       idlePolls = 0;
       return null;
     }
-    if (cpuTime - cpuTimeAtProgress >= (isChecking?.() ? CHECKS_FOR : patience)) return 'computes';
-    if (!wasBusy && cpuTime - cpuTimeAtProgress >= BUSY_AFTER && !isChecking?.()) {
-      wasBusy = true;
+    if (cpuTime - cpuTimeAtProgress >= (isChecking?.() ? CHECKS_FOR : cpuTimeLimit)) return 'computes';
+    if (!hasReportedBusy && cpuTime - cpuTimeAtProgress >= BUSY_AFTER && !isChecking?.()) {
+      hasReportedBusy = true;
       onBusy?.();
     }
-    idlePolls = isAnyAtWork(number()) ? 0 : idlePolls + 1;
+    // A poll is idle if neither the thread nor any child process is running or waiting for disk I/O.
+    idlePolls = isAnyAtWork(threadId()) ? 0 : idlePolls + 1;
     return idlePolls >= MAX_IDLE_POLLS ? 'waits' : null;
   };
   const timer = setInterval(
@@ -64,7 +66,7 @@ export function watchThread(
       clearInterval(timer);
       onStandstill(kind);
     },
-    Math.min(POLL_INTERVAL, patience),
+    Math.min(POLL_INTERVAL, cpuTimeLimit),
   );
   return () => clearInterval(timer);
 }

@@ -1,3 +1,6 @@
+// Seeded random numbers for deterministic runs. A run can branch: it replays its seed up to a chosen time, and is then
+// reseeded, so that it explores a different continuation of the same prefix.
+
 import seedrandom from 'seedrandom';
 import type { Dice } from '../faults/random.ts';
 import type { Nanos } from './nanos.ts';
@@ -17,28 +20,31 @@ export class BranchPoints {
   /** The branch points, in chronological order. */
   moments!: readonly Branch[];
   /**
-   * The time at which this run branches from a parent run, if it does. The run must not inject the faults that the
-   * parent was about to inject.
+   * The time at which this run diverges from its parent run, or undefined if it has no parent. From then on, the run
+   * must not repeat the faults that the parent had scheduled.
    */
   future: Nanos | undefined;
+  /** The number of branch points that the run has passed. */
   protected reached = 0;
-  /** Seeds of the branches that were reached. */
-  private seeds = '';
+  /** The seeds of the branch points passed so far, as in `#7#12`. */
+  private seedSuffix = '';
   protected readonly listeners: (() => void)[] = [];
 
-  constructor(future: Branch | undefined, others: readonly Branch[]) {
-    this.exchange(future, others);
+  constructor(parentBranch: Branch | undefined, searchBranches: readonly Branch[]) {
+    this.exchange(parentBranch, searchBranches);
   }
 
-  /** Replaces the branch points. The points that the run has already reached must stay the same. */
-  exchange(future: Branch | undefined, others: readonly Branch[]): void {
-    this.future = future?.at;
-    this.moments = [...others, ...(future === undefined ? [] : [future])].sort((a, b) => a.at - b.at);
+  /** Replaces the branch points. The points that the run has already passed must stay the same. */
+  exchange(parentBranch: Branch | undefined, searchBranches: readonly Branch[]): void {
+    this.future = parentBranch?.at;
+    this.moments = [...searchBranches, ...(parentBranch === undefined ? [] : [parentBranch])].sort(
+      (a, b) => a.at - b.at,
+    );
   }
 
   /** Returns the string that seeds a stream now: its path, followed by the seeds of the branches reached so far. */
   pathOf(path: string): string {
-    return path + this.seeds;
+    return path + this.seedSuffix;
   }
 
   /** Calls `listener` at each remaining branch point. */
@@ -48,19 +54,20 @@ export class BranchPoints {
 
   /** Advances to the next branch point, and reseeds all streams. */
   reach(): void {
-    this.seeds += `#${this.moments[this.reached++]!.seed}`;
+    this.seedSuffix += `#${this.moments[this.reached++]!.seed}`;
     for (const listener of this.listeners) listener();
   }
 }
 
 /**
- * A named stream of random numbers. Streams of one seed with different names are independent, so that a new consumer
- * never shifts the numbers of another. sfc32 (Chris Doty-Humphrey's PractRand), seeded by `seedrandom`.
+ * A named stream of random numbers. Streams with the same seed and different names are independent, so drawing from
+ * one stream never changes the numbers of another. The generator is sfc32, from Chris Doty-Humphrey's PractRand,
+ * seeded by `seedrandom`.
  */
 export class RandomStream implements Dice {
   /** The points at which the run branches to other random numbers, or null. */
   readonly branch: BranchPoints | null;
-  /** The seed of the run, and the names of the streams down to this one. */
+  /** The run's seed, followed by the name given to each `fork`, as in `7/network/n1`. */
   readonly path: string;
   private a!: number;
   private b!: number;
@@ -81,6 +88,7 @@ export class RandomStream implements Dice {
     this.b = seeder.int32();
     this.c = seeder.int32();
     this.counter = 1;
+    // Discard the first outputs to mix the state.
     for (let i = 0; i < 12; i++) this.uint32();
   }
 
@@ -128,24 +136,28 @@ export class RandomStream implements Dice {
 
   /** A shuffled copy (Fisher and Yates). */
   shuffle<T>(items: readonly T[]): T[] {
-    const out = items.slice();
-    for (let i = out.length - 1; i > 0; i--) {
+    const shuffled = items.slice();
+    for (let i = shuffled.length - 1; i > 0; i--) {
       const j = this.between(0, i);
-      const swapped = out[i]!;
-      out[i] = out[j]!;
-      out[j] = swapped;
+      const swapped = shuffled[i]!;
+      shuffled[i] = shuffled[j]!;
+      shuffled[j] = swapped;
     }
-    return out;
+    return shuffled;
   }
 }
 
 /**
- * Creates the root random stream of a run. The number 7 and the string "7" are the same seed. `future` is the
- * point at which the run branches from another run; `others` are branch points added by a guided search.
+ * Creates the root random stream of a run. The number 7 and the string "7" are the same seed. `parentBranch` is the
+ * point at which the run diverges from its parent run. `searchBranches` are added by the coverage-guided search.
  */
-export function randomOf(seed: Seed, future?: Branch, others: readonly Branch[] = []): RandomStream {
-  const hasBranches = future !== undefined || others.length > 0;
-  return new RandomStream(String(seed), hasBranches ? new BranchPoints(future, others) : null);
+export function randomOf(
+  seed: Seed,
+  parentBranch?: Branch,
+  searchBranches: readonly Branch[] = [],
+): RandomStream {
+  const hasBranches = parentBranch !== undefined || searchBranches.length > 0;
+  return new RandomStream(String(seed), hasBranches ? new BranchPoints(parentBranch, searchBranches) : null);
 }
 
 /** Returns `count` consecutive seeds, starting with `first`: 7, 8, 9 ... or week, week-2, week-3 ... */

@@ -1,24 +1,28 @@
-import { activity } from '../../core/controller/activity.ts';
+import { activity as countOperationsAndFaults } from '../../core/controller/activity.ts';
 import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { openRun } from '../../store/recorded-run.ts';
 import type { Store } from '../../store/store.ts';
 
-const CUT_SHORT = 'the run was cut short, so nothing was checked';
+const INTERRUPTED_REASON = 'the run was cut short, so nothing was checked';
 
 /**
- * Builds the record of a stored run, given by id or path, without loading its system. `momus` is the command that the
- * user runs Momus with. Throws a `UsageError` if the run does not exist or cannot be read.
+ * Builds a `RunRecord`, the summary that reports display, from the files of a stored test run. It does not load the
+ * system under test. `idOrPath` identifies the run, and `momusCommand` is how the user invokes Momus, such as `npx
+ * momus`. Throws a `UsageError` if the run does not exist or cannot be read.
  */
-export async function storedRecord(store: Store, run: string, momus: string): Promise<RunRecord> {
-  const location = store.place(run);
-  const recorded = openRun(location.folder);
-  const { record: manifest, beyond, endedBy, output, verdicts, why } = recorded;
-  const reason = recorded.reason ?? (recorded.valid === undefined ? CUT_SHORT : undefined);
-  const history = await recorded.history();
-  const { fingerprint, servers, programs, counts = activity(history) } = manifest ?? {};
+export async function storedRecord(store: Store, idOrPath: string, momusCommand: string): Promise<RunRecord> {
+  const location = store.place(idOrPath);
+  const storedRun = openRun(location.folder);
+  // `beyond` lists the system's assumptions that faults were allowed to break. `endedBy` is the violation that ended
+  // the run early, if any. `why` is the result of `momus why`: the point at which the failure became inevitable.
+  const { record: manifest, beyond, endedBy, output, verdicts, why } = storedRun;
+  // The reason why the run has no verdict, if it has none.
+  const reason = storedRun.reason ?? (storedRun.valid === undefined ? INTERRUPTED_REASON : undefined);
+  const history = await storedRun.history();
+  const { fingerprint, servers, programs, counts = countOperationsAndFaults(history) } = manifest ?? {};
   const fields = {
-    spec: recorded.spec(),
+    spec: storedRun.spec(),
     beyond,
     endedBy,
     output,
@@ -29,5 +33,5 @@ export async function storedRecord(store: Store, run: string, momus: string): Pr
     reason,
     why,
   };
-  return recordOf(fields, summarizeVerdicts(verdicts, history), { momus, ...location });
+  return recordOf(fields, summarizeVerdicts(verdicts, history), { momus: momusCommand, ...location });
 }

@@ -15,24 +15,29 @@ import { TracedServers } from './traced-servers.ts';
 
 export interface VirtualOptions extends Omit<ServersOptions, 'machine'> {
   readonly scheduling?: Scheduling;
-  /** Receives the parts of the run that snapshots need. */
+  /** Called once with the run's simulation, kernels and directory, which are needed to take a snapshot of the run. */
   readonly onTraced?: ((run: TracedRun) => void) | undefined;
 }
 
-/** The world of unmodified Linux servers in virtual time. The seed determines everything. */
+/**
+ * Creates a world (the environment in which a test runs) that executes unmodified Linux servers under ptrace, in
+ * virtual time. Each node gets an emulated kernel, and the seed determines the whole run.
+ */
 export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOptions): World {
+  // Fail early if a server is installed in a directory that the nodes cannot see.
   rejectHiddenServers(options.deployment.requires);
   const folder = newRunFolder();
   const findCommand = commandsWith(options.deployment.requires);
   const unpinCpu = pinToCore();
   let stopReapingOrphans = () => {};
-  let state: RunState | undefined;
+  let runState: RunState | undefined;
   let sim: Simulation | undefined;
   const kernels: VirtualKernel[] = [];
   const world = serversWorld({
     ...options,
+    // Called for each node before `serversWorld` returns. All nodes share one simulation and one run state.
     machine(nodeOptions) {
-      state = runStateOf(nodeOptions.sim);
+      runState = runStateOf(nodeOptions.sim);
       sim = nodeOptions.sim;
       const kernelOptions = { folder: join(folder, nodeOptions.site.id), ...scheduling };
       const servers = new TracedServers(nodeOptions, kernelOptions, findCommand);
@@ -47,14 +52,14 @@ export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOption
     kind: 'virtual',
     async start() {
       stopReapingOrphans = adoptOrphans();
-      state!.isBooting = true;
+      runState!.isBooting = true;
       await world.start();
-      state!.isBooting = false;
+      runState!.isBooting = false;
     },
     async stop() {
       try {
         const { counts, files } = await world.stop();
-        return { counts: { ...counts, ...state?.counts }, files };
+        return { counts: { ...counts, ...runState?.counts }, files };
       } finally {
         stopReapingOrphans();
         run.unpinCpu();

@@ -1,3 +1,7 @@
+// The fast path of `momus check`. A history (a log of operations) is normally checked in a worker thread, which can
+// run out of memory without crashing the command. A small history is checked in the main thread, to save the worker's
+// startup time.
+
 import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import type { Budget } from '../../../../checkers/checker.ts';
@@ -11,23 +15,28 @@ const TINY_BYTES = 1_500;
 /** A history of at most this many bytes usually takes less time to check than a thread takes to start. */
 const SMALL_BYTES = 500_000;
 
-/** The reduced budget for a small history, and the minimum heap size in bytes at which that budget is safe. */
+/** The reduced limits on a checker's search steps and memory in the main thread. */
 const QUICK_BUDGET: Budget = { steps: 300_000, bytes: 2 ** 26 };
-const SAFE_HEAP = 2 ** 30;
+/** The minimum heap limit, in bytes, at which `QUICK_BUDGET` cannot exhaust the heap. */
+const MIN_HEAP_BYTES = 2 ** 30;
 
 /**
- * A search that ends within this many steps has not hit the limit of any of its rounds, so a larger budget gives the
- * same result.
+ * The most steps that a search may take for its result to be independent of the budget. A search splits its budget
+ * into rounds, and a search this short has not reached the limit of any round.
  */
-const EXACT_STEPS = 100_000;
+const MAX_BUDGET_INDEPENDENT_STEPS = 100_000;
 
 const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
 
-/** Checks a small history in this thread. Returns undefined if it needs a worker thread, where running out of memory is safe. */
+/**
+ * Checks a small history in this thread, and returns the messages that a worker would send. Returns undefined if the
+ * caller must use a worker.
+ */
 export async function quickCheck(task: CheckTask): Promise<CheckMessage[] | undefined> {
-  const size = plainSize(task.path);
+  const size = smallFileSize(task.path);
   if (size <= TINY_BYTES) return checkInThisThread(task);
-  if (size > SMALL_BYTES || task.from > 0 || getHeapStatistics().heap_size_limit < SAFE_HEAP)
+  // `task.from > 0` means that the task resumes a check whose worker died.
+  if (size > SMALL_BYTES || task.from > 0 || getHeapStatistics().heap_size_limit < MIN_HEAP_BYTES)
     return undefined;
   if (task.budget.steps < QUICK_BUDGET.steps) return undefined;
   const messages = await withoutOptimizer(() => checkInThisThread({ ...task, budget: QUICK_BUDGET }));
@@ -46,10 +55,11 @@ async function checkInThisThread(task: CheckTask): Promise<CheckMessage[]> {
  * `linearizable`, because those checkers also spend steps on the explanation.
  */
 function holdsForLargerBudgets(message: CheckMessage): boolean {
+  // `news` is the message type. A usage error and a parsed file ('read') do not depend on the budget.
   if (message.news === 'failed') return message.usage;
   if (message.news !== 'judged') return message.news === 'read';
   const { valid, checker, counts } = message.verdict;
-  if ((counts.steps ?? 0) > EXACT_STEPS) return false;
+  if ((counts.steps ?? 0) > MAX_BUDGET_INDEPENDENT_STEPS) return false;
   return valid === true || (valid === false && checker === 'linearizable');
 }
 
@@ -57,7 +67,7 @@ function holdsForLargerBudgets(message: CheckMessage): boolean {
  * Returns the size of a small, uncompressed regular file, and otherwise infinity. A small gzip file may hold any number
  * of events.
  */
-function plainSize(file: string): number {
+function smallFileSize(file: string): number {
   const stats = statUserPath(file);
   if (!stats?.isFile() || stats.size > SMALL_BYTES) return Number.POSITIVE_INFINITY;
   return readFileSync(file).subarray(0, 2).equals(GZIP_MAGIC) ? Number.POSITIVE_INFINITY : stats.size;

@@ -12,32 +12,44 @@ interface Layout {
   readonly reserved: BlockSet;
 }
 
-/** One period in which the disk is full. */
+/** The state of one period in which the disk is full. The probabilities are chosen at random for each period. */
 interface FullPeriod {
   /** The probability that a call fails for lack of room for metadata. */
-  readonly refusal: number;
+  readonly metadataFailureProbability: number;
   /** The probability that a freed block is still free when a program needs it. Otherwise the program that filled the disk has taken it. */
-  readonly reuse: number;
-  freed: number;
+  readonly reuseProbability: number;
+  /** The number of blocks that were freed in this period and not yet reused. */
+  freedBlocks: number;
 }
 
-const REFUSAL_PROBABILITIES = [0, 0.5, 1];
+/** The candidates for the probabilities of a `FullPeriod`. A repeated value is chosen more often. */
+const METADATA_FAILURE_PROBABILITIES = [0, 0.5, 1];
 const REUSE_PROBABILITIES = [0, 0, 0.5, 1];
 
 /** The number of blocks that hold this many bytes. */
-const blocksIn = (size: number): number => Math.ceil(size / BLOCK);
+const blocksIn = (bytes: number): number => Math.ceil(bytes / BLOCK);
 
-/** Decides which calls a full disk fails. It knows which blocks have space, and uses random numbers only while the disk is full. */
+/**
+ * Simulates a full disk: decides which file system calls fail with ENOSPC. It tracks which blocks of each file are
+ * allocated, since overwriting an allocated block usually needs no new space. It uses random numbers only while the
+ * disk is full.
+ *
+ * Sizes, lengths and the offset `at` are in bytes. `from` and `to` are block numbers, with `to` exclusive.
+ */
 export class DiskSpace<File> {
+  /**
+   * The file system's behaviour when it is full. Null selects a simple model, in which every write to a full disk
+   * fails.
+   */
   private readonly rules: SpaceRules | null;
-  private readonly dice: Dice;
+  private readonly random: Dice;
   private readonly layouts = new Map<File, Layout>();
   private isFull = false;
   private currentPeriod: FullPeriod | null = null;
 
-  constructor(rules: SpaceRules | null, dice: Dice) {
+  constructor(rules: SpaceRules | null, random: Dice) {
     this.rules = rules;
-    this.dice = dice;
+    this.random = random;
   }
 
   setFull(isFull: boolean): void {
@@ -45,45 +57,51 @@ export class DiskSpace<File> {
     if (!isFull) this.currentPeriod = null;
   }
 
-  /** Returns how many leading bytes of a write fit on the disk. `size` is the file's size. */
-  admit(file: File, size: number, at: number, length: number): number {
+  /** Returns how many leading bytes of a write at offset `at` fit on the disk. */
+  admit(file: File, fileSize: number, at: number, length: number): number {
     if (!this.isFull) return length;
     if (this.rules === null || length === 0) return 0;
     const layout = this.layouts.get(file);
     for (let block = Math.floor(at / BLOCK); block < blocksIn(at + length); block++) {
       if (layout?.reserved.has(block)) continue;
-      const isNew = block >= blocksIn(size) || layout?.holes.has(block);
+      const isNew = block >= blocksIn(fileSize) || layout?.holes.has(block);
       // A copy-on-write overwrite needs a free block, but also frees the block that it replaces.
-      const fits = isNew ? this.takeFreed(1) : !this.rules.copiesOnWrite || this.takeFreed(1, 0);
+      const fits = isNew ? this.takeFreedBlocks(1) : !this.rules.copiesOnWrite || this.takeFreedBlocks(1, 0);
       if (!fits) return Math.max(0, block * BLOCK - at);
     }
     return length;
   }
 
-  /** Whether a write of `length` bytes fails with ENOSPC. `fitting` is the result of `admit`. */
-  fails(length: number, fitting: number): boolean {
-    return this.isFull && fitting === 0 && (length > 0 || this.rules === null);
+  /** Whether a write of `length` bytes fails with ENOSPC. `admittedBytes` is the result of `admit`. */
+  fails(length: number, admittedBytes: number): boolean {
+    return this.isFull && admittedBytes === 0 && (length > 0 || this.rules === null);
   }
 
   /** Whether a call that needs room for metadata fails with ENOSPC. */
   refuses(call: SpaceCall): boolean {
     if (!this.isFull || this.rules === null) return false;
-    if (this.rules.mayFail.includes(call)) return this.dice.float() < this.fullPeriod.refusal;
+    if (this.rules.mayFail.includes(call))
+      return this.random.float() < this.fullPeriod.metadataFailureProbability;
     // A directory that does not fit into its inode needs a block.
-    return call === 'mkdir' && !this.takeFreed(1);
+    return call === 'mkdir' && !this.takeFreedBlocks(1);
   }
 
   /** Reserves the blocks of a range, as `fallocate` does. Returns false if that fails with ENOSPC. */
-  allocate(file: File, size: number, at: number, length: number): boolean {
+  allocate(file: File, fileSize: number, at: number, length: number): boolean {
     if (this.rules === null) return !this.isFull;
     const [from, to] = [Math.floor(at / BLOCK), blocksIn(at + length)];
     const { holes, reserved } = this.layoutOf(file);
-    const beyond = Math.min(to, Math.max(from, blocksIn(size)));
-    const needed = holes.count(from, to) + to - beyond - reserved.count(beyond, to);
-    if (this.isFull && (this.refuses('allocate') || (needed > 0 && !this.takeFreed(needed)))) return false;
+    const firstBlockPastEnd = Math.min(to, Math.max(from, blocksIn(fileSize)));
+    const neededBlocks =
+      holes.count(from, to) + to - firstBlockPastEnd - reserved.count(firstBlockPastEnd, to);
+    if (
+      this.isFull &&
+      (this.refuses('allocate') || (neededBlocks > 0 && !this.takeFreedBlocks(neededBlocks)))
+    )
+      return false;
     for (const [begin, end] of holes.within(from, to)) reserved.add(begin, end);
     holes.delete(from, to);
-    reserved.add(beyond, to);
+    reserved.add(firstBlockPastEnd, to);
     return true;
   }
 
@@ -93,28 +111,36 @@ export class DiskSpace<File> {
     { at, length, sizeBefore, sizeAfter }: Omit<DataChange, 'file' | 'before' | 'undo'>,
   ): void {
     if (this.rules === null) return;
-    const [end, first] = [blocksIn(sizeBefore), length === 0 ? blocksIn(at) : Math.floor(at / BLOCK)];
-    if (sizeAfter < sizeBefore) this.release(file, blocksIn(sizeAfter), Infinity, sizeBefore);
-    const layout = first > end ? this.layoutOf(file) : this.layouts.get(file);
+    const [oldEndBlock, firstWrittenBlock] = [
+      blocksIn(sizeBefore),
+      length === 0 ? blocksIn(at) : Math.floor(at / BLOCK),
+    ];
+    if (sizeAfter < sizeBefore) this.deallocate(file, blocksIn(sizeAfter), Infinity, sizeBefore);
+    const layout = firstWrittenBlock > oldEndBlock ? this.layoutOf(file) : this.layouts.get(file);
     if (layout === undefined) return;
     const { holes, reserved } = layout;
-    holes.add(end, first);
-    for (const [from, to] of first > end ? reserved.within(end, first) : []) holes.delete(from, to);
-    if (length > 0) for (const blocks of [holes, reserved]) blocks.delete(first, blocksIn(at + length));
+    // A gap between the old end of the file and the write becomes a hole, except for its reserved blocks.
+    holes.add(oldEndBlock, firstWrittenBlock);
+    for (const [from, to] of firstWrittenBlock > oldEndBlock
+      ? reserved.within(oldEndBlock, firstWrittenBlock)
+      : [])
+      holes.delete(from, to);
+    if (length > 0)
+      for (const blocks of [holes, reserved]) blocks.delete(firstWrittenBlock, blocksIn(at + length));
     if (holes.isEmpty && reserved.isEmpty) this.layouts.delete(file);
   }
 
   /** Records that the whole blocks of a range have become a hole. */
-  punched(file: File, size: number, at: number, length: number): void {
+  punched(file: File, fileSize: number, at: number, length: number): void {
     if (this.rules === null) return;
     const [from, to] = [blocksIn(at), Math.floor((at + length) / BLOCK)];
-    this.release(file, from, to, size);
-    this.layoutOf(file).holes.add(from, Math.min(to, blocksIn(size)));
+    this.deallocate(file, from, to, fileSize);
+    this.layoutOf(file).holes.add(from, Math.min(to, blocksIn(fileSize)));
   }
 
-  /** Records that a file of `size` bytes was unlinked. Programs that have it open can still write to its blocks. */
-  removed(file: File, size: number): void {
-    this.free(file, 0, blocksIn(size));
+  /** Records that a file was unlinked. Programs that have it open can still write to its blocks. */
+  removed(file: File, fileSize: number): void {
+    this.countFreedBlocks(file, 0, blocksIn(fileSize));
     this.forget(file);
   }
 
@@ -123,39 +149,41 @@ export class DiskSpace<File> {
     return this.layouts.has(file);
   }
 
-  /** From now on, all blocks below the file's size count as written. */
+  /** Discards a file's layout, so that all blocks below the file's size count as written. */
   forget(file: File): void {
     this.layouts.delete(file);
   }
 
   private get fullPeriod(): FullPeriod {
-    const { dice } = this;
+    const { random } = this;
     this.currentPeriod ??= {
-      refusal: REFUSAL_PROBABILITIES[dice.int(REFUSAL_PROBABILITIES.length)]!,
-      reuse: REUSE_PROBABILITIES[dice.int(REUSE_PROBABILITIES.length)]!,
-      freed: 0,
+      metadataFailureProbability:
+        METADATA_FAILURE_PROBABILITIES[random.int(METADATA_FAILURE_PROBABILITIES.length)]!,
+      reuseProbability: REUSE_PROBABILITIES[random.int(REUSE_PROBABILITIES.length)]!,
+      freedBlocks: 0,
     };
     return this.currentPeriod;
   }
 
-  /** Whether `needed` freed blocks are available. If so, consumes `kept` blocks. */
-  private takeFreed(needed: number, kept = needed): boolean {
+  /** Whether enough freed blocks are available. If so, subtracts `consumed` from the count of freed blocks. */
+  private takeFreedBlocks(neededBlocks: number, consumed = neededBlocks): boolean {
     const { fullPeriod } = this;
-    if (fullPeriod.freed < needed || this.dice.float() >= fullPeriod.reuse) return false;
-    fullPeriod.freed -= kept;
+    if (fullPeriod.freedBlocks < neededBlocks || this.random.float() >= fullPeriod.reuseProbability)
+      return false;
+    fullPeriod.freedBlocks -= consumed;
     return true;
   }
 
-  private release(file: File, from: number, to: number, size: number): void {
-    this.free(file, from, Math.min(to, blocksIn(size)));
+  private deallocate(file: File, from: number, to: number, fileSize: number): void {
+    this.countFreedBlocks(file, from, Math.min(to, blocksIn(fileSize)));
     const layout = this.layouts.get(file);
     layout?.holes.delete(from, to);
     layout?.reserved.delete(from, to);
   }
 
-  private free(file: File, from: number, to: number): void {
+  private countFreedBlocks(file: File, from: number, to: number): void {
     if (!this.isFull || this.rules === null || from >= to) return;
-    this.fullPeriod.freed += to - from - (this.layouts.get(file)?.holes.count(from, to) ?? 0);
+    this.fullPeriod.freedBlocks += to - from - (this.layouts.get(file)?.holes.count(from, to) ?? 0);
   }
 
   private layoutOf(file: File): Layout {

@@ -1,8 +1,11 @@
+// Reads a campaign file: YAML that describes a expandMatrix of systems × workloads × nemeses (fault injectors) × consistency
+// models. The matrix expands into cells. A cell is one test's settings (its spec) plus the seeds with which to run it.
+
 import { basename } from 'node:path';
 import { UsageError } from '../../errors/usage-error.ts';
 import { type FunctionTests, testsToRun } from '../../world/function-tests.ts';
 import type { Nanos } from '../../world/nanos.ts';
-import { own } from '../../world/own.ts';
+import { own as ownProperty } from '../../world/own.ts';
 import type { System } from '../../world/system.ts';
 import { mergeAccept } from '../accept.ts';
 import { readText } from '../file/read-text.ts';
@@ -21,19 +24,22 @@ import { seedCount } from './seed-plan.ts';
 /** Maximum number of tests in a campaign. */
 const MAX_TESTS = 10_000;
 
-/** One combination of the matrix. `place` maps the path of a setting to its path in the campaign file. */
+/**
+ * One combination of the matrix. `toFilePath` maps a setting's path in the spec to its path in the YAML file, for
+ * error messages.
+ */
 interface Combination {
   readonly input: SpecInput & { readonly system: string };
-  readonly place: (path: DataPath) => DataPath;
+  readonly toFilePath: (path: DataPath) => DataPath;
 }
 
 /**
- * Reads a campaign file. `registryWith` returns the registry, extended by the user files that the given tests name. Throws a
- * `UsageError` with one `file:line:column: message` line per mistake.
+ * Reads a campaign file. `loadRegistry` returns the registry, extended by the user files that the given tests name. Throws a
+ * `UsageError` with one `file:line:column: message` line per error.
  */
 export async function readCampaignFile(
   file: string,
-  registryWith: (tests: readonly NamedTest[]) => Promise<TestRegistry>,
+  loadRegistry: (tests: readonly NamedTest[]) => Promise<TestRegistry>,
 ): Promise<Campaign> {
   const yaml = readYaml(campaignSchema, readText(file, 'campaign file'), file);
   const { systems, include, nemeses = [] } = yaml.data;
@@ -42,7 +48,7 @@ export async function readCampaignFile(
     { system, ...nemesisNames },
     ...workloadsOf(yaml.data).map(({ workload }) => ({ system, workload })),
   ]);
-  return expand(yaml, file, await registryWith([...tests, ...include]));
+  return expand(yaml, file, await loadRegistry([...tests, ...include]));
 }
 
 /** The names that one test of a campaign refers to. */
@@ -57,24 +63,25 @@ export function readCampaign(
   return expand(readYaml(campaignSchema, text, file), file, { functionTests: {}, ...registry });
 }
 
+/** Builds the campaign from the parsed file. `locate` turns a path in the YAML data into `file:line:column`. */
 function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registry: TestRegistry): Campaign {
-  const used = new Set<CellPattern>();
+  const usedPatterns = new Set<CellPattern>();
   const isKept = (test: Parameters<typeof fits>[0]) => {
     const patterns = data.exclude.filter((pattern) =>
       fits(test, pattern, registry.systems[test.system]?.assumes),
     );
-    for (const pattern of patterns) used.add(pattern);
+    for (const pattern of patterns) usedPatterns.add(pattern);
     return patterns.length === 0;
   };
   // Filter twice: before resolving, so that invalid combinations can be excluded, and after, when the defaults are known.
-  const combinations = [...matrix(data, registry, locate), ...included(data, locate)];
+  const combinations = [...expandMatrix(data, registry, locate), ...includedTests(data, locate)];
   const specs = resolveAll(
     combinations.filter(({ input }) => isKept(input)),
     registry,
     locate,
   );
   const cells = deduplicate(specs.filter(({ spec }) => isKept(spec)));
-  rejectUselessPatterns(data.exclude, used, registry, locate);
+  rejectUselessPatterns(data.exclude, usedPatterns, registry, locate);
   if (cells.length === 0) throw new UsageError(`${file}: no test is left; add systems, or remove exclusions`);
   if (data.explore && !cells.some(({ spec }) => canBeExplored(spec)))
     throw new UsageError(
@@ -97,8 +104,9 @@ function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registr
 }
 
 /**
- * Whether a guided search explores a test. By default it explores only swarm tests with endless seeds, so that
- * listed seeds and named nemeses run unchanged.
+ * Whether a test runs under the coverage-guided search, which varies its faults and random choices. Unless the file
+ * sets `explore`, that applies only to tests with unlimited seeds and the `swarm` nemesis (a random mix of faults).
+ * Tests with explicit seeds or nemeses then run exactly as written.
  */
 function isExplored(spec: TestSpec, { explore, seeds }: CampaignInput): boolean {
   return (
@@ -117,78 +125,92 @@ function earlier(a: Nanos | undefined, b: Nanos | undefined): Nanos | undefined 
   return a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
 }
 
-/** Expands systems × workloads × nemesis sets × models, skipping the workloads that a system does not serve. */
-function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Combination[] {
+/** Expands systems × workloads × nemesis sets × models, skipping the workloads that a system does not support. */
+function expandMatrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Combination[] {
   const result: Combination[] = [];
-  const mistakes = new SpecErrors(locate);
-  for (const [i, entry] of data.systems.entries()) {
-    const file = own(registry.functionTests, entry.system);
+  const errors = new SpecErrors(locate);
+  for (const [systemIndex, entry] of data.systems.entries()) {
+    const file = ownProperty(registry.functionTests, entry.system);
     if (file !== undefined) {
-      result.push(...functionTestsIn(file, data, i));
-      rejectTooMany(result.length, locate(['systems', i]));
+      result.push(...functionTestsIn(file, data, systemIndex));
+      checkTestCount(result.length, locate(['systems', systemIndex]));
       continue;
     }
-    const system = mistakes.named('system', entry.system, registry.systems, ['systems', i]);
+    // Looks up the system by name, and records an error if it is unknown.
+    const system = errors.named('system', entry.system, registry.systems, ['systems', systemIndex]);
     if (system === undefined) continue;
     if (entry.eachBug && entry.bugs !== undefined)
-      mistakes.add(['systems', i, 'eachBug'], 'bugs and eachBug are mutually exclusive; use two entries');
+      errors.add(
+        ['systems', systemIndex, 'eachBug'],
+        'bugs and eachBug are mutually exclusive; use two entries',
+      );
+    // `bugs` enables deliberate bugs of a built-in system. `eachBug` makes a separate test for each such bug.
     for (const bugs of entry.eachBug ? Object.keys(system.bugs).map((bug) => [bug]) : [entry.bugs])
-      for (const combination of combinations(data, system, i, bugs)) {
+      for (const combination of systemCombinations(data, system, systemIndex, bugs)) {
         result.push(combination);
-        rejectTooMany(result.length, locate(['systems', i]));
+        checkTestCount(result.length, locate(['systems', systemIndex]));
       }
   }
-  for (const [j, { workload }] of workloadsOf(data).entries())
-    rejectUnserved(workload, ['workloads', j], data, registry, mistakes);
-  return mistakes.none ? result : mistakes.throwAll();
+  for (const [workloadIndex, { workload }] of workloadsOf(data).entries())
+    checkWorkloadSupported(workload, ['workloads', workloadIndex], data, registry, errors);
+  return errors.none ? result : errors.throwAll();
 }
 
 /** Rejects an oversized matrix. It is called during the expansion, before the matrix can fill the memory. */
-function rejectTooMany(tests: number, where: string): void {
-  if (tests > MAX_TESTS)
+function checkTestCount(testCount: number, location: string): void {
+  if (testCount > MAX_TESTS)
     throw new UsageError(
-      `${where}: expands to more than ${MAX_TESTS} tests; shorten its lists, or split it into several campaigns`,
+      `${location}: expands to more than ${MAX_TESTS} tests; shorten its lists, or split it into several campaigns`,
     );
 }
 
-function* combinations(
+function* systemCombinations(
   data: CampaignInput,
   system: System,
-  i: number,
+  systemIndex: number,
   bugs: readonly string[] | undefined,
 ): Generator<Combination> {
-  const served = Object.keys(system.serves);
+  const supportedWorkloads = Object.keys(system.serves);
   const workloads = indexed(
-    data.workloads === 'all' ? served.map((workload) => ({ workload, parameters: {} })) : data.workloads,
-  ).filter(([, entry]) => entry === undefined || served.includes(entry.workload));
-  for (const [j, workload] of workloads)
-    for (const [k, nemeses] of indexed(data.nemeses))
-      for (const [l, model] of indexed(data.models))
+    data.workloads === 'all'
+      ? supportedWorkloads.map((workload) => ({ workload, parameters: {} }))
+      : data.workloads,
+  ).filter(([, entry]) => entry === undefined || supportedWorkloads.includes(entry.workload));
+  for (const [workloadIndex, workload] of workloads)
+    for (const [nemesesIndex, nemeses] of indexed(data.nemeses))
+      for (const [modelIndex, model] of indexed(data.models))
         yield {
           input: {
             ...sharedSettings(data),
-            system: data.systems[i]!.system,
+            system: data.systems[systemIndex]!.system,
             bugs,
-            systemParameters: data.systems[i]!.parameters,
+            systemParameters: data.systems[systemIndex]!.parameters,
             workload: workload?.workload,
             workloadParameters: workload?.parameters,
             nemeses,
             model,
           },
-          place: (path) => pathInFile(path, { i, j, k, l }),
+          toFilePath: (path) =>
+            pathInFile(path, {
+              system: systemIndex,
+              workload: workloadIndex,
+              nemeses: nemesesIndex,
+              model: modelIndex,
+            }),
         };
 }
 
 /**
- * Returns the file's function tests that the campaign lists as workloads, or all of its tests if none is listed.
- * Nemeses and models do not apply.
+ * Returns a combination for each function test (a test written as a JavaScript function) in a user's file. If the
+ * campaign lists some of these tests as workloads, only the listed tests are returned. Nemeses and models do not
+ * apply.
  */
-function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: number): Combination[] {
-  const named = new Set(workloadsOf(data).map(({ workload }) => workload));
-  const all = testsToRun(tests).map(({ name }) => name);
-  const chosen = all.filter((name) => named.has(name));
-  const { system, parameters } = data.systems[i]!;
-  return (chosen.length === 0 ? all : chosen).map((workload) => ({
+function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, systemIndex: number): Combination[] {
+  const listedNames = new Set(workloadsOf(data).map(({ workload }) => workload));
+  const allNames = testsToRun(tests).map(({ name }) => name);
+  const chosenNames = allNames.filter((name) => listedNames.has(name));
+  const { system, parameters } = data.systems[systemIndex]!;
+  return (chosenNames.length === 0 ? allNames : chosenNames).map((workload) => ({
     input: {
       system,
       systemParameters: parameters,
@@ -196,40 +218,43 @@ function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: numbe
       strict: data.strict,
       ...mergeAccept(data.accept),
     },
-    place: (path) => pathInFile(path, { i, j: 0, k: 0, l: 0 }),
+    toFilePath: (path) => pathInFile(path, { system: systemIndex, workload: 0, nemeses: 0, model: 0 }),
   }));
 }
 
-/** Maps a setting's path to its path in the file. `i`, `j`, `k` and `l` index the systems, workloads, nemeses and models. */
-function pathInFile(path: DataPath, at: { i: number; j: number; k: number; l: number }): DataPath {
+/** Maps a setting's path to its path in the file. `indices` holds the combination's position in each list of the file. */
+function pathInFile(
+  path: DataPath,
+  indices: { system: number; workload: number; nemeses: number; model: number },
+): DataPath {
   const [setting, ...rest] = path;
-  if (setting === 'system' || setting === 'bugs') return ['systems', at.i, ...path];
-  if (setting === 'systemParameters') return ['systems', at.i, 'parameters', ...rest];
-  if (setting === 'workload' || setting === 'workloadParameters') return ['workloads', at.j];
-  if (setting === 'nemeses') return ['nemeses', at.k, ...rest];
-  if (setting === 'model') return ['models', at.l, ...rest];
+  if (setting === 'system' || setting === 'bugs') return ['systems', indices.system, ...path];
+  if (setting === 'systemParameters') return ['systems', indices.system, 'parameters', ...rest];
+  if (setting === 'workload' || setting === 'workloadParameters') return ['workloads', indices.workload];
+  if (setting === 'nemeses') return ['nemeses', indices.nemeses, ...rest];
+  if (setting === 'model') return ['models', indices.model, ...rest];
   return path;
 }
 
 /** Returns the tests under `include`, which inherit the campaign-wide settings. */
-function included(data: CampaignInput, locate: Locate): Combination[] {
-  rejectTooMany(data.include.length, locate(['include']));
+function includedTests(data: CampaignInput, locate: Locate): Combination[] {
+  checkTestCount(data.include.length, locate(['include']));
   return data.include.map((entry, i) => ({
     input: { ...sharedSettings(data), ...entry, ...mergeAccept(data.accept, entry.accept) },
-    place: (path) => ['include', i, ...path],
+    toFilePath: (path) => ['include', i, ...path],
   }));
 }
 
-/** Resolves every combination. A mistake that several combinations share is reported once. */
+/** Resolves every combination. An error that several combinations share is reported once. */
 function resolveAll(
   combinations: readonly Combination[],
   registry: TestRegistry,
   locate: Locate,
 ): ResolvedSpec[] {
   const lines = new Set<string>();
-  const specs = combinations.flatMap(({ input, place }) => {
+  const specs = combinations.flatMap(({ input, toFilePath }) => {
     try {
-      return [resolveSpec({ ...input, seed: 1 }, registry, (path) => locate(place(path)))];
+      return [resolveSpec({ ...input, seed: 1 }, registry, (path) => locate(toFilePath(path)))];
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       for (const line of error.message.split('\n')) lines.add(line);
@@ -240,7 +265,7 @@ function resolveAll(
   return specs;
 }
 
-/** Removes duplicate specs. For example, a bug's default nemeses may also be named explicitly. */
+/** Removes duplicate specs. Two combinations can resolve to the same spec, as when one spells out the other's default nemeses. */
 function deduplicate(specs: readonly ResolvedSpec[]): ResolvedSpec[] {
   return [...new Map(specs.map((resolved) => [JSON.stringify(resolved.spec), resolved])).values()];
 }
@@ -249,20 +274,20 @@ function workloadsOf({ workloads }: CampaignInput) {
   return Array.isArray(workloads) ? workloads : [];
 }
 
-/** Reports a workload that none of the systems serves. */
-function rejectUnserved(
+/** Reports a workload that none of the systems supports. */
+function checkWorkloadSupported(
   workload: string,
   path: DataPath,
   { systems }: CampaignInput,
   registry: TestRegistry,
-  mistakes: SpecErrors,
+  errors: SpecErrors,
 ): void {
   const serves = ({ system }: { system: string }) =>
     Object.hasOwn(registry.systems[system]?.serves ?? {}, workload) ||
-    own(registry.functionTests, system)?.tests.some(({ name }) => name === workload);
+    ownProperty(registry.functionTests, system)?.tests.some(({ name }) => name === workload);
   if (systems.some(serves)) return;
-  if (mistakes.named('workload', workload, registry.workloads, path) !== undefined && systems.length > 0)
-    mistakes.add(path, `none of the systems supports workload ${workload}`);
+  if (errors.named('workload', workload, registry.workloads, path) !== undefined && systems.length > 0)
+    errors.add(path, `none of the systems supports workload ${workload}`);
 }
 
 /** Pairs items with their indices. An omitted dimension has one undefined entry, so that the system's default applies. */

@@ -1,7 +1,7 @@
 import { MILLISECOND } from '../../../core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
 import type { System } from '../../../core/world/system.ts';
-import { NOTHING } from '../shared/vector.ts';
+import { NOTHING as EMPTY_VECTOR } from '../shared/vector.ts';
 import { type Session, SessionClient } from './client.ts';
 import { CausalNode } from './program.ts';
 
@@ -18,7 +18,10 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** Causal consistency, the strongest model that stays available on both sides of a partition. */
+/**
+ * A built-in example system: a replicated key-value store with causal consistency, the strongest model that stays
+ * available on both sides of a partition. `lecture` is its course topic, and `how` explains the algorithm.
+ */
 export const causalKv: System = {
   name: 'causal-kv',
   about:
@@ -40,6 +43,7 @@ export const causalKv: System = {
       { property: 'convergence', given: 'replicas can communicate' },
     ],
   },
+  // Deliberate bugs that a test can enable, each with the workload and the nemeses (fault injectors) that expose it.
   bugs: {
     'read-dependencies-dropped': {
       about:
@@ -53,15 +57,21 @@ export const causalKv: System = {
       nemeses: ['partition'],
     },
   },
+  // The supported workloads, each with its operations.
   serves: { register: ['read', 'write'] },
   parameters: PARAMETERS,
   deploy({ bugs, parameters }) {
     const { roam, gossip } = parameters as ParameterValues<typeof PARAMETERS>;
+    // Keyed by client process, so that a session outlives a connection.
     const sessions = new Map<number, Session>();
     return {
       program: (context) => new CausalNode(context, { gossip }),
       client(context) {
-        const session = sessions.get(context.process) ?? { seen: NOTHING, wrote: NOTHING, node: null };
+        const session = sessions.get(context.process) ?? {
+          seen: EMPTY_VECTOR,
+          wrote: EMPTY_VECTOR,
+          node: null,
+        };
         sessions.set(context.process, session);
         return new SessionClient(context, session, { bugs, roam });
       },

@@ -5,8 +5,9 @@ import { readArchive } from './archives/archive.ts';
 import type { ImageCache, ServiceImage } from './cache.ts';
 
 /**
- * Unpacks the images of an archive under their own names, or under `name`. Rejects with a `UsageError` if it is not an
- * image archive.
+ * Adds the container images in the archive at `path`, such as the output of `docker save`, to the image cache. If
+ * `name` is given, it replaces the names of the archive's only image. Rejects with a `UsageError` if the file is not
+ * an image archive.
  */
 export async function loadImages(
   cache: ImageCache,
@@ -14,8 +15,8 @@ export async function loadImages(
   name?: string,
 ): Promise<readonly ServiceImage[]> {
   try {
-    return await cache.addAll(async (scratch) => {
-      const images = await readArchive(path, join(scratch, 'decompressed.tar'));
+    return await cache.addAll(async (tempDirectory) => {
+      const images = await readArchive(path, join(tempDirectory, 'decompressed.tar'));
       if (name !== undefined && images.length !== 1)
         throw new UsageError(`${path}: has ${images.length} images, but --name applies to only one`);
       return images.map((image) => {
@@ -27,6 +28,7 @@ export async function loadImages(
             `${path}: an image in it has no name; use --name to set the name that compose files use`,
           );
         const id = createHash('sha256').update(image.config).digest('hex');
+        // `bring` is the callback through which the cache fetches the image.
         return { id, names, bring: async () => image };
       });
     });

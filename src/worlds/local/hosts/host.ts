@@ -11,15 +11,19 @@ import type { Network } from './sockets.ts';
 import type { Mount } from './surroundings.ts';
 
 export interface LocalHostOptions {
+  /** The host's ID, IP address and directories. */
   readonly site: NodeSite;
   readonly network: Network;
-  /** Mounts the host's disk. Null if the data is stored on the machine's own disk. */
+  /** Mounts a disk that supports fault injection. Null if the host uses a plain directory instead. */
   readonly mountDisk: (() => Promise<NodeDisk>) | null;
-  /** Null if clocks cannot be skewed on this machine. */
-  readonly openClock: ((pids: () => number[], frozen: () => boolean) => Promise<NodeClock>) | null;
+  /** Creates the host's skewable clock. Null if clocks cannot be skewed on this machine. */
+  readonly openClock: ((pids: () => number[], isPaused: () => boolean) => Promise<NodeClock>) | null;
 }
 
-/** A host of a test. It starts as only an address, and gets a clock and a disk with its first program. */
+/**
+ * One host of a test's cluster, emulated by processes on this machine. A host starts with only an address. It gets a
+ * clock and a disk when its first program starts.
+ */
 export class LocalHost {
   readonly site: NodeSite;
   readonly network: Network;
@@ -28,11 +32,18 @@ export class LocalHost {
   paused = false;
   clock: NodeClock | null = null;
   disk: NodeDisk | null = null;
+  /**
+   * The programs started on this host. An instance with `isCommand` is a one-off command; any other is a long-running
+   * server.
+   */
   readonly instances: ProcessInstance[] = [];
-  /** Process faults apply to all of a host's programs together, so the host is its own process group. */
+  /**
+   * The target of kill, pause and resume faults. It is the host itself, because these faults affect all of its
+   * programs.
+   */
   readonly processes = this;
   private readonly options: LocalHostOptions;
-  private provisioned: Promise<void> | null = null;
+  private provisioning: Promise<void> | null = null;
   private readonly projectMounts = new Map<string, Promise<readonly Mount[]>>();
 
   constructor(options: LocalHostOptions) {
@@ -63,17 +74,17 @@ export class LocalHost {
 
   /** Creates the host's disk and clock on the first call. */
   provision(): Promise<void> {
-    this.provisioned ??= this.createDevices();
-    return this.provisioned;
+    this.provisioning ??= this.createDiskAndClock();
+    return this.provisioning;
   }
 
-  private async createDevices(): Promise<void> {
+  private async createDiskAndClock(): Promise<void> {
     const { mountDisk, openClock } = this.options;
     if (mountDisk !== null) this.disk = await mountDisk();
-    for (const folder of [this.site.data, this.site.home]) {
-      mkdirSync(folder, { recursive: true });
+    for (const directory of [this.site.data, this.site.home]) {
+      mkdirSync(directory, { recursive: true });
       // Programs may run as different users.
-      chmodSync(folder, 0o1777);
+      chmodSync(directory, 0o1777);
     }
     await this.keep();
     const pids = () => this.instances.flatMap(({ processes }) => processes.pids());
@@ -89,17 +100,18 @@ export class LocalHost {
   projectAt(root: string): Promise<readonly Mount[]> {
     let mounts = this.projectMounts.get(root);
     if (mounts === undefined) {
-      mounts = this.copy(root, join(this.site.data, `project-${this.projectMounts.size + 1}`));
+      mounts = this.copyAndListMounts(root, join(this.site.data, `project-${this.projectMounts.size + 1}`));
       this.projectMounts.set(root, mounts);
     }
     return mounts;
   }
 
-  private async copy(root: string, to: string): Promise<readonly Mount[]> {
-    const shared = await copyProject(root, to);
+  /** Copies the project. Its shared directories are not copied, but mounted into the copy. */
+  private async copyAndListMounts(root: string, to: string): Promise<readonly Mount[]> {
+    const sharedPaths = await copyProject(root, to);
     await this.keep();
     return [
-      ...shared.map((path) => ({ from: join(root, path), at: join(to, path) })),
+      ...sharedPaths.map((path) => ({ from: join(root, path), at: join(to, path) })),
       { from: to, at: root },
     ];
   }
@@ -116,6 +128,7 @@ export class LocalHost {
     await Promise.all(this.instances.map(({ processes }) => processes.pause()));
   }
 
+  /** Resumes all programs. Returns whether the host was paused. */
   async resume(): Promise<boolean> {
     const wasPaused = this.paused;
     this.paused = false;
@@ -123,29 +136,30 @@ export class LocalHost {
     return wasPaused;
   }
 
-  /** Restarts the programs that faults killed. */
+  /** Restarts the servers that faults killed. */
   start(): void {
     for (const instance of this.instances) if (instance.isKilled && !instance.isCommand) instance.start();
     this.clock?.apply();
   }
 
+  /** Resolves when every running server is ready. */
   async ready(): Promise<void> {
-    await Promise.all(this.running.map((instance) => instance.ready()));
+    await Promise.all(this.runningServers.map((instance) => instance.ready()));
   }
 
-  /** Like `ready`, but rejects if a program has already been killed or has exited with an error. */
+  /** Like `ready`, but rejects if a server has already been killed or has exited with an error. */
   async stillReady(): Promise<void> {
-    for (const { whyOver } of latestByName(this.instances.filter(({ isCommand }) => !isCommand)))
-      if (whyOver !== null) throw new Error(`${this.id} is ${NOT_READY}: ${whyOver}`);
+    for (const { whyOver: exitReason } of latestByName(this.instances.filter(({ isCommand }) => !isCommand)))
+      if (exitReason !== null) throw new Error(`${this.id} is ${NOT_READY}: ${exitReason}`);
     await this.ready();
   }
 
-  /** Resolves when every program is ready or has failed. Failures are reported elsewhere. */
+  /** Resolves when every running server is ready or has failed. Failures are reported elsewhere. */
   async settled(): Promise<void> {
-    await Promise.all(this.running.map((instance) => instance.settled()));
+    await Promise.all(this.runningServers.map((instance) => instance.settled()));
   }
 
-  private get running(): ProcessInstance[] {
+  private get runningServers(): ProcessInstance[] {
     return this.instances.filter(({ processes, isCommand }) => processes.alive && !isCommand);
   }
 }

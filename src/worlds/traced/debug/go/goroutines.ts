@@ -1,3 +1,6 @@
+// Lists the goroutines of a traced Go process with their sp traces, by reading the Go runtime's data structures
+// from the process's memory. It needs no symbols. A word is 8 bytes.
+
 import { readlinkSync } from 'node:fs';
 import type { Region } from '../../../../core/runtime/regions.ts';
 import { wordAt } from '../../disk/elf.ts';
@@ -8,10 +11,11 @@ import { AddressSpace } from '../address-space.ts';
 import { shownRegisters } from '../shown-registers.ts';
 import { loadedGoTable } from './module.ts';
 
-/** Offsets in `runtime.g` (runtime/runtime2.go): the bounds of the stack, and the saved context. */
-const G = { low: 0, high: 8, stack: 56, counter: 64, self: 72 };
-/** The possible offsets of `goid`, which depend on the Go release. The status is the word before it. */
+/** Byte offsets in `runtime.g`, Go's structure for a goroutine (runtime/runtime2.go). */
+const G_OFFSETS = { stackLow: 0, stackHigh: 8, savedSp: 56, savedPc: 64, selfPointer: 72 };
+/** The possible offsets of the goroutine ID (`goid`), which depend on the Go release. The status is in the word before the ID. */
 const ID_OFFSETS = [160, 152];
+/** The names of the status codes. A goroutine with any other status, such as dead, is not listed. */
 const STATES: Readonly<Record<number, string>> = {
   1: 'runnable',
   2: 'running',
@@ -35,23 +39,37 @@ export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
   const memory = new AddressSpace(tracee.tid);
   try {
     const regions = memory.regions();
-    const data = dataOf(memory, regions, readlinkSync(`/proc/${tracee.tid}/exe`));
-    const table = loadedGoTable(memory, data);
-    const all = table === null ? [] : allGoroutines(memory, data);
-    const idAt = ID_OFFSETS.find((offset) => all.length > 0 && memory.word(all[0]! + offset) === 1);
-    if (table === null || idAt === undefined) return null;
-    const threads = [...process.threads].map((thread) => shownRegisters(thread.tracee, memory, regions));
-    return all.flatMap((address) => {
-      const g = memory.read(address, idAt + 8);
+    const data = readDataSegment(memory, regions, readlinkSync(`/proc/${tracee.tid}/exe`));
+    const functionTable = loadedGoTable(memory, data);
+    const addresses = functionTable === null ? [] : findGoroutineAddresses(memory, data);
+    // The first goroutine has ID 1, which identifies the right offset.
+    const idOffset = ID_OFFSETS.find(
+      (offset) => addresses.length > 0 && memory.word(addresses[0]! + offset) === 1,
+    );
+    if (functionTable === null || idOffset === undefined) return null;
+    const threadRegisters = [...process.threads].map((thread) =>
+      shownRegisters(thread.tracee, memory, regions),
+    );
+    return addresses.flatMap((address) => {
+      const g = memory.read(address, idOffset + 8);
       // Read only the lowest byte of the status, because the garbage collector sets higher bits.
-      const state = STATES[g.readUInt8(idAt - 8)];
+      const state = STATES[g.readUInt8(idOffset - 8)];
       if (state === undefined) return [];
-      const [low, high] = [wordAt(g, G.low), wordAt(g, G.high)];
-      const live = threads.find((registers) => registers.get(RSP) >= low && registers.get(RSP) < high);
-      const frames = live
-        ? unwind(table, memory, live.get(RIP), live.get(RSP), high)
-        : unwind(table, memory, wordAt(g, G.counter), wordAt(g, G.stack), high);
-      return [{ id: wordAt(g, idAt), state, frames }];
+      const [stackLow, stackHigh] = [wordAt(g, G_OFFSETS.stackLow), wordAt(g, G_OFFSETS.stackHigh)];
+      // If a thread is running on this goroutine's stack, use that thread's registers, since the saved registers are stale.
+      const liveRegisters = threadRegisters.find(
+        (registers) => registers.get(RSP) >= stackLow && registers.get(RSP) < stackHigh,
+      );
+      const frames = liveRegisters
+        ? unwind(functionTable, memory, liveRegisters.get(RIP), liveRegisters.get(RSP), stackHigh)
+        : unwind(
+            functionTable,
+            memory,
+            wordAt(g, G_OFFSETS.savedPc),
+            wordAt(g, G_OFFSETS.savedSp),
+            stackHigh,
+          );
+      return [{ id: wordAt(g, idOffset), state, frames }];
     });
   } finally {
     memory.close();
@@ -59,43 +77,58 @@ export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
 }
 
 /** The writable memory of the executable: its data, and the zero-initialized variables that follow. */
-function dataOf(memory: AddressSpace, regions: readonly Region[], executable: string): Buffer {
-  const first = regions.findIndex(({ name, permissions }) => name === executable && permissions[1] === 'w');
-  if (first < 0) return Buffer.alloc(0);
-  const { start } = regions[first]!;
+function readDataSegment(memory: AddressSpace, regions: readonly Region[], executable: string): Buffer {
+  const firstWritable = regions.findIndex(
+    ({ name, permissions }) => name === executable && permissions[1] === 'w',
+  );
+  if (firstWritable < 0) return Buffer.alloc(0);
+  const { start } = regions[firstWritable]!;
   let end = start;
-  for (const region of regions.slice(first)) if (region.start === end) end = region.end;
+  for (const region of regions.slice(firstWritable)) if (region.start === end) end = region.end;
   return memory.read(start, Math.min(end - start, MAX_DATA_BYTES));
 }
 
 /**
- * Finds `runtime.allgs` without a symbol. It is the longest slice of pointers to structures that, like a `g`, contain their own
- * address.
+ * Finds `runtime.allgs`, the slice of all goroutines, by scanning the data segment. A `g` contains its own address, so
+ * the result is the longest slice whose elements all point to such a structure.
  */
-function allGoroutines(memory: AddressSpace, data: Buffer): number[] {
-  const isGoroutine = (address: number) => address !== 0 && memory.word(address + G.self) === address;
+function findGoroutineAddresses(memory: AddressSpace, data: Buffer): number[] {
+  const isGoroutine = (address: number) =>
+    address !== 0 && memory.word(address + G_OFFSETS.selfPointer) === address;
   let longest: number[] = [];
-  for (let at = 0; at + 24 <= data.length; at += 8) {
-    const [array, length, capacity] = [wordAt(data, at), wordAt(data, at + 8), wordAt(data, at + 16)];
+  // A Go slice is three words: array pointer, length and capacity.
+  for (let offset = 0; offset + 24 <= data.length; offset += 8) {
+    const [array, length, capacity] = [
+      wordAt(data, offset),
+      wordAt(data, offset + 8),
+      wordAt(data, offset + 16),
+    ];
     if (length <= longest.length || capacity < length || capacity > MAX_GOROUTINES) continue;
     if (!isGoroutine(memory.word(array))) continue;
-    const all = Array.from({ length }, (_, i) => memory.word(array + 8 * i));
-    if (all.every(isGoroutine)) longest = all;
+    const addresses = Array.from({ length }, (_, i) => memory.word(array + 8 * i));
+    if (addresses.every(isGoroutine)) longest = addresses;
   }
   return longest;
 }
 
-function unwind(table: GoTable, memory: AddressSpace, first: number, top: number, high: number): GoFrame[] {
+/** Walks a stack from a program counter and a stack pointer. Returns the frames, innermost first. */
+function unwind(
+  functionTable: GoTable,
+  memory: AddressSpace,
+  startPc: number,
+  startSp: number,
+  stackHigh: number,
+): GoFrame[] {
   const frames: GoFrame[] = [];
-  for (let [counter, stack] = [first, top]; stack !== 0 && stack < high && frames.length < MAX_FRAMES; ) {
-    const frame = table.frameAt(counter);
+  for (let [pc, sp] = [startPc, startSp]; sp !== 0 && sp < stackHigh && frames.length < MAX_FRAMES; ) {
+    const frame = functionTable.frameAt(pc);
     if (frame === null || frame.name === 'runtime.goexit') break;
     // Use the position of the preceding byte, because a return address may be in the line after the call.
-    const before = table.frameAt(counter - 1);
-    const { name, file, line } = before?.name === frame.name ? before : frame;
+    const previousByteFrame = functionTable.frameAt(pc - 1);
+    const { name, file, line } = previousByteFrame?.name === frame.name ? previousByteFrame : frame;
     frames.push({ name, file, line });
     if (frame.size < 0) break;
-    [counter, stack] = [memory.word(stack + frame.size), stack + frame.size + 8];
+    [pc, sp] = [memory.word(sp + frame.size), sp + frame.size + 8];
   }
   return frames;
 }
