@@ -2,7 +2,7 @@
 // in real time. These real-time reruns are called staged runs. `StagedRuns` counts them by result.
 
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
-import { counted as countWithNoun, grouped as withThousandsSeparators } from '../../../core/text/counts.ts';
+import { counted, grouped } from '../../../core/text/counts.ts';
 import { judgedRun as formatRunVerdicts } from '../../../report/judged-run.ts';
 import { wrap } from '../../../report/layout.ts';
 import { summarizeVerdicts } from '../../../report/record/judged.ts';
@@ -21,7 +21,7 @@ export type Failed = Awaited<ReturnType<typeof runJudgedInThread>> & { readonly 
 
 /** Formats the progress line, such as `3 of 12 runs in real time, 2 showed the same violation`. */
 export function progressOf(tally: StagedRuns | undefined, times: number): string {
-  return `${tally?.runs ?? 0} of ${countWithNoun(times, 'run')} in real time, ${tally?.shown ?? 0} showed the same violation`;
+  return `${tally?.runs ?? 0} of ${counted(times, 'run')} in real time, ${tally?.shown ?? 0} showed the same violation`;
 }
 
 /** Prints how often a failure reproduced in real time, and stores the first failing run. `run` identifies the original run. */
@@ -56,16 +56,14 @@ export function sentencesOf(
 ): string[] {
   const headline =
     reproducedCount > 0
-      ? `${withThousandsSeparators(reproducedCount)} of ${countWithNoun(runs, 'run')} ${qualifier} ${reproducedCount === 1 ? 'shows' : 'show'} the same violation (${kind}).`
-      : `Not seen in ${countWithNoun(runs, 'run')} ${qualifier} (${kind}). This does not rule out the bug: its timing may be rare in real time.`;
+      ? `${grouped(reproducedCount)} of ${counted(runs, 'run')} ${qualifier} ${reproducedCount === 1 ? 'shows' : 'show'} the same violation (${kind}).`
+      : `Not seen in ${counted(runs, 'run')} ${qualifier} (${kind}). This does not rule out the bug: its timing may be rare in real time.`;
   return [
     headline,
-    ...(otherFailureCount === 0 ? [] : [`${countWithNoun(otherFailureCount, 'run')} failed in another way.`]),
+    ...(otherFailureCount === 0 ? [] : [`${counted(otherFailureCount, 'run')} failed in another way.`]),
     ...(noVerdictCount === 0
       ? []
-      : [
-          `${countWithNoun(noVerdictCount, 'run')} had no verdict${problem === undefined ? '.' : `: ${problem}`}`,
-        ]),
+      : [`${counted(noVerdictCount, 'run')} had no verdict${problem === undefined ? '.' : `: ${problem}`}`]),
   ];
 }
 

@@ -1,11 +1,11 @@
-// Reads a campaign file: YAML that describes a expandMatrix of systems × workloads × nemeses (fault injectors) × consistency
+// Reads a campaign file: YAML that describes a matrix of systems × workloads × nemeses (fault injectors) × consistency
 // models. The matrix expands into cells. A cell is one test's settings (its spec) plus the seeds with which to run it.
 
 import { basename } from 'node:path';
 import { UsageError } from '../../errors/usage-error.ts';
 import { type FunctionTests, testsToRun } from '../../world/function-tests.ts';
 import type { Nanos } from '../../world/nanos.ts';
-import { own as ownProperty } from '../../world/own.ts';
+import { own } from '../../world/own.ts';
 import type { System } from '../../world/system.ts';
 import { mergeAccept } from '../accept.ts';
 import { readText } from '../file/read-text.ts';
@@ -130,7 +130,7 @@ function expandMatrix(data: CampaignInput, registry: TestRegistry, locate: Locat
   const result: Combination[] = [];
   const errors = new SpecErrors(locate);
   for (const [systemIndex, entry] of data.systems.entries()) {
-    const file = ownProperty(registry.functionTests, entry.system);
+    const file = own(registry.functionTests, entry.system);
     if (file !== undefined) {
       result.push(...functionTestsIn(file, data, systemIndex));
       checkTestCount(result.length, locate(['systems', systemIndex]));
@@ -284,7 +284,7 @@ function checkWorkloadSupported(
 ): void {
   const serves = ({ system }: { system: string }) =>
     Object.hasOwn(registry.systems[system]?.serves ?? {}, workload) ||
-    ownProperty(registry.functionTests, system)?.tests.some(({ name }) => name === workload);
+    own(registry.functionTests, system)?.tests.some(({ name }) => name === workload);
   if (systems.some(serves)) return;
   if (errors.named('workload', workload, registry.workloads, path) !== undefined && systems.length > 0)
     errors.add(path, `none of the systems supports workload ${workload}`);

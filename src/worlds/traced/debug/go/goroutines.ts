@@ -1,4 +1,4 @@
-// Lists the goroutines of a traced Go process with their sp traces, by reading the Go runtime's data structures
+// Lists the goroutines of a traced Go process with their stack traces, by reading the Go runtime's data structures
 // from the process's memory. It needs no symbols. A word is 8 bytes.
 
 import { readlinkSync } from 'node:fs';
