@@ -7,8 +7,8 @@ import { randomOf } from '../src/core/world/random.ts';
 import { runSpec } from '../src/run/perform/run-spec.ts';
 import { registry } from '../src/run/registry.ts';
 import { MessageNetwork } from '../src/worlds/stdio/message-network.ts';
+import { MessageRouter } from '../src/worlds/stdio/message-router.ts';
 import { NodeProcess } from '../src/worlds/stdio/node-process.ts';
-import { MessageRouter } from '../src/worlds/stdio/post.ts';
 import { Watchdog } from '../src/worlds/stdio/watchdog.ts';
 import { cpuSeconds, type Measure } from './measuring.ts';
 

@@ -2,9 +2,9 @@ import { UsageError } from '../src/core/errors/usage-error.ts';
 import type { Outcome } from '../src/core/spec/outcome.ts';
 import { nodeNames, type ResolvedSpec, resolveSpec } from '../src/core/spec/resolve.ts';
 import type { SpecInput } from '../src/core/spec/schema.ts';
-import { keepSent, type Sent } from '../src/core/world/happening.ts';
+import { collectSentMessages, type Sent } from '../src/core/world/happening.ts';
 import type { System } from '../src/core/world/system.ts';
-import { judgedRun } from '../src/report/judged-run.ts';
+import { formatRunVerdicts } from '../src/report/judged-run.ts';
 import { type Judged, summarizeVerdicts } from '../src/report/record/judged.ts';
 import { recordOf } from '../src/report/record/record.ts';
 import { diagramOf } from '../src/report/space-time/diagram.ts';
@@ -78,7 +78,7 @@ function attempt(
 
 async function see(resolved: ResolvedSpec): Promise<Seen> {
   const messages: Sent[] = [];
-  const { outcome, history } = await runSpec(resolved, { onHappening: keepSent(messages) });
+  const { outcome, history } = await runSpec(resolved, { onHappening: collectSentMessages(messages) });
   const judged = summarizeVerdicts(outcome.verdicts, history);
   return { outcome, judged, observed: { history, messages, nodes: nodeNames(resolved.spec.nodes) } };
 }
@@ -103,7 +103,7 @@ function example({ outcome, judged, observed }: Seen, size: Size, style: Style):
   ];
   return {
     command: `momus test ${system} ${flags.join(' ')}`,
-    text: judgedRun(recordOf(outcome, judged, { momus: 'momus' }), style),
+    text: formatRunVerdicts(recordOf(outcome, judged, { momus: 'momus' }), style),
     picture: diagramOf(outcome.spec, judged, observed),
   };
 }

@@ -30,7 +30,11 @@ export function earlyReadBlindSpots(early: number, { within }: Deadline, what: s
  * Splits a checker into a safety checker and a liveness checker (Alpern and Schneider 1985), which share one
  * run of the original. The liveness checker is named `property`.
  */
-export function apart(checker: Checker, property: string, deadline: Deadline): readonly [Checker, Checker] {
+export function splitChecker(
+  checker: Checker,
+  property: string,
+  deadline: Deadline,
+): readonly [Checker, Checker] {
   const cache = new WeakMap<History, Verdict>();
   const cachedVerdict = (history: History, options: CheckOptions): Verdict => {
     const verdict = cache.get(history) ?? checker.check(history, options);
@@ -78,7 +82,7 @@ export function livenessVerdict(
   found: Omit<Verdict, 'checker'>,
 ): Verdict {
   const shared = { checker: property, property: 'liveness' as const };
-  if (!isDemanded(history, tolerates))
+  if (!isPropertyRequired(history, tolerates))
     return {
       ...shared,
       valid: true,
@@ -93,7 +97,7 @@ export function livenessVerdict(
 }
 
 /** Whether the property is required: at most `tolerates` nodes have crashed permanently. */
-export function isDemanded(history: History, tolerates: number | undefined): boolean {
+export function isPropertyRequired(history: History, tolerates: number | undefined): boolean {
   return tolerates === undefined || permanentlyKilled(history).size <= tolerates;
 }
 

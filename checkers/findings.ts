@@ -4,7 +4,7 @@ import type { Anomaly, Edge, Verdict } from './checker.ts';
 import type { AnomalyName } from './glossary/anomalies.ts';
 import { GUARANTEES } from './glossary/guarantees.ts';
 import { joined, sentences, type Words } from './history/phrase.ts';
-import { inWhole } from './renumbered.ts';
+import { withWholeHistoryIndices } from './renumbered.ts';
 
 /**
  * Optional fields of an anomaly. If it has edges, `witnesses` defaults to the operations that are not on the
@@ -53,7 +53,7 @@ export class Findings {
       ...(key === undefined ? {} : { key }),
       ...withWitnesses(ops, details),
     };
-    this.kept.push(inWhole(anomaly, this.history));
+    this.kept.push(withWholeHistoryIndices(anomaly, this.history));
   }
 
   get any(): boolean {

@@ -61,7 +61,7 @@ export { mutexModel, semaphoreModel } from './linearizable/models/lock.ts';
 export { multiRegisterModel } from './linearizable/models/multi-register.ts';
 export { MODEL_NAMES, type ModelName } from './linearizable/models/named.ts';
 export { setModel } from './linearizable/models/set.ts';
-export type { OwnModel } from './linearizable/own-model.ts';
+export type { OwnModel } from './linearizable/user-model.ts';
 export { type LockOptions, lock } from './locks/lock.ts';
 export { invariant } from './own/invariant.ts';
 export { type MappedOperation, type Mapping, mapped } from './own/mapped.ts';

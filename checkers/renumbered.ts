@@ -24,7 +24,7 @@ export function renumbered<A extends Anomaly>(anomaly: A, numberOf: (event: numb
  * Maps an anomaly's event indices from a slice to the whole history. Its `parts` already refer to the whole
  * history.
  */
-export function inWhole(anomaly: Anomaly, part: History): Anomaly {
+export function withWholeHistoryIndices(anomaly: Anomaly, part: History): Anomaly {
   const { parts, ...rest } = anomaly;
   return { ...renumbered(rest, (i) => part.origin(i)), ...(parts && { parts }) };
 }

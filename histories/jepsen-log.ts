@@ -7,7 +7,7 @@ import { HistoryFileError } from './history-file-error.ts';
 import type { OpType, Process } from './op.ts';
 import { Lines } from './text/lines.ts';
 import { withoutColours } from './text/printable.ts';
-import { LineEnds, TORN } from './text/torn-end.ts';
+import { LineEnds, TRUNCATED_LINE_WARNING } from './text/truncated-line.ts';
 
 /**
  * Matches an operation in any of Jepsen's log formats:
@@ -72,7 +72,10 @@ export class JepsenLogDecoder implements Decoder {
   private parseLastLine(text: string, line: number, isCut: boolean): void {
     const match = operationIn(text);
     if (match === null) return;
-    const why = isCut || match[4] === '' || !this.isComplete(match[4]!) ? TORN : this.ends.whyCut(text);
+    const why =
+      isCut || match[4] === '' || !this.isComplete(match[4]!)
+        ? TRUNCATED_LINE_WARNING
+        : this.ends.whyCut(text);
     if (why === undefined) this.parseLine(text, line);
     else this.collector.warn(why, line);
   }

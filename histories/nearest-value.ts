@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import type { Key } from './op.ts';
-import { hasToJson, NotPlain, PART_OF_ITSELF, PlainText } from './plain-text.ts';
+import { CIRCULAR_REASON, hasToJson, NotPlain, PlainText } from './plain-text.ts';
 import { isPlain } from './plain-value.ts';
 
 /** Maximum number of elements in a value. Many more would exceed the maximum length of a JavaScript string. */
@@ -56,7 +56,7 @@ class NearestText extends PlainText {
   }
 
   protected override refuse(why: string): unknown {
-    this.hasCycle ||= why === PART_OF_ITSELF;
+    this.hasCycle ||= why === CIRCULAR_REASON;
     return `[${why.replace(/^is /, '')}]`;
   }
 

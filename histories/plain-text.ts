@@ -5,7 +5,7 @@ import { types } from 'node:util';
  * level, and overflow the main thread's stack at about 3,000. The EDN reader allows 500, since EDN files wrap each value in a
  * level or two.
  */
-export const DEEPEST = 400;
+export const MAX_NESTING_DEPTH = 400;
 
 /** Maximum depth of any value. Serializing deeper values repeatedly is so slow that a run seems to hang. */
 const MAX_LEVELS = 10_000;
@@ -68,7 +68,7 @@ export class PlainText {
   private write(value: unknown): void {
     const data = this.attempt(() => this.dataOf(value));
     if (typeof data !== 'object' || data === null) this.text += this.leaf(data);
-    else if (this.open.has(data)) this.text += this.leaf(this.refuse(PART_OF_ITSELF));
+    else if (this.open.has(data)) this.text += this.leaf(this.refuse(CIRCULAR_REASON));
     else if (this.levels.length === MAX_LEVELS)
       this.text += this.leaf(this.refuse(`is nested more than ${MAX_LEVELS} deep`));
     else this.begin(data);
@@ -112,7 +112,7 @@ export class PlainText {
   private begin(object: object): void {
     const isList = Array.isArray(object);
     const names = isList ? undefined : Object.keys(object);
-    const isTooDeep = this.levels.length === DEEPEST;
+    const isTooDeep = this.levels.length === MAX_NESTING_DEPTH;
     const size = isList ? object.length : names!.length;
     this.levels.push({
       object,
@@ -164,7 +164,7 @@ export class PlainText {
 }
 
 /** The reason given for a cycle. */
-export const PART_OF_ITSELF = 'is a part of itself';
+export const CIRCULAR_REASON = 'is a part of itself';
 
 /** Maximum number of path segments in an error message. */
 const MAX_PATH_LENGTH = 10;

@@ -1,4 +1,4 @@
-import { DEEPEST, isRecord, PlainText } from './plain-text.ts';
+import { isRecord, MAX_NESTING_DEPTH, PlainText } from './plain-text.ts';
 
 export { NotPlain } from './plain-text.ts';
 
@@ -6,7 +6,7 @@ export { NotPlain } from './plain-text.ts';
  * Converts a value to the form that survives a round trip through a history file, so that checkers see the same data in both.
  *
  * - Plain JSON data, the common case, is returned as is.
- * - NaN, Infinity, integers beyond 2^53 and anything deeper than `DEEPEST` become strings, which preserves equality.
+ * - NaN, Infinity, integers beyond 2^53 and anything deeper than `MAX_NESTING_DEPTH` become strings, which preserves equality.
  * - Functions, Maps, cycles and holes throw `NotPlain`, as do more than 10,000 levels and strings longer than `longest`.
  */
 export function plainValue(value: unknown, longest = Number.POSITIVE_INFINITY): unknown {
@@ -41,7 +41,7 @@ export function isPlain(value: unknown, longest: number, isMap = isRecord, depth
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
   if (typeof value !== 'object') return typeof value === 'boolean';
   if (value === null) return true;
-  if (depth === DEEPEST) return false;
+  if (depth === MAX_NESTING_DEPTH) return false;
   if (Array.isArray(value)) {
     for (let i = 0; i < value.length; i++) if (!isPlain(value[i], longest, isMap, depth + 1)) return false;
     return true;

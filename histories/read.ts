@@ -15,7 +15,7 @@ import { parseDbcop } from './sessions/dbcop.ts';
 import { parseDbcopText } from './sessions/dbcop-text.ts';
 import { SessionsDecoder } from './sessions/decoder.ts';
 import { parsePlume } from './sessions/plume.ts';
-import { normalizeValues } from './shapes/meaning.ts';
+import { normalizeValues } from './shapes/normalize.ts';
 import { readText } from './text/file-text.ts';
 
 /** Options of `readHistory`. */

@@ -10,7 +10,7 @@ import { lasting, PACE } from './shared/pace.ts';
 import { drawTargets, feasibleChoices, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 /** The maximum drift of a healthy quartz clock in ppm, which Spanner also assumes (Corbett et al. 2012, section 3). */
-export const SOUND_PPM = 200;
+export const HEALTHY_DRIFT_PPM = 200;
 
 const KINDS: Readonly<Record<string, FaultKind>> = {
   bump: 'clock/step',
@@ -59,7 +59,7 @@ const parameters = {
 
 /**
  * Injects clock faults, and resets the clocks after each, which is also a jump. A jump needs a model whose `clockError` covers
- * it, or an asynchronous model, which trusts no clock. A drift up to `SOUND_PPM` is within partial synchrony, and a larger
+ * it, or an asynchronous model, which trusts no clock. A drift up to `HEALTHY_DRIFT_PPM` is within partial synchrony, and a larger
  * drift needs an asynchronous model.
  */
 export const clock = episodic({
@@ -67,7 +67,7 @@ export const clock = episodic({
   about: 'bumps, strobes and drifts clocks, then resets them',
   parameters,
   permits: ({ kinds, bump, strobe, drift }) => {
-    const isHealthyDrift = !kinds.includes('drift') || drift <= SOUND_PPM;
+    const isHealthyDrift = !kinds.includes('drift') || drift <= HEALTHY_DRIFT_PPM;
     const clockError = Math.max(
       kinds.includes('bump') ? bump : 0,
       kinds.includes('strobe') ? strobe : 0,

@@ -3,7 +3,7 @@ import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN, combineModels } from '../src/core/world/system-model.ts';
-import { type DiskFaultDefinition, type Strength, TROUBLES } from './disk-troubles.ts';
+import { DISK_FAULTS, type DiskFaultDefinition, type Strength } from './disk-faults.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { type Episodes, episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
@@ -14,8 +14,8 @@ import { drawTargets, feasibleChoices, minority, nodesForTarget, TARGETS } from 
 const parameters = {
   kinds: {
     type: 'choices',
-    of: Object.keys(TROUBLES),
-    default: Object.keys(TROUBLES).filter((kind) => TROUBLES[kind]!.type !== 'corruption'),
+    of: Object.keys(DISK_FAULTS),
+    default: Object.keys(DISK_FAULTS).filter((kind) => DISK_FAULTS[kind]!.type !== 'corruption'),
     about: 'power losses, I/O errors, full and slow disks; corruption only if it is named',
   },
   targets: {
@@ -57,8 +57,8 @@ export const disk = episodic({
   name: 'disk',
   about: 'loses unsynced data, tears writes, fails, fills up, slows down or corrupts disks',
   parameters,
-  permits: ({ kinds }) => kinds.map((kind) => TROUBLES[kind]!.needs).reduce(combineModels, BENIGN),
-  uses: ({ kinds }) => kinds.flatMap((kind) => [...TROUBLES[kind]!.uses, ...TROUBLES[kind]!.repair]),
+  permits: ({ kinds }) => kinds.map((kind) => DISK_FAULTS[kind]!.needs).reduce(combineModels, BENIGN),
+  uses: ({ kinds }) => kinds.flatMap((kind) => [...DISK_FAULTS[kind]!.uses, ...DISK_FAULTS[kind]!.repair]),
   episodes: diskEpisodes,
 });
 
@@ -67,7 +67,7 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
   const { kinds, targets, duration, spread, eio, share, slow, overlap, files } = values;
   const feasibleTargets = feasibleChoices(targets, nodes.length, nodesForTarget, 'nemesis disk: targets');
   const troubles = feasibleChoices(kinds, nodes.length, () => 1, 'nemesis disk: kinds').map(
-    (kind) => TROUBLES[kind]!,
+    (kind) => DISK_FAULTS[kind]!,
   );
   const processes = trackProcesses();
   // Newer random choices use a separate stream, so that they do not change a seed's times and targets. Older semantics skip them.

@@ -5,7 +5,7 @@ import { type AnyParameterValues, readParameters } from '../src/core/world/param
 import type { RandomStream } from '../src/core/world/random.ts';
 import { beyond, type SystemModel } from '../src/core/world/system-model.ts';
 import { byzantine } from './byzantine.ts';
-import { clock, SOUND_PPM } from './clock.ts';
+import { clock, HEALTHY_DRIFT_PPM } from './clock.ts';
 import { disk } from './disk.ts';
 import { kill } from './kill.ts';
 import { nodesForLinks, packet } from './packet.ts';
@@ -85,7 +85,7 @@ const FEATURES: readonly Feature[] = [
   [
     clock,
     ({ random, mayFail, model }) => {
-      const drift = logScale(random, 10, model.timing === 'asynchronous' ? 200_000 : SOUND_PPM);
+      const drift = logScale(random, 10, model.timing === 'asynchronous' ? 200_000 : HEALTHY_DRIFT_PPM);
       return {
         kinds: randomSubset(
           random,

@@ -55,8 +55,8 @@ export type { Check, Crash, Finding, Judged } from './report/record/judged.ts';
 export type { RunRecord } from './report/record/record.ts';
 export { type RunListeners, runSpec } from './run/perform/run-spec.ts';
 export { registry } from './run/registry.ts';
-export type { UserWorkload } from './run/user-files/own-parts.ts';
 export type { UserSystem } from './run/user-files/system-file.ts';
+export type { UserWorkload } from './run/user-files/user-parts.ts';
 export { type Query, requestClient } from './systems/algorithms/shared/request-client.ts';
 export { type SimOptions, simWorld } from './worlds/sim/world.ts';
 

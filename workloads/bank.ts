@@ -4,7 +4,7 @@ import { operations } from '../src/core/generator/operations.ts';
 import { ALL_MONEY } from '../src/core/world/bank-accounts.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { promisesSnapshots } from './shared/promises.ts';
+import { guaranteesSnapshots } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -38,5 +38,5 @@ export const bank: Workload = {
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),
   checkers: ({ guarantees }) =>
-    promisesSnapshots(guarantees) ? [accounts({ total: ALL_MONEY }), stats()] : [stats()],
+    guaranteesSnapshots(guarantees) ? [accounts({ total: ALL_MONEY }), stats()] : [stats()],
 };

@@ -4,7 +4,7 @@ import { BROADCAST_LEVELS } from '../checkers/broadcast/levels.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { splitSafetyAndLiveness } from './shared/promises.ts';
+import { splitSafetyAndLiveness } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {

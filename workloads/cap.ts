@@ -5,7 +5,7 @@ import { linearizable } from '../checkers/linearizable/linearizable.ts';
 import { convergence } from '../checkers/replicated/convergence.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import { register } from './register.ts';
-import { deadlineFor, guaranteesLinearizability, splitSafetyAndLiveness } from './shared/promises.ts';
+import { deadlineFor, guaranteesLinearizability, splitSafetyAndLiveness } from './shared/guarantees.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {

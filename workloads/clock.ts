@@ -5,7 +5,7 @@ import { operations } from '../src/core/generator/operations.ts';
 import { MILLISECOND, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { deadlineFor } from './shared/promises.ts';
+import { deadlineFor } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {

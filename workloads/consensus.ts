@@ -1,6 +1,6 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { consensus as agreeing } from '../checkers/consensus.ts';
-import { apart } from '../checkers/deadline.ts';
+import { splitChecker } from '../checkers/deadline.ts';
 import type { Key } from '../histories/op.ts';
 import { concurrentKeys } from '../src/core/generator/concurrent-keys.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
@@ -8,7 +8,7 @@ import { limit } from '../src/core/generator/limits.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { AnyParameterValues, Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { deadlineFor } from './shared/promises.ts';
+import { deadlineFor } from './shared/guarantees.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -46,7 +46,7 @@ export const consensus: Workload = {
   checkers(options) {
     const termination = deadlineFor(options, 'termination');
     if (termination === undefined) return [agreeing(), stats()];
-    return [...apart(agreeing({ termination }), 'termination', termination), stats()];
+    return [...splitChecker(agreeing({ termination }), 'termination', termination), stats()];
   },
 };
 

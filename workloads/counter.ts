@@ -5,7 +5,7 @@ import { linearizable } from '../checkers/linearizable/linearizable.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/promises.ts';
+import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {

@@ -3,7 +3,7 @@ import { byzantineAgreement } from '../checkers/generals/byzantine-agreement.ts'
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { deadlineFor } from './shared/promises.ts';
+import { deadlineFor } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {

@@ -8,7 +8,7 @@ import { delay } from '../src/core/generator/pace.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
-import { FINALE_BOUND } from './shared/final-reads.ts';
+import { FINAL_READS_TIMEOUT } from './shared/final-reads.ts';
 import { Positions, polledNothing } from './shared/log-positions.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
@@ -102,7 +102,7 @@ function pollToTheEnd(names: readonly string[]): Generator {
   );
   let begun = false;
   let ended = false;
-  return timeLimit(FINALE_BOUND, {
+  return timeLimit(FINAL_READS_TIMEOUT, {
     next(context) {
       begun = true;
       return ended ? 'done' : polls.next(context);

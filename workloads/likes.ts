@@ -6,7 +6,7 @@ import { type Draft, operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { ActiveKeys } from './shared/active-keys.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteesLinearizability } from './shared/promises.ts';
+import { guaranteesLinearizability } from './shared/guarantees.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {

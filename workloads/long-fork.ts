@@ -5,7 +5,7 @@ import type { Key } from '../histories/op.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readTouchedKeys } from './shared/active-keys.ts';
-import { guaranteedModel, promisesSnapshots } from './shared/promises.ts';
+import { guaranteedModel, guaranteesSnapshots } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -56,7 +56,7 @@ export const longFork: Workload = {
   },
   finale: readTouchedKeys,
   checkers: ({ guarantees }) => [
-    ...(promisesSnapshots(guarantees) ? [forks()] : []),
+    ...(guaranteesSnapshots(guarantees) ? [forks()] : []),
     // Also run the register checker: lost and stale writes are not forks, but the system's model may forbid them.
     rwRegister({ model: guaranteedModel(guarantees) }),
     stats(),

@@ -7,8 +7,8 @@ import { operations, repeat } from '../src/core/generator/operations.ts';
 import { delay } from '../src/core/generator/pace.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
-import { FINALE_BOUND, persistent } from './shared/final-reads.ts';
-import { guaranteesLinearizability } from './shared/promises.ts';
+import { FINAL_READS_TIMEOUT, retriedUntilOk } from './shared/final-reads.ts';
+import { guaranteesLinearizability } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -35,7 +35,7 @@ export const queue: Workload = {
     );
   },
   finale: ({ functions }) =>
-    functions.includes('drain') ? persistent({ f: 'drain', value: null }) : dequeueAll(),
+    functions.includes('drain') ? retriedUntilOk({ f: 'drain', value: null }) : dequeueAll(),
   checkers(options) {
     const inOrder = guaranteesLinearizability(options.guarantees);
     if (!inOrder) return [totalQueue(), stats()];
@@ -51,7 +51,7 @@ function dequeueAll(): Generator {
   const dequeues = delay(DEQUEUE_DELAY, repeat({ f: 'dequeue', value: null }));
   let begun = false;
   let empty = false;
-  return timeLimit(FINALE_BOUND, {
+  return timeLimit(FINAL_READS_TIMEOUT, {
     next(context) {
       begun = true;
       return empty ? 'done' : dequeues.next(context);

@@ -12,7 +12,7 @@ import type { AnyParameterValues, Parameters, ParameterValues } from '../src/cor
 import type { RandomStream } from '../src/core/world/random.ts';
 import type { Guarantee } from '../src/core/world/system.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/promises.ts';
+import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/guarantees.ts';
 import { RecentValues } from './shared/recent-values.ts';
 import { drawSkewed, SKEW } from './shared/skew.ts';
 import type { Workload } from './shared/workload.ts';

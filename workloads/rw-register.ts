@@ -4,7 +4,7 @@ import type { Key } from '../histories/op.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { ActiveKeys, readTouchedKeys } from './shared/active-keys.ts';
-import { guaranteedModel, guaranteesLinearizability } from './shared/promises.ts';
+import { guaranteedModel, guaranteesLinearizability } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {

@@ -6,7 +6,7 @@ import { type Draft, operations } from '../src/core/generator/operations.ts';
 import type { AnyParameterValues, Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteedModel } from './shared/promises.ts';
+import { guaranteedModel } from './shared/guarantees.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 import { finalSelects, MemberSource } from './sql-members.ts';
 

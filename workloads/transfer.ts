@@ -1,13 +1,13 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { atomicCommit } from '../checkers/atomic-commit/atomic-commit.ts';
 import { bank } from '../checkers/bank.ts';
-import { apart } from '../checkers/deadline.ts';
+import { splitChecker } from '../checkers/deadline.ts';
 import { type Draft, operations } from '../src/core/generator/operations.ts';
 import { phases } from '../src/core/generator/sequence.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { deadlineFor } from './shared/promises.ts';
+import { deadlineFor } from './shared/guarantees.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -56,7 +56,7 @@ export const transfer: Workload = {
     const commits =
       termination === undefined
         ? [atomicCommit()]
-        : apart(atomicCommit({ termination }), property, termination);
+        : splitChecker(atomicCommit({ termination }), property, termination);
     const balances = options.functions.includes('read') ? [bank()] : [];
     return [...commits, ...balances, stats()];
   },

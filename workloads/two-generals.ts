@@ -1,9 +1,9 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { apart } from '../checkers/deadline.ts';
+import { splitChecker } from '../checkers/deadline.ts';
 import { coordinatedAttack } from '../checkers/generals/coordinated-attack.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { deadlineFor } from './shared/promises.ts';
+import { deadlineFor } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 /**
@@ -24,6 +24,6 @@ export const twoGenerals: Workload = {
   checkers(options) {
     const deadline = deadlineFor(options, 'termination');
     if (deadline === undefined) return [coordinatedAttack(), stats()];
-    return [...apart(coordinatedAttack(deadline), 'termination', deadline), stats()];
+    return [...splitChecker(coordinatedAttack(deadline), 'termination', deadline), stats()];
   },
 };

@@ -13,7 +13,7 @@ import { timeLimit } from '../src/core/generator/limits.ts';
 import { chain, phases, sequence } from '../src/core/generator/sequence.ts';
 import { eachThread } from '../src/core/generator/threads.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
-import { persistent, stepwise } from './shared/final-reads.ts';
+import { retriedUntilOk, stepwise } from './shared/final-reads.ts';
 import type { WorkloadOptions } from './shared/workload.ts';
 
 /** How long each final poll waits for messages. */
@@ -67,7 +67,7 @@ export function watchFinale(
       if (feed.oldest <= from || ++tries > 2) return null;
       from = feed.oldest;
       const value: WatchRequest = { stream: -++replays, watches: [{ from, key: null }] };
-      return sequence(persistent({ f: 'watch', node, value }), drain(thread));
+      return sequence(retriedUntilOk({ f: 'watch', node, value }), drain(thread));
     });
   };
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { randomOf } from '../../src/core/world/random.ts';
-import { BEGINNING } from '../../src/worlds/node/machine/host.ts';
+import { DEFAULT_START_DATE } from '../../src/worlds/node/machine/host.ts';
 import { createLan } from '../../src/worlds/node/machine/lan-in.ts';
 import { Simulation } from '../../src/worlds/sim/simulation.ts';
 import { VirtualKernel } from '../../src/worlds/traced/kernel/machine.ts';
@@ -22,7 +22,7 @@ export function onMachine<T>(
   const sim = new Simulation({ random: randomOf(seed) });
   const machine = new VirtualKernel(sim, {
     ...{ name: 'n1', network: createLan(sim).join('n1', sim.join('n1')), random: sim.random.fork('n1') },
-    ...{ date: BEGINNING, folder, restart() {}, ...scheduling },
+    ...{ date: DEFAULT_START_DATE, folder, restart() {}, ...scheduling },
   });
   const run: Run = (path, ...args) => {
     let ended: number | undefined;

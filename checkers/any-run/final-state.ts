@@ -6,7 +6,7 @@ import { count, formatTime } from '../history/describe.ts';
 import { faultsOf } from '../history/fault-spans.ts';
 import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
-import { ANSWERS, YIELDED } from './progress.ts';
+import { CONTENTION_CODES, RESPONSE_CODES } from './progress.ts';
 import { writes } from './reads.ts';
 
 export interface FinalStateOptions {
@@ -57,7 +57,8 @@ function isAnswered(history: History, invocation: number): boolean {
   if (end < 0) return false;
   const error = history.error(end) ?? '';
   return (
-    history.type[end] === OK || (history.type[end] === FAIL && (ANSWERS.has(error) || YIELDED.has(error)))
+    history.type[end] === OK ||
+    (history.type[end] === FAIL && (RESPONSE_CODES.has(error) || CONTENTION_CODES.has(error)))
   );
 }
 

@@ -5,7 +5,7 @@ import type { BlindSpot } from '../checker.ts';
 import { faultsOf } from '../history/fault-spans.ts';
 import { permanentlyKilledNode } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
-import { ANSWERS, YIELDED } from './progress.ts';
+import { CONTENTION_CODES, RESPONSE_CODES } from './progress.ts';
 import { INVARIANT_EVENT, type InvariantRecord } from './promises.ts';
 import { isObservation } from './reads.ts';
 
@@ -78,7 +78,8 @@ function hasFailed(history: History, invocation: number): boolean {
   const end = history.pair[invocation]!;
   const error = history.error(end) ?? '';
   return (
-    history.type[end] !== OK && !(history.type[end] === FAIL && (ANSWERS.has(error) || YIELDED.has(error)))
+    history.type[end] !== OK &&
+    !(history.type[end] === FAIL && (RESPONSE_CODES.has(error) || CONTENTION_CODES.has(error)))
   );
 }
 

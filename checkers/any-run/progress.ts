@@ -16,7 +16,7 @@ export interface ProgressOptions extends Deadline {
 }
 
 /** Error codes that are normal responses, such as a compare-and-set mismatch. Any other error means that the system was unavailable. */
-export const ANSWERS: ReadonlySet<string> = new Set([
+export const RESPONSE_CODES: ReadonlySet<string> = new Set([
   ...['mismatch', 'insufficient', 'empty', 'fenced', 'lease-over', 'not-held'],
   // An abort is a valid decision of atomic commitment.
   ...['aborted', 'vote-no'],
@@ -25,7 +25,7 @@ export const ANSWERS: ReadonlySet<string> = new Set([
 ]);
 
 /** Error codes for contention, such as a lock that is already held. They count as responses unless every attempt is rejected. */
-export const YIELDED: ReadonlySet<string> = new Set(['held']);
+export const CONTENTION_CODES: ReadonlySet<string> = new Set(['held']);
 
 /** The minimum number of attempts, all rejected due to contention, that counts as starvation. */
 const STARVATION_THRESHOLD = 20;
@@ -126,8 +126,8 @@ function outcomeOf(history: History, begin: number): Attempt['outcome'] {
   if (end < 0) return 'unanswered';
   if (history.type[end] === OK) return 'answered';
   const error = history.error(end) ?? '';
-  if (history.type[end] === FAIL && ANSWERS.has(error)) return 'answered';
-  return history.type[end] === FAIL && YIELDED.has(error) ? 'yielded' : 'unanswered';
+  if (history.type[end] === FAIL && RESPONSE_CODES.has(error)) return 'answered';
+  return history.type[end] === FAIL && CONTENTION_CODES.has(error) ? 'yielded' : 'unanswered';
 }
 
 /** The event to cite for an operation: its completion (`history.pair`), or its invocation if it never completed. */

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS, type Op } from '../../histories/op.ts';
-import { laidOut } from '../../histories/text/laid-out.ts';
+import { displayLines } from '../../histories/text/display-lines.ts';
 import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { formatTime } from '../history/describe.ts';
 import { operationsAbout } from '../history/subjects.ts';
@@ -142,7 +142,7 @@ function anomalyOf(
   const message = `"${name}" ${violation} at ${when}${where}`;
   if (details === undefined) return { kind: name, message, ops: [index] };
   const values = valuesIn(details);
-  const lines = laidOut(details);
+  const lines = displayLines(details);
   // Single-line details go into the message.
   if (lines.length === 1) return { kind: name, message: `${message}: ${details}`, ops: [index], values };
   return { kind: name, message, ops: [index], values, stack: lines };

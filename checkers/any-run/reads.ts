@@ -8,7 +8,7 @@ export function valuesRead({ f, result }: Pick<Operation, 'f' | 'result'>): unkn
 }
 
 /** Whether a read returned data. An object that was never written reads as null or as an empty list. */
-export function isSomething(value: unknown): boolean {
+export function hasData(value: unknown): boolean {
   return value !== null && value !== undefined && !(Array.isArray(value) && value.length === 0);
 }
 

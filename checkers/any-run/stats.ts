@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { operationsOf } from '../history/operations.ts';
-import { isSomething, valuesRead } from './reads.ts';
+import { hasData, valuesRead } from './reads.ts';
 
 interface Tally {
   ok: number;
@@ -32,7 +32,7 @@ function checkStats(history: History): Verdict {
     if (op.outcome !== 'ok') continue;
     for (const value of valuesRead(op)) {
       reads++;
-      sawValue ||= isSomething(value);
+      sawValue ||= hasData(value);
     }
   }
   const spots: BlindSpot[] = [];

@@ -6,7 +6,7 @@ import type { BlindSpotName } from '../glossary/blind-spots.ts';
 import { permanentlyKilledNode } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
 import { mostlyFailed } from './mostly-failed.ts';
-import { isSomething, valuesRead, writes } from './reads.ts';
+import { hasData, valuesRead, writes } from './reads.ts';
 
 /**
  * The fraction of operations that must succeed for a pass to be meaningful. In about 500 swarm runs, no
@@ -117,7 +117,7 @@ function whyReadsAreEmpty(history: History): string | undefined {
     const f = history.fName(i);
     if (writes({ f, argument: history.value(begin) })) written++;
     const values = valuesRead({ f, result: history.value(i) });
-    if (values.some(isSomething)) return undefined;
+    if (values.some(hasData)) return undefined;
     read += values.length;
   }
   if (written < MIN_SAMPLE || read < MIN_SAMPLE) return undefined;

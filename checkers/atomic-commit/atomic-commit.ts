@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
-import { type Deadline, earlyReadBlindSpots, isDemanded, ZERO_DEADLINE } from '../deadline.ts';
+import { type Deadline, earlyReadBlindSpots, isPropertyRequired, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
 import { count, describeOp, formatTime, formatValue } from '../history/describe.ts';
@@ -62,7 +62,7 @@ interface Subject {
 }
 
 function checkAtomicCommit(history: History, termination: Deadline | undefined): Verdict {
-  const demanded = termination !== undefined && isDemanded(history, termination.tolerates);
+  const demanded = termination !== undefined && isPropertyRequired(history, termination.tolerates);
   const deadline = termination ?? ZERO_DEADLINE;
   let early = 0;
   const findings = new Findings(history);

@@ -3,7 +3,7 @@ import type { Checker, LogEntry, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
-import { steadiness } from '../history/log-consistency.ts';
+import { keptStateOf } from '../history/log-consistency.ts';
 import { entriesAbout } from '../history/node-logs.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
 import {
@@ -85,7 +85,7 @@ function checkBroadcast(history: History, level: BroadcastLevel, deadline: Deadl
   const required: readonly string[] = LEVELS[level];
   const operations = operationsOf(history).filter((op) => op.f === 'broadcast' || op.f === 'log');
   const counts = { broadcasts: 0, logs: 0, deliveries: 0 };
-  const isSteady = steadiness(history);
+  const keptState = keptStateOf(history);
   const runs = [...byKey(operations)].map(([key, ops]) => {
     const run = readRun(history, ops, deadline.within);
     const report: Report = (kind, proof, about, words) => {
@@ -95,7 +95,7 @@ function checkBroadcast(history: History, level: BroadcastLevel, deadline: Deadl
       } else notRequired[kind] = (notRequired[kind] ?? 0) + 1;
     };
     for (const check of CHECKS) check(run, report);
-    checkLogEntries(run, findings, isSteady);
+    checkLogEntries(run, findings, keptState);
     counts.broadcasts += run.requests.length;
     counts.logs += run.logs.length;
     for (const { deliveredAt } of run.logs) counts.deliveries += deliveredAt.size;

@@ -8,9 +8,9 @@ import { RecentWrites } from './recent-writes.ts';
 import {
   reportArbitrationCycle,
   reportCausalCycle,
+  reportSessionWithoutView,
   reportStaleRead,
   reportThinAir,
-  reportViewless,
 } from './report.ts';
 import { REGISTER_FUNCTIONS, readSessions, type Sessions } from './sessions.ts';
 import { compareReads } from './stale-reads.ts';
@@ -65,7 +65,7 @@ export function pram(): Checker {
     check: (history, { budget }) =>
       judge('pram', history, (sessions, findings) => {
         for (const failure of sessionViews(sessions, writesByKey(sessions), budget)) {
-          reportViewless(findings, sessions, failure, 'NoView');
+          reportSessionWithoutView(findings, sessions, failure, 'NoView');
         }
         return undefined;
       }),
@@ -155,7 +155,7 @@ function checkMemory(
   budget: Budget,
 ): void {
   for (const failure of causalViews(order, writes, recent, budget)) {
-    reportViewless(
+    reportSessionWithoutView(
       findings,
       order.sessions,
       failure,

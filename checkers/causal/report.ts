@@ -9,7 +9,7 @@ import { cycleText, edgesOf, pathSteps, type Step } from './edges.ts';
 import { causalPath, describe, describePath, eventsOf, writeName } from './explain.ts';
 import { INITIAL, type Sessions, type ThinAirRead } from './sessions.ts';
 import type { StaleRead } from './stale-reads.ts';
-import type { Viewless } from './view-orders.ts';
+import type { SessionWithoutView } from './view-orders.ts';
 import type { Applied, ViewStep } from './view-proof.ts';
 
 const key = (sessions: Sessions, op: number) => sessions.history.key(sessions.event[op]!);
@@ -86,10 +86,10 @@ function whyBefore(sessions: Sessions, { why, witness, to }: OrderStep): Pick<St
 }
 
 /** Reports a session that has no valid view, as an anomaly of type `kind`. */
-export function reportViewless(
+export function reportSessionWithoutView(
   findings: Findings,
   sessions: Sessions,
-  { session, violation }: Viewless,
+  { session, violation }: SessionWithoutView,
   kind: AnomalyName,
 ): void {
   const who = `process ${sessions.history.process[sessions.event[sessions.start[session]!]!]}`;

@@ -7,7 +7,7 @@ import type { Order } from './view-constraints.ts';
 import type { WritesByKey } from './writes-by-key.ts';
 
 /** A session without a view: no sequence of its reads and all writes explains the values it read (see `view.ts`). */
-export interface Viewless {
+export interface SessionWithoutView {
   readonly session: number;
   readonly violation: ViewViolation;
 }
@@ -18,7 +18,7 @@ export function causalViews(
   writes: WritesByKey,
   recent: RecentWrites,
   budget: Budget,
-): Viewless[] {
+): SessionWithoutView[] {
   const views = new Views(order, writes, budget, recent);
   return checkEachSession(order.sessions, (p, reads) => {
     const clocks = views.clockBuffer(reads.length);
@@ -30,7 +30,7 @@ export function causalViews(
 }
 
 /** Finds the sessions that have no view consistent with every session's order (PRAM). Throws `ViewTooCostly`. */
-export function sessionViews(sessions: Sessions, writes: WritesByKey, budget: Budget): Viewless[] {
+export function sessionViews(sessions: Sessions, writes: WritesByKey, budget: Budget): SessionWithoutView[] {
   const order = new PramOrder(sessions);
   const views = new Views(order, writes, budget);
   return checkEachSession(sessions, (p, reads) => {
@@ -48,8 +48,8 @@ export function sessionViews(sessions: Sessions, writes: WritesByKey, budget: Bu
 function checkEachSession(
   { count, start, writer }: Sessions,
   check: (p: number, reads: Int32Array) => ViewViolation | undefined,
-): Viewless[] {
-  const out: Viewless[] = [];
+): SessionWithoutView[] {
+  const out: SessionWithoutView[] = [];
   for (let p = 0; p < count; p++) {
     const ops: number[] = [];
     for (let op = start[p]!; op < start[p + 1]!; op++) if (writer[op] !== op) ops.push(op);

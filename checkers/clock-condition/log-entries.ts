@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Findings } from '../findings.ts';
 import { nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
-import { checkLogged, checkLogsGrow, steadiness, supersededLogs } from '../history/log-consistency.ts';
+import { checkLogged, checkLogsGrow, keptStateOf, supersededLogs } from '../history/log-consistency.ts';
 import { lastLogs } from '../history/node-logs.ts';
 import { operationsOf } from '../history/operations.ts';
 import { describeEvent, entriesOf, type LoggedEvent } from './event-logs.ts';
@@ -19,8 +19,8 @@ export function checkLogEntries(
 ): void {
   const ops = operationsOf(history);
   const logs = lastLogs(history, ops);
-  const isSteady = steadiness(history);
-  checkLogsGrow(findings, supersededLogs(ops, logs), isSteady);
+  const keptState = keptStateOf(history);
+  checkLogsGrow(findings, supersededLogs(ops, logs), keptState);
   const stamped = ops.filter(
     ({ f, result }) =>
       (f === 'local' || f === 'send') && (typeof result === 'number' || Array.isArray(result)),
@@ -28,10 +28,10 @@ export function checkLogEntries(
   for (const log of logs) {
     const stamps = new Set(events.get(log.node)!.map(({ stamp }) => identity(stamp)));
     const missing = stamped.filter(({ result }) => !stamps.has(identity(result)));
-    checkLogged(history, findings, log, missing, isSteady);
+    checkLogged(history, findings, log, missing, keptState);
   }
   const isComplete = (node: string) =>
-    logs.some((log) => log.node === node && log.final) && isSteady(node, 0, history.length);
+    logs.some((log) => log.node === node && log.final) && keptState(node, 0, history.length);
   // Without `send` operations, the history does not show which nodes exist.
   if (!ops.some(({ f }) => f === 'send') || ![...new Set(ops.map(nodeOfOperation))].every(isComplete)) return;
   for (const event of [...events.values()].flat()) {

@@ -18,13 +18,13 @@ const MOMENTARY = /^(process\/|(disk\/lose-unsynced|maintenance\/(restart|upgrad
  * Whether a node definitely kept its state between two events: it was not killed, had no disk damage, and was
  * not Byzantine.
  */
-export type IsSteady = (node: string, from: number, to: number) => boolean;
+export type KeptState = (node: string, from: number, to: number) => boolean;
 
 /**
- * Builds `IsSteady` from the nemesis events. An event of an unknown kind may have erased the state of its
+ * Builds `KeptState` from the nemesis events. An event of an unknown kind may have erased the state of its
  * node, or of all nodes if it names none.
  */
-export function steadiness(history: History): IsSteady {
+export function keptStateOf(history: History): KeptState {
   const disruptions: { readonly at: number; readonly node: unknown; readonly lasts: boolean }[] = [];
   for (let at = 0; at < history.length; at++) {
     if (history.process[at] !== NEMESIS || HARMLESS.test(history.fName(at))) continue;
@@ -71,12 +71,12 @@ function isSame(a: unknown, b: unknown): boolean {
 export function checkLogsGrow(
   findings: Findings,
   superseded: readonly (readonly [Operation, LastLog])[],
-  isSteady: IsSteady,
+  keptState: KeptState,
 ): void {
   for (const [earlier, { node, read }] of superseded) {
     const [before, after] = [earlier.result, read.result];
     if (!Array.isArray(before) || !Array.isArray(after)) continue;
-    if (earlier.end > read.begin || !isSteady(node, earlier.begin, read.end)) continue;
+    if (earlier.end > read.begin || !keptState(node, earlier.begin, read.end)) continue;
     const place = firstDifference(earlier, read);
     const explain = () => {
       const now = place < after.length ? formatValue(after[place]) : 'missing';
@@ -96,11 +96,11 @@ export function checkLogged(
   findings: Findings,
   { node, read }: LastLog,
   missing: readonly Operation[],
-  isSteady: IsSteady,
+  keptState: KeptState,
 ): void {
   for (const op of missing) {
     if (op.outcome !== 'ok' || nodeOfOperation(op) !== node || op.end > read.begin) continue;
-    if (!isSteady(node, op.begin, read.end)) continue;
+    if (!keptState(node, op.begin, read.end)) continue;
     const explain = () =>
       phrase`${describeOp(history, op.event)} was acknowledged, but is not in ${node}'s log at ${formatTime(read.endTime)},
         though ${node} did not restart in between.`;

@@ -1,14 +1,14 @@
 import { OK } from '../../histories/op.ts';
 import type { Budget, Checker, Compared, Verdict } from '../checker.ts';
 import { PeriodicChecker } from '../online.ts';
-import { inWhole } from '../renumbered.ts';
+import { withWholeHistoryIndices } from '../renumbered.ts';
 import { type Intervals, intervalsOf } from './intervals.ts';
 import { screenModel } from './model-screen.ts';
 import { type ModelName, namedModel } from './models/named.ts';
-import { type OwnModel, wholeModel } from './own-model.ts';
 import { screenRegisters } from './register/screen.ts';
 import type { ScreeningResults } from './screened.ts';
 import { searchAll } from './search/schedule.ts';
+import { type OwnModel, withModelDefaults } from './user-model.ts';
 
 /** Options of `linearizable`. */
 export interface LinearizableOptions<S = unknown> {
@@ -47,7 +47,7 @@ export function linearizable<S = unknown>({
       const screened =
         chosen === undefined
           ? screenRegisters(intervals, initial)
-          : screenModel(intervals, wholeModel(chosen, history));
+          : screenModel(intervals, withModelDefaults(chosen, history));
       const compared = comparedIn(intervals, typeof model === 'string' ? UPDATES : []);
       return { ...conclude(intervals, screened, budget), compared };
     },
@@ -69,7 +69,7 @@ function conclude(intervals: Intervals, screened: ScreeningResults, budget: Budg
   return {
     checker: 'linearizable',
     valid: anomalies.length > 0 ? false : undecided > 0 ? 'unknown' : true,
-    anomalies: anomalies.map((anomaly) => inWhole(anomaly, intervals.history)),
+    anomalies: anomalies.map((anomaly) => withWholeHistoryIndices(anomaly, intervals.history)),
     counts: {
       operations: intervals.call.length,
       objects: intervals.objects.length,

@@ -5,7 +5,7 @@ import { joined, phrase, type Words } from '../history/phrase.ts';
 import { cyclicComponents, Edges, shortCycle } from '../structures/digraph.ts';
 import type { Case } from './judge.ts';
 import type { Counts, Knowledge } from './knowledge.ts';
-import type { Observation, Update } from './sights.ts';
+import type { Observation, Update } from './observations.ts';
 
 /** An observation in which `write` legitimately won, with the updates that the replica had delivered. */
 export interface Win {

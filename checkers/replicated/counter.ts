@@ -7,7 +7,7 @@ import { phrase } from '../history/phrase.ts';
 import { isSumOfSome } from '../structures/sums.ts';
 import { includes, total } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
-import type { Observation } from './sights.ts';
+import type { Observation } from './observations.ts';
 
 /**
  * Checks a replicated counter. Operations: `increment` and `decrement` (value: the amount) and `read`. A

@@ -3,7 +3,12 @@ import type { Key } from '../../histories/op.ts';
 import type { Checker } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
-import { type Observation, type ReplicatedObject, replicatedObject, Unsure } from './sights.ts';
+import {
+  IndeterminateUpdates,
+  type Observation,
+  type ReplicatedObject,
+  replicatedObject,
+} from './observations.ts';
 
 /** One replicated object, with the context that the check of its data type needs. */
 export interface Case extends ReplicatedObject {
@@ -35,7 +40,7 @@ export function replicatedType(name: string, about: string, judge: (object: Case
       for (const [key, object] of objects) {
         counts.unknown += object.unsure.length;
         counts.reads += object.observations.length;
-        const unsure = new Unsure(allUpdates, object.unsure);
+        const unsure = new IndeterminateUpdates(allUpdates, object.unsure);
         const maybe = hasNoIndeterminate ? () => [] : (observation: Observation) => unsure.in(observation);
         judge({ history, findings, key, ...object, maybe });
       }

@@ -1,5 +1,5 @@
 import type { VersionVector } from '../structures/version-vector.ts';
-import type { Update } from './sights.ts';
+import type { Update } from './observations.ts';
 
 /** A version vector as an array, indexed by origin number. */
 export type Counts = Int32Array;

@@ -2,7 +2,7 @@ import { describeOp, formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { listed, phrase } from '../history/phrase.ts';
 import type { Case } from './judge.ts';
-import { elementsOf, type Observation } from './sights.ts';
+import { elementsOf, type Observation } from './observations.ts';
 
 /**
  * The list specification to check. `strong`: one order of all elements ever inserted, deleted ones too,

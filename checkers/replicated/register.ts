@@ -5,7 +5,7 @@ import { phrase } from '../history/phrase.ts';
 import { judgeArbitration, type Win } from './arbitration.ts';
 import { type Case, replicatedType } from './judge.ts';
 import { type Counts, Knowledge } from './knowledge.ts';
-import type { Observation } from './sights.ts';
+import type { Observation } from './observations.ts';
 
 /**
  * Checks a last-writer-wins register (Johnson and Thomas 1975; Shapiro et al. 2011). Operations: `write`

@@ -5,7 +5,7 @@ import { groupBy, type Operation } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { includes } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
-import { elementsOf, knewOf, type Observation, type Update } from './sights.ts';
+import { elementsOf, isInCausalContext, type Observation, type Update } from './observations.ts';
 
 /** Describes which elements a data type's updates add and remove. */
 interface Effect {
@@ -65,7 +65,7 @@ function judge(object: Case, effect: Effect): void {
       const clearing = updates.filter(({ op }) => effect.clears(op, element));
       const adds = all.map(({ update: add }) => ({
         add,
-        knowing: clearing.filter((update) => knewOf(update, add)),
+        knowing: clearing.filter((update) => isInCausalContext(update, add)),
       }));
       return [id, { element, adds, clearing }] as const;
     }),
@@ -113,7 +113,7 @@ function reportLost(
   add: Update,
   clearing: readonly Update[],
 ): void {
-  const rival = clearing.findLast((update) => update !== add && !knewOf(add, update));
+  const rival = clearing.findLast((update) => update !== add && !isInCausalContext(add, update));
   const explain = () => {
     const why =
       rival === undefined
@@ -149,7 +149,7 @@ function reportUnexpected(
     );
     return;
   }
-  const remover = clearing.find((update) => knewOf(update, add))!;
+  const remover = clearing.find((update) => isInCausalContext(update, add))!;
   const explain = () => {
     const others = adds.length === 1 ? '' : '. Every other add of that element had been removed too';
     return phrase`${shows()}, although its replica had applied ${describeOp(history, remover.op.event)}, which had seen and removed

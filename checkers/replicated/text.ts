@@ -6,7 +6,7 @@ import { phrase } from '../history/phrase.ts';
 import { includes } from '../structures/version-vector.ts';
 import { type Case, replicatedType } from './judge.ts';
 import { judgeOrder, type ListLevel } from './list-order.ts';
-import { elementsOf, type Observation, type Update } from './sights.ts';
+import { elementsOf, type Observation, type Update } from './observations.ts';
 
 /**
  * Checks a replicated text. Operations: `insert` (value: `{ element, at }`, with unique elements), `delete`

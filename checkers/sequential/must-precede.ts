@@ -5,7 +5,7 @@ import type { Budget } from '../checker.ts';
 import { cyclicComponents, Edges, shortCycle } from '../structures/digraph.ts';
 
 /** An ordering constraint: `from` must precede `to` in every order that explains the reads. */
-export interface Must {
+export interface OrderConstraint {
   readonly from: number;
   readonly to: number;
   /**
@@ -34,7 +34,7 @@ export interface MustPrecede {
 export type Saturation =
   | MustPrecede
   /** The constraints form a cycle, so no valid order exists. */
-  | { readonly cycle: readonly Must[] }
+  | { readonly cycle: readonly OrderConstraint[] }
   | { readonly reason: string };
 
 /** Whether operation `op` is the read of a cas, whose write is the next operation. */
@@ -82,7 +82,7 @@ class Saturator {
   readonly clocks: Int32Array;
   private readonly sessions: Sessions;
   private readonly writes: WritesByKey;
-  private readonly why: Must['why'][] = [];
+  private readonly why: OrderConstraint['why'][] = [];
   private readonly read: number[] = [];
 
   constructor(sessions: Sessions, writes: WritesByKey, clocks: Int32Array) {
@@ -192,14 +192,14 @@ class Saturator {
     return this.clocks[b * count + s]! > a - start[s]!;
   }
 
-  private add(from: number, to: number, why: Must['why'], read: number): void {
+  private add(from: number, to: number, why: OrderConstraint['why'], read: number): void {
     const e = this.edges.add(from, to);
     this.why[e] = why;
     this.read[e] = read;
   }
 
   /** Finds a short cycle, counting session-order edges as free. */
-  cycle(): Must[] {
+  cycle(): OrderConstraint[] {
     const { size, session, writer } = this.sessions;
     const all = new Edges();
     for (let e = 0; e < this.edges.count; e++) all.add(this.edges.from[e]!, this.edges.to[e]!);
@@ -213,7 +213,7 @@ class Saturator {
       all.to[label] === all.from[label]! + 1 &&
       session[all.to[label]!] === session[all.from[label]!];
     const [component] = cyclicComponents(graph);
-    const steps: Must[] = [];
+    const steps: OrderConstraint[] = [];
     for (const edge of shortCycle(graph, component ?? [], (e) => isSession(graph.label[e]!))) {
       const label = graph.label[edge]!;
       const last = steps[steps.length - 1];

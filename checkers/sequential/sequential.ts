@@ -8,11 +8,11 @@ import type { Budget, Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { joined, phrase } from '../history/phrase.ts';
 import { type ModelName, namedModel } from '../linearizable/models/named.ts';
-import { type OwnModel, wholeModel } from '../linearizable/own-model.ts';
+import { type OwnModel, withModelDefaults } from '../linearizable/user-model.ts';
 import { PeriodicChecker } from '../online.ts';
 import { illegalCore } from './core.ts';
 import { findInterleaving } from './interleaving.ts';
-import { type Must, mustPrecede } from './must-precede.ts';
+import { mustPrecede, type OrderConstraint } from './must-precede.ts';
 import { checkWithModel } from './with-model.ts';
 
 /** Options of `sequential`. */
@@ -54,13 +54,13 @@ function sequentialObjects<S>(model: OwnModel<S>): Checker {
   return {
     name: 'sequential',
     about: `sequential consistency of a ${model.name ?? 'model'}: one total order that respects process order explains all results`,
-    check: (history, { budget }) => checkWithModel(history, wholeModel(model, history), budget),
+    check: (history, { budget }) => checkWithModel(history, withModelDefaults(model, history), budget),
   };
 }
 
 type Decision =
   | 'legal'
-  | { readonly cycle: readonly Must[] }
+  | { readonly cycle: readonly OrderConstraint[] }
   | { readonly stuckAt: readonly number[] }
   | { readonly reason: string };
 
@@ -103,7 +103,7 @@ function report(
 function reportDecision(
   findings: Findings,
   sessions: Sessions,
-  decision: { readonly cycle: readonly Must[] } | { readonly stuckAt: readonly number[] },
+  decision: { readonly cycle: readonly OrderConstraint[] } | { readonly stuckAt: readonly number[] },
 ): void {
   if ('cycle' in decision) {
     const ops = decision.cycle.flatMap(({ from, to, read }) => (read < 0 ? [from, to] : [from, to, read]));
@@ -126,7 +126,7 @@ function reportCore(
   findings: Findings,
   history: History,
   sessions: Sessions,
-  decision: { readonly cycle: readonly Must[] } | { readonly stuckAt: readonly number[] },
+  decision: { readonly cycle: readonly OrderConstraint[] } | { readonly stuckAt: readonly number[] },
 ): void {
   const events = [...new Set(sessions.event)].sort((a, b) => a - b);
   const explain = () => {
@@ -152,11 +152,11 @@ function reportCore(
   findings.add('nonsequential', [...places.values()], explain, undefined, evidence);
 }
 
-function stepsOf(sessions: Sessions, cycle: readonly Must[]): Step[] {
+function stepsOf(sessions: Sessions, cycle: readonly OrderConstraint[]): Step[] {
   return cycle.map((must) => ({ from: must.from, to: must.to, ...whyBefore(sessions, must) }));
 }
 
-function whyBefore(sessions: Sessions, { why, read, to }: Must): Pick<Step, 'kind' | 'why'> {
+function whyBefore(sessions: Sessions, { why, read, to }: OrderConstraint): Pick<Step, 'kind' | 'why'> {
   switch (why) {
     case 'session':
       return { kind: 'process', why: ', by process order' };

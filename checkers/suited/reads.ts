@@ -11,13 +11,13 @@ import { subkeysRead } from '../registers/subkeys.ts';
  * - `subkeys`: the subkeys of a key.
  * - `balances`: the balances of accounts, if there are no writes.
  */
-export type Shown = 'value' | 'rows' | 'set' | 'subkeys' | 'balances';
+export type ReadKind = 'value' | 'rows' | 'set' | 'subkeys' | 'balances';
 
 /**
  * Infers what the reads return from all results and written values. Returns two kinds if the history fits
  * both.
  */
-export function shownByReads(history: History): readonly [Shown, Shown?] {
+export function inferReadKinds(history: History): readonly [ReadKind, ReadKind?] {
   const written = new Set<unknown>();
   const results: unknown[] = [];
   let areSubkeys = true;
@@ -101,7 +101,7 @@ function areBalances(lists: readonly (readonly unknown[])[]): boolean {
  * Distinguishes `set` from `rows`. Rows that are set together give reads of equal length with repeated values, whereas
  * inserted rows are distinct.
  */
-function rowsOrSet(lists: readonly (readonly unknown[])[]): Shown {
+function rowsOrSet(lists: readonly (readonly unknown[])[]): ReadKind {
   const hasDuplicates = (rows: readonly unknown[]) => new Set(rows.map(identity)).size < rows.length;
   return haveEqualLength(lists) && lists.some(hasDuplicates) ? 'set' : 'rows';
 }

@@ -33,9 +33,9 @@ import { uniqueIds } from '../unique-ids.ts';
 import { revisions } from '../watches/revisions.ts';
 import { watch } from '../watches/watch.ts';
 import { ALGORITHM_RULES } from './algorithm-rules.ts';
-import { eitherWay, type Reading } from './either-way.ts';
+import { checkBothInterpretations, type Reading } from './both-interpretations.ts';
 import { linearizableFrom, WITH_INITIAL } from './initial.ts';
-import { reentersLock, type Shown, shownByReads, writesKeysOnce } from './reads.ts';
+import { inferReadKinds, type ReadKind, reentersLock, writesKeysOnce } from './reads.ts';
 import { type Rule, type Suited, suited, suitedFrom } from './rule.ts';
 import { hasFields, isObject, isPair, only, type Vocabulary, vocabularyOf } from './vocabulary.ts';
 
@@ -76,7 +76,7 @@ function readsMembers({ arguments: firstArguments, answers }: Vocabulary): boole
   );
 }
 
-const READINGS: Readonly<Record<Shown, () => Reading>> = {
+const READINGS: Readonly<Record<ReadKind, () => Reading>> = {
   value: () => ({ what: 'registers', checker: linearizable(), flags: '--model register' }),
   rows: () => ({
     what: 'a table that is read whole',
@@ -94,12 +94,15 @@ const READINGS: Readonly<Record<Shown, () => Reading>> = {
 
 /** Picks checkers for a history of `write` and `read`, based on what the reads return. */
 function writtenAndRead(history: History): Suited {
-  const [shown, alsoShown] = shownByReads(history);
+  const [shown, alsoShown] = inferReadKinds(history);
   if (shown === 'value' && alsoShown === undefined) return registers(history);
   const primary = READINGS[shown]();
   if (alsoShown === undefined) return { what: primary.what, checkers: [primary.checker] };
   const alternative = READINGS[alsoShown]();
-  return { what: `${primary.what} or ${alternative.what}`, checkers: [eitherWay(primary, alternative)] };
+  return {
+    what: `${primary.what} or ${alternative.what}`,
+    checkers: [checkBothInterpretations(primary, alternative)],
+  };
 }
 
 const jepsenSetChecker = () => setFull({ lastCallDecides: true });
@@ -128,7 +131,7 @@ function locks(history: History): Suited {
     checker: { ...named, check: (whole, options) => named.check(withKeysOfLocks(whole), options) },
     flags: '--tuples yes',
   };
-  return { what: `${primary.what}, or several`, checkers: [eitherWay(primary, namedLocks)] };
+  return { what: `${primary.what}, or several`, checkers: [checkBothInterpretations(primary, namedLocks)] };
 }
 
 /**
@@ -146,7 +149,7 @@ function fencedLocks(history: History): Suited {
     checker: fencing,
     flags: '--checker lock-fencing',
   };
-  return { what, checkers: [fencing, eitherWay(exclusive, fenced)] };
+  return { what, checkers: [fencing, checkBothInterpretations(exclusive, fenced)] };
 }
 
 /**
@@ -165,7 +168,7 @@ function lockReading(history: History): Reading {
   if (balanced) return reentrant;
   return {
     what: `${plain.what} or ${reentrant.what}`,
-    checker: eitherWay(plain, reentrant),
+    checker: checkBothInterpretations(plain, reentrant),
     flags: `${plain.flags} or ${reentrant.flags}`,
   };
 }

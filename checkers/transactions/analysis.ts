@@ -4,7 +4,7 @@ import type { Budget, Verdict } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { type AnomalyKind, refutedBy } from './anomalies.ts';
 import { findCycles } from './cycles/cycle-search.ts';
-import { explainCycle, type Reasons, type Story } from './cycles/cycle-story.ts';
+import { type ExplainedCounterexample, explainCycle, type Reasons } from './cycles/explain-cycle.ts';
 import { type Chains, sessionChains } from './graph/chains.ts';
 import type { Graph } from './graph/graph.ts';
 import { OUT_OF_STEPS, Steps } from './graph/steps.ts';
@@ -12,15 +12,15 @@ import type { KnownOrder } from './input/known-order.ts';
 import { type Transactions, WRITE } from './input/micro-operations.ts';
 import type { ReadsFrom } from './input/reads-from.ts';
 import { type ConsistencyModel, impliedBy, SESSION_GUARANTEES } from './models.ts';
+import { explainRefutation } from './orders/explain-refutation.ts';
 import { searchOrders } from './orders/large.ts';
 import { type OrderProblem, orderProblem } from './orders/problem.ts';
-import { explainRefutation } from './orders/story.ts';
 import { type OrderFinding, searchVersionOrders } from './registers/version-orders.ts';
 import { transactionVerdict } from './verdict.ts';
+import { explainSessionViolation } from './weak/explain-session.ts';
+import { WeakViolationExplainer } from './weak/explainer.ts';
 import { weakIsolation } from './weak/isolation.ts';
-import { explainSessionViolation } from './weak/session-story.ts';
 import type { SessionViolation } from './weak/session-violation.ts';
-import { WeakStories } from './weak/story.ts';
 import type { ViewSearch } from './weak/view-search.ts';
 
 /** Input to the analysis, produced by the workload-specific part of the checker. */
@@ -163,7 +163,7 @@ class Analysis {
       bytes: budget.bytes / 2,
     });
     if (weak.violations.length > 0) {
-      const stories = new WeakStories(txns, readsFrom, graph, reasons);
+      const stories = new WeakViolationExplainer(txns, readsFrom, graph, reasons);
       for (const violation of weak.violations) this.add(violation.model.kind, stories.explain(violation));
     }
     this.markUndecided(weak.undecided, OUT_OF_STEPS);
@@ -199,7 +199,7 @@ class Analysis {
     for (const kind of kinds) this.undecided.set(kind, reason);
   }
 
-  private add(kind: AnomalyKind, { message, ops, ...evidence }: Story): void {
+  private add(kind: AnomalyKind, { message, ops, ...evidence }: ExplainedCounterexample): void {
     this.found.add(kind);
     const counterexample = ops.join();
     if (REDUNDANT_KINDS.has(kind) && this.counterexamples.has(counterexample)) return;

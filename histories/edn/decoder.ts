@@ -3,7 +3,7 @@ import { Collector } from '../collector.ts';
 import type { Decoded, Decoder } from '../decoder.ts';
 import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
-import { LeftOut } from '../json/left-out.ts';
+import { OmittedFields } from '../json/omitted-fields.ts';
 import { NemesisPairs } from './nemesis-pairs.ts';
 import { EdnReader, EdnSyntaxError, INCOMPLETE } from './reader.ts';
 
@@ -14,7 +14,7 @@ import { EdnReader, EdnSyntaxError, INCOMPLETE } from './reader.ts';
 export class EdnDecoder implements Decoder {
   private readonly collector: Collector;
   private readonly nemesis = new NemesisPairs();
-  private readonly leftOut = new LeftOut();
+  private readonly leftOut = new OmittedFields();
   private readonly names = new Map<string, string>();
   /** The opening bracket of the list around the operations, if any. */
   private openBracket: '[' | '(' | '' = '';

@@ -4,7 +4,7 @@ import type { Decoded, Decoder } from '../decoder.ts';
 import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
 import { ExactJson, jsonSyntaxError } from './exact-json.ts';
-import { LeftOut } from './left-out.ts';
+import { OmittedFields } from './omitted-fields.ts';
 
 /** The text of one array element, and the line on which it begins. */
 interface Element {
@@ -19,7 +19,7 @@ const WRAPPER = /^\s*\{\s*"[^"]*"\s*:\s*(?=\[)/;
 export class JsonArrayDecoder implements Decoder {
   private readonly collector: Collector;
   private readonly json = new ExactJson();
-  private readonly leftOut = new LeftOut();
+  private readonly leftOut = new OmittedFields();
   private readonly chunks: string[] = [];
 
   /** `path` is used in error messages. `calls` validates the pairing of invocations and completions. */

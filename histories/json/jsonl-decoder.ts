@@ -4,7 +4,7 @@ import type { Decoded, Decoder } from '../decoder.ts';
 import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
 import { Lines } from '../text/lines.ts';
-import { TORN } from '../text/torn-end.ts';
+import { TRUNCATED_LINE_WARNING } from '../text/truncated-line.ts';
 import { ExactJson, hasLongNumber, jsonSyntaxError, LONG } from './exact-json.ts';
 
 /**
@@ -41,7 +41,7 @@ export class JsonlDecoder implements Decoder {
     const line = this.lines.count + 1;
     const event = this.json.parse(tail, this.mayBeLarge);
     if (event !== undefined) this.add(event, line);
-    else if (tail.trim() !== '') this.collector.warn(TORN, line);
+    else if (tail.trim() !== '') this.collector.warn(TRUNCATED_LINE_WARNING, line);
     const warning = this.json.warning();
     if (warning !== undefined) this.collector.warn(warning);
     return this.collector.finish();

@@ -1,5 +1,5 @@
 import type { Key } from '../op.ts';
-import { lowered, type Moment, type Recorded } from './moments.ts';
+import { type Moment, type Recorded, withNormalizedFieldNames } from './moments.ts';
 
 /** A Porcupine operation, translated to the terms of a history. */
 export interface Call {
@@ -22,7 +22,9 @@ const KNOWN_OPERATIONS = [...STORE_OPERATIONS, ...REGISTER_OPERATIONS, 'add'];
 /** Translates each recorded operation. Throws an `Error` for an input of an unknown kind. */
 export function withNames(moments: readonly Moment[]): ReadonlyMap<Recorded, Call> {
   const processes = processesOf(moments);
-  const isSet = moments.some(({ call: { output } }) => isObject(output) && 'values' in lowered(output));
+  const isSet = moments.some(
+    ({ call: { output } }) => isObject(output) && 'values' in withNormalizedFieldNames(output),
+  );
   const calls = [...processes].map(
     ([recorded, process]) => [recorded, callOf(recorded, process, isSet)] as const,
   );
@@ -63,7 +65,7 @@ function processesOf(moments: readonly Moment[]): Map<Recorded, number> {
 }
 
 function callOf({ input, output, from, to }: Recorded, process: number, isSet: boolean): Call {
-  const inputFields = lowered(input);
+  const inputFields = withNormalizedFieldNames(input);
   const outputFields = outputFieldsOf(output);
   const f = functionOf(inputFields, isSet);
   const { key, arg1, arg2, value = arg1 } = inputFields;
@@ -87,7 +89,7 @@ function callOf({ input, output, from, to }: Recorded, process: number, isSet: b
 /** Returns the fields of an output. A primitive output becomes the field `value`. */
 function outputFieldsOf(output: unknown): Readonly<Record<string, unknown>> {
   if (!isObject(output)) return { value: output ?? null };
-  const { values = null, ...rest } = lowered(output);
+  const { values = null, ...rest } = withNormalizedFieldNames(output);
   return { value: values, ...rest };
 }
 

@@ -18,12 +18,12 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns the invocations and returns in chronological order. Throws an `Error` for a record that is neither an operation nor an event. */
 export function momentsOf(records: readonly unknown[]): Moment[] {
-  const all = records.map(lowered);
+  const all = records.map(withNormalizedFieldNames);
   return all.some((record) => 'kind' in record) ? momentsOfEvents(all) : momentsOfOperations(all);
 }
 
 /** Normalizes field names to lowercase without underscores, so that `ClientId`, `clientId` and `client_id` are equal. */
-export function lowered(record: unknown): Fields {
+export function withNormalizedFieldNames(record: unknown): Fields {
   if (typeof record !== 'object' || record === null || Array.isArray(record))
     throw new Error(`an operation must be an object, not ${JSON.stringify(record)}`);
   return Object.fromEntries(

@@ -1,7 +1,7 @@
 import { Collector } from '../collector.ts';
 import type { Decoded, Decoder } from '../decoder.ts';
 import { HistoryFileError } from '../history-file-error.ts';
-import { LineEnds, TORN } from '../text/torn-end.ts';
+import { LineEnds, TRUNCATED_LINE_WARNING } from '../text/truncated-line.ts';
 
 /** A micro-operation: a read or a write of a key. A read of the initial state has the value null. */
 export type Micro = readonly [f: 'r' | 'w', key: string | number, value: unknown];
@@ -78,7 +78,7 @@ export class SessionsDecoder implements Decoder {
       return this.parse(completeLines);
     } catch (error) {
       if (last !== '' && isTorn(error)) {
-        this.collector.warn(TORN, line);
+        this.collector.warn(TRUNCATED_LINE_WARNING, line);
         return this.parse(completeLines);
       }
       if (!(error instanceof SessionsError)) throw error;

@@ -9,8 +9,8 @@ import { runAgainAsRoot } from '../worlds/local/ordinary-user.ts';
 import { EXIT } from './exit-codes.ts';
 import { choose } from './flags/choose.ts';
 import { IN_CONTAINER_FLAG, type SetExitCode } from './flags/flags.ts';
-import { reflowHelp } from './terminal/fitted.ts';
 import { NeedsRoot } from './terminal/need-root.ts';
+import { reflowHelp } from './terminal/reflow-help.ts';
 import { guarded, type Terminal } from './terminal/terminal.ts';
 
 const EXAMPLES = `

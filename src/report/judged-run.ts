@@ -10,7 +10,7 @@ import type { Style } from './style.ts';
 import { trailText } from './trail/trail-text.ts';
 
 /** The human-readable report of one run: the violation, whether the system model permits it, and the explanation. */
-export function judgedRun(record: RunRecord, style: Style): string {
+export function formatRunVerdicts(record: RunRecord, style: Style): string {
   return formatJudgement(record, style, record.valid === false ? blame(record) : undefined);
 }
 
@@ -77,9 +77,14 @@ export function formatFullReport(record: RunRecord, style: Style): string {
   const pointerLines = pointers(record).map(([name, what]) => `  ${style.paint.dim(name)}  ${what}`);
   const cause = record.why === undefined ? [] : [inevitableText(record.why, style), ''];
   const trail = record.trail === undefined ? [] : [trailText(record.trail, style), ''];
-  return [judgedRun(record, style), '', ...trail, ...cause, runFacts(record, style), ...pointerLines].join(
-    '\n',
-  );
+  return [
+    formatRunVerdicts(record, style),
+    '',
+    ...trail,
+    ...cause,
+    runFacts(record, style),
+    ...pointerLines,
+  ].join('\n');
 }
 
 /** The statistics of a run, and where it ended if it ended early. */

@@ -1,5 +1,5 @@
 import { printable } from '../../histories/text/printable.ts';
-import { harmlessLine } from './harmless.ts';
+import { escapeLine } from './escape.ts';
 import { widthOf } from './text-width.ts';
 
 export { widthOf };
@@ -50,7 +50,7 @@ export function wrap(text: string, width: number, indent = ''): string {
 
 /** Formats rows as left-aligned columns, two spaces apart. Control characters in cells are escaped, so each row stays on one line. */
 export function table(cells: readonly (readonly string[])[], indent = ''): string {
-  const rows = cells.map((row) => row.map(harmlessLine));
+  const rows = cells.map((row) => row.map(escapeLine));
   const widths: number[] = [];
   for (const row of rows)
     for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, widthOf(cell));

@@ -43,8 +43,8 @@ export function proofLines({ operations: all, untimed, key }: Proof): {
       `${time.show(row.start)} - ${row.end === undefined ? 'never' : time.show(row.end)}`,
       String(row.process),
       row.node ?? '',
-      askedOf(row, key),
-      answerOf(row),
+      invocationText(row, key),
+      completionText(row),
     ].map(printable),
   );
   const empty = header.map(
@@ -115,7 +115,10 @@ function timeScale(rows: readonly ProofRow[], untimed: boolean): TimeScale {
 }
 
 /** Formats an invocation: `write x0 7`, `txn append x 1, r y`. A transaction is reduced to its accesses to `focusKey`, if it has any. */
-export function askedOf({ f, key, asked: value, answered, outcome }: ProofRow, focusKey?: Key): string {
+export function invocationText(
+  { f, key, asked: value, answered, outcome }: ProofRow,
+  focusKey?: Key,
+): string {
   if (isTransaction(value)) {
     const microOps = isTransaction(answered) && outcome === 'ok' ? answered : value;
     const relevant = microOps.filter(([, object]) => object === focusKey);
@@ -130,7 +133,7 @@ export function askedOf({ f, key, asked: value, answered, outcome }: ProofRow, f
 }
 
 /** A short description of an operation's result. */
-export function answerOf({ outcome, asked: value, answered, error }: ProofRow): string {
+export function completionText({ outcome, asked: value, answered, error }: ProofRow): string {
   const why = error === undefined ? '' : `: ${error}`;
   switch (outcome) {
     case 'invoke':

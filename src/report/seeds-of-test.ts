@@ -2,7 +2,7 @@ import type { Verdict } from '../../checkers/checker.ts';
 import { BlindSpots, evidenceOf, type Strictness, strictVerdicts } from '../core/spec/blind-spots.ts';
 import type { Seed } from '../core/world/random.ts';
 import { BLIND_SPOTS, blindSpotLine, remarkLines } from './blind-spots.ts';
-import { escapeForOutput } from './harmless.ts';
+import { escapeForOutput } from './escape.ts';
 
 /** Aggregates the blind spots of all seeds of a test, and prints them once. It is for test runners, where each seed is a separate test. */
 export class SeedsOfTest {

@@ -7,14 +7,14 @@ import { describeFault } from './fault-table.ts';
 import { messageName } from './message-name.ts';
 
 /** Says which nodes reported being leader at a given time, and when clocks were corrected. */
-export interface Reigns {
+export interface Leadership {
   led(node: NodeId, time: Nanos): boolean;
   /** The time at which a node's clock was first corrected after `time`. */
   correctedAfter(node: NodeId, time: Nanos): Nanos | undefined;
 }
 
 /** Describes the event that made a failure inevitable, without its time: `the network cut n5, the leader, off`. */
-export function turnText(happening: Happening, reigns: Reigns): string {
+export function turnText(happening: Happening, reigns: Leadership): string {
   const nodeText = (node: NodeId) => (reigns.led(node, happening.time) ? `${node}, the leader,` : node);
   switch (happening.what) {
     case 'fault': {

@@ -1,6 +1,6 @@
 import { readFileSync, type Stats, statSync } from 'node:fs';
 import { UsageError } from '../core/errors/usage-error.ts';
-import { statUserPath } from '../core/runtime/stats-at.ts';
+import { statUserPath } from '../core/runtime/stat-user-path.ts';
 
 // Guards for the files of a store. Its directory may contain anything, such as a pipe that blocks readers forever, or a symlink loop.
 

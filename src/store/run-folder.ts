@@ -7,7 +7,7 @@ import type { Op } from '../../histories/op.ts';
 import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
 import { writeHistory } from '../../histories/write.ts';
 import { removeTree } from '../core/runtime/remove.ts';
-import { statUserPath } from '../core/runtime/stats-at.ts';
+import { statUserPath } from '../core/runtime/stat-user-path.ts';
 import { formatSpec, isSameSpec } from '../core/spec/file/format.ts';
 import type { Inevitability } from '../core/spec/inevitability.ts';
 import type { Outcome } from '../core/spec/outcome.ts';

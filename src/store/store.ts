@@ -14,7 +14,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { History } from '../../histories/history.ts';
 import { versionOf } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
-import { statUserPath } from '../core/runtime/stats-at.ts';
+import { statUserPath } from '../core/runtime/stat-user-path.ts';
 import { plainSpec } from '../core/spec/file/format.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
 import type { FailureRate } from '../core/spec/past-failure.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { broadcast } from '../../checkers/broadcast/broadcast.ts';
 import type { Checker } from '../../checkers/checker.ts';
-import { apart, type Deadline } from '../../checkers/deadline.ts';
+import { type Deadline, splitChecker } from '../../checkers/deadline.ts';
 import { coordinatedAttack } from '../../checkers/generals/coordinated-attack.ts';
 import { convergence } from '../../checkers/replicated/convergence.ts';
 import { strongEventual } from '../../checkers/replicated/strong-eventual.ts';
@@ -71,7 +71,7 @@ const CASES: readonly [string, Checker, string, (late: number) => StoryOp[]][] =
 test.each(CASES)(
   '%s is judged apart from safety, and only once its bound has passed (%#)',
   (property, checker, kind, story) => {
-    const [safety, liveness] = apart(checker, property, DEADLINE);
+    const [safety, liveness] = splitChecker(checker, property, DEADLINE);
     const late = historyWith(...story(200));
     expect(check(safety, late)).toMatchObject({ valid: true, anomalies: [] });
     const verdict = check(liveness, late);
@@ -85,7 +85,7 @@ test.each(CASES)(
 );
 
 test('what is bad is accused by the one, and what is late by the other', () => {
-  const [safety, liveness] = apart(convergence(DEADLINE), 'convergence', DEADLINE);
+  const [safety, liveness] = splitChecker(convergence(DEADLINE), 'convergence', DEADLINE);
   const history = historyWith(
     at('n1', 'write', 0, { argument: 1 }),
     at('n1', 'read', 200, { result: 7 }),

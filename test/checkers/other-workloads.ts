@@ -1,6 +1,6 @@
 import { EdnDecoder } from '../../histories/edn/decoder.ts';
 import type { History } from '../../histories/history.ts';
-import { normalizeValues } from '../../histories/shapes/meaning.ts';
+import { normalizeValues } from '../../histories/shapes/normalize.ts';
 
 /** A workload of Jepsen or Maelstrom: a right history and a wrong one, and the kind of violation in that. */
 export interface Workload {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { steadiness } from '../../checkers/history/log-consistency.ts';
+import { keptStateOf } from '../../checkers/history/log-consistency.ts';
 import { historyWith } from './story.ts';
 
 test.each([
@@ -10,7 +10,7 @@ test.each([
   ['maintenance/restart', false, true],
   ['disk/corrupt', false, false],
 ])('%s: a node keeps its memory through it (%s), and from then on (%s)', (f, through, afterwards) => {
-  const isSteady = steadiness(historyWith({ process: 'nemesis', f, argument: { node: 'n1' } }));
+  const isSteady = keptStateOf(historyWith({ process: 'nemesis', f, argument: { node: 'n1' } }));
   expect([isSteady('n1', 0, 5), isSteady('n1', 2, 5), isSteady('n2', 0, 5)]).toEqual([
     through,
     afterwards,

@@ -2,7 +2,7 @@
 // @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { TROUBLES } from '../../nemeses/disk-troubles.ts';
+import { DISK_FAULTS } from '../../nemeses/disk-faults.ts';
 import { nemeses } from '../../nemeses/registry.ts';
 import { minority } from '../../nemeses/shared/targets.ts';
 import { drawSwarm, SWARM_NEMESES } from '../../nemeses/swarm-draw.ts';
@@ -105,7 +105,7 @@ test('over 200 seeds each kind of fault is drawn, weak and strong', () => {
     for (const [key, parameter] of Object.entries(parameters)) {
       if (parameter.type !== 'choices') continue;
       const all = parameter.of.filter(
-        (choice) => TROUBLES[choice]?.type !== 'corruption' && choice !== 'hours',
+        (choice) => DISK_FAULTS[choice]?.type !== 'corruption' && choice !== 'hours',
       );
       expect(
         all.filter((choice) => !kinds.has(`${name} ${key} ${choice}`)),

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { refuseUnknownNode } from '../../src/worlds/node/realm/internals.ts';
+import { requireSupportedNode } from '../../src/worlds/node/realm/internals.ts';
 import { TESTED_NODES } from '../e2e/node-versions.ts';
 import { ROOT } from '../source-files.ts';
 
@@ -12,7 +12,7 @@ const textOf = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 
 function simulates(version: string): boolean {
   try {
-    refuseUnknownNode(version);
+    requireSupportedNode(version);
     return true;
   } catch {
     return false;

@@ -1,7 +1,7 @@
 import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
 import { printable } from '../../histories/text/printable.ts';
-import { escapeForOutput, harmlessPainted } from '../../src/report/harmless.ts';
+import { escapeForOutput, escapeKeepingColours } from '../../src/report/escape.ts';
 import { table } from '../../src/report/layout.ts';
 
 const EVIL = 'a\u001b]0;x\u0007\u001b[2J\r\u009b31m\u007f\u202eb\u2028\u2066\uFEFF\ud800';
@@ -17,8 +17,8 @@ test('what a terminal would obey is written as in JSON', () => {
 test("lines stay, and where there are colours Momus's own", () => {
   const paint = new Chalk({ level: 1 });
   const text = `${paint.red.bold('✗ lost')}\n${paint.dim('run')}`;
-  expect(harmlessPainted(text)).toBe(text);
-  expect(harmlessPainted('\u001b[8mhidden\u001b[38;5;1m')).toBe('\\u001b[8mhidden\\u001b[38;5;1m');
+  expect(escapeKeepingColours(text)).toBe(text);
+  expect(escapeKeepingColours('\u001b[8mhidden\u001b[38;5;1m')).toBe('\\u001b[8mhidden\\u001b[38;5;1m');
 });
 
 test.each([
@@ -32,7 +32,9 @@ test.each([
 });
 
 test('a colour before a command hides it from nobody', () => {
-  expect(harmlessPainted('\u001b[2m::warning::x\u001b[22m')).toBe('\u001b[2m\\u003a:warning::x\u001b[22m');
+  expect(escapeKeepingColours('\u001b[2m::warning::x\u001b[22m')).toBe(
+    '\u001b[2m\\u003a:warning::x\u001b[22m',
+  );
 });
 
 test('where nothing is painted, every colour is somebody else’s', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeNames, resolveSpec } from '../../src/core/spec/resolve.ts';
-import { keepSent, type Sent } from '../../src/core/world/happening.ts';
+import { collectSentMessages, type Sent } from '../../src/core/world/happening.ts';
 import { summarizeVerdicts } from '../../src/report/record/judged.ts';
 import { diagramOf } from '../../src/report/space-time/diagram.ts';
 import { sceneOfProof } from '../../src/report/space-time/scene.ts';
@@ -16,7 +16,7 @@ async function observe(bugs: readonly string[], seed: number) {
   );
   const messages: Sent[] = [];
   const silent = await runSpec(resolved);
-  const { outcome, history } = await runSpec(resolved, { onHappening: keepSent(messages) });
+  const { outcome, history } = await runSpec(resolved, { onHappening: collectSentMessages(messages) });
   expect(outcome.fingerprint, 'listening changes nothing').toBe(silent.outcome.fingerprint);
   const judged = summarizeVerdicts(outcome.verdicts, history);
   return { outcome, judged, observed: { history, messages, nodes: nodeNames(3) } };

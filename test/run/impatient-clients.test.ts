@@ -5,7 +5,7 @@ import { HistoryBuilder } from '../../histories/builder.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
-import { withoutShortTimeouts } from '../../src/run/judging/impatient-clients.ts';
+import { withoutShortTimeouts } from '../../src/run/judging/short-timeouts.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
 

@@ -8,14 +8,14 @@ import { type Session, SessionClient } from '../../src/systems/algorithms/causal
 import type { Message, Query, Reply, Write } from '../../src/systems/algorithms/causal-kv/messages.ts';
 import { CausalNode } from '../../src/systems/algorithms/causal-kv/program.ts';
 import { Replica } from '../../src/systems/algorithms/causal-kv/replica.ts';
-import { covers, merge, NOTHING, type Vector } from '../../src/systems/algorithms/shared/vector.ts';
+import { covers, EMPTY_VECTOR, merge, type Vector } from '../../src/systems/algorithms/shared/vector.ts';
 import { seeds } from '../effort.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 
 const system = 'causal-kv';
 
-const write = (origin: string, number: number, n: number, dependencies: Vector = NOTHING): Write => ({
+const write = (origin: string, number: number, n: number, dependencies: Vector = EMPTY_VECTOR): Write => ({
   key: 'x',
   value: `${origin}.${number}`,
   ts: { n, writer: origin },
@@ -55,7 +55,7 @@ test('of writes that know nothing of each other all replicas keep the same', () 
 test('a write comes after all that its replica has applied', () => {
   const replica = new Replica();
   replica.receive(write('n2', 1, 7));
-  expect(replica.newWrite('n1', 'x', 0, NOTHING).ts.n).toBe(8);
+  expect(replica.newWrite('n1', 'x', 0, EMPTY_VECTOR).ts.n).toBe(8);
 });
 
 test('anti-entropy sends what is missing, in order', () => {
@@ -64,7 +64,7 @@ test('anti-entropy sends what is missing, in order', () => {
   expect(names(replica.missing({ n1: 1 }))).toEqual(['n1.2', 'n2.1']);
 });
 
-const query = (f: string, seen: Vector = NOTHING): Query => ({
+const query = (f: string, seen: Vector = EMPTY_VECTOR): Query => ({
   f,
   key: 'x',
   value: 1,
@@ -93,7 +93,7 @@ test('nobody sees a write that a power loss can take back', () => {
   bench.losePowerAndRestart();
   bench.ask(query('read'));
   bench.sync();
-  expect(bench.takeAnswers()).toEqual([{ type: 'ok', value: null, seen: NOTHING }]);
+  expect(bench.takeAnswers()).toEqual([{ type: 'ok', value: null, seen: EMPTY_VECTOR }]);
   bench.ask(query('write'));
   bench.sync();
   bench.losePowerAndRestart();
@@ -105,7 +105,7 @@ test('nobody sees a write that a power loss can take back', () => {
 /** A client at n1 of three nodes whose requests come out as told, the last outcome over and over. */
 async function client(outcomes: readonly (Reply | 'refused' | 'reset')[], bugs: readonly string[] = []) {
   const asked: { node: string; query: Query }[] = [];
-  const session: Session = { seen: NOTHING, wrote: NOTHING, node: null };
+  const session: Session = { seen: EMPTY_VECTOR, wrote: EMPTY_VECTOR, node: null };
   const context = {
     id: 'c1',
     process: 0,

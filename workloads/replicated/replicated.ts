@@ -2,7 +2,7 @@ import type { Checker } from '../../checkers/checker.ts';
 import { strongEventual } from '../../checkers/replicated/strong-eventual.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Parameter } from '../../src/core/world/parameters.ts';
-import { splitSafetyAndLiveness } from '../shared/promises.ts';
+import { splitSafetyAndLiveness } from '../shared/guarantees.ts';
 import type { WorkloadOptions } from '../shared/workload.ts';
 
 /** The `reads` parameter of the workloads for replicated data types. */

@@ -13,10 +13,10 @@ import type { WorkloadOptions } from './workload.ts';
 const TRIES = 5;
 const RETRY_DELAY = 500 * MILLISECOND;
 /** Time limit for the final reads. */
-export const FINALE_BOUND = 60 * SECOND;
+export const FINAL_READS_TIMEOUT = 60 * SECOND;
 
 /** Retries an operation until it succeeds, at most `TRIES` times. */
-export function persistent(operation: Draft): Generator {
+export function retriedUntilOk(operation: Draft): Generator {
   return untilOk(limit(TRIES, delay(RETRY_DELAY, repeat(operation))));
 }
 
@@ -49,7 +49,7 @@ export function readEverywhere(
   const nodeReads = reads.flatMap((read) => nodes.map((node) => ({ ...read, node })));
   const readsOf = (thread: unknown) => nodeReads.filter((_, i) => i % concurrency === thread);
   return timeLimit(
-    FINALE_BOUND,
-    eachThread((thread) => sequence(...readsOf(thread).map(persistent))),
+    FINAL_READS_TIMEOUT,
+    eachThread((thread) => sequence(...readsOf(thread).map(retriedUntilOk))),
   );
 }

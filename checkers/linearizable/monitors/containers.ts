@@ -8,7 +8,7 @@ import {
   onlyElements,
   type ValueViolation,
 } from './container-values.ts';
-import type { Covered } from './inside.ts';
+import type { Covered } from './covered-empty.ts';
 import { Narrator } from './proof.ts';
 import { checkQueue, type WrongOrder } from './queue.ts';
 import { checkStack, type NoBottom, noBottom } from './stack.ts';

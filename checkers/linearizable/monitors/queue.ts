@@ -1,6 +1,6 @@
 import { type Intervals, NEVER } from '../intervals.ts';
 import { byPutReturn, type ContainerValues, onlyElements, takenElements } from './container-values.ts';
-import { type Covered, coveredEmpty } from './inside.ts';
+import { type Covered, coveredEmpty } from './covered-empty.ts';
 
 /** Element `early` was definitely enqueued before element `late`, but `late` was dequeued first. */
 export interface WrongOrder {
@@ -10,7 +10,7 @@ export interface WrongOrder {
 }
 
 /** The monitor can't decide. */
-export interface Unsure {
+export interface Undecided {
   readonly kind: 'unsure';
 }
 
@@ -25,7 +25,7 @@ export interface Unsure {
 export function checkQueue(
   intervals: Intervals,
   values: ContainerValues,
-): WrongOrder | Covered | Unsure | undefined {
+): WrongOrder | Covered | Undecided | undefined {
   if (values.pending.length === 0 || !values.take.includes(-1)) {
     return wrongOrder(values) ?? coveredEmpty(intervals, values);
   }
@@ -73,7 +73,7 @@ function wrongOrder(values: ContainerValues): WrongOrder | undefined {
 interface Deadline {
   readonly element: number;
   readonly deadline: number;
-  readonly violation: WrongOrder | Covered | Unsure;
+  readonly violation: WrongOrder | Covered | Undecided;
 }
 
 /**

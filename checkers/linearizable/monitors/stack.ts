@@ -2,8 +2,8 @@ import { int32Column } from '../columns.ts';
 import { type Intervals, NEVER } from '../intervals.ts';
 import { type ContainerValues, onlyElements, takenElements } from './container-values.ts';
 import { CoverTree } from './cover-tree.ts';
-import { type Covered, coveredEmpty } from './inside.ts';
-import type { Unsure } from './queue.ts';
+import { type Covered, coveredEmpty } from './covered-empty.ts';
+import type { Undecided } from './queue.ts';
 import { StabbingTree } from './stabbing.ts';
 
 /** The stack was never empty while it held these elements, but none of them can have been at the bottom. */
@@ -30,7 +30,7 @@ export interface NoBottom {
 export function checkStack(
   intervals: Intervals,
   values: ContainerValues,
-): NoBottom | Covered | Unsure | undefined {
+): NoBottom | Covered | Undecided | undefined {
   const hasUnpopped = values.take.includes(-1);
   if (values.pending.length === 0 || !hasUnpopped) return coveredEmpty(intervals, values) ?? noBottom(values);
   // First check only the elements that a successful pop returned: they must form a valid stack on their own.

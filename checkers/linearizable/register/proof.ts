@@ -10,8 +10,8 @@ import { NEVER } from '../intervals.ts';
 import type { Chains, ClusterViolation } from './chains.ts';
 import { READ, type RegisterOperations, writerOf } from './encode.ts';
 import type { Covered } from './failed-cas.ts';
-import { fewest } from './fewest.ts';
 import type { Returned } from './lost.ts';
+import { minimalEvidence } from './minimal-evidence.ts';
 import type { ChainOrder, Zone, ZoneViolation } from './zones.ts';
 
 export type RegisterViolation = ClusterViolation | ZoneViolation | Covered;
@@ -185,7 +185,7 @@ function chainOrder(evidence: Evidence, { early, from, late, to }: ChainOrder): 
 function overlap(evidence: Evidence, x: Zone, y: Zone): Anomaly {
   const [old, young] = oldAndYoung(evidence.ops, x, y);
   const shortOld = shortened(evidence, old, young);
-  const [fewOld, fewYoung] = fewest(evidence, shortOld, shortened(evidence, young, shortOld));
+  const [fewOld, fewYoung] = minimalEvidence(evidence, shortOld, shortened(evidence, young, shortOld));
   return overlapAnomaly(evidence, fewOld, fewYoung);
 }
 

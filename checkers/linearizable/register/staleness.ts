@@ -3,7 +3,7 @@ import type { Key, Nanos } from '../../../histories/op.ts';
 import { lowerBound } from '../../../src/core/binary-search.ts';
 import { int32Column, uint8Column } from '../columns.ts';
 import { NEVER } from '../intervals.ts';
-import { searchEachWay } from '../search/portfolio.ts';
+import { searchPortfolio } from '../search/portfolio.ts';
 import { ChainChecker } from './check.ts';
 import { CAS, INITIAL, READ, type RegisterOperations, WRITE } from './encode.ts';
 import { registerProblem } from './search.ts';
@@ -42,7 +42,7 @@ function leastDelta({ time }: History, ops: RegisterOperations, valueCount: numb
     const shifted = shiftReads(ops, time, delta);
     const verdict = checker.decide(shifted);
     if (verdict !== 'ambiguous') return verdict === 'valid';
-    const { verdict: found } = searchEachWay(registerProblem(shifted), SEARCH_BUDGET);
+    const { verdict: found } = searchPortfolio(registerProblem(shifted), SEARCH_BUDGET);
     return found === 'linearizable' ? true : found === 'not-linearizable' ? false : undefined;
   };
   let low = 0;

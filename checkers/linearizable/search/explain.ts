@@ -5,7 +5,7 @@ import { counterexample } from '../../glossary/guarantees.ts';
 import { count, describeOp, keySuffix } from '../../history/describe.ts';
 import { joined, listed, phrase } from '../../history/phrase.ts';
 import { NEVER } from '../intervals.ts';
-import { operationsThatMatter } from './minimal.ts';
+import { minimizeCounterexample } from './minimal.ts';
 import type { SearchProblem } from './problem.ts';
 import type { SearchOutcome } from './search.ts';
 
@@ -14,7 +14,7 @@ const MAX_NAMED = 8;
 const MAX_STATES = 4;
 
 /** Model-specific functions for describing a counterexample. */
-export interface Sayings {
+export interface ModelDescribers {
   /** Formats a state. */
   readonly describe: (state: number) => string;
   /**
@@ -30,10 +30,10 @@ export function explainSearch(
   key: Key | undefined,
   problem: SearchProblem,
   outcome: SearchOutcome,
-  { describe, sourceOf }: Sayings,
+  { describe, sourceOf }: ModelDescribers,
 ): Anomaly {
   const { stuck, states } = outcome;
-  const relevant = operationsThatMatter(problem, stuck);
+  const relevant = minimizeCounterexample(problem, stuck);
   const others = relevant.filter((op) => op !== stuck);
   const describeRow = (op: number) => describeOp(history, problem.call[op]!);
   const named = others.slice(-MAX_NAMED).map(describeRow);

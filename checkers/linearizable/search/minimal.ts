@@ -1,4 +1,4 @@
-import { fewest } from '../../structures/fewest.ts';
+import { minimalSubset } from '../../structures/minimal-subset.ts';
 import { int32Column, uint8Column } from '../columns.ts';
 import { NEVER } from '../intervals.ts';
 import { WIDE } from './portfolio.ts';
@@ -15,7 +15,7 @@ const COST_OF_OPERATION = 1 / 8;
  * `stuck`, that cannot be linearized even if all other operations are optional. The result may not be minimal
  * if the budget runs out. `stuck` is the operation at whose completion the search failed.
  */
-export function operationsThatMatter(problem: SearchProblem, stuck: number): number[] {
+export function minimizeCounterexample(problem: SearchProblem, stuck: number): number[] {
   const { call, ret } = problem;
   const cut = ret[stuck]!;
   const invoked: number[] = [];
@@ -32,7 +32,7 @@ export function operationsThatMatter(problem: SearchProblem, stuck: number): num
   const completed = invoked.filter(
     (op) => ret[op]! <= cut && op !== stuck && problem.effect[problem.kind[op]!] !== GIVEN,
   );
-  return [...fewest(shortSuffix(completed, proves), proves), stuck];
+  return [...minimalSubset(shortSuffix(completed, proves), proves), stuck];
 }
 
 /** Returns a short suffix that still proves the violation, because the cause is usually recent. */

@@ -14,7 +14,7 @@ const NARROW = 1;
 const WIDTHS = [NARROW, 32, WIDE];
 
 /** Runs the search at each width in turn, with a share of the step budget, until one of the searches decides. */
-export function searchEachWay(problem: SearchProblem, { steps: totalSteps, bytes }: Budget): SearchOutcome {
+export function searchPortfolio(problem: SearchProblem, { steps: totalSteps, bytes }: Budget): SearchOutcome {
   let steps = 0;
   let undecided: SearchOutcome | undefined;
   for (const [tried, width] of WIDTHS.entries()) {

@@ -1,7 +1,7 @@
 import type { Key } from '../../../histories/op.ts';
 import type { Anomaly, Budget } from '../../checker.ts';
 import { formatValue } from '../../history/describe.ts';
-import { searchEachWay } from './portfolio.ts';
+import { searchPortfolio } from './portfolio.ts';
 import type { SearchProblem } from './problem.ts';
 import type { SearchOutcome } from './search.ts';
 
@@ -59,7 +59,7 @@ export function searchAll(tasks: readonly SearchTask[], budget: Budget): SearchR
       const unfinished: number[] = [];
       for (const n of problems ?? allProblems.keys()) {
         const problem = allProblems[n]!;
-        const outcome = searchEachWay(problem, {
+        const outcome = searchPortfolio(problem, {
           steps: Math.min(stepLimit, budget.steps - steps),
           bytes: budget.bytes,
         });

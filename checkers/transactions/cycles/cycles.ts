@@ -3,7 +3,7 @@ import { components } from '../graph/components.ts';
 import { type Graph, induced, type Part, REALTIME, RW, SESSION, WR, WW } from '../graph/graph.ts';
 import { type CycleEdge, PathSearch, type Walk } from '../graph/path-search.ts';
 import { Steps } from '../graph/steps.ts';
-import { tanglesWithRw } from './tangles-with-rw.ts';
+import { componentsWithRw } from './components-with-rw.ts';
 import { cycleOfUpdates } from './update-cycles.ts';
 
 /** A cycle of dependencies. Transactions are numbered as in the whole graph. */
@@ -65,7 +65,7 @@ export function cycleOf(
   const walk = { kinds, blocks, session, realtime };
   if (rw === 'none')
     return firstCycleIn(part, components(part.graph, walk), (sub) => anyCycle(sub, walk, steps));
-  const sccs = tanglesWithRw(part.graph, walk);
+  const sccs = componentsWithRw(part.graph, walk);
   const back = rw === 'one' ? { ...walk, kinds: kinds & ~RW } : walk;
   return firstCycleIn(part, sccs, (sub) => cycleWithRw(sub, new PathSearch(sub), back, steps));
 }

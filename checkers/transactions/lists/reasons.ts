@@ -1,6 +1,6 @@
 import { OK } from '../../../histories/op.ts';
 import { phrase, type Words } from '../../history/phrase.ts';
-import type { Reason, Reasons } from '../cycles/cycle-story.ts';
+import type { Reason, Reasons } from '../cycles/explain-cycle.ts';
 import type { CycleEdge } from '../graph/path-search.ts';
 import { firstWrite, type Transactions } from '../input/micro-operations.ts';
 import type { WriteIndex } from '../input/write-index.ts';

@@ -1,5 +1,5 @@
 import type { Budget } from '../../checker.ts';
-import { fewest } from '../../structures/fewest.ts';
+import { minimalSubset } from '../../structures/minimal-subset.ts';
 import { type AnomalyKind, refutedBy } from '../anomalies.ts';
 import type { Chains } from '../graph/chains.ts';
 import { eachNewer, type Graph } from '../graph/graph.ts';
@@ -195,7 +195,7 @@ class Search {
       totalOrder(this.problem(nodes), this.versionPairs(nodes), level, mode, new Steps(steps));
     const found = order(committed, this.input.budget.steps);
     if (typeof found !== 'object') return found;
-    const core = fewest(
+    const core = minimalSubset(
       found.map((t) => committed[t]!),
       (subset) => typeof order(Int32Array.from(subset), STEPS_FOR_DEADLOCK) === 'object',
     );

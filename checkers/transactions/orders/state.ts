@@ -8,14 +8,14 @@ export interface Level {
 }
 
 /** The reason why one version of a key is considered older than another. */
-export type Ground = 'known' | 'assumed' | 'forced' | 'transitive';
+export type OrderReason = 'known' | 'assumed' | 'forced' | 'transitive';
 
 export interface Decision {
   /** Index into the problem's `keys`. `before` and `after` are indices into that key's `writers`. */
   readonly key: number;
   readonly before: number;
   readonly after: number;
-  readonly ground: Ground;
+  readonly ground: OrderReason;
 }
 
 /** The dependencies that follow from the version orders decided so far. */
@@ -85,7 +85,7 @@ export class OrderState {
   }
 
   /** Orders the version of `before` ahead of the version of `after`, and closes the order transitively. */
-  decide(key: number, before: number, after: number, ground: Ground): void {
+  decide(key: number, before: number, after: number, ground: OrderReason): void {
     if (this.isOlder(key, before, after)) return;
     this.put(key, before, after, ground);
     const count = this.writers(key);
@@ -108,7 +108,7 @@ export class OrderState {
     }
   }
 
-  private put(key: number, before: number, after: number, ground: Ground): void {
+  private put(key: number, before: number, after: number, ground: OrderReason): void {
     const { writers, readers }: OpenKey = this.problem.keys[key]!;
     const [a, b] = [writers[before]!, writers[after]!];
     this.older[key]![before * writers.length + after] = 1;

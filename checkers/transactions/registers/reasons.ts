@@ -1,5 +1,5 @@
 import { phrase, type Words } from '../../history/phrase.ts';
-import type { Reason, Reasons } from '../cycles/cycle-story.ts';
+import type { Reason, Reasons } from '../cycles/explain-cycle.ts';
 import type { CycleEdge } from '../graph/path-search.ts';
 import { isFinalWrite, type Transactions, WRITE } from '../input/micro-operations.ts';
 import { keyText, readText, txnName, valueText } from '../wording.ts';

@@ -25,14 +25,14 @@ import {
   caseOf,
   type Expectation,
   NO_LONGER_FAILS,
-  refusedCase,
   type TriedTest,
+  unrunnableCase,
 } from '../reports/regression.ts';
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { otherRunsAsked } from './replay/confirm.ts';
+import { extraRunsRequested } from './replay/confirm.ts';
 import { openSaved, type SavedTest } from './replay/open-spec.ts';
 
 /** A saved spec, or the reason why it cannot be run. */
@@ -56,7 +56,7 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
       // All tests run concurrently. Each is printed as soon as it and all earlier tests have ended.
       const running = opened.map((test) =>
         'resolved' in test
-          ? runSavedTest(test, otherRunsAsked(flags.runs, test.resolved), pool, store)
+          ? runSavedTest(test, extraRunsRequested(flags.runs, test.resolved), pool, store)
           : undefined,
       );
       // A failed internal assertion rejects all of these promises, but only the first is awaited. Avoid unhandled rejections.
@@ -65,7 +65,7 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
       for (const [i, test] of opened.entries()) {
         const suiteCase =
           'mistake' in test
-            ? refusedCase(test.file, test.mistake)
+            ? unrunnableCase(test.file, test.mistake)
             : caseOf(test.file, (await running[i])!, wantedOf(test, expected), {
                 recordOf: recordFrom(test, store, terminal),
                 style,

@@ -1,5 +1,5 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { statUserPath } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stat-user-path.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { ServeFlags } from '../flags/flags.ts';

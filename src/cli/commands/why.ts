@@ -19,7 +19,7 @@ import { poolOf, snapshotPoolOf } from '../flags/threads.ts';
 import { warnOfNewerRun } from '../reports/newer-run.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { roughly } from '../terminal/time-left.ts';
+import { formatRoughDuration } from '../terminal/time-left.ts';
 import { withPool } from '../terminal/with-pool.ts';
 import { openSimulated } from './replay/open-spec.ts';
 
@@ -52,7 +52,7 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   const progress = () => {
     const done = pool.runsDone;
     const timeLeft = budget.estimate(done, Math.max(TYPICAL_RUNS - done, pool.threads));
-    return `${counted(done, 'branch')} tried, ${done === 0 ? 'at most' : 'about'} ${roughly(timeLeft)} left`;
+    return `${counted(done, 'branch')} tried, ${done === 0 ? 'at most' : 'about'} ${formatRoughDuration(timeLeft)} left`;
   };
   const { result, interrupted } = await withPool(pool, progress, terminal, () =>
     findCause(outcome, history, turns, { pool, budget, readyAt, needsWholeRun, culprit: trail?.culprit }),

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { execa, type Options } from 'execa';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { EngineAnswer, EngineRequest } from '../../worlds/compose/images/engines/outside.ts';
-import { lastLines } from '../../worlds/servers/last-words.ts';
+import { lastLines } from '../../worlds/servers/crash-cause.ts';
 import { IMAGE_NAME } from './image.ts';
 import { type FromKeeper, type KeeperTask, keep, type ToKeeper } from './keeper.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { type FileLock, lockFile } from '../../store/file-lock.ts';
-import { lastLines } from '../../worlds/servers/last-words.ts';
+import { lastLines } from '../../worlds/servers/crash-cause.ts';
 import { type Computer, type User, userFlag } from './computer.ts';
 import { Container } from './container.ts';
 import { variableFlags } from './environment.ts';

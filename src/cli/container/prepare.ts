@@ -3,16 +3,16 @@ import { VERSION } from '../../version.ts';
 import type { Computer } from './computer.ts';
 import { Container } from './container.ts';
 import { CACHE, IMAGE_NAME, imageWith, type Note, nodeImage, nodeImageName } from './image.ts';
-import { lendEngine } from './lend-engine.ts';
 import { bindFlags, type Shared, volumeFlag } from './mounts.ts';
 import { type InstallTarget, installPackages, packageFlags, stampOf } from './packages.ts';
 import { containerPath } from './paths.ts';
-import { type Abilities, ownerIn, privilegeFlags, userFor } from './privileges.ts';
+import { type ContainerFeatures, ownerIn, privilegeFlags, userFor } from './privileges.ts';
 import { hashOf, type ImageSettings, locateMomus, type Project, projectAround } from './projects.ts';
 import type { Runner } from './runner.ts';
+import { serveEngine } from './serve-engine.ts';
 
 /** A command's requirements for its container. */
-export interface ContainerRequirements extends Abilities {
+export interface ContainerRequirements extends ContainerFeatures {
   /** Debian packages. */
   readonly packages: readonly string[];
   /** The directories of the command's tests. Their projects are mounted in addition to the current directory's project. */
@@ -95,7 +95,7 @@ export async function prepareContainer(
         user.uid === owner.uid
           ? undefined
           : { paths: pathsToChown.map((path) => containerPath(path, platform)), to: owner },
-      answer: (request, container) => lendEngine(engine, request, container),
+      answer: (request, container) => serveEngine(engine, request, container),
     });
 
   let container = await start();

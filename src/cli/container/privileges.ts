@@ -2,7 +2,7 @@ import { type Computer, ROOT_USER, type User, userFlag } from './computer.ts';
 import type { Runner } from './runner.ts';
 
 /** The features that a command needs from its container. */
-export interface Abilities {
+export interface ContainerFeatures {
   /** Whether the command traces programs, to run them in virtual time. */
   readonly traces: boolean;
   /** Whether the command runs the linux world. */
@@ -43,12 +43,12 @@ export function ownerIn({ isRootless }: Runner, { user }: Computer): User {
 }
 
 /** Returns the user that runs Momus in the container. */
-export function userFor({ runsLinuxWorld }: Abilities, owner: User): User {
+export function userFor({ runsLinuxWorld }: ContainerFeatures, owner: User): User {
   return runsLinuxWorld ? ROOT_USER : owner;
 }
 
 /** Builds the least-privilege flags for `docker run`. No world needs a network outside the container. */
-export function privilegeFlags(abilities: Abilities, owner: User): string[] {
+export function privilegeFlags(abilities: ContainerFeatures, owner: User): string[] {
   const { traces, runsLinuxWorld } = abilities;
   return [
     ...BASE_SECURITY_FLAGS,

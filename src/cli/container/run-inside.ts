@@ -20,7 +20,7 @@ export interface InnerCommand {
  * How a command in the container ended. `code` is undefined if the engine failed, because the engine's exit codes would
  * look like verdicts.
  */
-export interface Ending {
+export interface CommandOutcome {
   readonly code: number | undefined;
   readonly wasSignalled: boolean;
 }
@@ -30,7 +30,7 @@ export async function runInside(
   { container, program }: Prepared,
   command: InnerCommand,
   computer: Computer,
-): Promise<Ending> {
+): Promise<CommandOutcome> {
   const { stdin, stdout, stderr } = process;
   // A TTY merges stdout and stderr, so use one only if all three streams are terminals here.
   const hasTerminal = [stdin, stdout, stderr].every(({ isTTY }) => isTTY);

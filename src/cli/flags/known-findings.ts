@@ -10,7 +10,7 @@ import {
 } from '../../run/campaign/findings/known-findings.ts';
 import { writeAtomically } from '../../store/atomic-write.ts';
 import { findingName, needsOf } from '../reports/finding-list.ts';
-import { writing } from '../reports/report-file.ts';
+import { withWriteErrors } from '../reports/report-file.ts';
 import type { CampaignFlags } from './flags.ts';
 
 const MAX_NAME_LENGTH = 120;
@@ -44,7 +44,7 @@ export function updateKnownFindings(file: string, findings: readonly Finding[]):
     return { id, subject, finding: parts.filter(Boolean).join('; '), reason: 'not triaged yet', also };
   });
   const text = withKnownFindings(file, entries);
-  writing('--update-known', file, () => {
+  withWriteErrors('--update-known', file, () => {
     mkdirSync(dirname(file), { recursive: true });
     writeAtomically(file, text);
   });

@@ -11,7 +11,7 @@ import { hasFunctionTests } from '../../run/user-files/declared-tests.ts';
 import { isPath } from '../../run/user-files/user-module.ts';
 import { SERVER_PROGRAMS } from '../../worlds/hosts/installed-programs/servers.ts';
 import { debianPackages } from '../../worlds/servers/packages.ts';
-import type { Abilities } from '../container/privileges.ts';
+import type { ContainerFeatures } from '../container/privileges.ts';
 import {
   COMMON_PROGRAMS,
   type PackageTable,
@@ -23,7 +23,7 @@ import type { AtFlags, ConfirmFlags, MaelstromFlags } from '../flags/flags.ts';
 import { type NamedTest, namedTests, resolvedTests, worldsIn } from './tests-of.ts';
 
 /** The requirements of a command that only Linux can meet. */
-export interface Needs extends Abilities {
+export interface Needs extends ContainerFeatures {
   /** The worlds and real programs that need Linux, for messages: `the virtual world`, `postgres`. */
   readonly reasons: readonly string[];
   /** Whether everything in `reasons` has an emulator that the command may fall back to. */

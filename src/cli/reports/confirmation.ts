@@ -38,7 +38,7 @@ export function confirmationText({ runs, failed, open, before }: Confirmation): 
 }
 
 /** Returns a warning if the old program failed too rarely for these passes to be significant. */
-export function doubtOf({ runs, failed, before }: Confirmation): string | undefined {
+export function significanceWarning({ runs, failed, before }: Confirmation): string | undefined {
   if (failed > 0 || before === undefined) return undefined;
   const rate = before.failed / before.runs;
   const passProbability = (1 - rate) ** runs;

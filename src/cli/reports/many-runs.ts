@@ -3,7 +3,7 @@ import { anomalyKinds } from '../../core/spec/outcome.ts';
 import { counted, stoppedAfter } from '../../core/text/counts.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { BLIND_SPOTS, blindSpotLine, remarkLines } from '../../report/blind-spots.ts';
-import { judgedRun } from '../../report/judged-run.ts';
+import { formatRunVerdicts } from '../../report/judged-run.ts';
 import { cut, table, wrap } from '../../report/layout.ts';
 import type { RunRecord } from '../../report/record/record.ts';
 import type { Style } from '../../report/style.ts';
@@ -41,7 +41,7 @@ export function formatManyRuns(
   const crashed = finished.find(({ state }) => state === 'crashed') as CrashedRun | undefined;
   if (crashed !== undefined) parts.unshift(whyCrashed(crashed, style));
   if (first !== undefined)
-    parts.unshift(`${style.paint.bold(seedOf(first))}  ${judgedRun(record(first), style)}`);
+    parts.unshift(`${style.paint.bold(seedOf(first))}  ${formatRunVerdicts(record(first), style)}`);
   const blindSpots = blindSpotList(judged, style);
   if (blindSpots !== '') parts.push(blindSpots);
   if (failures.length > 0) parts.push(failureTable(failures, replay, style));

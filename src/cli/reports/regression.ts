@@ -5,7 +5,7 @@ import type { FailureRate } from '../../core/spec/past-failure.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { remarkLines } from '../../report/blind-spots.ts';
 import type { SuiteCase } from '../../report/formats/suite-case.ts';
-import { judgedRun, pointers } from '../../report/judged-run.ts';
+import { formatRunVerdicts, pointers } from '../../report/judged-run.ts';
 import { blindSpotFields } from '../../report/record/judged.ts';
 import type { RunRecord } from '../../report/record/record.ts';
 import type { Style } from '../../report/style.ts';
@@ -120,7 +120,7 @@ function caseOfRun(
   const seconds = took / 1000;
   const explained = () => {
     const record = recordOf(result);
-    return { explanation: judgedRun(record, style), look: pointers(record) };
+    return { explanation: formatRunVerdicts(record, style), look: pointers(record) };
   };
   if (outcome.valid === 'unknown') {
     const found = `unknown: ${undecidedCheckers(outcome)}`;
@@ -146,7 +146,7 @@ function caseOfRun(
 }
 
 /** Creates the case for a file that cannot be run. `message` starts with the error's location. */
-export function refusedCase(file: string, message: string): SuiteCase {
+export function unrunnableCase(file: string, message: string): SuiteCase {
   const [first] = message.split('\n');
   const shown = printable(file);
   const match = /^:(\d+):(\d+): /.exec(first!.startsWith(shown) ? first!.slice(shown.length) : '');

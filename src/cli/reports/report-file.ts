@@ -10,7 +10,7 @@ export function reportFile(flag: string | true, defaultFile: string): string {
 }
 
 /** Runs an action that writes a file for `flag`. Turns any error into a `UsageError` that names the flag and the file. */
-export function writing(flag: string, file: string, action: () => void): void {
+export function withWriteErrors(flag: string, file: string, action: () => void): void {
   try {
     action();
   } catch (cause) {

@@ -6,7 +6,7 @@ import { sarif } from '../../report/formats/sarif.ts';
 import type { Suite } from '../../report/formats/suite-case.ts';
 import { VERSION } from '../../version.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { writing } from './report-file.ts';
+import { withWriteErrors } from './report-file.ts';
 
 /** The requested report files. */
 export interface ReportFlags {
@@ -20,7 +20,7 @@ export function writeReports(suite: Suite, flags: ReportFlags, terminal: Termina
     for (const line of annotations(suite)) terminal.out(line, 'command');
   const summary = process.env.GITHUB_STEP_SUMMARY;
   if (summary)
-    writing('GITHUB_STEP_SUMMARY', summary, () => {
+    withWriteErrors('GITHUB_STEP_SUMMARY', summary, () => {
       // The step may have written to the file before, so subtract its size from the limit.
       const size = statSync(summary, { throwIfNoEntry: false })?.size ?? 0;
       appendFileSync(summary, stepSummary(suite, LARGEST_SUMMARY - size));
@@ -30,7 +30,7 @@ export function writeReports(suite: Suite, flags: ReportFlags, terminal: Termina
 }
 
 function write(flag: string, file: string, text: string): void {
-  writing(flag, file, () => {
+  withWriteErrors(flag, file, () => {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);
   });

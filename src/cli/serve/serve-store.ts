@@ -3,9 +3,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Store } from '../../store/store.ts';
-import { StorePages } from './answers.ts';
+import { isLocalRequest } from './local-request.ts';
 import { problemPage } from './pages/problem.ts';
-import { isLocalRequest } from './visitors.ts';
+import { StorePages } from './store-pages.ts';
 
 /** The address that the server listens on, which no other machine can reach. */
 const LOOPBACK = '127.0.0.1';

@@ -1,4 +1,4 @@
-import { escapeForOutput } from '../../report/harmless.ts';
+import { escapeForOutput } from '../../report/escape.ts';
 
 /** Prints a user program's output: unchanged to a file or pipe, and with control sequences escaped on a terminal. */
 export function printOutput(name: 'stdout' | 'stderr', text: string): void {

@@ -1,6 +1,6 @@
 import { clearLine, cursorTo } from 'node:readline';
 import type { Terminal } from './terminal.ts';
-import { roughly } from './time-left.ts';
+import { formatRoughDuration } from './time-left.ts';
 
 /** The redraw interval of the bar, and the interval between progress lines without a terminal, in ms. */
 const REDRAW_INTERVAL_MS = 100;
@@ -38,7 +38,7 @@ function timeLeft(progress: Progress): () => string {
   return () => {
     const done = progress.done();
     if (done === 0 || done >= progress.total) return '';
-    return `, about ${roughly(((performance.now() - began) / done) * (progress.total - done))} left`;
+    return `, about ${formatRoughDuration(((performance.now() - began) / done) * (progress.total - done))} left`;
   };
 }
 

@@ -1,7 +1,7 @@
 import { basename, relative } from 'node:path';
 import { Chalk, type ChalkInstance, supportsColor, supportsColorStderr } from 'chalk';
 import { quoted } from '../../core/spec/quoted.ts';
-import { escapeForOutput, harmlessPainted, workflowCommand } from '../../report/harmless.ts';
+import { escapeForOutput, escapeKeepingColours, workflowCommand } from '../../report/escape.ts';
 
 const MIN_WIDTH = 40;
 const MAX_WIDTH = 100;
@@ -41,7 +41,7 @@ export function guarded(terminal: Terminal): Terminal {
 
 /** Escapes control sequences in text. Colour sequences are kept only if colours are on. */
 function escapeControls(text: string, { level }: ChalkInstance): string {
-  return level === 0 ? escapeForOutput(text) : harmlessPainted(text);
+  return level === 0 ? escapeForOutput(text) : escapeKeepingColours(text);
 }
 
 /** Creates the terminal of this process. Colours depend on NO_COLOR, FORCE_COLOR and whether the stream is a TTY. */

@@ -3,7 +3,7 @@ import { FAIL, INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
 import { HEAL } from './interpreter.ts';
 
 /** Counts the client operations of a history, in total and by outcome, and the injected faults. */
-export function activity(history: History): Readonly<Record<string, number>> {
+export function countOperationsAndFaults(history: History): Readonly<Record<string, number>> {
   const counts = { operations: 0, ok: 0, fail: 0, info: 0, faults: 0 };
   const heal = history.fCode(HEAL);
   for (let i = 0; i < history.length; i++) {

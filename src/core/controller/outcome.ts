@@ -13,7 +13,7 @@ interface Origin extends Pick<Invocation, 'f' | 'key'> {
 }
 
 /** Converts the value of an invocation to plain data. Throws a `UsageError` that names the operation if that is impossible. */
-export function askedValue(value: unknown, origin: Origin): unknown {
+export function invocationValue(value: unknown, origin: Origin): unknown {
   return toPlain(value, origin, 'was called');
 }
 

@@ -172,7 +172,7 @@ export function durabilityOf(kind: FileSystemKind, isCoarse = false): Durability
 export const WRITE_BACK_TIME: number = SECOND / 10;
 
 /** How often the kernel looks for old dirty data. */
-export const FLUSHER_EVERY: number = 5 * SECOND;
+export const FLUSHER_INTERVAL: number = 5 * SECOND;
 
 /** Returns the last time at which a periodic timer fired, or -Infinity if it never fires. `phase` is a fraction of the period. */
 export function lastTick(period: number, phase: number, now: number): number {

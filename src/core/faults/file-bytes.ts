@@ -68,11 +68,11 @@ export function flipBitOf(file: FileBytes, at: number, bit: number): void {
   file.write(byte, at);
 }
 
-/** Caps `heldBy`. The cap is far above any memory limit, but keeps sums exact when a huge sparse file is truncated. */
+/** Caps `undoBytesOf`. The cap is far above any memory limit, but keeps sums exact when a huge sparse file is truncated. */
 const MAX_HELD = 2 ** 32;
 
 /** Returns the number of bytes that must be kept to undo a change. */
-export function heldBy({ at, length, sizeBefore, sizeAfter }: DataChange): number {
+export function undoBytesOf({ at, length, sizeBefore, sizeAfter }: DataChange): number {
   const replaced = length === 0 ? sizeBefore - sizeAfter : Math.min(sizeBefore, at + length) - at;
   return Math.min(MAX_HELD, Math.max(0, replaced));
 }

@@ -20,7 +20,7 @@ export function withLinks(fault: Fault, change: Change): Fault {
 }
 
 /** Extends a fault to a node's companion machine: `neighbour` gets the same link faults as `node`, except on the link between the two. */
-export function alsoBeside(fault: Fault, node: NodeId, neighbour: NodeId): Fault {
+export function extendToNeighbour(fault: Fault, node: NodeId, neighbour: NodeId): Fault {
   return withLinks(fault, (links) =>
     links.flatMap(([from, to]): Link[] => [
       [from, to],

@@ -1,4 +1,4 @@
-import { type Durability, FLUSHER_EVERY, lastTick, WRITE_BACK_TIME } from './durability.ts';
+import { type Durability, FLUSHER_INTERVAL, lastTick, WRITE_BACK_TIME } from './durability.ts';
 import type { Corruption, UnsyncedFate } from './fault.ts';
 import { type DataChange, type FileBytes, writeBytes } from './file-bytes.ts';
 import { invariant } from './invariant.ts';
@@ -332,9 +332,9 @@ export class UnsyncedChanges<File> {
     const { phase = 0, isForgiving } = this.options;
     const { journalEvery, dataAfter } = this.rules;
     const committed = lastTick(journalEvery, phase, now);
-    const flushed = lastTick(FLUSHER_EVERY, phase, now);
+    const flushed = lastTick(FLUSHER_INTERVAL, phase, now);
     const nextCommit = isForgiving || !Number.isFinite(journalEvery) ? Infinity : committed + journalEvery;
-    this.nextWriteBack = Math.min(flushed + FLUSHER_EVERY, nextCommit);
+    this.nextWriteBack = Math.min(flushed + FLUSHER_INTERVAL, nextCommit);
     this.journal.advance(now, this.lastNumber);
     this.journal.commit(({ time }) => time <= committed);
     const isExpired = ({ time }: Stamp) => time <= flushed - dataAfter;

@@ -9,7 +9,7 @@ export const FIXED_MEMBERS =
 export const NO_MAINTENANCE = 'maintenance needs a system of real servers, such as etcd';
 
 /** Why a world does not support power loss. */
-export const POWERED = 'Momus does not cut the power of machines that it does not own';
+export const NO_POWER_LOSS_REASON = 'Momus does not cut the power of machines that it does not own';
 
 /** Why a world does not support Byzantine faults. */
 export const NO_BYZANTINE_REASON = 'real servers do not lie at a command; node programs do';

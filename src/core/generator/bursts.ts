@@ -1,6 +1,6 @@
 import { type Nanos, SECOND } from '../world/nanos.ts';
 import type { Generator, Thread } from './generator.ts';
-import { sooner } from './step.ts';
+import { earlierWait } from './step.ts';
 
 /** Load that comes in bursts. Burst `k` begins at `k × period`. */
 export interface Bursts {
@@ -37,7 +37,7 @@ export function inBursts({ period, length }: Bursts, generator: Generator): Gene
       const free = idle.filter((thread) => (performed.get(thread) ?? 0) < quota);
       const step = generator.next({ time, random, nodes, concurrency, threads, free });
       if (step === 'done') return step;
-      if ('pending' in step) return { pending: sooner(step.pending, { until: end }) };
+      if ('pending' in step) return { pending: earlierWait(step.pending, { until: end }) };
       performed.set(step.op.thread, (performed.get(step.op.thread) ?? 0) + 1);
       return step;
     },

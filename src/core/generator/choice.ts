@@ -1,6 +1,6 @@
 import type { Generator, GeneratorContext } from './generator.ts';
 import { observeAll } from './observe.ts';
-import { askInTurn } from './step.ts';
+import { pollRoundRobin } from './step.ts';
 
 /**
  * Picks one of the generators at random for each operation, and waits for it if it has no operation yet. Ends
@@ -36,7 +36,7 @@ export function any(...generators: readonly Generator[]): Generator {
   return {
     next(context) {
       const start = generators.length > 1 ? context.random.int(generators.length) : 0;
-      return askInTurn(generators.length, start, context, poll);
+      return pollRoundRobin(generators.length, start, context, poll);
     },
     observe: observeAll(generators),
   };

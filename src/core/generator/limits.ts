@@ -1,6 +1,6 @@
 import type { Nanos } from '../world/nanos.ts';
 import type { Generator } from './generator.ts';
-import { sooner } from './step.ts';
+import { earlierWait } from './step.ts';
 
 /** Emits at most `count` operations of a generator. */
 export function limit(count: number, generator: Generator): Generator {
@@ -25,7 +25,7 @@ export function timeLimit(duration: Nanos, generator: Generator): Generator {
       if (context.time >= end) return 'done';
       const step = generator.next(context);
       if (step === 'done' || 'op' in step) return step;
-      return { pending: sooner(step.pending, { until: end }) };
+      return { pending: earlierWait(step.pending, { until: end }) };
     },
     observe: generator.observe?.bind(generator),
   };

@@ -4,7 +4,7 @@ import type { GeneratorContext, Pending, Step } from './generator.ts';
 export const WAIT: Step = { pending: {} };
 
 /** Returns the wait that ends first. */
-export function sooner(a: Pending, b: Pending): Pending {
+export function earlierWait(a: Pending, b: Pending): Pending {
   if (a.until === undefined) return b;
   if (b.until === undefined) return a;
   return a.until <= b.until ? a : b;
@@ -14,7 +14,7 @@ export function sooner(a: Pending, b: Pending): Pending {
  * Polls `count` sources round-robin, beginning at index `start`, and returns the first operation. If there is none, returns
  * the earliest wait, or `done` if all sources are exhausted.
  */
-export function askInTurn(
+export function pollRoundRobin(
   count: number,
   start: number,
   context: GeneratorContext,
@@ -25,7 +25,7 @@ export function askInTurn(
     const step = ask((start + i) % count, context);
     if (step === 'done') continue;
     if ('op' in step) return step;
-    pending = pending === undefined ? step.pending : sooner(pending, step.pending);
+    pending = pending === undefined ? step.pending : earlierWait(pending, step.pending);
   }
   return pending === undefined ? 'done' : { pending };
 }

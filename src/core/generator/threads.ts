@@ -1,6 +1,6 @@
 import { restriction, threadOf } from './context.ts';
 import type { Generator, Thread } from './generator.ts';
-import { askInTurn } from './step.ts';
+import { pollRoundRobin } from './step.ts';
 
 /** Restricts a generator to the threads for which `keep` returns true. It uses and observes no others. */
 export function onThreads(keep: (thread: Thread) => boolean, generator: Generator): Generator {
@@ -74,7 +74,7 @@ export function teams(divide: (threads: readonly Thread[]) => readonly Team[]): 
       for (const thread of context.free) free[teamIndexOf.get(thread)!]!.push(thread);
       const drawn = context.free.length > 0 ? context.random.pick(context.free) : context.threads[0];
       const start = drawn === undefined ? 0 : teamIndexOf.get(drawn)!;
-      return askInTurn(currentTeams.length, start, context, (i) => {
+      return pollRoundRobin(currentTeams.length, start, context, (i) => {
         const { threads, generator } = currentTeams[i]!;
         return generator.next({ ...context, threads, free: free[i]! });
       });

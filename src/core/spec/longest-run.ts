@@ -1,5 +1,5 @@
 import { formatDuration, HOUR } from '../world/nanos.ts';
-import type { SpecErrors } from './mistakes.ts';
+import type { SpecErrors } from './spec-errors.ts';
 import type { RunSettings } from './test-spec.ts';
 
 /** 100 days. Times in ns are exact as doubles for 104 days, which leaves room for the final reads. */

@@ -15,14 +15,14 @@ import type { SystemModel } from '../world/system-model.ts';
 import { AUTO, isSimulated, type WorldKind } from '../world/world.ts';
 import { mergeAccept } from './accept.ts';
 import { chosenWorld } from './auto-world.ts';
-import type { SpecErrors } from './mistakes.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
-import { rejectVirtualTimeSettings } from './refuse-machine.ts';
-import { validateScript } from './refuse-script.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
 import { ALL_SETTINGS, SETTINGS } from './settings/settings.ts';
+import type { SpecErrors } from './spec-errors.ts';
 import { type Choices, choicesOf, type RunSettings, SPEC_DEFAULTS, type TestSpec } from './test-spec.ts';
+import { rejectVirtualTimeSettings } from './validate-machine.ts';
+import { validateScript } from './validate-script.ts';
 
 /** A function test with every default filled in. Its code decides what happens, so it has no `System`, `Workload` or nemeses. */
 export interface FunctionTest {

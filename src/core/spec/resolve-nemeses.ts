@@ -5,10 +5,10 @@ import { randomOf } from '../world/random.ts';
 import type { System } from '../world/system.ts';
 import { beyond, formatModel, type SystemModel } from '../world/system-model.ts';
 import { faultyNodes } from './faulty-nodes.ts';
-import type { SpecErrors } from './mistakes.ts';
 import { readNemesisParameters } from './nemesis-parameters.ts';
 import type { NemesisSpec } from './nemesis-text.ts';
 import type { Registry } from './registry.ts';
+import type { SpecErrors } from './spec-errors.ts';
 
 /** A nemesis with its parsed parameters. */
 export interface ResolvedNemesis {
@@ -17,7 +17,7 @@ export interface ResolvedNemesis {
 }
 
 /** If a nemesis makes more nodes lie than the system tolerates, returns a phrase such as `2 Byzantine nodes among 4`. */
-export function tooManyLiars(
+export function describeExcessByzantine(
   nemesis: Nemesis,
   parameters: AnyParameterValues,
   bears: number | undefined,
@@ -68,7 +68,7 @@ export function resolveNemeses(
     const excess = beyond(bounds.model, nemesis.permits(resolved.parameters));
     if (excess.length > 0 && !bounds.beyondModel)
       mistakes.add(['nemeses', i, 'name'], outsideModelMessage(nemesis.name, excess, bounds.model));
-    const [liars] = tooManyLiars(nemesis, resolved.parameters, bounds.bears, bounds.nodes.length);
+    const [liars] = describeExcessByzantine(nemesis, resolved.parameters, bounds.bears, bounds.nodes.length);
     if (liars !== undefined && !bounds.beyondModel)
       mistakes.add(['nemeses', i, 'parameters'], tooManyLiarsMessage(nemesis.name, liars, bounds));
     return [resolved];

@@ -18,22 +18,14 @@ import { autoWorld, chosenWorld } from './auto-world.ts';
 import { defaultNemeses } from './default-nemeses.ts';
 import type { DataPath } from './file/yaml-file.ts';
 import { rejectTooLongRun } from './longest-run.ts';
-import { SpecErrors } from './mistakes.ts';
 import { withPlaces } from './nemesis-parameters.ts';
 import { plainParameters, readPlainParameters } from './plain-parameters.ts';
-import {
-  rejectLinuxSettings,
-  rejectVirtualTimeSettings,
-  validateHosts,
-  validateMachineSettings,
-  validateSemantics,
-} from './refuse-machine.ts';
-import { validateScript } from './refuse-script.ts';
 import type { Registry, TestRegistry } from './registry.ts';
 import { type FunctionTest, resolveFunctionTest } from './resolve-function-test.ts';
-import { type ResolvedNemesis, resolveNemeses, tooManyLiars } from './resolve-nemeses.ts';
+import { describeExcessByzantine, type ResolvedNemesis, resolveNemeses } from './resolve-nemeses.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
+import { SpecErrors } from './spec-errors.ts';
 import {
   choicesOf,
   inStoredOrder,
@@ -43,6 +35,14 @@ import {
   sizesOf,
   type TestSpec,
 } from './test-spec.ts';
+import {
+  rejectLinuxSettings,
+  rejectVirtualTimeSettings,
+  validateHosts,
+  validateMachineSettings,
+  validateSemantics,
+} from './validate-machine.ts';
+import { validateScript } from './validate-script.ts';
 
 export type { ResolvedNemesis };
 
@@ -218,7 +218,7 @@ export function beyondAssumptions({ assumes, nemeses, spec, bears }: SystemTest)
     return beyond(BENIGN, needed).length === 0 ? spec.model : needed;
   });
   const liars = nemeses.flatMap(({ nemesis, parameters }) =>
-    tooManyLiars(nemesis, parameters, bears, spec.nodes),
+    describeExcessByzantine(nemesis, parameters, bears, spec.nodes),
   );
   return [...beyond(assumes, permitted.reduce(combineModels, BENIGN)), ...liars];
 }

@@ -26,10 +26,12 @@ export function isAuthentic(message: unknown): message is Signed<unknown> {
  * Returns a copy of a message that the Byzantine node `by` has altered, with that node's signatures recomputed. Other
  * nodes' signatures are unchanged, so altering their statements is detectable.
  */
-export function signAgain(by: NodeId, message: unknown): unknown {
+export function recomputeSignatures(by: NodeId, message: unknown): unknown {
   if (typeof message !== 'object' || message === null || ArrayBuffer.isView(message)) return message;
-  if (Array.isArray(message)) return message.map((part) => signAgain(by, part));
-  const entries = Object.entries(message).map(([name, part]) => [name, signAgain(by, part)] as const);
+  if (Array.isArray(message)) return message.map((part) => recomputeSignatures(by, part));
+  const entries = Object.entries(message).map(
+    ([name, part]) => [name, recomputeSignatures(by, part)] as const,
+  );
   const copy: unknown = Object.fromEntries(entries);
   return isSigned(copy) && copy.by === by ? sign(by, copy.signed) : copy;
 }

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { isProcessBusy, type ProcessStat, processStat } from '../runtime/process-stat.ts';
 
 /** Returns this thread's TID, or 0 if there is no /proc. */
-export function threadNumber(): number {
+export function currentThreadId(): number {
   try {
     return Number(basename(readlinkSync('/proc/thread-self')));
   } catch {
@@ -12,7 +12,7 @@ export function threadNumber(): number {
 }
 
 /** Returns the CPU time (ms) of a thread of this process. Without /proc, returns the CPU time of the whole process. */
-export function usedByThread(thread: number): number {
+export function threadCpuTime(thread: number): number {
   const task = processStat(`self/task/${thread}`);
   if (task !== null) return task.cpu;
   const { user, system } = process.cpuUsage();
@@ -20,7 +20,7 @@ export function usedByThread(thread: number): number {
 }
 
 /** Whether the thread or any descendant of this process is running or waiting for a disk. Without /proc, assumes so. */
-export function isAnyAtWork(thread: number): boolean {
+export function isThreadOrChildBusy(thread: number): boolean {
   const self = processStat(`self/task/${thread}`);
   if (self === null || isProcessBusy(self)) return true;
   const tasks = new Map<number, ProcessStat>();

@@ -100,7 +100,7 @@ export type ConsoleLevel = (typeof CONSOLE_LEVELS)[number];
 export type HappeningListener = (happening: Happening) => void;
 
 /** Returns a listener that appends every sent message to `messages`. */
-export function keepSent(messages: Sent[]): HappeningListener {
+export function collectSentMessages(messages: Sent[]): HappeningListener {
   return (happening) => {
     if (happening.what === 'sent') messages.push(happening);
   };

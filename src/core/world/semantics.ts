@@ -14,7 +14,7 @@
 
 /** The behaviours that differ between versions. Each flag describes the old behaviour, which applies when the flag is true. */
 export interface Semantics {
-  /** Logging and clock reads always use virtual time. Otherwise they are free, up to a limit (`free-looks.ts`). */
+  /** Logging and clock reads always use virtual time. Otherwise they are free, up to a limit (`free-calls.ts`). */
   readonly timedLogging: boolean;
   /** A function test sees neither the shell's variables nor the order of its PATH. */
   readonly ignoresShell: boolean;

@@ -1,7 +1,7 @@
 import type { Fault, FaultKind, NodeId } from '../faults/fault.ts';
 import type { LinkPolicy } from '../faults/link.ts';
 import type { Disks } from '../faults/sabotage/saboteur.ts';
-import type { TraceEvent } from '../runtime/earlier-listeners.ts';
+import type { TraceEvent } from '../runtime/legacy-listeners.ts';
 import type { Client } from './client.ts';
 import type { CrashSites, Step } from './crash-points.ts';
 import type { Nanos } from './nanos.ts';

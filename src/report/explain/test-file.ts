@@ -13,7 +13,9 @@ export function explainTestFile(path: string, { tests }: FunctionTests): Explana
     sections: [
       {
         heading: 'Tests',
-        blocks: [{ terms: tests.map((test) => [test.name, particulars(test, running.has(test))] as const) }],
+        blocks: [
+          { terms: tests.map((test) => [test.name, settingsSummary(test, running.has(test))] as const) },
+        ],
       },
       {
         heading: 'Commands',
@@ -34,7 +36,7 @@ export function explainTestFile(path: string, { tests }: FunctionTests): Explana
 }
 
 /** Summarizes a test's settings: `20 seeds, deposits=20, skipped`. */
-export function particulars(
+export function settingsSummary(
   { seeds, parameters = {}, timeZone, world }: DeclaredTest,
   runs: boolean,
 ): string {

@@ -4,8 +4,8 @@ import { cut } from '../layout.ts';
 import {
   type CaseState,
   countOf,
+  countsAsFailure,
   failureText,
-  isTrouble,
   nameOf,
   type Suite,
   type SuiteCase,
@@ -30,7 +30,7 @@ const LONGEST_CELL = 300;
  * annotation says how many were omitted.
  */
 export function annotations({ cases }: Suite): string[] {
-  const failures = cases.filter(isTrouble);
+  const failures = cases.filter(countsAsFailure);
   return failures.flatMap((testCase) => {
     const sameLevel = failures.filter((other) => levelOf(other) === levelOf(testCase));
     const position = sameLevel.indexOf(testCase) + 1;
@@ -74,8 +74,8 @@ export function stepSummary(suite: Suite, room = LARGEST_SUMMARY): string {
   const { noun = 'spec' } = suite;
   const passed = `${countOf(suite, 'passed') + countOf(suite, 'known')} of ${counted(suite.cases.length, noun)}`;
   const title = `<h3>Momus: ${passed} in ${name(suite.name)} had the expected result</h3>\n`;
-  const failures = suite.cases.filter(isTrouble);
-  const cases = [...failures, ...suite.cases.filter((testCase) => !isTrouble(testCase))];
+  const failures = suite.cases.filter(countsAsFailure);
+  const cases = [...failures, ...suite.cases.filter((testCase) => !countsAsFailure(testCase))];
   const explained = failures.filter(({ explanation }) => explanation !== '');
   const free = room - OMISSION_NOTE_SIZE - sizeOf(title);
   if (free < 0) return '';

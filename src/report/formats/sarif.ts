@@ -1,7 +1,7 @@
 import { printableLines } from '../../../histories/text/printable.ts';
 import { blindSpotTexts } from '../blind-spots.ts';
 import { cut } from '../layout.ts';
-import { failureText, isTrouble, type Suite, type SuiteCase } from './suite-case.ts';
+import { countsAsFailure, failureText, type Suite, type SuiteCase } from './suite-case.ts';
 
 const SCHEMA = 'https://json.schemastore.org/sarif-2.1.0.json';
 
@@ -13,7 +13,7 @@ const BLIND_SPOT = 'blind-spot';
 /** The failures and blind spots of a suite as SARIF 2.1.0 (OASIS 2020), which code scanning reads. `version` is Momus's own. */
 export function sarif({ cases }: Suite, version: string): string {
   const reported = [
-    ...cases.filter((testCase) => isTrouble(testCase) || testCase.finding !== undefined),
+    ...cases.filter((testCase) => countsAsFailure(testCase) || testCase.finding !== undefined),
     ...cases.flatMap(blindSpotsOf),
   ];
   const kinds = [...new Set(reported.map(ruleOf))];

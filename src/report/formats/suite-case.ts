@@ -73,7 +73,7 @@ export function countOf({ cases }: Suite, state: CaseState): number {
 }
 
 /** Whether a case counts as a failure. */
-export function isTrouble({ state }: SuiteCase): boolean {
+export function countsAsFailure({ state }: SuiteCase): boolean {
   return state !== 'passed' && state !== 'stopped' && state !== 'known';
 }
 

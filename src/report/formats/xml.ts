@@ -1,4 +1,4 @@
-import { escapeForOutput } from '../harmless.ts';
+import { escapeForOutput } from '../escape.ts';
 
 /** Escapes text for XML and HTML elements and attributes. Characters that XML forbids outright get JSON escapes. */
 export function xmlText(text: string): string {

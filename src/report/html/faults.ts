@@ -22,7 +22,7 @@ export function pageFaults(history: History, nodes: Names, end: number): Fault[]
  * Derives from the faults the intervals in which nodes were down. If the trace records process exits (`hasTracedExits`), only pauses
  * are derived.
  */
-export function downsByFaults(faults: readonly Fault[], hasTracedExits: boolean): Down[] {
+export function downtimeFromFaults(faults: readonly Fault[], hasTracedExits: boolean): Down[] {
   return faults.flatMap(({ kind, nodes, begin, end }) => {
     const why = findFaultDeclaration(kind)?.process ?? undefined;
     return why === undefined || (hasTracedExits && why !== 'paused')

@@ -10,7 +10,7 @@ import type { Check, Command, Fact, Turn } from '../browser/format/header.ts';
 import { sentencesOf } from '../inevitable.ts';
 import { sanitizeName } from '../layout.ts';
 import { trailTitle } from '../trail/trail-text.ts';
-import { downsByFaults, pageFaults } from './faults.ts';
+import { downtimeFromFaults, pageFaults } from './faults.ts';
 import { findingsOf } from './findings.ts';
 import { LogGrowth } from './logged.ts';
 import { Names } from './names.ts';
@@ -104,7 +104,7 @@ export class PageMaker {
         messageKinds: trace.messageKinds.all,
         fields: trace.fields.all,
         faults,
-        downs: [...trace.downsUntil(end), ...downsByFaults(faults, trace.knowsStarts)],
+        downs: [...trace.downsUntil(end), ...downtimeFromFaults(faults, trace.knowsStarts)],
         hasTracedDisks: trace.hasTracedDisks || undefined,
       },
       { op: operations.table, message: messages, step: near.steps, change: near.changes, log: trace.logs },

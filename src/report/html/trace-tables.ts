@@ -9,7 +9,7 @@ import { cut } from '../layout.ts';
 import { messageName } from '../message-name.ts';
 import { Names } from './names.ts';
 import type { Texts } from './texts.ts';
-import { valueText, wordsOf } from './wording.ts';
+import { traceEventText, valueText } from './wording.ts';
 
 /** The maximum length of the description of a disk call, which is enough to recognize its data. */
 const MAX_DISK_CALL_LENGTH = 160;
@@ -97,7 +97,7 @@ export class TraceTables {
         break;
       }
       case 'trace':
-        this.log(time, LEVEL.trace, happening.node, wordsOf(happening.event));
+        this.log(time, LEVEL.trace, happening.node, traceEventText(happening.event));
         break;
       case 'console': {
         const { node, level, text } = happening;

@@ -11,7 +11,7 @@ export function valueText(value: unknown): string {
 }
 
 /** Formats an event of `context.trace`: `event election, term 3`. */
-export function wordsOf(event: unknown): string {
+export function traceEventText(event: unknown): string {
   if (typeof event !== 'object' || event === null) return String(event);
   return Object.entries(event)
     .map(([name, value]) => `${name} ${typeof value === 'string' ? value : jsonOf(value)}`)

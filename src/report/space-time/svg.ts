@@ -3,7 +3,7 @@ import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { Endpoint, Sent } from '../../core/world/happening.ts';
 import { xmlText } from '../formats/xml.ts';
 import { cut } from '../layout.ts';
-import { answerOf, askedOf } from '../proof-table.ts';
+import { completionText, invocationText } from '../proof-table.ts';
 import type { Scene, SceneFault } from './scene.ts';
 import { type TimeAxis, timeAxis } from './time-axis.ts';
 
@@ -69,7 +69,7 @@ function laneLine(lane: Endpoint, y: number): string {
 function operationBar(row: Scene['operations'][number], scene: Scene, x: TimeAxis, y: number): string {
   const from = x(row.start);
   const to = row.end === undefined ? RIGHT + 10 : x(row.end);
-  const description = `${askedOf(row)}: ${answerOf(row)}`;
+  const description = `${invocationText(row)}: ${completionText(row)}`;
   const bar = `<rect x="${round(from)}" y="${round(y - 7)}" width="${round(Math.max(4, to - from))}" height="14" rx="3" fill="${OPERATION}" stroke="${REQUEST}"><title>${xmlText(description)}</title></rect>`;
   // In the right half, align the label with the end of its bar, so that it is not cut off.
   const isInRightHalf = from > (LEFT + RIGHT) / 2;

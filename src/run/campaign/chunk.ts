@@ -5,7 +5,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Logs } from '../../store/run-folder.ts';
-import type { RunCoverage } from '../explore/seen.ts';
+import type { RunCoverage } from '../explore/run-coverage.ts';
 import type { Cause } from './findings/causes.ts';
 
 /**

@@ -2,7 +2,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream, Seed } from '../../core/world/random.ts';
 import { RareMoments } from './rare-moments.ts';
-import type { RunCoverage } from './seen.ts';
+import type { RunCoverage } from './run-coverage.ts';
 import { branched, type ExploredTest, type SteeredSpec, steered } from './tactics.ts';
 
 /**

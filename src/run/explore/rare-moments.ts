@@ -1,6 +1,6 @@
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
-import { isGoal, packed, type RunCoverage, unpacked } from './seen.ts';
+import { isGoal, packed, type RunCoverage, unpacked } from './run-coverage.ts';
 import { canBranchAt, type SteeredSpec } from './tactics.ts';
 
 /** A feature is rare if at most this many runs have covered it. */

@@ -1,7 +1,7 @@
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { randomOf, type Seed } from '../../core/world/random.ts';
 import { Explorer } from './explorer.ts';
-import type { RunCoverage } from './seen.ts';
+import type { RunCoverage } from './run-coverage.ts';
 import type { ExploredTest } from './tactics.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
-import { CHECKS_FOR } from '../../core/watchdog/standstill.ts';
+import { MAX_CHECKER_CPU_TIME } from '../../core/watchdog/hang-detector.ts';
 import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { runInThread, withoutVerdict } from '../pool/run-in-thread.ts';
 import { checkersOf, judge, outcomeOf, type UnjudgedRun } from './judge.ts';
@@ -24,7 +24,7 @@ export async function judgeInThread(resolved: ResolvedSpec, performed: UnjudgedR
     const remaining = checkers.length - verdicts.length;
     const isComplete = (messages: readonly JudgeMessage[]) => messages.length > remaining;
     const { messages, end } = await runInThread<JudgeMessage>(THREAD, task, isComplete, {
-      patience: CHECKS_FOR,
+      patience: MAX_CHECKER_CPU_TIME,
     });
     if (messages.length === 0 && end.how === 'died') throw end.error;
     verdicts.push(...messages.filter((message) => message !== 'begun'));

@@ -10,7 +10,7 @@ import { runCheckers, together } from '../../../checkers/compose.ts';
 import type { EarlyEnd } from '../../../checkers/fail-fast.ts';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
-import { deadlineFor } from '../../../workloads/shared/promises.ts';
+import { deadlineFor } from '../../../workloads/shared/guarantees.ts';
 import type { Moments } from '../../core/coverage/coverage.ts';
 import type { SabotageLog } from '../../core/faults/sabotage/sabotage.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
@@ -29,8 +29,8 @@ import type { SiteVisits } from '../../core/world/sites.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
 import { isPath } from '../user-files/user-module.ts';
 import { evidence, finalOperations } from './evidence.ts';
-import { withoutShortTimeouts } from './impatient-clients.ts';
 import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
+import { withoutShortTimeouts } from './short-timeouts.ts';
 import { withResultShapeCheck } from './wrong-results.ts';
 
 /** Results of a run that is not yet judged. */

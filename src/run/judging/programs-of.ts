@@ -9,7 +9,7 @@ import { describePrograms } from '../../worlds/local/programs/describe-program.t
 import { commandsWith, locateBinary } from '../../worlds/local/programs/required.ts';
 import { hashesOf } from '../../worlds/servers/run-inputs.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
-import { importedFiles } from '../user-files/import-own.ts';
+import { importedFiles } from '../user-files/import-user-module.ts';
 import { isPath } from '../user-files/user-module.ts';
 
 /** The local programs that a system requires or runs at its first start. Undefined for actors and remote hosts. */

@@ -12,13 +12,13 @@ import type { Process, Thread } from '../../worlds/traced/kernel/kernel.ts';
 import { CORE_SIGNALS } from '../../worlds/traced/kernel/resource-limits.ts';
 import { type Death, runStateOf } from '../../worlds/traced/kernel/run-state.ts';
 import { bitOf } from '../../worlds/traced/kernel/signals.ts';
-import type { CoreNews, CoreTask } from './messages.ts';
+import type { CoreMessage, CoreTask } from './messages.ts';
 import { isSelected, nameOf, tracedProcesses } from './traced-processes.ts';
 
 /** A process that crashes within this time before the moment is dumped when it crashes, since the crash is often the violation. */
 const DEATH_WINDOW: Nanos = 100_000_000;
 
-const send = (news: CoreNews) => sendToParent(news);
+const send = (news: CoreMessage) => sendToParent(news);
 
 export const atHalt: HaltCallback = ({ sim }, data) => {
   const task = data as CoreTask;

@@ -34,7 +34,7 @@ export interface Core extends ProcessName {
   readonly goroutines: readonly Goroutine[] | null;
 }
 
-export type CoreNews =
+export type CoreMessage =
   | { readonly core: Core }
   /** The run has reached the moment, with these live processes. */
   | { readonly running: readonly ProcessName[] }
@@ -52,7 +52,7 @@ export interface GdbTask extends Selection {
   readonly violation: Nanos | undefined;
 }
 
-export type GdbNews =
+export type GdbMessage =
   /** The gdb server is listening. The run waits for gdb after the parent has replied to this message. */
   | { readonly port: number; readonly at: Nanos; readonly process: ProcessName; readonly executable: string }
   /** The run has reached the moment, with these live processes. */

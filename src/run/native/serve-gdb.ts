@@ -9,15 +9,15 @@ import { executableOf } from '../../worlds/traced/debug/remote/documents.ts';
 import { GdbSession } from '../../worlds/traced/debug/remote/session.ts';
 import type { Process, Thread } from '../../worlds/traced/kernel/kernel.ts';
 import { runStateOf } from '../../worlds/traced/kernel/run-state.ts';
-import type { GdbNews, GdbTask } from './messages.ts';
+import type { GdbMessage, GdbTask } from './messages.ts';
 import { isSelected, nameOf, tracedProcesses } from './traced-processes.ts';
 
 /** A stop with this signal appears in gdb as a plain stop. */
 const NO_SIGNAL = 0;
 
-const report = (news: GdbNews) => askParent(news);
+const report = (news: GdbMessage) => askParent(news);
 
-async function refuse(news: GdbNews): Promise<never> {
+async function refuse(news: GdbMessage): Promise<never> {
   await report(news);
   throw new Error('gdb cannot attach');
 }

@@ -1,4 +1,4 @@
-import { requireSupportedFaults } from '../../core/controller/refuse-faults.ts';
+import { requireSupportedFaults } from '../../core/controller/supported-faults.ts';
 import type { FaultKind } from '../../core/faults/fault.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { kindsIn, policyIn } from '../../core/spec/script.ts';

@@ -1,6 +1,6 @@
 import { watchCrashLoops } from '../../../checkers/any-run/crashes.ts';
 import { FailFast } from '../../../checkers/fail-fast.ts';
-import { activity } from '../../core/controller/activity.ts';
+import { countOperationsAndFaults } from '../../core/controller/activity.ts';
 import type { EventListener } from '../../core/controller/interpreter.ts';
 import { runTest } from '../../core/controller/run-test.ts';
 import { coverageOf } from '../../core/coverage/coverage.ts';
@@ -15,7 +15,7 @@ import { NO_STEERING } from '../../core/world/steering.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { RunSpecRequest, SnapshotUse, SpecResult } from '../../worlds/hosts/worker-process/protocol.ts';
 import { performInWorker, type WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
-import { seesInternals } from '../../worlds/node/realm/internals.ts';
+import { hasInternalsFlags } from '../../worlds/node/realm/internals.ts';
 import { surveyedWorld } from '../crash-points/surveyed-world.ts';
 import { checkersOf, type UnjudgedRun } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
@@ -61,7 +61,7 @@ async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListene
   const { spec } = resolved;
   const needsProcess = resolved.servers || listeners.onMessage !== undefined;
   const { folder, snapshots } = listeners;
-  if (needsProcess && isSimulated(spec.world) && !seesInternals())
+  if (needsProcess && isSimulated(spec.world) && !hasInternalsFlags())
     return performInWorker({ module: import.meta.url, spec, folder, snapshots }, listeners);
   return performWithLedger(resolved, listeners);
 }
@@ -136,7 +136,7 @@ async function performHere(
   for (const spot of findings?.blindSpots ?? []) ledger.addBlindSpot('ineffective-fault:event', spot);
   return {
     history,
-    counts: { ...activity(history), ...artifacts.counts },
+    counts: { ...countOperationsAndFaults(history), ...artifacts.counts },
     endedBy: failFast.end,
     moments: coverage?.moments,
     images: artifacts.images,

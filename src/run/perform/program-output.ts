@@ -1,7 +1,7 @@
 import { format } from 'node:util';
 import { printable } from '../../../histories/text/printable.ts';
 import { CONSOLE_LEVELS } from '../../core/world/happening.ts';
-import { escapeForOutput } from '../../report/harmless.ts';
+import { escapeForOutput } from '../../report/escape.ts';
 
 /**
  * Redirects this thread's `console` to standard error, escaping it like all untrusted text. Standard output is reserved

@@ -1,5 +1,5 @@
 import type { History } from '../../../histories/history.ts';
-import { adaptLegacyListeners, type EarlierListeners } from '../../core/runtime/earlier-listeners.ts';
+import { adaptLegacyListeners, type EarlierListeners } from '../../core/runtime/legacy-listeners.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { allOf } from '../../core/world/happening.ts';

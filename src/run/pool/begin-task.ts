@@ -1,5 +1,5 @@
 import { workerData } from 'node:worker_threads';
-import { threadNumber } from '../../core/watchdog/cpu-time.ts';
+import { currentThreadId } from '../../core/watchdog/cpu-time.ts';
 
 /** The `workerData` of a thread that runs a single task. */
 export interface ThreadData {
@@ -11,7 +11,7 @@ export interface ThreadData {
 /** Marks this thread as running, and returns its task. */
 export function beginTask<T>(): T {
   const { task, begun } = workerData as ThreadData;
-  begun[1] = threadNumber();
+  begun[1] = currentThreadId();
   begun[0] = 1;
   return task as T;
 }

@@ -6,7 +6,7 @@ import type { Seed } from '../../core/world/random.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { summarizeFindings, summarizeVerdicts } from '../../report/record/judged.ts';
 import type { Store } from '../../store/store.ts';
-import { runCoverageOf } from '../explore/seen.ts';
+import { runCoverageOf } from '../explore/run-coverage.ts';
 import { judge, type UnjudgedRun } from '../judging/judge.ts';
 import { judgeInThread } from '../judging/judge-in-thread.ts';
 import { observeMutant } from '../mutate/observe-mutant.ts';
@@ -15,8 +15,8 @@ import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { confirmedOutcome, seenFromSnapshot } from '../snapshots/confirm.ts';
 import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
-import { ReturnedLogs } from './brought-logs.ts';
 import { Recorder } from './recorder.ts';
+import { ReturnedLogs } from './returned-logs.ts';
 import { HEARTBEAT, isStopped, JUDGING, type RunResult, type RunTask } from './run-task.ts';
 
 /**

@@ -4,7 +4,7 @@ import type { Verdict } from '../../../checkers/checker.ts';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { counted } from '../../core/text/counts.ts';
 import { describeHang } from '../../core/watchdog/hang.ts';
-import { watchThread } from '../../core/watchdog/standstill.ts';
+import { watchThread } from '../../core/watchdog/hang-detector.ts';
 import type { ThreadData } from './begin-task.ts';
 
 /** How a thread ended. `died` covers an uncaught error, `process.exit`, a hang, and a message that cannot be deserialized. */

@@ -9,8 +9,8 @@ import { printNotice } from '../../core/runtime/notice.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
 import { describeBusy, describeHang, type Hang } from '../../core/watchdog/hang.ts';
-import { watchThread } from '../../core/watchdog/standstill.ts';
-import { whereIsWorker } from '../../core/watchdog/where.ts';
+import { watchThread } from '../../core/watchdog/hang-detector.ts';
+import { locateWorkerThread } from '../../core/watchdog/thread-location.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { memoryAdvice } from './run-in-thread.ts';
 import {
@@ -224,11 +224,12 @@ export class RunPool {
         number: () => Atomics.load(signs, THREAD_NUMBER),
         progress: () => (progress() === 0 ? null : progress()),
         isChecking: () => Atomics.load(signs, JUDGING) !== 0,
-        onBusy: async () => printNotice(describeBusy(await whereIsWorker(Atomics.load(signs, WORKER_ID)))),
+        onBusy: async () =>
+          printNotice(describeBusy(await locateWorkerThread(Atomics.load(signs, WORKER_ID)))),
         patience: this.patience,
       },
       async (how) => {
-        watch.hang = describeHang(how, await whereIsWorker(Atomics.load(signs, WORKER_ID)));
+        watch.hang = describeHang(how, await locateWorkerThread(Atomics.load(signs, WORKER_ID)));
         controller.abort();
       },
     );

@@ -3,7 +3,7 @@ import { threadId } from 'node:worker_threads';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { THREAD } from '../../core/determinism/thread-state.ts';
 import { limitOptimizer } from '../../core/runtime/optimizer.ts';
-import { threadNumber } from '../../core/watchdog/cpu-time.ts';
+import { currentThreadId } from '../../core/watchdog/cpu-time.ts';
 import { Store } from '../../store/store.ts';
 import { showProgramOutput } from '../perform/program-output.ts';
 import { recordRun } from './record-run.ts';
@@ -60,7 +60,7 @@ function serialized(result: RunResult): Uint8Array {
 
 /** Reports progress to the pool, on each simulator event and from a timer. Returns a function that stops the timer. */
 function startHeartbeat(signs: RunTask['signs']): () => void {
-  Atomics.store(signs, THREAD_NUMBER, threadNumber());
+  Atomics.store(signs, THREAD_NUMBER, currentThreadId());
   Atomics.store(signs, WORKER_ID, threadId);
   THREAD.signs = signs.subarray(PROGRESS, JUDGING + 1);
   const timer = setInterval(() => Atomics.add(signs, PROGRESS, 1), HEARTBEAT_INTERVAL);

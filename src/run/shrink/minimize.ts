@@ -2,7 +2,7 @@
  * Returns the index of the first candidate that still shows the failure, or -1. It may try several candidates in
  * parallel, but the result must not depend on that.
  */
-export type FirstThatShows<T> = (candidates: readonly T[]) => Promise<number>;
+export type FindFirstFailing<T> = (candidates: readonly T[]) => Promise<number>;
 
 /**
  * Minimizes a list that shows a failure, by delta debugging (Zeller and Hildebrandt, Simplifying and isolating
@@ -11,7 +11,7 @@ export type FirstThatShows<T> = (candidates: readonly T[]) => Promise<number>;
  */
 export async function minimize<T>(
   items: readonly T[],
-  firstThatShows: FirstThatShows<readonly T[]>,
+  firstThatShows: FindFirstFailing<readonly T[]>,
   needsSome = false,
 ): Promise<readonly T[]> {
   const failsWhenEmpty = async () => (await firstThatShows([[]])) === 0;
@@ -45,7 +45,7 @@ function without<T>(items: readonly T[], from: number, to: number): readonly T[]
 }
 
 /** Memoizes `firstThatShows`, comparing candidates as JSON. `first` is already known to show the failure. */
-export function withoutRepeats<T>(firstThatShows: FirstThatShows<T>, first: T): FirstThatShows<T> {
+export function withoutRepeats<T>(firstThatShows: FindFirstFailing<T>, first: T): FindFirstFailing<T> {
   const cache = new Map([[JSON.stringify(first), true]]);
   return async (candidates) => {
     const keys = candidates.map((candidate) => JSON.stringify(candidate));

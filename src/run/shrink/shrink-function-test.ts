@@ -5,13 +5,13 @@ import { derivedSeeds } from './shrink.ts';
 import { firstFailing, firstFailureOf, MAX_EVENTS, type ShrinkRunOptions } from './shrink-run.ts';
 import {
   type FunctionSpec,
-  sooner,
   withEarlierHeal,
   withFaults,
   withOneHostSpared,
+  withShorterGap,
   withSmallerParameter,
 } from './smaller-function-test.ts';
-import { withoutSteering } from './without-pace.ts';
+import { withoutSteering } from './without-steering.ts';
 
 /** A failing run, with its counts of operations, hosts and time. */
 export interface SmallRun {
@@ -71,7 +71,7 @@ export async function shrinkFunctionTest(
   const lessTime = async () => {
     await attempt(withEarlierHeal(best.spec));
     for (let i = 0; i < best.spec.script.faults.length; i++)
-      while ((await attempt(sooner(best.spec, i))) >= 0);
+      while ((await attempt(withShorterGap(best.spec, i))) >= 0);
   };
 
   onStep('as recorded', best, runs);

@@ -11,12 +11,12 @@ import { relevantFaults } from '../../report/relevant-faults.ts';
 import { scriptOf } from '../perform/script-of.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
-import { excerptsOf } from './last-moments.ts';
+import { excerptsOf } from './excerpts.ts';
 import { endedAt, startOf } from './less-time.ts';
-import type { FirstThatShows } from './minimize.ts';
+import type { FindFirstFailing } from './minimize.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 import { derivedSeeds, shrink, type Violation } from './shrink.ts';
-import { withoutSteering } from './without-pace.ts';
+import { withoutSteering } from './without-steering.ts';
 
 /** The violation that smaller tests must show: an anomaly of this kind, found by this checker. */
 export interface Failure {
@@ -116,7 +116,7 @@ export async function shrinkRun(
   onStep?.('steady', spec, runs);
   if (steady.found !== undefined) onSmaller?.(spec, failure.kind);
   let last: FailedRun<ScriptedSpec> | undefined;
-  const firstThatFails: FirstThatShows<ScriptedSpec> = async (candidates) => {
+  const firstThatFails: FindFirstFailing<ScriptedSpec> = async (candidates) => {
     // A slow search's last step reduces the clients. Skip snapshots there: none matches, and no later run could use a new one.
     const isLast = isSlow && candidates.every(({ concurrency }) => concurrency !== spec.concurrency);
     const { found, tried, spent } = await firstFailing(

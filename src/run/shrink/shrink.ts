@@ -12,7 +12,7 @@ import {
   withoutRecovery,
   withShorterSettle,
 } from './less-time.ts';
-import { type FirstThatShows, minimize, withoutRepeats } from './minimize.ts';
+import { type FindFirstFailing, minimize, withoutRepeats } from './minimize.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 
 /** The violation that smaller tests must still show. */
@@ -25,7 +25,7 @@ export interface Violation {
 
 export interface ShrinkOptions {
   /** Finds the first of some tests that still fails in the same way. */
-  readonly firstThatFails: FirstThatShows<ScriptedSpec>;
+  readonly firstThatFails: FindFirstFailing<ScriptedSpec>;
   /** Called after each step, with its name and the smallest test so far. */
   readonly onStep?: ((what: string, spec: ScriptedSpec) => void) | undefined;
   /** Whether each run takes seconds, as with traced programs. The search then shortens the test first, and tries fewer seeds. */

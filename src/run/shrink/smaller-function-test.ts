@@ -51,7 +51,7 @@ export function withEarlierHeal(spec: FunctionSpec): FunctionSpec[] {
 }
 
 /** Variants with a shorter gap before fault `i`, so that it and all later faults come sooner. */
-export function sooner(spec: FunctionSpec, i: number): FunctionSpec[] {
+export function withShorterGap(spec: FunctionSpec, i: number): FunctionSpec[] {
   const { faults, until } = spec.script;
   const gap = faults[i]!.at - (faults[i - 1]?.at ?? 0);
   return [0.95, 0.75, 0.5]

@@ -4,7 +4,7 @@ import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
 import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 import { Channel, type State } from './channel.ts';
-import type { SnapshotRecord } from './held.ts';
+import type { SnapshotRecord } from './snapshot-record.ts';
 
 const PR_SET_CHILD_SUBREAPER = 36;
 const WNOHANG = 1;

@@ -8,7 +8,7 @@ import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 import type { Channel } from './channel.ts';
 import { exitNow } from './fork.ts';
-import type { Place } from './held.ts';
+import type { Place } from './snapshot-record.ts';
 
 const PR_SET_PDEATHSIG = 1;
 

@@ -8,8 +8,8 @@ import { SITES_NEMESIS } from '../../core/world/sites.ts';
 import type { World } from '../../core/world/world.ts';
 import { faultKindsOf } from '../perform/fault-kinds.ts';
 import { bootSeedOf } from './boot.ts';
-import type { SnapshotRecord } from './held.ts';
 import { type PlanCall, replayPlan } from './plan-log.ts';
+import type { SnapshotRecord } from './snapshot-record.ts';
 
 /** The beginning of a run. Plain data. */
 export interface Prefix {

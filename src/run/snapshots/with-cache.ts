@@ -4,7 +4,7 @@ import { SnapshotCache } from './cache.ts';
 import type { Channel } from './channel.ts';
 import { recordFallback } from './fallbacks.ts';
 import { exitNow } from './fork.ts';
-import type { SnapshotRecord } from './held.ts';
+import type { SnapshotRecord } from './snapshot-record.ts';
 
 /** After this many failed runs, a worker process stops using snapshots. */
 const MAX_FAILURES = 2;

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { statUserPath } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stat-user-path.ts';
 
 /** The spec files in a directory, sorted by name. Throws a `UsageError` if the directory is missing or has none. */
 export function savedSpecs(dir: string): string[] {

@@ -1,4 +1,4 @@
-import { activity as countOperationsAndFaults } from '../../core/controller/activity.ts';
+import { countOperationsAndFaults } from '../../core/controller/activity.ts';
 import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { openRun } from '../../store/recorded-run.ts';

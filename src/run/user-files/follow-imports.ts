@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import type { MessagePort } from 'node:worker_threads';
-import { statUserPath } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stat-user-path.ts';
 
 /** An imported user file. `stamp` identifies its version (see `stampOf`). */
 export interface Followed {

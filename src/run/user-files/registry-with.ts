@@ -4,11 +4,11 @@ import type { System } from '../../core/world/system.ts';
 import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import { registry } from '../registry.ts';
 import { declaredTests } from './declared-tests.ts';
-import { type Named, withUserParts } from './own-parts.ts';
 import { placeInSystem } from './place.ts';
 import { validateSystem } from './shape.ts';
 import { type UserSystem, withSystemDefaults } from './system-file.ts';
 import { exportedBy, isPath } from './user-module.ts';
+import { type Named, withUserParts } from './user-parts.ts';
 
 /** The registry without any user files. */
 const BUILT_IN: TestRegistry = { ...registry, functionTests: {} };

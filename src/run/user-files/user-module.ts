@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { statUserPath } from '../../core/runtime/stats-at.ts';
-import { importUserModule } from './import-own.ts';
+import { statUserPath } from '../../core/runtime/stat-user-path.ts';
+import { importUserModule } from './import-user-module.ts';
 
 const MODULE = /\.[cm]?[jt]s$/;
 

@@ -4,9 +4,9 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import type { RunBudget } from '../pool/run-budget.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import { historyOf, performOne } from '../shrink/shrink-run.ts';
-import { withoutSteering } from '../shrink/without-pace.ts';
+import { withoutSteering } from '../shrink/without-steering.ts';
 import type { TrialSpec } from './trial-spec.ts';
-import { isShown, type Violation } from './violation.ts';
+import { showsSameViolation, type Violation } from './violation.ts';
 
 /** Runs branches: runs that replay the original up to a moment, and use different randomness from then on. */
 export class Branches {
@@ -54,7 +54,7 @@ export class Branches {
     const { history } = result;
     // Only failed runs return a history.
     if (history === undefined) return false;
-    if (isShown(this.violation, result.outcome.verdicts, historyOf({ history }))) return true;
+    if (showsSameViolation(this.violation, result.outcome.verdicts, historyOf({ history }))) return true;
     // Retry without fail-fast, which may have ended the branch at another anomaly, or before this anomaly's kind was certain.
     return spec.failFast && spec.world === 'virtual' ? this.shows({ ...spec, failFast: false }) : false;
   }

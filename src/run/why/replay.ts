@@ -16,7 +16,7 @@ import { followLostValue } from '../trail/follow-lost-value.ts';
 import { likelyBranchPoints } from './branch-points.ts';
 import { type FailedRun, trialSpecOf } from './trial-spec.ts';
 import { Turns } from './turns.ts';
-import { isShown, violationOf } from './violation.ts';
+import { showsSameViolation, violationOf } from './violation.ts';
 
 /** The replay that starts a search for a cause. */
 export interface Replay extends FailedRun {
@@ -84,7 +84,8 @@ async function replayUntilViolation(
     snapshots: { at: likelyBranchPoints(violation, history) },
   });
   if (differenceBefore(violation.shown, history, performed.history) !== undefined) return 'differs';
-  if (!isShown(violation, judge(shortened, performed).verdicts, performed.history)) return 'differs';
+  if (!showsSameViolation(violation, judge(shortened, performed).verdicts, performed.history))
+    return 'differs';
   const { readyAt, isFromSnapshot } = performed;
   return { outcome, history, readyAt, turns, trail: () => undefined, repeats: true, isFromSnapshot };
 }

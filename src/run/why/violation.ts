@@ -46,7 +46,11 @@ function isFinalCheck(anomaly: Anomaly, history: History): boolean {
 }
 
 /** Whether a branch shows the same violation, as opposed to an independent one at another time. */
-export function isShown(violation: Violation, verdicts: readonly Verdict[], history: History): boolean {
+export function showsSameViolation(
+  violation: Violation,
+  verdicts: readonly Verdict[],
+  history: History,
+): boolean {
   const { after, until } = violation.period;
   return counterexamplesOf(violation, verdicts, history).some(
     ({ complete }) => complete > after && complete <= until,

@@ -7,7 +7,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { DeclaredTest } from '../../core/world/function-tests.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import { escapeForOutput } from '../../report/harmless.ts';
+import { escapeForOutput } from '../../report/escape.ts';
 import { DEFAULT_STATE_LIMIT, searchCrashPoints, type Trial } from '../../run/crash-points/search.ts';
 import { verdictOf } from '../../run/crash-points/verdict.ts';
 

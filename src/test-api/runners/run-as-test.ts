@@ -15,7 +15,7 @@ import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { type DeclaredTest, type TestWorld, worldOfTest } from '../../core/world/function-tests.ts';
 import { blindSpotText } from '../../report/blind-spots.ts';
-import { escapeForOutput } from '../../report/harmless.ts';
+import { escapeForOutput } from '../../report/escape.ts';
 import { pointers } from '../../report/judged-run.ts';
 import { formatJudgement, lastOutput } from '../../report/judgement.ts';
 import { printedText } from '../../report/printed.ts';
@@ -29,7 +29,7 @@ import { isRealWorld, providerFor, type RealWorld } from '../../worlds/hosts/rea
 import { RealHosts } from '../../worlds/hosts/real-time/real-hosts.ts';
 import { declaredInWorker, runInWorker } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { performAsDeclared } from './perform-as-declared.ts';
-import { askedWorld } from './test-here.ts';
+import { requestedWorld } from './real-time-test.ts';
 
 /** The interface between a run and its test runner. */
 export interface RunnerContext {
@@ -66,7 +66,7 @@ export async function runAsTest(
   const { seeds = new SeedsOfTest(task.test, 1), here } = context;
   const test = here ?? (await declaredInside(task));
   const { date, timeZone, timeLimit, fileSystem, parameters: systemParameters } = test;
-  const chosen = askedWorld() ?? test.world;
+  const chosen = requestedWorld() ?? test.world;
   const world = chosen ?? worldOfTest(test);
   const traced = defaultTracing(chosen);
   const file = `./${relative('', task.file)}`;

@@ -5,8 +5,8 @@ import { seedsOf } from '../../core/function-test/test-file/declared-tests.ts';
 import type { Mark } from '../../core/world/function-tests.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { Add } from './add-to-runner.ts';
+import { realTimeTest, worldFor } from './real-time-test.ts';
 import type { Declare, DeclareEach, Test } from './test.ts';
-import { testHere, worldFor } from './test-here.ts';
 
 /**
  * Creates `test` for the test runner that is loading the file. The code that runs tests is imported only under a runner, since
@@ -42,7 +42,7 @@ function testWith(add: Add): Test {
       (name: string, ...rest: unknown[]): void => {
         const all = seedsOf(name, seeds);
         const world = worldFor(name, rest);
-        const here = testHere(name, rest, world);
+        const here = realTimeTest(name, rest, world);
         add(name, all, mark, here, world);
       };
     return Object.assign(each(1), { each });

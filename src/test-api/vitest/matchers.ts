@@ -11,7 +11,7 @@ import { serializable } from '../../../checkers/transactions/serializable.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import { History } from '../../../histories/history.ts';
 import type { Op, OpEvent } from '../../../histories/op.ts';
-import { escapeForOutput } from '../../report/harmless.ts';
+import { escapeForOutput } from '../../report/escape.ts';
 import { formatJudgement } from '../../report/judgement.ts';
 import { summarizeVerdicts } from '../../report/record/judged.ts';
 

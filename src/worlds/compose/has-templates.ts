@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { statUserPath } from '../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../core/runtime/stat-user-path.ts';
 import { runnableTemplates } from '../../core/world/test-commands.ts';
 import { testCommandsOf } from './host/test-commands.ts';
 import { ImageCache } from './images/cache.ts';

@@ -1,6 +1,6 @@
 import { chmodSync, mkdirSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
-import { cleanBefore } from './dead-runs.ts';
+import { cleanBeforeRun } from './dead-runs.ts';
 import { claimLease, folderOf, type Lease } from './lease.ts';
 import { undoOwn } from './undo.ts';
 
@@ -10,7 +10,7 @@ import { undoOwn } from './undo.ts';
  */
 export async function beginRun(): Promise<Lease> {
   if (isMainThread) process.once('exit', undoOwn);
-  await cleanBefore();
+  await cleanBeforeRun();
   const lease = await claimLease();
   mkdirSync(folderOf(lease), { recursive: true });
   // Non-root servers must be able to reach their subdirectories.

@@ -14,7 +14,7 @@ export async function deadRuns(): Promise<Lease[]> {
 }
 
 /** Describes a dead run's leftover resources, for display. */
-export function remains(lease: Lease): string[] {
+export function describeLeftovers(lease: Lease): string[] {
   const namespaces = namespacesOf(lease).length;
   const group = cgroupOf(lease);
   return [
@@ -25,7 +25,7 @@ export function remains(lease: Lease): string[] {
 }
 
 /** The dead runs that were cleaned up, and the errors of failed cleanups. */
-export interface Cleaning {
+export interface CleanupResult {
   readonly cleaned: readonly Lease[];
   readonly failures: readonly string[];
 }
@@ -38,7 +38,7 @@ export async function clean({
   nameless: includesUnleased,
 }: {
   readonly nameless: boolean;
-}): Promise<Cleaning> {
+}): Promise<CleanupResult> {
   if (process.getuid?.() !== 0) throw new UsageError('doctor --clean: needs root; run it with sudo');
   const [leased, unleased] = listRuns();
   const cleaned: Lease[] = [];
@@ -63,7 +63,7 @@ export async function clean({
 }
 
 /** Cleans up before a run, and reports the result on stderr. */
-export async function cleanBefore(): Promise<void> {
+export async function cleanBeforeRun(): Promise<void> {
   const { cleaned, failures } = await clean({ nameless: false });
   if (cleaned.length > 0) {
     const runs = cleaned.map(({ id }) => id).join(', ');

@@ -5,10 +5,10 @@ import { clockSupport } from './clock/support.ts';
 import { diskSupport } from './disk/support.ts';
 import { loadLibc } from './libc.ts';
 import { cgroupRoot } from './process/cgroup-root.ts';
+import { whyUnreadable } from './programs/readable.ts';
 import { locateBinary } from './programs/required.ts';
 import { findProgram } from './programs/search-path.ts';
 import { versionCommand, versionIn } from './programs/version.ts';
-import { whyOutOfReach } from './programs/within-reach.ts';
 import { linuxSupport } from './support.ts';
 
 /** The result of checking one capability of this machine. */
@@ -78,7 +78,7 @@ export async function examineBinary(binary: ServerBinary, user?: string): Promis
   const path = locateBinary(binary);
   const version = command && (await versionOf(command));
   // A non-root user runs servers in a user namespace that keeps access to the user's own files.
-  const trouble = path === null || process.getuid?.() !== 0 ? null : whyOutOfReach(path, user);
+  const trouble = path === null || process.getuid?.() !== 0 ? null : whyUnreadable(path, user);
   return { binary, path, version, trouble };
 }
 

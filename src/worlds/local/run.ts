@@ -21,9 +21,9 @@ import { groupOf } from './process/node-group.ts';
 import { NodeProcesses } from './process/node-processes.ts';
 import { commandsWith } from './programs/required.ts';
 import { writeClock } from './record/clock-file.ts';
+import { sampleNodes } from './sample-nodes.ts';
 import { makeSite, siteOf } from './site.ts';
 import { Testbed } from './testbed.ts';
-import { sampleNodes } from './watches.ts';
 import { within } from './within.ts';
 
 export interface LinuxOptions {

@@ -9,7 +9,7 @@ import { healAll, inject } from './faults/inject.ts';
 import { MAX_NODES } from './lease.ts';
 import { requirePackages } from './npm-packages.ts';
 import { requirePrograms } from './programs/missing.ts';
-import { requireReadablePrograms } from './programs/within-reach.ts';
+import { requireReadablePrograms } from './programs/readable.ts';
 import { type LinuxOptions, LinuxRun } from './run.ts';
 import { linuxSupport } from './support.ts';
 

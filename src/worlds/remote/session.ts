@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { StartError } from '../../core/errors/start-error.ts';
+import { lastLines } from '../servers/crash-cause.ts';
 import { every } from '../servers/every.ts';
-import { lastLines } from '../servers/last-words.ts';
 import { asLine, KEEPER } from './keeper.ts';
 import type { Remote } from './reach/remote.ts';
 import { quoted } from './reach/shell.ts';

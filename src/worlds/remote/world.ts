@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
-import { checkFaultSupport, FIXED_MEMBERS, POWERED } from '../../core/faults/worlds.ts';
+import { checkFaultSupport, FIXED_MEMBERS, NO_POWER_LOSS_REASON } from '../../core/faults/worlds.ts';
 import { removeTree } from '../../core/runtime/remove.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
@@ -98,7 +98,7 @@ async function pathsOn(
 }
 
 function faultSupport(fault: FaultKind, hosts: RemoteHosts, deployment: ProcessDeployment): true | string {
-  if (fault === 'disk/lose-unsynced') return POWERED;
+  if (fault === 'disk/lose-unsynced') return NO_POWER_LOSS_REASON;
   if (fault.startsWith('members/'))
     return (deployment.members ?? deployment.operator) !== undefined || FIXED_MEMBERS;
   const support = checkFaultSupport('running', fault);

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
-import { lastLines } from './last-words.ts';
+import { lastLines } from './crash-cause.ts';
 import { ProcessLog } from './process-log.ts';
 import { CommandError, type CommandOptions, type ServerProcesses } from './server-processes.ts';
 import { type UnexpectedExit, unexpectedExit } from './unexpected-exit.ts';

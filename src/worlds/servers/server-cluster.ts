@@ -12,7 +12,7 @@ import type {
   StartOptions,
 } from '../../core/world/process-deployment.ts';
 import { CommandError, type ServerProcesses } from './server-processes.ts';
-import { howItEnded, type UnexpectedExit } from './unexpected-exit.ts';
+import { exitText, type UnexpectedExit } from './unexpected-exit.ts';
 
 /** Interval between readiness checks, and the timeout of each. */
 const POLL_INTERVAL_MS = 50;
@@ -258,7 +258,7 @@ export function describeExit({ process, error, log, ...end }: UnexpectedExit, wh
     .filter((line) => !error.includes(line) && !line.includes(error) && !/^\s+at /.test(line))
     .map((line) => `\n  ${line}`);
   const ran = end.code !== null || end.signal !== null;
-  return `${process} ${howItEnded(end)}${ran ? when : ''}: ${error}${lines.join('')}`;
+  return `${process} ${exitText(end)}${ran ? when : ''}: ${error}${lines.join('')}`;
 }
 
 /** Returns an error's message, with its causes and its position in the user's source. */

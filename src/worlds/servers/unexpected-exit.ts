@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import { lastLineText } from '../../../histories/recorded-texts.ts';
 import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
-import { crashCause, lastLines, lastWords } from './last-words.ts';
+import { crashCause, lastLines, lastLoggedError } from './crash-cause.ts';
 import { diagnosisIn } from './unsupported-features.ts';
 
 /** Describes a process of a node that exited without being asked to. */
@@ -34,7 +34,7 @@ export function unexpectedExit(
   const diagnosis = diagnosisIn(output);
   if (diagnosis !== undefined)
     return { ...end, error: diagnosis, log: lastLines(output, LAST_LINES + 1).slice(0, -1) };
-  const cause = ignoresStackTraces ? lastWords(output) : crashCause(output);
+  const cause = ignoresStackTraces ? lastLoggedError(output) : crashCause(output);
   const signal = signalOf(end);
   if (cause !== undefined && (cause.fatal || !SILENT_SIGNALS.includes(signal ?? '')))
     return { ...end, error: cause.message, log: cause.lines };
@@ -43,7 +43,7 @@ export function unexpectedExit(
 }
 
 /** Formats an exit as `ended with code 1`, `was ended by SIGSEGV` or `could not be started`. */
-export function howItEnded(end: Pick<UnexpectedExit, 'code' | 'signal'>): string {
+export function exitText(end: Pick<UnexpectedExit, 'code' | 'signal'>): string {
   const signal = signalOf(end);
   if (signal === null && end.code === null) return 'could not be started';
   return signal === null ? `ended with code ${end.code}` : `was ended by ${signal}`;

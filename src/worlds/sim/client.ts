@@ -6,15 +6,15 @@ import { delayOf } from '../../core/world/delay.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { ClientContext } from '../../core/world/system.ts';
-import type { RandomSource } from './chance.ts';
 import { ANSWER, type EventQueue, REQUEST, WAKE } from './event-queue.ts';
 import type { ClientCuts } from './faults/client-cuts.ts';
 import { freezeMessage } from './freeze.ts';
+import type { RandomSource } from './random-source.ts';
 import { type Answer, contentOf, type Request } from './requests.ts';
 import type { Tracer } from './trace/tracer.ts';
 
 /** The part of a simulation that clients use. */
-export interface ClientSurroundings {
+export interface SimClientContext {
   readonly now: Nanos;
   readonly queue: EventQueue;
   readonly nodeIds: readonly NodeId[];
@@ -42,12 +42,12 @@ export class SimClient implements ClientContext {
   readonly index: number;
   readonly process: number;
   readonly nodes: readonly NodeId[];
-  private readonly sim: ClientSurroundings;
+  private readonly sim: SimClientContext;
   private readonly pending = new Map<number, PendingRequest>();
   private lastRequestId = 0;
   private stream: RandomStream | null = null;
 
-  constructor(sim: ClientSurroundings, index: number, process: number) {
+  constructor(sim: SimClientContext, index: number, process: number) {
     this.sim = sim;
     this.index = index;
     this.id = `c${index + 1}`;

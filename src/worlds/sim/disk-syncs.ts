@@ -1,6 +1,6 @@
 import { type DiskPolicy, syncDuration } from '../../core/faults/disk.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import type { RandomSource } from './chance.ts';
+import type { RandomSource } from './random-source.ts';
 
 /** A sync in progress. */
 export interface DiskSync {

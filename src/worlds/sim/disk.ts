@@ -25,9 +25,9 @@ import type { PowerLoss } from '../../core/faults/unsynced-changes.ts';
 import { type Disk, DiskError } from '../../core/world/node-program.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
-import { type RandomSource, singleStreamSource } from './chance.ts';
 import { type DiskSync, DiskSyncs } from './disk-syncs.ts';
 import type { MachineDisk } from './machine.ts';
+import { type RandomSource, singleStreamSource } from './random-source.ts';
 import { type Change, type Files, fits, modelOf, perform, TextBytes, TextWrite } from './text-files.ts';
 
 /** A sync in progress, with the actor's tag. */

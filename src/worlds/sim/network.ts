@@ -4,7 +4,7 @@ import { invariant } from '../../core/faults/invariant.ts';
 import { arrival, corrupted, HEALTHY_LINK, LOST, secondArrival } from '../../core/faults/link.ts';
 import { LinkTable } from '../../core/faults/link-table.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import type { RandomSource } from './chance.ts';
+import type { RandomSource } from './random-source.ts';
 
 /** The TCP connections of unmodified programs, which schedule their own segments on the links. */
 export interface Connections {

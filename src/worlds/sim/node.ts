@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { invariant } from '../../core/faults/invariant.ts';
 import { type LiarState, type LiePolicy, lie } from '../../core/faults/lie.ts';
 import { LOST } from '../../core/faults/link.ts';
-import { signAgain } from '../../core/text/signature.ts';
+import { recomputeSignatures } from '../../core/text/signature.ts';
 import { delayOf } from '../../core/world/delay.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import {
@@ -80,7 +80,7 @@ export interface SyncEnd {
 }
 
 /** The part of a simulation that processes use. */
-export interface ProcessSurroundings {
+export interface SimProcessContext {
   readonly machines: { readonly sites: { noteSend(node: NodeId, message: unknown): void } };
   readonly now: Nanos;
   readonly queue: EventQueue;
@@ -107,11 +107,11 @@ export class NodeProcess implements NodeContext<unknown> {
   readonly disk: Disk;
   program!: NodeProgram<unknown, unknown>;
   readonly node: SimNode;
-  private readonly sim: ProcessSurroundings;
+  private readonly sim: SimProcessContext;
   private readonly startedAt: Nanos;
   private readonly timers = new Map<string, Timer>();
 
-  constructor(sim: ProcessSurroundings, node: SimNode) {
+  constructor(sim: SimProcessContext, node: SimNode) {
     this.sim = sim;
     this.node = node;
     this.id = node.id;
@@ -147,7 +147,7 @@ export class NodeProcess implements NodeContext<unknown> {
       return;
     }
     for (const forged of lie(liar.policy, liar.state, message, sim.liars)) {
-      const signed = forged === message ? forged : signAgain(this.id, forged);
+      const signed = forged === message ? forged : recomputeSignatures(this.id, forged);
       freezeMessage(signed);
       this.transmit(receiver, signed);
     }

@@ -8,7 +8,7 @@ import {
   adaptLegacyListeners,
   type EarlierListeners,
   type TraceEvent,
-} from '../../core/runtime/earlier-listeners.ts';
+} from '../../core/runtime/legacy-listeners.ts';
 import type { Halt } from '../../core/world/halt.ts';
 import { allOf } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
-import { lastLines } from '../servers/last-words.ts';
+import { lastLines } from '../servers/crash-cause.ts';
 import { ProcessLog } from '../servers/process-log.ts';
 import type { ServerProcesses } from '../servers/server-processes.ts';
 import { type UnexpectedExit, unexpectedExit } from '../servers/unexpected-exit.ts';

@@ -9,10 +9,10 @@ import type { NodeSite } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { Artifacts } from '../../core/world/world.ts';
 import { ClusterRun } from '../servers/cluster-run.ts';
-import { Greeter } from './greeter.ts';
 import { MessageNetwork } from './message-network.ts';
+import { MessageRouter } from './message-router.ts';
+import { NodeInitializer } from './node-initializer.ts';
 import { NodeProcess } from './node-process.ts';
-import { MessageRouter } from './post.ts';
 import type { Backlog } from './traffic.ts';
 import { Watchdog } from './watchdog.ts';
 
@@ -32,7 +32,7 @@ export class StdioRun extends ClusterRun<NodeProcess> {
   readonly post: MessageRouter;
   private readonly options: StdioOptions;
   private readonly watchdog: Watchdog;
-  private readonly greeter: Greeter;
+  private readonly greeter: NodeInitializer;
   /** The directory of the logs. It is temporary unless the options specify one. */
   private readonly folder: string;
   private journal: WriteStream | null = null;
@@ -86,7 +86,7 @@ export class StdioRun extends ClusterRun<NodeProcess> {
       journal: this.openJournal(),
       fail: (error) => this.fail(error),
     });
-    this.greeter = new Greeter(this.post.client(), deployment, this.cluster.nodes);
+    this.greeter = new NodeInitializer(this.post.client(), deployment, this.cluster.nodes);
   }
 
   async start(): Promise<void> {

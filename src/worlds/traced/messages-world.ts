@@ -13,14 +13,14 @@ import type { RandomStream } from '../../core/world/random.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
 import type { World } from '../../core/world/world.ts';
 import { searchPath } from '../local/programs/search-path.ts';
-import { BEGINNING } from '../node/machine/host.ts';
+import { DEFAULT_START_DATE } from '../node/machine/host.ts';
 import { createLan } from '../node/machine/lan-in.ts';
 import { scheduleHalt } from '../sim/moments/halt.ts';
 import { Simulation } from '../sim/simulation.ts';
 import { worldOf } from '../sim/world.ts';
-import { Greeter } from '../stdio/greeter.ts';
 import { MessageNetwork } from '../stdio/message-network.ts';
-import { MessageRouter } from '../stdio/post.ts';
+import { MessageRouter } from '../stdio/message-router.ts';
+import { NodeInitializer } from '../stdio/node-initializer.ts';
 import { runStateOf } from './kernel/run-state.ts';
 import { MessageNode } from './message-node.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
@@ -67,7 +67,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
         site,
         sites,
         deployment,
-        date: BEGINNING,
+        date: DEFAULT_START_DATE,
         folder: join(folder, site.id),
         scheduling: options.scheduling ?? {},
         network: lan.join(site.id, sim.join(site.id)),
@@ -111,7 +111,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
     deliver: (action) => void sim.wakeAt(sim.now, action),
     fail: (error) => fail(error),
   });
-  const greeter: Greeter = new Greeter(post.client(), deployment, sites);
+  const greeter: NodeInitializer = new NodeInitializer(post.client(), deployment, sites);
   const world = worldOf(sim, {
     nodes: options.nodes,
     client: () => deployment.newClient(post.client()),

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { withoutLibrary } from '../../core/errors/without-library.ts';
 import { regionsIn } from '../../core/runtime/regions.ts';
-import { SHARED_PAGE_ADDRESS } from './trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from './trace/shared-page-layout.ts';
 
 /** The probe is retried, because it can fail spuriously on a busy machine and its result is cached. */
 const MAX_ATTEMPTS = 3;
@@ -25,7 +25,7 @@ export async function requireTracingSupport(): Promise<void> {
 }
 
 async function probe(): Promise<true | string> {
-  const obstacle = obstacleOn({ platform: process.platform, arch: process.arch, read });
+  const obstacle = whyCannotTrace({ platform: process.platform, arch: process.arch, read });
   if (obstacle !== null) return obstacle;
   try {
     const { launch } = await import('./trace/launch.ts');
@@ -55,7 +55,7 @@ interface HostInfo {
 }
 
 /** Returns the reason why a machine cannot trace programs, or null if none is evident without trying. */
-export function obstacleOn({ platform, arch, read }: HostInfo): string | null {
+export function whyCannotTrace({ platform, arch, read }: HostInfo): string | null {
   if (platform !== 'linux' || KERNEL_ARCHITECTURES[arch] === undefined)
     return `programs are traced on Linux for x86-64 and arm64 only, and this is ${platform} on ${arch}`;
   // Emulators fake `uname`, but not this file.

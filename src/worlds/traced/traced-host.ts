@@ -9,7 +9,7 @@ import { unexpectedExit } from '../servers/unexpected-exit.ts';
 import type { Machine, MachineDisk } from '../sim/machine.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { Traffic } from '../sim/traffic.ts';
-import { AskedInput } from './descriptors/asked-input.ts';
+import { InteractiveInput } from './descriptors/interactive-input.ts';
 import { allDisks } from './disk/all-disks.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
 import { INIT } from './kernel/files/process-files.ts';
@@ -219,7 +219,7 @@ export class TracedHost implements Machine {
     const job: Job = {
       name: basename(program.file),
       isFirst,
-      ...(program.input && { input: new AskedInput(program.input) }),
+      ...(program.input && { input: new InteractiveInput(program.input) }),
       onOutput(stream, text) {
         listener.onOutput(host, running, stream, text);
         printed = `${printed}${text}`.slice(-MAX_OUTPUT);

@@ -10,15 +10,15 @@ import type { EndedCommand } from '../node/servers/control-process/protocol.ts';
 import type { NodeServers, NodeServersOptions } from '../node/servers/node-servers.ts';
 import { ServerLog } from '../node/servers/server-log.ts';
 import type { CommandOptions } from '../servers/server-processes.ts';
+import { blindSpotReporters } from './blind-spot-reporters.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { serverEnvironmentOf } from './environment.ts';
 import type { Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
 import { signalFrom } from './kernel/signals.ts';
-import { placeSetupDirectory } from './made-folder.ts';
-import { blindSpotReporters } from './report-oddities.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
+import { placeSetupDirectory } from './setup-directory.ts';
 import type { Command } from './trace/launch.ts';
 
 const SIGTERM = 15;

@@ -7,7 +7,7 @@ import { linearizable } from '../../../checkers/linearizable/linearizable.ts';
 import { ChainChecker } from '../../../checkers/linearizable/register/check.ts';
 import { CAS, encodeRegisters, FAILED_CAS } from '../../../checkers/linearizable/register/encode.ts';
 import { registerProblem } from '../../../checkers/linearizable/register/search.ts';
-import { searchEachWay } from '../../../checkers/linearizable/search/portfolio.ts';
+import { searchPortfolio } from '../../../checkers/linearizable/search/portfolio.ts';
 import { seeds } from '../../effort.ts';
 
 const RUN: RegisterRun = { operations: 14, keys: 1, clients: 3, pending: 2, reads: 35, writes: 25, seed: 1 };
@@ -21,7 +21,7 @@ test('guessing what failed compare-and-sets found accepts only registers that th
     const lie = ops.kind.lastIndexOf(CAS);
     if (seed % 2 === 0 && lie >= 0 && ops.ret[lie]! < 2 * RUN.operations) ops.kind[lie] = FAILED_CAS;
     const checker = new ChainChecker(registers.values.length, registers.largest);
-    const isValid = searchEachWay(registerProblem(ops), DEFAULT_BUDGET).verdict === 'linearizable';
+    const isValid = searchPortfolio(registerProblem(ops), DEFAULT_BUDGET).verdict === 'linearizable';
     const isRepaired = checker.repairs(ops);
     expect(isRepaired && !isValid, `seed ${seed}`).toBe(false);
     if (isRepaired && checker.decide(ops) === 'ambiguous') seen.repaired++;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { BiasedRandom } from '../../../src/core/controller/steering/loaded-dice.ts';
+import { BiasedRandom } from '../../../src/core/controller/steering/biased-random.ts';
 import { parseNemeses } from '../../../src/core/spec/nemesis-text.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { Happening } from '../../../src/core/world/happening.ts';

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import type { Travel } from '../../../src/core/runtime/earlier-listeners.ts';
+import type { Travel } from '../../../src/core/runtime/legacy-listeners.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { MILLISECOND } from '../../../src/core/world/nanos.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';

@@ -12,18 +12,18 @@ const name = '\n//# sourceURL=/program/server.js';
 if (where === 'worker') {
   const loop = `const begun = require('node:worker_threads').workerData; spin(begun);`;
   const worker = new Worker(`${spin}${loop}${name}`, { eval: true, workerData: begun });
-  const { whereIsWorker } = await import(module);
+  const { locateWorkerThread } = await import(module);
   while (begun[0] === 0) await sleep(1);
-  writeSync(1, JSON.stringify(await whereIsWorker(worker.threadId)));
+  writeSync(1, JSON.stringify(await locateWorkerThread(worker.threadId)));
   await worker.terminate();
 } else {
   globalThis[Symbol.for('momus.simulation')] = { host: () => 'api' };
   const ask = `
     const { workerData: begun } = require('node:worker_threads');
     const { setTimeout: sleep } = require('node:timers/promises');
-    import(${JSON.stringify(module)}).then(async ({ whereIsMain }) => {
+    import(${JSON.stringify(module)}).then(async ({ locateMainThread }) => {
       while (begun[0] === 0) await sleep(1);
-      require('node:fs').writeSync(1, JSON.stringify(await whereIsMain()));
+      require('node:fs').writeSync(1, JSON.stringify(await locateMainThread()));
       process.kill(process.pid, 'SIGKILL');
     });`;
   new Worker(ask, { eval: true, workerData: begun }).on('online', () => {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 
 const LOOPS = fileURLToPath(new URL('loops.mjs', import.meta.url));
 const WHERE = pathToFileURL(
-  fileURLToPath(new URL('../../../dist/src/core/watchdog/where.js', import.meta.url)),
+  fileURLToPath(new URL('../../../dist/src/core/watchdog/thread-location.js', import.meta.url)),
 ).href;
 
 test.each([

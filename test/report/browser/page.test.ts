@@ -4,10 +4,10 @@ import { linearizable } from '../../../checkers/linearizable/linearizable.ts';
 import { HistoryBuilder } from '../../../histories/builder.ts';
 import type { OpEvent } from '../../../histories/op.ts';
 import { KINDS } from '../../../src/core/faults/kinds.ts';
+import { completionLabel, invocationLabel } from '../../../src/report/browser/run/operation-labels.ts';
 import { Run, spanOf } from '../../../src/report/browser/run/run.ts';
 import { shortNames } from '../../../src/report/browser/run/short-names.ts';
 import { read } from '../../../src/report/browser/run/unpack.ts';
-import { answered, asked } from '../../../src/report/browser/run/words.ts';
 import { document } from '../../../src/report/html/document.ts';
 import { html } from '../../../src/report/html/html.ts';
 import { type PageData, PageMaker } from '../../../src/report/html/page.ts';
@@ -45,8 +45,8 @@ test('a violation comes to the page with its operations marked in the words', ()
   const mentions = finding!.told.filter((part) => typeof part !== 'string');
   expect(new Set(mentions.map(({ op }) => op))).toEqual(new Set([0, 1, 2]));
   expect(finding!.told.join('')).not.toMatch(/process|\d+ ms/);
-  expect([asked(run, 1), answered(run, 1)]).toEqual(['write x 2', 'ok']);
-  expect([asked(run, 2), answered(run, 2)]).toEqual(['read x', '1']);
+  expect([invocationLabel(run, 1), completionLabel(run, 1)]).toEqual(['write x 2', 'ok']);
+  expect([invocationLabel(run, 2), completionLabel(run, 2)]).toEqual(['read x', '1']);
   expect([run.clientOf(2), run.nodeOf(2), run.end(2) - run.op.start[2]!]).toEqual(['client 1', 'n2', 15e6]);
 });
 

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
-import { excerptsOf } from '../../../src/run/shrink/last-moments.ts';
+import { excerptsOf } from '../../../src/run/shrink/excerpts.ts';
 import type { ScriptedSpec } from '../../../src/run/shrink/scripted-spec.ts';
 import { shrink } from '../../../src/run/shrink/shrink.ts';
 

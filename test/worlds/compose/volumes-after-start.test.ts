@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { volumesAfterStart } from '../../../src/worlds/hosts/virtual-time/composed/volumes-after-start.ts';
-import { BEGINNING } from '../../../src/worlds/node/machine/host.ts';
+import { DEFAULT_START_DATE } from '../../../src/worlds/node/machine/host.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { smallRoot } from '../traced/small-root.ts';
 
@@ -25,7 +25,7 @@ function madeBy(script: string, stopSignal = 15) {
     surroundings: { env: {}, user: '', folder: '/' },
     machines: ['test', 'db', 'api'],
     names: new Map(),
-    date: BEGINNING,
+    date: DEFAULT_START_DATE,
     planned: {
       ...{ isJob: false, isAwaited: false, hostsEntries: [], unreachableHosts: [], published: [] },
       container: {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { historyOf } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
-import { unended } from '../../../src/core/function-test/judging/unended.ts';
+import { unfinishedOperations } from '../../../src/core/function-test/judging/unfinished-operations.ts';
 import { TESTER } from '../../../src/core/function-test/run/tester.ts';
 import { runInRealTime } from '../../../src/worlds/hosts/real-time/run-in-real-time.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
@@ -74,7 +74,7 @@ test('a timeout that is no time is the mistake of the test, not an operation tha
 
 test('a pass says which operations the test has not waited for, and which went on elsewhere', () => {
   const event = { time: 0, process: 0, type: 'invoke', f: 'add', value: 1, node: TESTER } as const;
-  const [verdict] = unended(
+  const [verdict] = unfinishedOperations(
     historyOf([event, { ...event, process: 1 }, { ...event, process: 2, f: 'take', node: 'ann' }]),
   );
   expect(verdict).toMatchObject({
@@ -82,5 +82,5 @@ test('a pass says which operations the test has not waited for, and which went o
     vacuous: ['the test did not wait for the end of 2 operations (add at test)'],
     notes: ['still under way when the test ended: 1 operation (take at ann)'],
   });
-  expect(unended(historyOf([event, { ...event, type: 'ok' }]))).toEqual([]);
+  expect(unfinishedOperations(historyOf([event, { ...event, type: 'ok' }]))).toEqual([]);
 });

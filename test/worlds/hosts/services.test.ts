@@ -2,12 +2,12 @@
 import { expect, test } from 'vitest';
 import {
   missingFor,
-  serviceCalled,
+  serviceByName,
 } from '../../../src/worlds/hosts/virtual-time/simulated/services/services.ts';
 import { project } from '../node/project.ts';
 
 test('a service whose packages are missing names them with the command that installs them', () => {
-  const postgres = serviceCalled('postgres')!;
+  const postgres = serviceByName('postgres')!;
   const folder = project({
     'node_modules/@electric-sql/pglite/package.json': '{ "main": "main.js" }',
     'node_modules/@electric-sql/pglite/main.js': '',

@@ -7,7 +7,7 @@ import { QUEUE_PACKAGES } from '../../../src/run/campaign/queue/redis.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
 import {
   missingFor,
-  serviceCalled,
+  serviceByName,
 } from '../../../src/worlds/hosts/virtual-time/simulated/services/services.ts';
 import { projectAround } from '../../../src/worlds/local/npm-install.ts';
 import {
@@ -64,8 +64,8 @@ test('a service whose package is too old says which version it needs', () => {
     'node_modules/aedes/package.json': '{ "name": "aedes", "version": "0.45.0" }',
     'node_modules/aedes/index.js': '',
   });
-  expect(missingFor(serviceCalled('mqtt')!, folder)).toBe(
+  expect(missingFor(serviceByName('mqtt')!, folder)).toBe(
     'mqtt needs aedes 1.0.0 or newer, and 0.45.0 is installed: npm install --save-dev aedes@latest',
   );
-  expect(missingFor(serviceCalled('redis')!, folder)).toContain('npm install --save-dev js-redis-server');
+  expect(missingFor(serviceByName('redis')!, folder)).toContain('npm install --save-dev js-redis-server');
 });

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { requirePrograms } from '../../../src/worlds/local/programs/missing.ts';
+import { requireReadablePrograms } from '../../../src/worlds/local/programs/readable.ts';
 import { commandsWith, locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
-import { requireReadablePrograms } from '../../../src/worlds/local/programs/within-reach.ts';
 import { SYSTEM_FOLDERS } from '../../../src/worlds/servers/program-folders.ts';
 
 /** Names that no machine has. */

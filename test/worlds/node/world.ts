@@ -12,12 +12,12 @@ import type { Kernel } from '../../../src/worlds/node/machine/kernel.ts';
 import { socketFiles } from '../../../src/worlds/node/machine/socket-files.ts';
 import type { NodeFlags, ProgramText } from '../../../src/worlds/node/process/node-command.ts';
 import { Process } from '../../../src/worlds/node/process/process.ts';
-import { singleStreamSource } from '../../../src/worlds/sim/chance.ts';
 import type { Alarm } from '../../../src/worlds/sim/event-queue.ts';
 import { CALL, EventQueue } from '../../../src/worlds/sim/event-queue.ts';
 import { Network } from '../../../src/worlds/sim/network.ts';
+import { singleStreamSource } from '../../../src/worlds/sim/random-source.ts';
 import { Lan } from '../../../src/worlds/sim/sockets/lan.ts';
-import type { NetworkContext } from '../../../src/worlds/sim/sockets/surroundings.ts';
+import type { NetworkContext } from '../../../src/worlds/sim/sockets/network-context.ts';
 import { project } from './project.ts';
 
 /** How a program of a test went. */

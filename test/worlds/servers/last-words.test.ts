@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { lastWords } from '../../../src/worlds/servers/last-words.ts';
+import { lastLoggedError } from '../../../src/worlds/servers/crash-cause.ts';
 
 const LOGS: readonly [kind: string, message: string, log: string][] = [
   [
@@ -217,14 +217,14 @@ ${'2031-04-05 10:00:01.125 UTC [77] LOG:  shutting down\n'.repeat(30)}`,
 
 describe('the message of what ended a process', () => {
   test.each(LOGS)('%s', (_, message, log) => {
-    const words = lastWords(log)!;
+    const words = lastLoggedError(log)!;
     expect(words.message).toBe(message);
     expect(words.lines.length).toBeLessThan(13);
   });
 
   test('stands among the lines that belong to it', () => {
     const [, , log] = LOGS[0]!;
-    expect(lastWords(log)!.lines).toEqual([
+    expect(lastLoggedError(log)!.lines).toEqual([
       '/srv/store.js:41',
       '    if (entry.term < this.term) return;',
       '              ^',
@@ -237,15 +237,15 @@ describe('the message of what ended a process', () => {
   test('is not what a program has survived, if it then says what it died of', () => {
     const survived =
       'ERROR:root:a request failed\nTraceback (most recent call last):\n  File "a.py", line 3\nKeyError: 1\n';
-    expect(lastWords(`panic: no quorum\n${survived}`)!.message).toBe('panic: no quorum');
-    expect(lastWords(survived)).toMatchObject({
+    expect(lastLoggedError(`panic: no quorum\n${survived}`)!.message).toBe('panic: no quorum');
+    expect(lastLoggedError(survived)).toMatchObject({
       fatal: false,
       message: 'ERROR:root:a request failed: KeyError: 1',
     });
   });
 
   test('is not invented where nothing went wrong', () => {
-    expect(lastWords('')).toBeUndefined();
-    expect(lastWords('listening on 8080\n0 errors, errorless\nbye\n')).toBeUndefined();
+    expect(lastLoggedError('')).toBeUndefined();
+    expect(lastLoggedError('listening on 8080\n0 errors, errorless\nbye\n')).toBeUndefined();
   });
 });

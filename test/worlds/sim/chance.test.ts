@@ -5,7 +5,7 @@ import type { ScriptedOperation } from '../../../src/core/spec/script.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
-import { StatelessRandomSource } from '../../../src/worlds/sim/chance.ts';
+import { StatelessRandomSource } from '../../../src/worlds/sim/random-source.ts';
 
 const chance = () => new StatelessRandomSource(randomOf('steady'), 4);
 

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lendCopy } from '../../../src/worlds/traced/disk/lent-copies.ts';
+import { placePooledCopy } from '../../../src/worlds/traced/disk/copy-pool.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
 const temporary = temporaryFolder();
@@ -51,7 +51,7 @@ test('a machine gets the copy of another as the original is, whatever that one d
   const place = temporary('place');
   const at = (name: string) => join(place, name);
 
-  const giveBack = lendCopy(original, place);
+  const giveBack = placePooledCopy(original, place);
   expect(contentOf(place)).toEqual(content);
   const untouched = lstatSync(at('tables/2')).ino;
   // Of the same length, and at once.
@@ -68,7 +68,7 @@ test('a machine gets the copy of another as the original is, whatever that one d
   rmSync(at('link'));
   giveBack();
 
-  lendCopy(original, place);
+  placePooledCopy(original, place);
   expect(contentOf(place)).toEqual(content);
   expect(lstatSync(at('tables/2')).ino).toBe(untouched);
   expect(contentOf(original)).toEqual(content);

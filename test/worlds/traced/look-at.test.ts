@@ -3,7 +3,7 @@
 import { closeSync, openSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { resolvedPath } from '../../../src/worlds/traced/disk/look-at.ts';
+import { resolvedPath } from '../../../src/worlds/traced/disk/real-files.ts';
 import { projectWith } from '../hosts/project-with.ts';
 
 test.runIf(process.platform === 'linux')('a descriptor resolves to the current name of its file', () => {

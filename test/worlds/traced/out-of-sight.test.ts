@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { rejectHiddenServers } from '../../../src/worlds/traced/out-of-sight.ts';
+import { rejectHiddenServers } from '../../../src/worlds/traced/hidden-servers.ts';
 
 test.skipIf(process.platform !== 'linux')(
   'a server in a folder that nodes have for themselves is refused',

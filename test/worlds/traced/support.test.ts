@@ -1,10 +1,10 @@
 // @module-tag slow
 // @module-tag serial
 import { expect, test } from 'vitest';
-import { obstacleOn } from '../../../src/worlds/traced/support.ts';
+import { whyCannotTrace } from '../../../src/worlds/traced/support.ts';
 
 const on = (arch: string, files: Record<string, string> = {}, platform = 'linux') =>
-  obstacleOn({ platform, arch, read: (path) => files[path] ?? '' });
+  whyCannotTrace({ platform, arch, read: (path) => files[path] ?? '' });
 
 const stackAt = (top: string) => ({ '/proc/self/maps': `1000-${top} rw-p 00000000 00:00 0    [stack]` });
 

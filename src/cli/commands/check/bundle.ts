@@ -1,5 +1,5 @@
 // The entry point of a small bundle that lets `momus check` start quickly on histories from other tools.
-import { statUserPath } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { showProgramOutput } from '../../../run/perform/program-output.ts';
 import { IN_CONTAINER_FLAG } from '../../flags/flags.ts';
 import { run } from '../../program.ts';

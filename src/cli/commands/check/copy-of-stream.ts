@@ -1,7 +1,7 @@
 import { createReadStream, createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { statUserPath } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { newRunFolder, removeRunFolder } from '../../../worlds/traced/run-folder.ts';
 
 /** The command-line names for standard input. */

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import type { Budget } from '../../../../checkers/checker.ts';
 import { withoutOptimizer } from '../../../core/runtime/optimizer.ts';
-import { statUserPath } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import type { CheckMessage, CheckTask } from './check-task.ts';
 
 /** A history of at most this many bytes cannot make a checker run out of memory. */

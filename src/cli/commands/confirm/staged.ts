@@ -3,7 +3,7 @@
 
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
-import { judgedRun as formatRunVerdicts } from '../../../report/judged-run.ts';
+import { formatRunVerdicts } from '../../../report/judged-run.ts';
 import { wrap } from '../../../report/layout.ts';
 import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../../report/record/record.ts';

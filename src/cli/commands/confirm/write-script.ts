@@ -10,8 +10,8 @@ import {
   type ScriptedRun,
   scriptableTest,
 } from '../../../run/confirm/script/plain-script.ts';
-import { throwUnscriptable } from '../../../run/confirm/script/refuse-script.ts';
 import { runScript, type ScriptRuns } from '../../../run/confirm/script/run-script.ts';
+import { throwUnscriptable } from '../../../run/confirm/script/unscriptable.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { shrinkFunctionTest } from '../../../run/shrink/shrink-function-test.ts';
@@ -21,7 +21,7 @@ import { isFile } from '../../../store/plain-file.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { ConfirmFlags } from '../../flags/flags.ts';
 import { poolOf } from '../../flags/threads.ts';
-import { writing } from '../../reports/report-file.ts';
+import { withWriteErrors } from '../../reports/report-file.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { withPool } from '../../terminal/with-pool.ts';
@@ -55,7 +55,7 @@ export async function writeScript(
     if (stopping.signal.aborted) return { runs: 0, shown: 0, others: 0, open: 0 };
     const text = plainScript(smallest, basename(file));
     const write = (rate: string) =>
-      writing('--script', file, () => writeFileSync(file, text.replace(/(?<=happens)$/m, rate)));
+      withWriteErrors('--script', file, () => writeFileSync(file, text.replace(/(?<=happens)$/m, rate)));
     write('');
     latestTally = { runs: 0, shown: 0, others: 0, open: 0 };
     const tally = await runScript(file, times, smallest.nanos, {

@@ -2,7 +2,7 @@ import { requirementsOf } from '../../../core/spec/requirements.ts';
 import type { NpmPackage, ServerBinary } from '../../../core/world/process-deployment.ts';
 import { table } from '../../../report/layout.ts';
 import { imageSupport } from '../../../worlds/compose/images/support.ts';
-import { deadRuns, remains } from '../../../worlds/local/dead-runs.ts';
+import { deadRuns, describeLeftovers } from '../../../worlds/local/dead-runs.ts';
 import { install } from '../../../worlds/local/debian/install.ts';
 import {
   examineBinary,
@@ -117,7 +117,7 @@ export async function doctor(
   if (deadLeases.length > 0) {
     terminal.out(`\n${paint.bold('Left behind by runs whose controller was killed')}`);
     for (const lease of deadLeases)
-      terminal.out(`  run ${lease.id}: ${remains(lease).join(', ') || 'its lease file'}`);
+      terminal.out(`  run ${lease.id}: ${describeLeftovers(lease).join(', ') || 'its lease file'}`);
     terminal.out(`  ${terminal.momus} doctor --clean removes it`);
   }
   return ok ? EXIT.valid : EXIT.invalid;

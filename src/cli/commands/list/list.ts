@@ -7,7 +7,7 @@ import { formatDuration } from '../../../core/world/nanos.ts';
 import { formatDefault, type Parameters } from '../../../core/world/parameters.ts';
 import { LECTURES, type System } from '../../../core/world/system.ts';
 import { type Entry, entryList } from '../../../report/entry-list.ts';
-import { particulars } from '../../../report/explain/test-file.ts';
+import { settingsSummary } from '../../../report/explain/test-file.ts';
 import { registry } from '../../../run/registry.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { isPath } from '../../../run/user-files/user-module.ts';
@@ -73,7 +73,7 @@ async function listFile(path: string, json: boolean, terminal: Terminal): Promis
     path in functionTests
       ? tests.map((test) => ({
           name: test.name,
-          about: particulars(test, running.has(test)),
+          about: settingsSummary(test, running.has(test)),
           details: [],
         }))
       : [systemEntry(systems[path]!)];

@@ -6,7 +6,7 @@ import { cutToDifference } from '../../../report/layout.ts';
 import type { Comparison } from '../../../run/stored-runs/compare-runs.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { circumstancesOf, whatChanged } from './what-changed.ts';
+import { runEnvironmentOf, whatChanged } from './what-changed.ts';
 
 /** Results of the replay that the comparison needs. */
 interface Replayed extends Outcome {
@@ -33,7 +33,7 @@ export function comparisonText(
   }
   const { index, recorded = 'has ended', replayed = 'has ended' } = compared.difference;
   const [before, after] = cutToDifference(recorded, replayed, width - 14);
-  const circumstances = circumstancesOf(replay);
+  const circumstances = runEnvironmentOf(replay);
   const explanation = repeats
     ? `${paint.yellow.bold('! not the same run')}: ${whatChanged(record, circumstances, resolved.kind === 'function' || resolved.servers)}`
     : `${paint.red.bold('✗ not deterministic')}: two runs of the program as it is now differ as well; ${momus} test --spec ${quoted(specFile)} --verify-determinism shows where`;

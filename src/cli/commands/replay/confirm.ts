@@ -10,7 +10,12 @@ import { EXIT } from '../../exit-codes.ts';
 import { readBudget } from '../../flags/budget.ts';
 import { readCount } from '../../flags/read-count.ts';
 import { poolOf } from '../../flags/threads.ts';
-import { type Confirmation, confirmationOf, confirmationText, doubtOf } from '../../reports/confirmation.ts';
+import {
+  type Confirmation,
+  confirmationOf,
+  confirmationText,
+  significanceWarning,
+} from '../../reports/confirmation.ts';
 import { blindSpotList, formatManyRuns } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import { worstExitCode } from '../../reports/run-results.ts';
@@ -19,7 +24,7 @@ import { withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Returns the number of extra runs that `--runs` requests, which may be 0. */
-export function otherRunsAsked(runs: string | undefined, { spec }: ResolvedSpec): number {
+export function extraRunsRequested(runs: string | undefined, { spec }: ResolvedSpec): number {
   if (runs === undefined) return runsToConfirm(spec);
   return runs === '0' ? 0 : readCount(runs, '--runs');
 }
@@ -39,7 +44,7 @@ export function extraRunLimits(
   { runs, budget }: { readonly runs?: string | undefined; readonly budget?: string | undefined },
   resolved: ResolvedSpec,
 ): ExtraRuns {
-  const most = budget === undefined ? otherRunsAsked(runs, resolved) : MAX_WITHIN_BUDGET;
+  const most = budget === undefined ? extraRunsRequested(runs, resolved) : MAX_WITHIN_BUDGET;
   return runs === undefined ? { most, time: readBudget(budget ?? DEFAULT_BUDGET) } : { most };
 }
 
@@ -103,7 +108,7 @@ export async function confirmFix(
   const runsText = isStopped
     ? `its own seed and ${grouped(extraRuns.runs)} of ${counted(runs, 'other')}, then it was stopped`
     : describeRuns(resolved, past, runs);
-  const warning = doubtOf(confirmation);
+  const warning = significanceWarning(confirmation);
   const descriptions = descriptionsOf(resolved, store, terminal);
   const parts = [
     failed + open > 0

@@ -5,7 +5,7 @@ import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { inSeconds } from '../../../core/world/nanos.ts';
 import {
   type Core,
-  type CoreNews,
+  type CoreMessage,
   type CoreTask,
   type ProcessName,
   processText,
@@ -50,7 +50,7 @@ export async function coreDumper(
       halt: { at: 0, module: DUMPER_MODULE, task },
       onRestart: () => cores.clear(),
       onMessage(message) {
-        const event = message as CoreNews;
+        const event = message as CoreMessage;
         if ('core' in event) cores.set(event.core.file, event.core);
         else if ('running' in event) running = event.running;
         else error ??= event.error;

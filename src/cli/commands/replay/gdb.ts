@@ -2,7 +2,12 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
 import { inSeconds } from '../../../core/world/nanos.ts';
-import { type GdbNews, type GdbTask, type ProcessName, processText } from '../../../run/native/messages.ts';
+import {
+  type GdbMessage,
+  type GdbTask,
+  type ProcessName,
+  processText,
+} from '../../../run/native/messages.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -32,7 +37,7 @@ export async function gdbServer(
   let running: readonly ProcessName[] | undefined;
   let hasWaited = false;
   let error: string | undefined;
-  const onGdbMessage = (message: GdbNews) => {
+  const onGdbMessage = (message: GdbMessage) => {
     if ('error' in message) error = message.error;
     else if ('port' in message) {
       hasWaited = true;
@@ -47,7 +52,7 @@ export async function gdbServer(
     listeners: {
       halt: { at, module: SERVER_MODULE, task },
       onMessage(message, reply) {
-        onGdbMessage(message as GdbNews);
+        onGdbMessage(message as GdbMessage);
         reply(null);
       },
     },

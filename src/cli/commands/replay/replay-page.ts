@@ -14,7 +14,7 @@ import { REPORT_FILE } from '../../../store/run-folder.ts';
 import { VERSION } from '../../../version.ts';
 import { exitCode } from '../../exit-codes.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
-import { reportFile, writing } from '../../reports/report-file.ts';
+import { reportFile, withWriteErrors } from '../../reports/report-file.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** The page of a replayed run. */
@@ -48,7 +48,7 @@ export function replayPage(
       const origin = { momus, run: folder && basename(folder), versions };
       const shown = shownRun(resolved, outcome, history, origin);
       const text = html(shown.title, [page.pack({ ...shown, trail: recorded?.trail })]);
-      writing('--report', file, () => writeFileSync(file, text));
+      withWriteErrors('--report', file, () => writeFileSync(file, text));
       return file;
     },
   };

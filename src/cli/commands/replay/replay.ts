@@ -4,9 +4,9 @@ import { fingerprint } from '../../../../histories/fingerprint.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { anomalyKinds, type Outcome } from '../../../core/spec/outcome.ts';
 import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
-import { allOf, keepSent, type Sent } from '../../../core/world/happening.ts';
+import { allOf, collectSentMessages, type Sent } from '../../../core/world/happening.ts';
 import { isSimulated } from '../../../core/world/world.ts';
-import { judgedRun, runFacts } from '../../../report/judged-run.ts';
+import { formatRunVerdicts, runFacts } from '../../../report/judged-run.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
 import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { recordOf } from '../../../report/record/record.ts';
@@ -35,7 +35,7 @@ import { inspector } from './inspect.ts';
 import { hasFinding, type Nearby, nearbyAmong, nearbyText, searchNearby } from './nearby.ts';
 import { openSaved } from './open-spec.ts';
 import { replayPage, showRecorded } from './replay-page.ts';
-import { changesBetween, circumstancesOf } from './what-changed.ts';
+import { changesBetween, runEnvironmentOf } from './what-changed.ts';
 
 /** `momus replay`: replays a run and, if a changed program now passes, also tries other seeds. Returns the exit code. */
 export async function replay(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
@@ -60,7 +60,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   const onHappening = allOf([
     log?.onHappening,
     page?.onHappening,
-    flags.diagram === undefined ? undefined : keepSent(messages),
+    flags.diagram === undefined ? undefined : collectSentMessages(messages),
   ]);
   const states = flags.log || page !== undefined;
   const { outcome: fresh, history } = await runJudgedInThread(resolved, {
@@ -92,7 +92,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     recorded === undefined ? { replay: commandForRun('replay', { momus, run }) } : store.place(run);
   const record = recordOf(outcome, judged, { momus, ...location, ...(report && { report }) });
   if (!flags.json) {
-    out(`${judgedRun(record, terminal)}\n\n${runFacts(record, terminal)}`);
+    out(`${formatRunVerdicts(record, terminal)}\n\n${runFacts(record, terminal)}`);
     if (recorded !== undefined)
       out(comparisonText(compared!, recorded, resolved, { repeats, ...outcome }, terminal));
     else if (!repeats) out(`  ${paint.red.bold('✗ not deterministic')}: a second run differs`);
@@ -115,7 +115,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     compared?.same === false && recorded?.record
       ? changesBetween(
           recorded.record,
-          circumstancesOf(outcome),
+          runEnvironmentOf(outcome),
           resolved.kind === 'function' || resolved.servers,
         )
       : undefined;

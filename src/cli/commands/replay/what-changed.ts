@@ -7,7 +7,7 @@ import type { RunManifest } from '../../../store/run-folder.ts';
 import { COMMIT, VERSION } from '../../../version.ts';
 
 /** Everything that a run depends on besides its spec: versions, programs and files. */
-export type Circumstances = Pick<RunManifest, 'momus' | 'commit' | 'node'> &
+export type RunEnvironment = Pick<RunManifest, 'momus' | 'commit' | 'node'> &
   Pick<Outcome, 'platform' | 'servers' | 'programs' | 'files'>;
 
 /** Maximum number of changed files to name. Further files are only counted. */
@@ -25,7 +25,7 @@ export interface Changes {
 }
 
 /** Compares the circumstances of two runs. `usesNode` means that the run has Node.js programs, which depend on Node's version. */
-export function changesBetween(before: Circumstances, now: Circumstances, usesNode: boolean): Changes {
+export function changesBetween(before: RunEnvironment, now: RunEnvironment, usesNode: boolean): Changes {
   const programs = changedPrograms(before.programs ?? [], now.programs ?? []);
   const versions = changedVersions(
     { ...before.platform, ...(programs.length === 0 && before.servers) },
@@ -56,8 +56,8 @@ export function changesBetween(before: Circumstances, now: Circumstances, usesNo
 
 /** Names what differs from the recorded run, or says what was compared if nothing does. */
 export function whatChanged(
-  before: Circumstances | undefined,
-  now: Circumstances,
+  before: RunEnvironment | undefined,
+  now: RunEnvironment,
   usesNode: boolean,
 ): string {
   if (before === undefined) return 'the run was cut short before it recorded its files and versions';
@@ -127,13 +127,13 @@ function changedVersions(
   });
 }
 
-function isOtherMomus(before: Circumstances, now: Circumstances): boolean {
+function isOtherMomus(before: RunEnvironment, now: RunEnvironment): boolean {
   const knowsCommits = before.commit !== undefined && now.commit !== undefined;
   return before.momus !== now.momus || (knowsCommits && before.commit !== now.commit);
 }
 
 /** Formats a build, such as `0.3.0 (commit 7107256a)`. */
-function buildOf({ momus, commit }: Circumstances): string {
+function buildOf({ momus, commit }: RunEnvironment): string {
   return commit === undefined ? momus : `${momus} (commit ${commit.replace(/^(\w{8})\w*/, '$1')})`;
 }
 
@@ -143,6 +143,6 @@ function majorOf(version: string): string | undefined {
 }
 
 /** Returns the circumstances of a run that this process has performed. */
-export function circumstancesOf({ platform, servers, programs, files }: Outcome): Circumstances {
+export function runEnvironmentOf({ platform, servers, programs, files }: Outcome): RunEnvironment {
   return { momus: VERSION, commit: COMMIT, node: process.version, platform, servers, programs, files };
 }

@@ -5,12 +5,12 @@ import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { isSimulated } from '../../../core/world/world.ts';
-import { courseOf } from '../../../report/course.ts';
-import { judgedRun } from '../../../report/judged-run.ts';
+import { formatRunVerdicts } from '../../../report/judged-run.ts';
 import { table } from '../../../report/layout.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
 import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { recordOf } from '../../../report/record/record.ts';
+import { timelineText } from '../../../report/timeline-text.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { PageRun } from '../../../run/page/page-task.ts';
 import { RunBudget } from '../../../run/pool/run-budget.ts';
@@ -31,7 +31,7 @@ import { interruptible } from '../../terminal/interrupt.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import { withLiveView } from '../../terminal/live-view.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { roughly } from '../../terminal/time-left.ts';
+import { formatRoughDuration } from '../../terminal/time-left.ts';
 import { openRunOrFile } from '../replay/open-spec.ts';
 import { type ReplayedFailure, replayedFailure, type StoredFailure, storedFailure } from './failed-run.ts';
 import { functionRow, headerOf, type Row, rowInWords, scriptedRow, sizeOf } from './sizes.ts';
@@ -68,8 +68,8 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
     out(jsonOutput({ file, tried: runs, ...record }));
   } else {
     out(`${table(rows.map((cells, i) => (i === 0 ? cells.map((cell) => paint.dim(cell)) : cells)))}\n`);
-    out(`${judgedRun(record, terminal)}\n`);
-    const timeline = isFunctionTest(spec) ? courseOf(history, terminal, '  ') : '';
+    out(`${formatRunVerdicts(record, terminal)}\n`);
+    const timeline = isFunctionTest(spec) ? timelineText(history, terminal, '  ') : '';
     if (timeline !== '') out(`${timeline}\n`);
     out(`  ${paint.dim(`${counted(runs, 'run')} tried`)} · ${paint.dim('written to')} ${file}`);
     out(`  ${paint.dim('replay')}  ${replay}`);
@@ -118,7 +118,7 @@ async function searchWithProgress(
     void pool.stop();
   }, time);
   const progress = () =>
-    `${counted(pool.runsDone, 'run')} tried${sizeNote}; at most ${roughly(budget.left)} left`;
+    `${counted(pool.runsDone, 'run')} tried${sizeNote}; at most ${formatRoughDuration(budget.left)} left`;
   const onSmaller = (spec: TestSpec, kind: string) => {
     smallest.keep(spec, [kind], false);
     sizeNote = `, the smallest test so far has ${sizeOf(spec)}: ${smallest.file}`;

@@ -6,7 +6,7 @@ import { quoted } from '../../../core/spec/quoted.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
 import { writeAtomically } from '../../../store/atomic-write.ts';
-import { writing } from '../../reports/report-file.ts';
+import { withWriteErrors } from '../../reports/report-file.ts';
 
 /** The start of the first line of a file whose search has not finished. */
 const UNFINISHED_PREFIX = '# not yet the smallest test: ';
@@ -35,7 +35,7 @@ export class SmallestFile {
   /** Writes a test that fails with `anomalies`. `isFinal` means that the search has finished. */
   keep(spec: TestSpec, anomalies: readonly string[], isFinal: boolean): void {
     const text = formatSpec(spec, { anomalies });
-    writing('--to', this.file, () =>
+    withWriteErrors('--to', this.file, () =>
       writeAtomically(
         this.file,
         isFinal ? text : `${UNFINISHED_PREFIX}${printable(this.resumeCommand)}\n${text}`,

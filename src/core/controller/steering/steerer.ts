@@ -6,7 +6,7 @@ import { MICROSECOND, MILLISECOND, type Nanos } from '../../world/nanos.ts';
 import type { RandomStream } from '../../world/random.ts';
 import type { Steering } from '../../world/steering.ts';
 import type { World } from '../../world/world.ts';
-import { BiasedRandom } from './loaded-dice.ts';
+import { BiasedRandom } from './biased-random.ts';
 import { OpenFaults } from './open-faults.ts';
 
 /** Cues are ignored for a cooldown period after each fault. Each run picks one of these lengths. */

@@ -1,4 +1,4 @@
-import { type DataChange, type FileBytes, heldBy } from '../file-bytes.ts';
+import { type DataChange, type FileBytes, undoBytesOf } from '../file-bytes.ts';
 import { invariant } from '../invariant.ts';
 import type { ByteRange } from './disk-event.ts';
 
@@ -100,7 +100,7 @@ export class DirtyFile {
     const last = this.changes.at(-1)?.number ?? 0;
     invariant(entry.number >= last, 'the unsynced changes of a file are in order', entry.number, last);
     this.changes.push(entry);
-    this.held += heldBy(entry.change);
+    this.held += undoBytesOf(entry.change);
     this.index = null;
     if (isResize(entry)) this.lastResize = entry.number;
     const { at, length, sizeAfter } = entry.change;
@@ -211,7 +211,7 @@ export class DirtyFile {
   }
 
   private releaseUndoData(entries: DataEntry[]): DataEntry[] {
-    for (const { change } of entries) this.held -= heldBy(change);
+    for (const { change } of entries) this.held -= undoBytesOf(change);
     if (entries.length > 0) this.index = null;
     if (this.changes.length === 0) this.syncedBlocks.clear();
     invariant(this.changes.length > 0 || this.held === 0, 'a synced file holds no undo data', this.held);

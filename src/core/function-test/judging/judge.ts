@@ -9,7 +9,7 @@ import { runCheckers, together } from '../../../../checkers/compose.ts';
 import { type EarlyEnd, FailFast } from '../../../../checkers/fail-fast.ts';
 import { fingerprint } from '../../../../histories/fingerprint.ts';
 import type { History } from '../../../../histories/history.ts';
-import { activity } from '../../controller/activity.ts';
+import { countOperationsAndFaults } from '../../controller/activity.ts';
 import type { LedgerEvidence } from '../../ledger/ledger.ts';
 import { hostPlatform } from '../../runtime/platform.ts';
 import { isAuto } from '../../spec/auto-world.ts';
@@ -24,7 +24,7 @@ import { evidenceVerdicts } from './evidence.ts';
 import { flawedValues } from './flawed-values.ts';
 import { missedFaults } from './missed-faults.ts';
 import { turns } from './turns.ts';
-import { unended } from './unended.ts';
+import { unfinishedOperations } from './unfinished-operations.ts';
 import { unreadLines } from './unread-lines.ts';
 
 /** The parts of a run on which its verdict depends. */
@@ -104,7 +104,7 @@ export function judgeFunctionTest(
         [
           ...baseVerdicts,
           ...(evidence === undefined ? [] : evidenceVerdicts(history, evidence, lenient)),
-          ...unended(history),
+          ...unfinishedOperations(history),
           ...missedFaults(spec.script, faults),
         ],
         spec,
@@ -122,7 +122,7 @@ export function judgeFunctionTest(
     files,
     platform: hasTraced ? hostPlatform() : undefined,
     fingerprint: fingerprint(history),
-    counts: { ...activity(history), ...counts },
+    counts: { ...countOperationsAndFaults(history), ...counts },
   };
 }
 

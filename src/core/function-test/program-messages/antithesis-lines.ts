@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
 import type { Note } from '../run/recording.ts';
-import { invariantNote } from './promise-note.ts';
+import { invariantNote } from './invariant-note.ts';
 
 /**
  * An assertion in the format that all Antithesis SDKs write. See `src/antithesis/_assertinfo.py` in

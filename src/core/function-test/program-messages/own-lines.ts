@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Completion, Invocation } from '../../world/client.ts';
 import type { Note } from '../run/recording.ts';
-import { invariantNote } from './promise-note.ts';
+import { invariantNote } from './invariant-note.ts';
 
 /** The invocation or completion of an operation. Each `process` has at most one operation in flight. */
 export type OperationLine = { readonly process: string | number } & (

@@ -36,7 +36,7 @@ import type { Caller, Hosts } from './hosts.ts';
 import { OperationCounts } from './operation-counts.ts';
 import { Outputs } from './outputs.ts';
 import { awaitPendingWork } from './pending-work.ts';
-import { recordedAtStrike } from './recorded-at-strike.ts';
+import { recordedWhenTriggered } from './recorded-when-triggered.ts';
 import { Recording } from './recording.ts';
 import { sabotagedBackend } from './sabotaged-backend.ts';
 import type { TestListeners, TestResult, TestTask, Variant } from './task.ts';
@@ -361,7 +361,7 @@ export class TestRun {
       if (this.activeFaults === plan) this.activeFaults = null;
       done(error);
     };
-    const { world, record } = recordedAtStrike(hosts.asWorld(), (event) => recording.append(event));
+    const { world, record } = recordedWhenTriggered(hosts.asWorld(), (event) => recording.append(event));
     const faultRandom = random.fork(`faults/${call}`);
     const injectedBefore = this.injected.length;
     playFaults(nemeses, {

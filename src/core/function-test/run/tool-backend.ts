@@ -6,8 +6,8 @@ import type { CommandEnd } from '../../world/command-end.ts';
 import type { Seed } from '../../world/random.ts';
 import type { Semantics } from '../../world/semantics.ts';
 import type { Backend, Done } from '../tools/backend.ts';
-import { faultsByHand } from './faults-by-hand.ts';
 import type { Caller, Hosts } from './hosts.ts';
+import { manualFaults } from './manual-faults.ts';
 import type { Recording } from './recording.ts';
 
 /** The parts of a run on which the functions of `momus/test` act (`start`, `cut`, `record` ...). */
@@ -107,7 +107,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       inject({ kind: 'process/kill', node }, ifDone(start));
     },
     ready: (host, done) => hosts.stillReady(host, caller.entering(done)),
-    ...faultsByHand(hosts, inject, defaultFate(options)),
+    ...manualFaults(hosts, inject, defaultFate(options)),
     faults: (nemeses, ms, done) => options.faults(nemeses, ms, caller.entering(done)),
     begin: (request) =>
       caller.isAlive()

@@ -13,7 +13,7 @@ import {
   TEMPLATES,
   type TestCommand,
 } from '../../world/test-commands.ts';
-import { invariantNote } from '../program-messages/promise-note.ts';
+import { invariantNote } from '../program-messages/invariant-note.ts';
 import type { Hosts } from '../run/hosts.ts';
 import type { Recording } from '../run/recording.ts';
 import { TESTER } from '../run/tester.ts';

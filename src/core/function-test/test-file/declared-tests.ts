@@ -4,7 +4,7 @@ import { chosenWorld } from '../../spec/auto-world.ts';
 import type { Counts, DeclaredTest, FileSystemName, Mark, TestWorld } from '../../world/function-tests.ts';
 import type { Seed } from '../../world/random.ts';
 import type { Backend } from '../tools/backend.ts';
-import { areClientsLeft, UNFINISHED } from '../tools/clients.ts';
+import { hasUnawaitedClients, UNFINISHED } from '../tools/clients.ts';
 import { allSettled } from '../tools/create-tools.ts';
 import { MisuseError, rejectUnknownOptions } from '../tools/options.ts';
 import { declareInvariants, lastChecks, stopWatching } from '../tools/promises.ts';
@@ -232,7 +232,7 @@ export function runTest(
       return allSettled(GRACE_PERIOD);
     })
     .then(() => {
-      if (areClientsLeft()) backend.note(UNFINISHED, { what: 'clients(...)' });
+      if (hasUnawaitedClients()) backend.note(UNFINISHED, { what: 'clients(...)' });
     })
     .then(lastChecks)
     .then(

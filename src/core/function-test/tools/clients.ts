@@ -24,7 +24,7 @@ export const UNFINISHED = 'test/unfinished';
 const activeCalls = new Set<{ readonly ends: number }>();
 
 /** Whether any clients would run for more than another second, which means that the test did not await them. */
-export function areClientsLeft(): boolean {
+export function hasUnawaitedClients(): boolean {
   if (activeCalls.size === 0) return false;
   const soon = performance.now() + 1000;
   return [...activeCalls].some(({ ends }) => ends > soon);

@@ -1,9 +1,9 @@
 import type { Backend } from './backend.ts';
 import { isRefused, isViolation, reasonOf } from './errors.ts';
 import { rejectUnknownOptions, validated } from './options.ts';
+import { withSabotage } from './sabotage.ts';
 import type { RecordOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
-import { withSabotage } from './tricks.ts';
 
 /** The code that calls `record`. */
 interface Caller {

@@ -3,7 +3,7 @@ import { UsageError } from '../../errors/usage-error.ts';
 import { parseNemesis } from '../nemesis-text.ts';
 import { type SpecInput, specSchema } from '../schema.ts';
 import { ALL_SETTINGS, type Settings } from '../settings/settings.ts';
-import { count, duration, nemeses, noted, parameters, settings } from '../settings/values.ts';
+import { count, duration, nemeses, parameters, settings, withSchemaIssue } from '../settings/values.ts';
 import { endless, readSeeds, type SeedPlan } from './seed-plan.ts';
 
 /** Content of a campaign file. */
@@ -18,7 +18,7 @@ function textOr<S extends z.ZodType>(read: (text: string) => unknown, schema: S)
     try {
       return read(input);
     } catch (error) {
-      return noted(error, context);
+      return withSchemaIssue(error, context);
     }
   }, schema);
 }
@@ -48,13 +48,14 @@ const workload = textOr(
 const seeds = z
   .preprocess(
     (input, context) => {
-      if (input === undefined) return noted(new UsageError('specify the seeds, as in 1..100'), context);
+      if (input === undefined)
+        return withSchemaIssue(new UsageError('specify the seeds, as in 1..100'), context);
       if (input === 'forever') return { from: 1, until: 'forever' };
       if (typeof input !== 'string' && typeof input !== 'number' && !Array.isArray(input)) return input;
       try {
         return { plan: readSeeds(input) };
       } catch (error) {
-        return noted(error, context);
+        return withSchemaIssue(error, context);
       }
     },
     settings({

@@ -1,8 +1,8 @@
 import type { System } from '../../world/system.ts';
 import type { Locate } from '../file/yaml-file.ts';
-import { SpecErrors } from '../mistakes.ts';
 import type { TestRegistry } from '../registry.ts';
 import type { SpecInput } from '../schema.ts';
+import { SpecErrors } from '../spec-errors.ts';
 import type { CampaignInput } from './campaign-schema.ts';
 
 export type CellPattern = CampaignInput['exclude'][number];

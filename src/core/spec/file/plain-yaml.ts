@@ -74,7 +74,7 @@ const SCALAR = '\u001f';
 const CONTROL_TOKENS = new Set([SCALAR, '\u0002', '\u0018']);
 
 /** Finds misleading or dangerous constructs: custom tags, recursive or huge aliases, duplicate or merge keys, and rounded integers. */
-export function oddities(document: Document): YamlProblem[] {
+export function suspiciousConstructs(document: Document): YamlProblem[] {
   const found: YamlProblem[] = [];
   const add = (node: unknown, message: string) =>
     found.push({ offset: (isNode(node) ? node.range?.[0] : undefined) ?? 0, message });

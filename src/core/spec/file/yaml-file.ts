@@ -2,7 +2,7 @@ import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocume
 import type * as z from 'zod';
 import { UsageError } from '../../errors/usage-error.ts';
 import { own } from '../../world/own.ts';
-import { oddities, syntaxProblems, tooDeep, type YamlProblem } from './plain-yaml.ts';
+import { suspiciousConstructs, syntaxProblems, tooDeep, type YamlProblem } from './plain-yaml.ts';
 
 /** A path into a document: keys and list indices, starting at the root. */
 export type DataPath = readonly PropertyKey[];
@@ -31,11 +31,11 @@ export function readYaml<S extends z.ZodType>(schema: S, text: string, file: str
   };
   const deep = tooDeep(text);
   if (deep !== undefined) throw new UsageError(`${file}:${lineOf(text, deep.offset)}: ${deep.message}`);
-  // `oddities` reports duplicate keys, because the parser's own check takes quadratic time.
+  // `suspiciousConstructs` reports duplicate keys, because the parser's own check takes quadratic time.
   const options = { lineCounter: lines, prettyErrors: false, uniqueKeys: false, schema: 'core' } as const;
   const document = parseDocument(text, options);
   refuse(syntaxProblems(document.errors));
-  refuse(oddities(document));
+  refuse(suspiciousConstructs(document));
 
   const locate = (path: DataPath, of: 'key' | 'value' = 'value'): string => at(offsetOf(document, path, of));
   const parsed = schema.safeParse(document.toJS({ maxAliasCount: -1 }) ?? {});

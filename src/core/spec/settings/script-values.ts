@@ -3,7 +3,7 @@ import { FAULT_KINDS } from '../../faults/kinds.ts';
 import { withTimes } from '../../faults/times.ts';
 import { parseDuration } from '../../world/nanos.ts';
 import { NO_STEERING } from '../../world/steering.ts';
-import { duration, noted, oneOf, seed, settings } from './values.ts';
+import { duration, oneOf, seed, settings, withSchemaIssue } from './values.ts';
 
 const count = z.int().min(1);
 
@@ -29,7 +29,7 @@ export const faults = z
           try {
             return isBack ? -parseDuration(time.slice(1), '') : parseDuration(time, '');
           } catch (error) {
-            return noted(error, context, path);
+            return withSchemaIssue(error, context, path);
           }
         }),
       ),

@@ -36,16 +36,18 @@ export function oneOf<const T extends readonly string[]>(names: T) {
 }
 
 /** The error message for a value that is not a duration. */
-export const A_TIME = 'expected a time with its unit: 500ms, 30s, 2m, 1h';
+export const EXPECTED_DURATION = 'expected a time with its unit: 500ms, 30s, 2m, 1h';
 
 /** Schema of a duration: `500ms`, `30s`, `0`. Other bare numbers are rejected, because their unit is ambiguous. */
-export const duration = z.union([z.string(), z.literal(0)], A_TIME).transform((given, context): Nanos => {
-  try {
-    return parseDuration(String(given), '');
-  } catch (error) {
-    return noted(error, context);
-  }
-});
+export const duration = z
+  .union([z.string(), z.literal(0)], EXPECTED_DURATION)
+  .transform((given, context): Nanos => {
+    try {
+      return parseDuration(String(given), '');
+    } catch (error) {
+      return withSchemaIssue(error, context);
+    }
+  });
 
 export const seed = z
   .union([z.string(), z.number()], 'expected a number or a string')
@@ -83,7 +85,7 @@ export const nemesis = z.preprocess(
     try {
       return parseNemesis(given);
     } catch (error) {
-      return noted(error, context);
+      return withSchemaIssue(error, context);
     }
   },
   settings({ name: z.string(), parameters: parameters.default({}) }),
@@ -96,12 +98,16 @@ export const nemeses = z.preprocess((given, context) => {
   try {
     return parseNemeses(given);
   } catch (error) {
-    return noted(error, context);
+    return withSchemaIssue(error, context);
   }
 }, z.array(nemesis).max(MAX_NEMESES, `expected at most ${MAX_NEMESES} nemeses`).readonly());
 
 /** Converts a parser's `UsageError` to a schema issue at `path`. Rethrows other errors. */
-export function noted(error: unknown, context: z.core.$RefinementCtx, path: readonly string[] = []): never {
+export function withSchemaIssue(
+  error: unknown,
+  context: z.core.$RefinementCtx,
+  path: readonly string[] = [],
+): never {
   if (!(error instanceof UsageError)) throw error;
   context.addIssue({ code: 'custom', message: error.message.replace(/^: /, ''), path: [...path] });
   return z.NEVER;

@@ -67,7 +67,7 @@ export const STEP = { message: 0, timer: 1, disk: 2, synced: 3, log: 4, resumed:
 export const LEVEL = { trace: 0, log: 1, warn: 2, error: 3, crash: 4, start: 5, stop: 6, lost: 7 } as const;
 
 /** Whether a level indicates that something went wrong. */
-export function isGrave(level: number): boolean {
+export function isErrorLevel(level: number): boolean {
   return level === LEVEL.error || level === LEVEL.crash || level === LEVEL.lost;
 }
 

@@ -3,7 +3,7 @@ import { faultName } from '../format/names.ts';
 import { digits, unitName } from '../run/clock.ts';
 import type { Frame } from './frame.ts';
 import { line, pill, truncateToWidth, widthOf, write } from './pen.ts';
-import { GUTTER, RIGHT, ticks } from './scene.ts';
+import { LEFT_MARGIN, RIGHT_MARGIN, ticks } from './scene.ts';
 
 /** A group of overlapping faults. They are drawn as one band, because a darker overlap would suggest a worse fault. */
 interface Band {
@@ -30,10 +30,10 @@ export function bandsOf(faults: readonly Fault[]): Band[] {
 export function drawBackdrop(frame: Frame): void {
   const { pen, run, view, scene, ink } = frame;
   drawAxis(frame);
-  const right = scene.width - RIGHT;
+  const right = scene.width - RIGHT_MARGIN;
   const { top, height, x } = scene;
   const xRangeOf = ({ begin, end }: Band) =>
-    [Math.max(GUTTER, x(begin)), Math.min(right, Math.max(x(end), x(begin) + 2))] as const;
+    [Math.max(LEFT_MARGIN, x(begin)), Math.min(right, Math.max(x(end), x(begin) + 2))] as const;
   const visibleFaults = run.header.faults.filter(({ begin, end }) => end >= view.from && begin <= view.to);
   pen.fillStyle = ink['fault-soft'];
   for (const band of bandsOf(visibleFaults.filter(({ nodes }) => nodes.length === 0))) {
@@ -64,12 +64,12 @@ export function drawBackdrop(frame: Frame): void {
 
 function drawAxis({ pen, view, scene, ink }: Frame): void {
   const { x, width, height } = scene;
-  const right = width - RIGHT;
-  const { times, step } = ticks(view.from, view.to, right - GUTTER);
+  const right = width - RIGHT_MARGIN;
+  const { times, step } = ticks(view.from, view.to, right - LEFT_MARGIN);
   for (const time of times) {
     const at = x(time);
     line(pen, at, 20, at, height, ink.line);
-    if (at <= GUTTER + 14 || at >= right - 16) continue;
+    if (at <= LEFT_MARGIN + 14 || at >= right - 16) continue;
     const unit = time === times.at(-1) ? unitName() : '';
     write(pen, `${digits(time, step)}${unit}`, at, 10, ink.soft, 11, 'center');
   }

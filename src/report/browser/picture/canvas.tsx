@@ -1,8 +1,8 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { Store } from '../view/store.ts';
-import { type Ink, readInk } from './ink.ts';
+import { type Palette, readInk } from './palette.ts';
 
-export type Draw = (pen: CanvasRenderingContext2D, width: number, height: number, ink: Ink) => void;
+export type Draw = (pen: CanvasRenderingContext2D, width: number, height: number, ink: Palette) => void;
 
 interface Props extends Record<string, unknown> {
   readonly store: Store;

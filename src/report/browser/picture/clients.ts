@@ -1,8 +1,8 @@
-import { first, firstAfter } from '../run/search.ts';
-import { answered, asked } from '../run/words.ts';
+import { completionLabel, invocationLabel } from '../run/operation-labels.ts';
+import { binarySearch, firstAfter } from '../run/search.ts';
 import type { Frame } from './frame.ts';
 import { truncateToWidth, write } from './pen.ts';
-import { GUTTER, RIGHT, type Row } from './scene.ts';
+import { LEFT_MARGIN, RIGHT_MARGIN, type Row } from './scene.ts';
 
 /** The top and height of the operation bars in a lane. */
 export function barOf({ y, height }: Row): { readonly y: number; readonly height: number } {
@@ -84,8 +84,8 @@ function drawLabel(
 ): void {
   // Operations of the counterexample are labelled separately.
   if (width <= 34 || height <= 11 || proof?.ops.includes(op)) return;
-  const answer = answered(run, op);
-  const label = answer === 'ok' ? asked(run, op) : `${asked(run, op)}: ${answer}`;
+  const answer = completionLabel(run, op);
+  const label = answer === 'ok' ? invocationLabel(run, op) : `${invocationLabel(run, op)}: ${answer}`;
   write(pen, truncateToWidth(pen, label, width - 8), x + 4, y, ink);
 }
 
@@ -95,11 +95,11 @@ function forEachVisible(
   ops: Uint32Array,
   draw: (op: number, x0: number, x1: number) => void,
 ): void {
-  const right = width - RIGHT;
-  let i = first(ops.length, (j) => run.end(ops[j]!) >= from);
+  const right = width - RIGHT_MARGIN;
+  let i = binarySearch(ops.length, (j) => run.end(ops[j]!) >= from);
   while (i < ops.length && run.op.start[ops[i]!]! <= to) {
     const op = ops[i]!;
-    const x0 = Math.max(GUTTER, x(run.op.start[op]!));
+    const x0 = Math.max(LEFT_MARGIN, x(run.op.start[op]!));
     const x1 = Math.min(right, Math.max(x(run.end(op)), x0 + 1));
     draw(op, x0, x1);
     i++;

@@ -1,7 +1,7 @@
 import type { Finding } from '../format/header.ts';
 import type { Run } from '../run/run.ts';
 import type { View } from '../view/view.ts';
-import type { Ink } from './ink.ts';
+import type { Palette } from './palette.ts';
 import type { Scene } from './scene.ts';
 
 /** The context for drawing one frame of the timeline. `ink` is the colour palette, and `scene` the layout. */
@@ -10,7 +10,7 @@ export interface Frame {
   readonly run: Run;
   readonly view: View;
   readonly scene: Scene;
-  readonly ink: Ink;
+  readonly ink: Palette;
   /** The selected violation, if it belongs to this run. */
   readonly proof: Finding | undefined;
 }

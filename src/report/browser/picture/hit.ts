@@ -2,11 +2,11 @@ import type { Finding } from '../format/header.ts';
 import { LEVEL } from '../format/tables.ts';
 import type { Selectable } from '../run/cursor.ts';
 import type { Run } from '../run/run.ts';
-import { first } from '../run/search.ts';
+import { binarySearch } from '../run/search.ts';
 import type { View } from '../view/view.ts';
 import { barOf } from './clients.ts';
 import type { Arrow } from './messages.ts';
-import { GUTTER, type Row, type Scene } from './scene.ts';
+import { LEFT_MARGIN, type Row, type Scene } from './scene.ts';
 
 /** The tolerance for hit testing, in px. */
 const TOLERANCE = 5;
@@ -24,7 +24,7 @@ export interface Drawn {
 export function hit(drawn: Drawn, x: number, y: number): Selectable | null {
   const { scene, run } = drawn;
   const row = scene.rows.find((candidate) => y >= candidate.y && y < candidate.y + candidate.height);
-  if (x < GUTTER) return row === undefined || row.node < 0 ? null : { kind: 'node', id: row.node };
+  if (x < LEFT_MARGIN) return row === undefined || row.node < 0 ? null : { kind: 'node', id: row.node };
   if (row !== undefined && row.lane >= 0 && y > barOf(row).y - 20) {
     const op = operationAt(drawn, row.lane, x);
     if (op !== undefined) return { kind: 'op', id: op };
@@ -50,14 +50,14 @@ function operationAt({ run, view, scene, proof }: Drawn, lane: number, x: number
   );
   if (proofOp !== undefined) return proofOp;
   const { all } = run.lanes(view.filter)[lane]!;
-  const op = all[first(all.length, (i) => scene.x(run.end(all[i]!)) >= x - TOLERANCE / 2)];
+  const op = all[binarySearch(all.length, (i) => scene.x(run.end(all[i]!)) >= x - TOLERANCE / 2)];
   return op !== undefined && scene.x(start[op]!) <= x + TOLERANCE / 2 ? op : undefined;
 }
 
 /** The log line at a point. A crash takes precedence over nearby lines, which it also covers in the picture. */
 function logAt({ run: { log }, scene }: Drawn, { node }: Row, x: number): number | undefined {
   let firstLine: number | undefined;
-  const from = first(log.time.length, (i) => scene.x(log.time[i]!) >= x - TOLERANCE);
+  const from = binarySearch(log.time.length, (i) => scene.x(log.time[i]!) >= x - TOLERANCE);
   for (let i = from; i < log.time.length && scene.x(log.time[i]!) <= x + TOLERANCE; i++) {
     if (log.node[i]! - 1 !== node) continue;
     if (log.level[i] === LEVEL.crash) return i;

@@ -7,6 +7,7 @@ import type { View } from '../view/view.ts';
 import { drawBackdrop } from './backdrop.ts';
 import { Canvas, type Draw } from './canvas.tsx';
 import { drawClient } from './clients.ts';
+import { describeTimeline } from './describe-timeline.ts';
 import type { Frame } from './frame.ts';
 import { type Drawn, hit } from './hit.ts';
 import { drawLegend } from './legend.ts';
@@ -14,8 +15,7 @@ import { drawCursor, drawDivergence, drawNames, drawPicked } from './marks.ts';
 import { type DrawnMessages, drawMessages } from './messages.ts';
 import { drawNodes, drawStepLabels } from './nodes.ts';
 import { drawProof } from './proof.ts';
-import { GUTTER, RIGHT, sceneOf } from './scene.ts';
-import { speak } from './speak.ts';
+import { LEFT_MARGIN, RIGHT_MARGIN, sceneOf } from './scene.ts';
 import { Tip } from './tip.tsx';
 
 interface Props {
@@ -53,7 +53,9 @@ export function Lanes({ store, side, diverged }: Props) {
     },
     [store, side, diverged, rows],
   );
-  const ariaLabel = useSettled(store, ({ from, to }) => speak(run, { from, to }, proofOf(store, run)));
+  const ariaLabel = useSettled(store, ({ from, to }) =>
+    describeTimeline(run, { from, to }, proofOf(store, run)),
+  );
   const handlers = useMemo(() => gestures(store, side, () => drawn.current!), [store, side]);
   return (
     <div class="picture">
@@ -130,7 +132,7 @@ function gestures(store: Store, side: number, drawn: () => Drawn) {
     onWheel(event: WheelEvent) {
       event.preventDefault();
       const { scene } = drawn();
-      if (event.offsetX < GUTTER && scene.all > scene.shown) {
+      if (event.offsetX < LEFT_MARGIN && scene.all > scene.shown) {
         const scroll = store.view.scroll + Math.sign(event.deltaY) * 3;
         store.set({ scroll: Math.min(Math.max(0, scroll), scene.all - scene.shown) });
       } else if (Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey) {
@@ -138,7 +140,7 @@ function gestures(store: Store, side: number, drawn: () => Drawn) {
       } else {
         // A touchpad pinch arrives as a wheel event with ctrl, in much smaller steps.
         const factor = 1.0018 ** (event.deltaY * (event.ctrlKey ? 6 : 1));
-        store.zoom(factor, scene.time(Math.max(GUTTER, event.offsetX)));
+        store.zoom(factor, scene.time(Math.max(LEFT_MARGIN, event.offsetX)));
       }
     },
     onPointerDown(event: PointerEvent) {
@@ -151,7 +153,7 @@ function gestures(store: Store, side: number, drawn: () => Drawn) {
       const moved = event.offsetX - drag.x;
       drag.moved ||= Math.abs(moved) > 3;
       if (!drag.moved) return;
-      const shift = (moved / (drawn().scene.width - GUTTER - RIGHT)) * (drag.to - drag.from);
+      const shift = (moved / (drawn().scene.width - LEFT_MARGIN - RIGHT_MARGIN)) * (drag.to - drag.from);
       store.window(drag.from - shift, drag.to - shift);
     },
     onPointerUp(event: PointerEvent) {
@@ -162,7 +164,7 @@ function gestures(store: Store, side: number, drawn: () => Drawn) {
       if (thing !== null) return store.select(thing, side);
       // A click on the background moves the cursor, which sets the time at which states are shown.
       const time = Math.max(0, Math.round(drawn().scene.time(event.offsetX)));
-      store.set({ side, selected: null, ...(event.offsetX > GUTTER ? { cursor: atTime(time) } : {}) });
+      store.set({ side, selected: null, ...(event.offsetX > LEFT_MARGIN ? { cursor: atTime(time) } : {}) });
     },
     onPointerLeave() {
       store.set({ hover: null, pointer: null });

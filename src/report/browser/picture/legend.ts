@@ -1,7 +1,7 @@
 import type { Frame } from './frame.ts';
 import { SYNC_SIZE } from './nodes.ts';
 import { arrowHead, cross, line, widthOf, write } from './pen.ts';
-import { GUTTER, LEGEND, RIGHT } from './scene.ts';
+import { LEFT_MARGIN, LEGEND, RIGHT_MARGIN } from './scene.ts';
 
 type Mark = readonly [name: string, draw: (x: number) => void];
 
@@ -52,12 +52,12 @@ export function drawLegend({ pen, run, scene, ink }: Frame, hint: string): void 
     ...(run.hasSyncs ? ([['sync', sync]] as const) : []),
     ...(run.log.time.length > 0 ? ([['log line', log]] as const) : []),
   ];
-  let x = GUTTER;
+  let x = LEFT_MARGIN;
   for (const [name, draw] of marks) {
     draw(x);
     write(pen, name, x + 22, y + 0.5, ink.soft, 11);
     x += 22 + widthOf(pen, name) + 18;
   }
-  if (x + widthOf(pen, hint) < scene.width - RIGHT)
-    write(pen, hint, scene.width - RIGHT, y + 0.5, ink.soft, 11, 'right');
+  if (x + widthOf(pen, hint) < scene.width - RIGHT_MARGIN)
+    write(pen, hint, scene.width - RIGHT_MARGIN, y + 0.5, ink.soft, 11, 'right');
 }

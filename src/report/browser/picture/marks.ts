@@ -1,14 +1,14 @@
 import { barOf } from './clients.ts';
 import type { Frame } from './frame.ts';
 import { fittedEnd, line, pill, truncateToWidth, widthOf, write } from './pen.ts';
-import { GUTTER, LEGEND, RIGHT } from './scene.ts';
+import { LEFT_MARGIN, LEGEND, RIGHT_MARGIN } from './scene.ts';
 
 /** Draws the names of the lanes and nodes. */
 export function drawNames({ pen, run, view, scene, ink }: Frame): void {
   const { names, byEnds } = run.nodeNames;
   const shorten = byEnds ? fittedEnd : truncateToWidth;
   pen.fillStyle = ink.paper;
-  pen.fillRect(0, 0, GUTTER - 1, scene.height);
+  pen.fillRect(0, 0, LEFT_MARGIN - 1, scene.height);
   scene.rows.forEach(({ name, lane, node, y, height }, i) => {
     if (height < 9 && i % 5 !== 0) return;
     const isSelected = node >= 0 && view.selected?.kind === 'node' && view.selected.id === node;
@@ -17,8 +17,8 @@ export function drawNames({ pen, run, view, scene, ink }: Frame): void {
     const weight = lane < 0 ? 600 : 400;
     write(
       pen,
-      shorten(pen, names.get(name) ?? name, GUTTER - 20, size, weight),
-      GUTTER - 14,
+      shorten(pen, names.get(name) ?? name, LEFT_MARGIN - 20, size, weight),
+      LEFT_MARGIN - 14,
       y + height / 2 + 0.5,
       colour,
       size,
@@ -34,8 +34,8 @@ export function drawPicked({ pen, run, view, scene, ink }: Frame): void {
   const op = view.selected.id;
   const row = scene.rows.find(({ lane }) => lane === run.laneOf(op));
   if (row === undefined || run.end(op) < view.from || run.op.start[op]! > view.to) return;
-  const x0 = Math.max(GUTTER, scene.x(run.op.start[op]!));
-  const width = Math.max(3, Math.min(scene.width - RIGHT, scene.x(run.end(op))) - x0);
+  const x0 = Math.max(LEFT_MARGIN, scene.x(run.op.start[op]!));
+  const width = Math.max(3, Math.min(scene.width - RIGHT_MARGIN, scene.x(run.end(op))) - x0);
   const bar = barOf(row);
   pen.strokeStyle = ink.pick;
   pen.lineWidth = 2;
@@ -46,7 +46,7 @@ export function drawPicked({ pen, run, view, scene, ink }: Frame): void {
 export function drawCursor({ pen, view, scene, ink }: Frame): void {
   const { x, width, height, top } = scene;
   const at = x(view.cursor.time);
-  if (at < GUTTER || at > width - RIGHT) return;
+  if (at < LEFT_MARGIN || at > width - RIGHT_MARGIN) return;
   line(pen, at, 18, at, height - LEGEND, ink.pick, 1.5);
   pen.fillStyle = ink.pick;
   pen.beginPath();
@@ -60,13 +60,13 @@ export function drawCursor({ pen, view, scene, ink }: Frame): void {
 export function drawDivergence({ pen, scene, ink }: Frame, time: number): void {
   const { x, width, height } = scene;
   const at = x(time);
-  if (at < GUTTER || at > width - RIGHT) return;
+  if (at < LEFT_MARGIN || at > width - RIGHT_MARGIN) return;
   pen.setLineDash([2, 3]);
   line(pen, at, 18, at, height - LEGEND, ink.ink, 1.5);
   pen.setLineDash([]);
   const text = 'first difference';
   const room = widthOf(pen, text, 11, 600) + 12;
-  const left = Math.min(at + 3, width - RIGHT - room);
+  const left = Math.min(at + 3, width - RIGHT_MARGIN - room);
   pill(pen, left, 2, room, 16, ink.ink);
   write(pen, text, left + 6, 10.5, ink.paper, 11, 'left', 600);
 }

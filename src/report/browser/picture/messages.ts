@@ -1,10 +1,10 @@
 import { CLIENTS } from '../../../core/faults/fault.ts';
 import { FATE } from '../format/tables.ts';
 import { coreOf, type Run } from '../run/run.ts';
-import { first } from '../run/search.ts';
+import { binarySearch } from '../run/search.ts';
 import type { Frame } from './frame.ts';
 import { arrowHead, cross, line, widthOf, writeAbove } from './pen.ts';
-import { GUTTER, RIGHT, type Scene } from './scene.ts';
+import { LEFT_MARGIN, RIGHT_MARGIN, type Scene } from './scene.ts';
 
 /** If at most `MAX_ARROWS` messages are in view, all are drawn; more would be unreadable. At most `MAX_LABELS` arrows get labels. */
 const MAX_ARROWS = 180;
@@ -37,8 +37,8 @@ export function drawMessages(frame: Frame): DrawnMessages {
   const { pen, run, view, scene } = frame;
   const { sent } = run.message;
   const slowest = Math.min(run.slowest, (view.to - view.from) * 2);
-  const begin = first(sent.length, (i) => sent[i]! >= view.from - slowest);
-  const end = first(sent.length, (i) => sent[i]! > view.to);
+  const begin = binarySearch(sent.length, (i) => sent[i]! >= view.from - slowest);
+  const end = binarySearch(sent.length, (i) => sent[i]! > view.to);
   const showsAll = end - begin <= MAX_ARROWS;
   if (!showsAll && end - begin > MAX_SCANNED) return { arrows: [], hidden: end - begin };
   const isInCounterexample = counterexampleMessages(frame);
@@ -46,7 +46,7 @@ export function drawMessages(frame: Frame): DrawnMessages {
   const arrows: Arrow[] = [];
   pen.save();
   pen.beginPath();
-  pen.rect(GUTTER, scene.top, scene.width - GUTTER - RIGHT, scene.height);
+  pen.rect(LEFT_MARGIN, scene.top, scene.width - LEFT_MARGIN - RIGHT_MARGIN, scene.height);
   pen.clip();
   for (let i = begin; i < end; i++) {
     const isHighlighted = isInCounterexample(i);

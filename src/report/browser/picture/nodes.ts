@@ -3,13 +3,13 @@
 // column. A step is an event that a node handled. References in the tables, such as `node` and `ref`, are an index
 // plus 1.
 
-import { isGrave as isErrorLevel, LEVEL, STEP } from '../format/tables.ts';
+import { isErrorLevel, LEVEL, STEP } from '../format/tables.ts';
 import { eventAt, SOURCE } from '../run/cursor.ts';
-import { gistOf } from '../run/log-gist.ts';
-import { first as binarySearch } from '../run/search.ts';
+import { logLabel } from '../run/log-label.ts';
+import { binarySearch } from '../run/search.ts';
 import type { Frame } from './frame.ts';
 import { cross, hatch, line, pill, truncateToWidth, widthOf, write, writeAbove } from './pen.ts';
-import { GUTTER as LEFT_MARGIN, RIGHT as RIGHT_MARGIN } from './scene.ts';
+import { LEFT_MARGIN, RIGHT_MARGIN } from './scene.ts';
 
 /** The side of the square that marks a disk sync, in px. */
 export const SYNC_SIZE = 4;
@@ -145,7 +145,7 @@ export function drawStepLabels({ pen, run, view, scene, ink }: Frame): void {
       const maxWidth = (labels[labelIndex + 1]?.x ?? scene.width - RIGHT_MARGIN) - x - 10;
       const { what: description } = eventAt(run, { time: 0, source: SOURCE.step, index: i })!;
       const text = description.startsWith('log: ')
-        ? `log: ${gistOf(description.slice('log: '.length))}`
+        ? `log: ${logLabel(description.slice('log: '.length))}`
         : description;
       writeAbove(pen, ink.paper, truncateToWidth(pen, text, maxWidth), x + 4, y, colour);
     });

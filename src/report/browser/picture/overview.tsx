@@ -6,9 +6,9 @@ import type { Store } from '../view/store.ts';
 import type { View } from '../view/view.ts';
 import { bandsOf } from './backdrop.ts';
 import { Canvas, type Draw } from './canvas.tsx';
-import type { Ink } from './ink.ts';
+import type { Palette } from './palette.ts';
 import { line, write } from './pen.ts';
-import { GUTTER, RIGHT, ticks } from './scene.ts';
+import { LEFT_MARGIN, RIGHT_MARGIN, ticks } from './scene.ts';
 
 /** The heights in px of the time axis, and of the strip for violation markers. */
 const AXIS = 16;
@@ -23,7 +23,7 @@ const LATENCIES = [
 /** The layout of the overview, in pixels, and the context to draw it with. */
 interface Layout {
   readonly pen: CanvasRenderingContext2D;
-  readonly ink: Ink;
+  readonly ink: Palette;
   readonly x: (time: number) => number;
   readonly right: number;
   readonly top: number;
@@ -38,11 +38,11 @@ export function Overview({ store, run }: { readonly store: Store; readonly run: 
   const summary = useMemo(() => summarize(run), [run]);
   const draw = useMemo<Draw>(
     () => (pen, width, height, ink) => {
-      const right = width - RIGHT;
+      const right = width - RIGHT_MARGIN;
       const layout: Layout = {
         pen,
         ink,
-        x: (time) => GUTTER + (time / store.end) * (right - GUTTER),
+        x: (time) => LEFT_MARGIN + (time / store.end) * (right - LEFT_MARGIN),
         right,
         top: MARKER_STRIP,
         middle: MARKER_STRIP + (height - AXIS - MARKER_STRIP) * 0.58,
@@ -79,8 +79,8 @@ function drawLatencies({ pen, ink, right, top, middle, x }: Layout, { median, sl
   const y = (level: number) => middle - 5 - level * (middle - top - 10);
   for (const [label, nanos] of LATENCIES) {
     const at = y(levelOf(nanos));
-    line(pen, GUTTER, at, right, at, ink.line);
-    write(pen, label, GUTTER - 14, at, ink.soft, 10, 'right');
+    line(pen, LEFT_MARGIN, at, right, at, ink.line);
+    write(pen, label, LEFT_MARGIN - 14, at, ink.soft, 10, 'right');
   }
   const width = Math.max(1, x(span) - x(0));
   pen.fillStyle = ink.ok;
@@ -112,12 +112,12 @@ function drawRates({ pen, ink, middle, bottom, x }: Layout, { counts, most, span
   // A rate is meaningless for a very short run.
   if (!isTimed() || span * counts[0].length <= 1e9) return;
   const rate = Math.round(most / (span / 1e9)).toLocaleString('en');
-  write(pen, `${rate} ops/s`, GUTTER - 14, middle + 6, ink.soft, 10, 'right');
+  write(pen, `${rate} ops/s`, LEFT_MARGIN - 14, middle + 6, ink.soft, 10, 'right');
 }
 
 function drawAxis({ pen, ink, x, right, bottom, height }: Layout, end: number): void {
-  line(pen, GUTTER, bottom, right, bottom, ink.faint);
-  const { times, step } = ticks(0, end, right - GUTTER);
+  line(pen, LEFT_MARGIN, bottom, right, bottom, ink.faint);
+  const { times, step } = ticks(0, end, right - LEFT_MARGIN);
   for (const time of times)
     if (x(time) < right - 16) write(pen, digits(time, step), x(time), height - 6, ink.soft, 10, 'center');
   write(pen, unitName(), right, height - 6, ink.soft, 10, 'right');
@@ -125,10 +125,10 @@ function drawAxis({ pen, ink, x, right, bottom, height }: Layout, end: number): 
 
 /** Draws the window: the part of the run that the lanes show. */
 function drawWindow({ pen, ink, x, right, top, bottom }: Layout, view: View): void {
-  const [from, to] = [Math.max(GUTTER, x(view.from)), Math.min(right, x(view.to))];
+  const [from, to] = [Math.max(LEFT_MARGIN, x(view.from)), Math.min(right, x(view.to))];
   pen.fillStyle = ink.pick;
   pen.globalAlpha = 0.1;
-  if (to - from < (right - GUTTER) * 0.9) pen.fillRect(from, top, to - from, bottom - top);
+  if (to - from < (right - LEFT_MARGIN) * 0.9) pen.fillRect(from, top, to - from, bottom - top);
   pen.globalAlpha = 1;
   pen.strokeStyle = ink.pick;
   pen.lineWidth = 1.5;
@@ -156,8 +156,8 @@ function gestures(store: Store) {
   let isDragging = false;
   const move = (event: PointerEvent) => {
     const { from, to } = store.view;
-    const width = (event.currentTarget as HTMLElement).clientWidth - GUTTER - RIGHT;
-    const time = ((event.offsetX - GUTTER) / width) * store.end;
+    const width = (event.currentTarget as HTMLElement).clientWidth - LEFT_MARGIN - RIGHT_MARGIN;
+    const time = ((event.offsetX - LEFT_MARGIN) / width) * store.end;
     store.window(time - (to - from) / 2, time + (to - from) / 2);
   };
   return {

@@ -1,4 +1,4 @@
-import { FONT, type Ink } from './ink.ts';
+import { FONT, type Palette } from './palette.ts';
 
 type Pen = CanvasRenderingContext2D;
 
@@ -127,7 +127,7 @@ export function hatch(
   y: number,
   width: number,
   height: number,
-  { paper, faint }: Pick<Ink, 'paper' | 'faint'>,
+  { paper, faint }: Pick<Palette, 'paper' | 'faint'>,
 ): void {
   pen.save();
   pen.beginPath();

@@ -1,11 +1,11 @@
 import type { Finding } from '../format/header.ts';
 import { REASONS } from '../format/names.ts';
+import { completionLabel, invocationLabel } from '../run/operation-labels.ts';
 import type { Run } from '../run/run.ts';
-import { answered, asked } from '../run/words.ts';
 import { barOf } from './clients.ts';
 import type { Frame } from './frame.ts';
 import { arrowHead, badge, pill, truncateToWidth, widthOf, write, writeAbove } from './pen.ts';
-import { GUTTER, RIGHT, type Row } from './scene.ts';
+import { LEFT_MARGIN, RIGHT_MARGIN, type Row } from './scene.ts';
 
 /** The minimum lane height, in px, for labels above or below the bars. */
 const MIN_HEIGHT_FOR_LABELS = 40;
@@ -79,8 +79,8 @@ function placementOf(frame: Frame, op: number, earlier: readonly Placement[]): P
   const { run, view, scene } = frame;
   const row = scene.rows.find(({ lane }) => lane === run.laneOf(op));
   if (row === undefined || run.end(op) < view.from || run.op.start[op]! > view.to) return undefined;
-  const x0 = Math.max(GUTTER, scene.x(run.op.start[op]!));
-  const x1 = Math.min(scene.width - RIGHT, Math.max(scene.x(run.end(op)), x0 + 4));
+  const x0 = Math.max(LEFT_MARGIN, scene.x(run.op.start[op]!));
+  const x1 = Math.min(scene.width - RIGHT_MARGIN, Math.max(scene.x(run.end(op)), x0 + 4));
   const { y, height } = barOf(row);
   const above = row === scene.rows[0];
   const bar = { op, row, x0, x1, y, height, above };
@@ -91,8 +91,8 @@ function placementOf(frame: Frame, op: number, earlier: readonly Placement[]): P
 }
 
 function labelText({ run, proof }: Frame, op: number): string {
-  const answer = answered(run, op);
-  return `${asked(run, op, proof!.keys)}${answer === 'ok' ? '' : ` = ${answer}`}`;
+  const answer = completionLabel(run, op);
+  return `${invocationLabel(run, op, proof!.keys)}${answer === 'ok' ? '' : ` = ${answer}`}`;
 }
 
 /** Places a label inside the bar. If only the counterexample's lanes are shown, a short bar's label may extend past the bar. */
@@ -102,7 +102,8 @@ function labelWithin(frame: Frame, { op, x0, x1, y, height }: Omit<Placement, 'l
   const width = widthOf(pen, words, 12, 600) + 26;
   const middle = y + height / 2;
   if (height >= 14 && width <= x1 - x0) return { left: x0 + 11, right: x1, y: middle, text: words };
-  const hasRoom = height >= 14 && view.lanes === 'proof' && x1 - x0 < 18 && x0 + width < scene.width - RIGHT;
+  const hasRoom =
+    height >= 14 && view.lanes === 'proof' && x1 - x0 < 18 && x0 + width < scene.width - RIGHT_MARGIN;
   return { left: x0 + 2, right: x0 + (hasRoom ? width : 12), y: middle, text: hasRoom ? words : '' };
 }
 
@@ -114,14 +115,14 @@ function labelOf(
   const { pen, scene } = frame;
   const text = truncateToWidth(pen, labelText(frame, op), 250, 12, 600);
   const width = widthOf(pen, text, 12, 600) + 16;
-  const preferredLeft = Math.max(GUTTER + 9, Math.min(x0 + 2, scene.width - RIGHT - width));
+  const preferredLeft = Math.max(LEFT_MARGIN + 9, Math.min(x0 + 2, scene.width - RIGHT_MARGIN - width));
   const firstFreeX = Math.max(
     0,
     ...earlier.filter((placed) => placed.row === row).map(({ label }) => label.right + 14),
   );
   const left = Math.max(preferredLeft, firstFreeX);
   // A label may shift along its bar to avoid the previous label. If the bar is too short for that, only the number is shown.
-  const fits = left === preferredLeft || (left < x1 && left + width < scene.width - RIGHT);
+  const fits = left === preferredLeft || (left < x1 && left + width < scene.width - RIGHT_MARGIN);
   return {
     left,
     right: left + (fits ? width : 12),

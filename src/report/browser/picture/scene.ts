@@ -4,8 +4,8 @@ import type { Run } from '../run/run.ts';
 import type { View } from '../view/view.ts';
 
 /** The width of the name column on the left, and of the right margin, in px. */
-export const GUTTER = 92;
-export const RIGHT = 14;
+export const LEFT_MARGIN = 92;
+export const RIGHT_MARGIN = 14;
 /** Heights in px: the time axis, the fault labels, the gap between clients and nodes, and the legend. */
 const AXIS = 22;
 const FAULTS = 20;
@@ -64,7 +64,7 @@ export function sceneOf(
   const rows = positionRows(visible, pinned > 0 ? others : [], room, top + 4, wanted !== null);
   const byNode = new Map(rows.filter(({ node }) => node >= 0).map((row) => [row.node, row]));
   const byLane = new Map(rows.filter(({ lane }) => lane >= 0).map((row) => [row.lane, row]));
-  const scale = (width - GUTTER - RIGHT) / (view.to - view.from);
+  const scale = (width - LEFT_MARGIN - RIGHT_MARGIN) / (view.to - view.from);
   return {
     rows,
     width,
@@ -72,8 +72,8 @@ export function sceneOf(
     top,
     all,
     shown,
-    x: (time) => GUTTER + (time - view.from) * scale,
-    time: (x) => view.from + (x - GUTTER) / scale,
+    x: (time) => LEFT_MARGIN + (time - view.from) * scale,
+    time: (x) => view.from + (x - LEFT_MARGIN) / scale,
     rowOf: (endpoint) =>
       endpoint < nodes.length
         ? byNode.get(endpoint)

@@ -3,7 +3,7 @@ import type { Turn } from '../format/header.ts';
 import type { Store } from '../view/store.ts';
 import { Canvas, type Draw } from './canvas.tsx';
 import { line, write } from './pen.ts';
-import { GUTTER, RIGHT } from './scene.ts';
+import { LEFT_MARGIN, RIGHT_MARGIN } from './scene.ts';
 
 /** The minimum number of branches for a branch point to be part of the curve. Points with fewer branches are drawn as faint dots. */
 const MIN_BRANCHES = 3;
@@ -12,12 +12,12 @@ const MIN_BRANCHES = 3;
 export function Shares({ store, turn }: { readonly store: Store; readonly turn: Turn }) {
   const draw = useMemo<Draw>(
     () => (pen, width, height, ink) => {
-      const right = width - RIGHT;
-      const x = (time: number) => GUTTER + (time / store.end) * (right - GUTTER);
+      const right = width - RIGHT_MARGIN;
+      const x = (time: number) => LEFT_MARGIN + (time / store.end) * (right - LEFT_MARGIN);
       const y = (share: number) => height - 5 - share * (height - 10);
       for (const share of [0, 1]) {
-        line(pen, GUTTER, y(share), right, y(share), ink.line);
-        write(pen, share === 0 ? 'none fail' : 'all fail', GUTTER - 14, y(share), ink.soft, 10, 'right');
+        line(pen, LEFT_MARGIN, y(share), right, y(share), ink.line);
+        write(pen, share === 0 ? 'none fail' : 'all fail', LEFT_MARGIN - 14, y(share), ink.soft, 10, 'right');
       }
       pen.strokeStyle = ink.proof;
       pen.fillStyle = ink.proof;
@@ -25,7 +25,7 @@ export function Shares({ store, turn }: { readonly store: Store; readonly turn: 
       pen.beginPath();
       const reliable = turn.shares.filter(({ runs }) => runs >= MIN_BRANCHES);
       reliable.forEach(({ at, failed, runs }, i) => {
-        if (i === 0) pen.moveTo(GUTTER, y(failed / runs));
+        if (i === 0) pen.moveTo(LEFT_MARGIN, y(failed / runs));
         pen.lineTo(x(at), y(failed / runs));
       });
       pen.stroke();

@@ -1,8 +1,8 @@
 import { faultName } from '../format/names.ts';
 import { duration, moment } from '../run/clock.ts';
 import type { Selectable } from '../run/cursor.ts';
+import { completionLabel, invocationLabel } from '../run/operation-labels.ts';
 import type { Run } from '../run/run.ts';
-import { answered, asked } from '../run/words.ts';
 import { type Store, useView } from '../view/store.ts';
 
 /** A two-line tooltip for the item under the pointer. */
@@ -31,7 +31,7 @@ function describe(run: Run, { kind, id }: Selectable): readonly [string, string]
       const node = run.nodeOf(id);
       const where = node === '' ? '' : ` at ${node}`;
       return [
-        `${asked(run, id)}: ${answered(run, id)}`,
+        `${invocationLabel(run, id)}: ${completionLabel(run, id)}`,
         `${run.clientOf(id)}${where}, ${duration(run.end(id) - run.op.start[id]!)}`,
       ];
     }

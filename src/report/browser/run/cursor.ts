@@ -1,9 +1,9 @@
 import { faultName } from '../format/names.ts';
 import { LEVEL, STEP } from '../format/tables.ts';
 import { NO_FILTER } from './filter.ts';
+import { completionLabel, invocationLabel } from './operation-labels.ts';
 import type { Run } from './run.ts';
-import { first } from './search.ts';
-import { answered, asked } from './words.ts';
+import { binarySearch } from './search.ts';
 
 /** The sources of events. Their values order events that have the same time. */
 export const SOURCE = { fault: 0, step: 1, answer: 2, request: 3, none: 9 } as const;
@@ -34,8 +34,8 @@ export function stepTo(run: Run, from: Cursor, direction: 1 | -1): Cursor | null
     const at = (i: number): Cursor => ({ time: time(i), source, index: index(i) });
     const after =
       direction === 1
-        ? first(length, (i) => compare(at(i), from) > 0)
-        : first(length, (i) => compare(at(i), from) >= 0) - 1;
+        ? binarySearch(length, (i) => compare(at(i), from) > 0)
+        : binarySearch(length, (i) => compare(at(i), from) >= 0) - 1;
     return after < 0 || after >= length ? null : at(after);
   };
   const { faults } = run.header;
@@ -77,7 +77,7 @@ export function momentOf(run: Run, { kind, id }: Selectable): Cursor | null {
     default: {
       const wanted = kind === 'log' ? STEP.log : STEP.message;
       const time = kind === 'log' ? log.time[id]! : message.sent[id]! + Math.max(0, message.took[id]! - 1);
-      const from = first(step.time.length, (i) => step.time[i]! >= time);
+      const from = binarySearch(step.time.length, (i) => step.time[i]! >= time);
       for (let i = from; i < step.time.length && step.time[i] === time; i++)
         if (step.ref[i] === id + 1 && step.kind[i] === wanted) return { time, source: SOURCE.step, index: i };
       return atTime(time);
@@ -90,7 +90,7 @@ export function stepAt({ step }: Run, { time, source, index }: Cursor): number {
   if (source === SOURCE.step) return index;
   const isAfterCursor = (i: number) =>
     source === SOURCE.fault ? step.time[i]! >= time : step.time[i]! > time;
-  return first(step.time.length, isAfterCursor) - 1;
+  return binarySearch(step.time.length, isAfterCursor) - 1;
 }
 
 /** The description of an event. */
@@ -110,11 +110,11 @@ export function eventAt(run: Run, { source, index }: Cursor): Event | undefined 
     }
     case SOURCE.request: {
       const node = run.nodeOf(index);
-      const what = `${node === '' ? 'asks' : `asks ${node}`}: ${asked(run, index)}`;
+      const what = `${node === '' ? 'asks' : `asks ${node}`}: ${invocationLabel(run, index)}`;
       return { who: run.clientOf(index), what, thing: { kind: 'op', id: index } };
     }
     case SOURCE.answer: {
-      const what = `${asked(run, index)}: ${answered(run, index)}`;
+      const what = `${invocationLabel(run, index)}: ${completionLabel(run, index)}`;
       return { who: run.clientOf(index), what, thing: { kind: 'op', id: index } };
     }
     case SOURCE.step:

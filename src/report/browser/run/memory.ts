@@ -1,4 +1,4 @@
-import { first } from './search.ts';
+import { binarySearch } from './search.ts';
 import type { Tables, Unpacked } from './unpack.ts';
 
 /** A value of a node's state field, and the simulation step that set it. */
@@ -48,7 +48,7 @@ export class Memory {
   /** The value of a field after a step, or undefined if the field had no value yet. */
   at(node: number, field: number, step: number): FieldValue | undefined {
     const changes = this.changes.get(`${node} ${field}`) ?? [];
-    const i = first(changes.length, (j) => this.change.step[changes[j]!]! > step) - 1;
+    const i = binarySearch(changes.length, (j) => this.change.step[changes[j]!]! > step) - 1;
     return i < 0 ? undefined : this.valueAfter(changes[i]!);
   }
 

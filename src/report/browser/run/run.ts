@@ -1,8 +1,8 @@
 import type { Finding, Header } from '../format/header.ts';
 import { OUTCOMES, STEP } from '../format/tables.ts';
 import type { Filter } from './filter.ts';
+import { type LeaderPeriod, leaderPeriodsOf } from './leader-periods.ts';
 import { Memory } from './memory.ts';
-import { type Reign, reignsOf } from './reigns.ts';
 import { type ShortNames, shortNames } from './short-names.ts';
 import type { Tables, Unpacked } from './unpack.ts';
 
@@ -21,7 +21,7 @@ export class Run {
   readonly step: Tables['step'];
   readonly log: Tables['log'];
   readonly memory: Memory;
-  readonly reigns: readonly Reign[];
+  readonly reigns: readonly LeaderPeriod[];
   /** Names of the lanes of clients. */
   readonly laneNames: readonly string[];
   /** Short names of nodes, for narrow places. */
@@ -44,7 +44,7 @@ export class Run {
     this.laneNames = laneNamesOf(header);
     this.nodeNames = shortNames(header.nodes);
     this.memory = new Memory(unpacked);
-    this.reigns = reignsOf(header, this.memory, this.op.start[0] ?? 0);
+    this.reigns = leaderPeriodsOf(header, this.memory, this.op.start[0] ?? 0);
   }
 
   /** The time at which an operation completed, or the end of the run if it never did. */

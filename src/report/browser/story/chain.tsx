@@ -1,6 +1,6 @@
 import type { Finding } from '../format/header.ts';
+import { parsed, short } from '../run/operation-labels.ts';
 import type { Run } from '../run/run.ts';
-import { parsed, short } from '../run/words.ts';
 import type { Store } from '../view/store.ts';
 
 /** At most `MAX_SHOWN` values are shown. A longer chain is elided after its first `LEADING` values. */

@@ -2,7 +2,7 @@ import { faultName } from '../format/names.ts';
 import { FATE, OUTCOMES } from '../format/tables.ts';
 import { duration, moment } from '../run/clock.ts';
 import type { Run } from '../run/run.ts';
-import { first } from '../run/search.ts';
+import { binarySearch } from '../run/search.ts';
 import type { Store } from '../view/store.ts';
 import { Facts } from './facts.tsx';
 
@@ -39,7 +39,7 @@ export function FaultDetails({ store, id }: { readonly store: Store; readonly id
 /** Counts the operations that began in this interval by outcome: `12 ok, 3 failed, 0 unknown`. */
 function begunWithin({ op: { start, outcome } }: Run, begin: number, end: number): string {
   const counts = OUTCOMES.map(() => 0);
-  const from = first(start.length, (i) => start[i]! >= begin);
+  const from = binarySearch(start.length, (i) => start[i]! >= begin);
   for (let op = from; op < start.length && start[op]! <= end; op++) counts[outcome[op]!]!++;
   return `${counts[0]} ok, ${counts[1]} failed, ${counts[2]} unknown`;
 }
@@ -47,7 +47,7 @@ function begunWithin({ op: { start, outcome } }: Run, begin: number, end: number
 function lostWithin({ message: { sent, fate } }: Run, begin: number, end: number): string {
   if (sent.length === 0) return '';
   let lost = 0;
-  const from = first(sent.length, (i) => sent[i]! >= begin);
+  const from = binarySearch(sent.length, (i) => sent[i]! >= begin);
   for (let i = from; i < sent.length && sent[i]! <= end; i++) lost += Number(fate[i] === FATE.lost);
   return String(lost);
 }

@@ -1,9 +1,9 @@
 import type { Finding } from '../format/header.ts';
-import { isGrave, LEVEL } from '../format/tables.ts';
+import { isErrorLevel, LEVEL } from '../format/tables.ts';
 import { moment } from '../run/clock.ts';
-import { gistOf } from '../run/log-gist.ts';
+import { logLabel } from '../run/log-label.ts';
 import { type Run, spanOf } from '../run/run.ts';
-import { first } from '../run/search.ts';
+import { binarySearch } from '../run/search.ts';
 import type { Store } from '../view/store.ts';
 
 /** The number of lines shown for each node. */
@@ -25,11 +25,11 @@ export function LastLogs({ store, finding }: { readonly store: Store; readonly f
       {lines.length === 0 && <p>No node had written to standard output or standard error by then.</p>}
       <ol class="log">
         {lines.map((id) => (
-          <li key={id} class={isGrave(log.level[id]!) ? 'said wrong' : ''}>
+          <li key={id} class={isErrorLevel(log.level[id]!) ? 'said wrong' : ''}>
             <button type="button" onClick={() => store.select({ kind: 'log', id })}>
               <time>{moment(log.time[id]!)}</time>
               <span>
-                <b>{header.nodes[log.node[id]! - 1]}</b> {gistOf(run.text(log.text[id]!))}
+                <b>{header.nodes[log.node[id]! - 1]}</b> {logLabel(run.text(log.text[id]!))}
               </span>
             </button>
           </li>
@@ -42,7 +42,7 @@ export function LastLogs({ store, finding }: { readonly store: Store; readonly f
 function linesUntil({ log }: Run, time: number): number[] {
   const counts = new Map<number, number>();
   const lines: number[] = [];
-  for (let i = first(log.time.length, (index) => log.time[index]! > time) - 1; i >= 0; i--) {
+  for (let i = binarySearch(log.time.length, (index) => log.time[index]! > time) - 1; i >= 0; i--) {
     const count = counts.get(log.node[i]!) ?? 0;
     if (log.node[i] === 0 || count === LINES_PER_NODE || !OUTPUT_LEVELS.includes(log.level[i]!)) continue;
     counts.set(log.node[i]!, count + 1);

@@ -3,7 +3,7 @@ import { STEP } from '../format/tables.ts';
 import { moment } from '../run/clock.ts';
 import { atTime } from '../run/cursor.ts';
 import { type Run, spanOf } from '../run/run.ts';
-import { first } from '../run/search.ts';
+import { binarySearch } from '../run/search.ts';
 import type { Store } from '../view/store.ts';
 
 /** Each traced node's last sync up to the end of a counterexample, which may lie outside the diagram. A click moves the cursor there. */
@@ -37,7 +37,7 @@ export function LastSyncs({ store, finding }: { readonly store: Store; readonly 
 
 function syncsUntil({ step }: Run, time: number): number[] {
   const last = new Map<number, number>();
-  const end = first(step.time.length, (i) => step.time[i]! > time);
+  const end = binarySearch(step.time.length, (i) => step.time[i]! > time);
   for (let i = 0; i < end; i++) if (step.kind[i] === STEP.synced) last.set(step.node[i]!, i);
   return [...last.values()].sort((a, b) => a - b);
 }

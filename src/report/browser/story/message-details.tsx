@@ -1,8 +1,8 @@
 import { faultName } from '../format/names.ts';
 import { FATE } from '../format/tables.ts';
 import { duration, moment } from '../run/clock.ts';
+import { parsed } from '../run/operation-labels.ts';
 import type { Run } from '../run/run.ts';
-import { parsed } from '../run/words.ts';
 import type { Store } from '../view/store.ts';
 import { Facts } from './facts.tsx';
 import { NodeLog } from './node-log.tsx';

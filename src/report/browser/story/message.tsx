@@ -1,5 +1,5 @@
 import { type Finding, MESSAGE, type Mention } from '../format/header.ts';
-import { longKey } from '../run/words.ts';
+import { longKey } from '../run/operation-labels.ts';
 import type { Store } from '../view/store.ts';
 
 /** The checker's message, with each operation's number beside its name. */

@@ -1,8 +1,8 @@
-import { isGrave, STEP } from '../format/tables.ts';
+import { isErrorLevel, STEP } from '../format/tables.ts';
 import { duration } from '../run/clock.ts';
 import { eventAt, SOURCE } from '../run/cursor.ts';
 import type { Run } from '../run/run.ts';
-import { first } from '../run/search.ts';
+import { binarySearch } from '../run/search.ts';
 import { type Store, useView } from '../view/store.ts';
 import { Marked } from './values.tsx';
 
@@ -33,7 +33,7 @@ interface Props {
 export function NodeLog({ store, node, around, since, values = [] }: Props) {
   const { run } = store;
   const cursor = useView(store, (view) => view.cursor);
-  const middle = first(run.step.time.length, (i) => run.step.time[i]! > around);
+  const middle = binarySearch(run.step.time.length, (i) => run.step.time[i]! > around);
   const before = linesOf(run, node, middle - 1, -1, since).reverse();
   const lines = since === undefined ? [...before, ...linesOf(run, node, middle, 1)] : before;
   if (lines.length === 0) return null;
@@ -95,5 +95,5 @@ function linesOf(run: Run, node: number, from: number, direction: 1 | -1, since?
 
 function classOf({ step, log }: Run, i: number): string {
   if (step.kind[i] !== STEP.log) return '';
-  return isGrave(log.level[step.ref[i]! - 1]!) ? 'said wrong' : 'said';
+  return isErrorLevel(log.level[step.ref[i]! - 1]!) ? 'said wrong' : 'said';
 }

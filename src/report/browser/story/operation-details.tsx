@@ -1,7 +1,7 @@
 import { duration, moment } from '../run/clock.ts';
+import { completionLabel, invocationLabel } from '../run/operation-labels.ts';
 import type { Run } from '../run/run.ts';
-import { first } from '../run/search.ts';
-import { answered, asked } from '../run/words.ts';
+import { binarySearch } from '../run/search.ts';
 import type { Store } from '../view/store.ts';
 import { Facts } from './facts.tsx';
 import { MessageLine } from './message-details.tsx';
@@ -19,10 +19,10 @@ export function OperationDetails({ store, op }: { readonly store: Store; readonl
       <p class="kicker">
         {number > 0 && <i class="badge">{number}</i>} Operation {number > 0 && 'of the counterexample'}
       </p>
-      <h1 class="code">{asked(run, op)}</h1>
+      <h1 class="code">{invocationLabel(run, op)}</h1>
       <Facts
         rows={[
-          ['answer', <b key="answer">{answered(run, op)}</b>],
+          ['answer', <b key="answer">{completionLabel(run, op)}</b>],
           ['client', run.clientOf(op)],
           ['node', run.nodeOf(op)],
           ['began', moment(start[op]!, 1e3)],
@@ -55,7 +55,7 @@ function messagesOf(run: Run, op: number): number[] {
   const { message } = run;
   const client = run.callerOf(op);
   const ids: number[] = [];
-  const from = first(message.sent.length, (i) => message.sent[i]! >= run.op.start[op]!);
+  const from = binarySearch(message.sent.length, (i) => message.sent[i]! >= run.op.start[op]!);
   for (let i = from; i < message.sent.length && message.sent[i]! <= run.end(op); i++) {
     if (message.from[i] === client || message.to[i] === client) ids.push(i);
     if (ids.length === MAX_MESSAGES) break;

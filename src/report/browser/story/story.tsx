@@ -3,8 +3,8 @@ import { headline, headlineOf } from '../format/headline.ts';
 import { faultName } from '../format/names.ts';
 import { duration, isTimed, moment } from '../run/clock.ts';
 import { atTime } from '../run/cursor.ts';
+import { completionLabel, invocationLabel } from '../run/operation-labels.ts';
 import { type Run, spanOf } from '../run/run.ts';
-import { answered, asked } from '../run/words.ts';
 import { type Store, useView } from '../view/store.ts';
 import { Chain } from './chain.tsx';
 import { Command } from './command.tsx';
@@ -149,7 +149,7 @@ function Operations({ store, finding }: { readonly store: Store; readonly findin
   return (
     <ol class="operations">
       {ops.map((op, i) => {
-        const answer = answered(run, op);
+        const answer = completionLabel(run, op);
         const node = run.nodeOf(op);
         const took = run.end(op) - run.op.start[op]!;
         const account = logged.filter((entry) => entry.op === op);
@@ -161,7 +161,7 @@ function Operations({ store, finding }: { readonly store: Store; readonly findin
             <button type="button" {...pointsAt(store, op)}>
               <i class="badge">{i + 1}</i>
               <code>
-                {names[i]} <Marked text={asked(run, op, keys)} values={values} />
+                {names[i]} <Marked text={invocationLabel(run, op, keys)} values={values} />
               </code>
               <span class={answerClass(answer)} title={answer}>
                 {answer}

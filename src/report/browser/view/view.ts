@@ -1,7 +1,7 @@
 import { atTime, type Cursor, type Selectable } from '../run/cursor.ts';
 import { type Filter, NO_FILTER } from '../run/filter.ts';
 import { type Run, spanOf } from '../run/run.ts';
-import { first } from '../run/search.ts';
+import { binarySearch } from '../run/search.ts';
 
 /** The state that determines what is on the screen. Most of it is encoded in the link. */
 export interface View {
@@ -90,7 +90,7 @@ function windowOf(run: Run, number: number): Pick<View, 'from' | 'to' | 'lanes'>
   }
   // Show the steps that led up to the event.
   const { time } = run.step;
-  const before = time[first(time.length, (i) => time[i]! >= end) - STEPS_BEFORE] ?? 0;
+  const before = time[binarySearch(time.length, (i) => time[i]! >= end) - STEPS_BEFORE] ?? 0;
   const duration = Math.min(runEnd, Math.max(end - before, 15e8));
   const from = Math.max(fullTimeRange(run).from, end - duration * 1.05);
   return { from, to: end + duration * 0.5, at: end, lanes: 'all' };
@@ -98,7 +98,7 @@ function windowOf(run: Run, number: number): Pick<View, 'from' | 'to' | 'lanes'>
 
 /** The send time of the message that lies `MESSAGES_BEFORE` messages before `time`. */
 function contextStart({ message: { sent } }: Run, time: number): number {
-  return sent[Math.max(0, first(sent.length, (i) => sent[i]! >= time) - MESSAGES_BEFORE)] ?? time;
+  return sent[Math.max(0, binarySearch(sent.length, (i) => sent[i]! >= time) - MESSAGES_BEFORE)] ?? time;
 }
 
 export function fullTimeRange({ header }: Run): Pick<View, 'from' | 'to'> {

@@ -10,7 +10,7 @@ import { scriptOf } from '../../perform/script-of.ts';
 import { endedAt, startOf } from '../../shrink/less-time.ts';
 import { derivedSeeds } from '../../shrink/shrink.ts';
 import { historyOf } from '../../shrink/shrink-run.ts';
-import { withoutSteering } from '../../shrink/without-pace.ts';
+import { withoutSteering } from '../../shrink/without-steering.ts';
 import type { WholeRun } from '../chunk.ts';
 import { type Cause, causesOf } from './causes.ts';
 import { faultName, identifyingFaults, isDamage, KILL, POWER_LOSS } from './fault-names.ts';

@@ -1,7 +1,7 @@
 import { realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { statUserPath } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { isPath } from '../../user-files/user-module.ts';
 
 /** Returns why a worker rejects the system that a job names, or undefined if it may run that system. */

@@ -5,7 +5,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import { cutLinks } from '../../../core/faults/grudge.ts';
 import type { ScriptedFault } from '../../../core/spec/script.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
-import { throwUnscriptable } from './refuse-script.ts';
+import { throwUnscriptable } from './unscriptable.ts';
 
 /** Specific explanations for fault kinds that a standalone script cannot inject. */
 const REASONS: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 import type { History } from '../../../../histories/history.ts';
 import { NEMESIS } from '../../../../histories/op.ts';
-import { throwUnscriptable } from './refuse-script.ts';
+import { throwUnscriptable } from './unscriptable.ts';
 
 /** A simplified checker for a standalone script. Its code inspects `ops`, and describes a violation if it finds one. */
 interface PlainChecker {

@@ -9,9 +9,9 @@ import { type Failure, isError } from '../../shrink/shrink-run.ts';
 import { faultsText } from './faults-text.ts';
 import { importLines, indented, type ModuleText, readModule, usedStatements, uses } from './module-text.ts';
 import { plainChecker } from './plain-checkers.ts';
-import { throwUnscriptable } from './refuse-script.ts';
 import { findTest, isTest } from './test-text.ts';
 import { literal, PROXY_OFFSET, TOOL_IMPORTS, toolsText } from './tools-text.ts';
+import { throwUnscriptable } from './unscriptable.ts';
 
 /** The test tools that a script can reimplement. */
 const KNOWN_TOOLS = ['host', 'network', 'faults', 'record', 'check', 'random', 'sleep', 'parameters'];

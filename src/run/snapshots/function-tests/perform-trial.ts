@@ -3,7 +3,7 @@ import { runInVirtualTime } from '../../../worlds/hosts/virtual-time/run-in-virt
 import type { ResultOf, RunTestRequest } from '../../../worlds/hosts/worker-process/protocol.ts';
 import { withFallbacks } from '../fallbacks.ts';
 import { keyOf } from './position.ts';
-import { type Profile, Profiler, pays } from './profile.ts';
+import { isSnapshotWorthwhile, type Profile, Profiler } from './profile.ts';
 
 /** Maximum number of profiles that a worker process keeps. */
 const MAX_KEYS = 64;
@@ -21,7 +21,7 @@ export async function performTrial(
   let firstMessage = last?.firstMessage;
   const needsWholeRun =
     task.crash?.survey || listeners.onHappening !== undefined || listeners.halt !== undefined;
-  if (last !== undefined && !needsWholeRun && pays(last, last.cost)) {
+  if (last !== undefined && !needsWholeRun && isSnapshotWorthwhile(last, last.cost)) {
     // Import lazily and tolerate failure: forking needs a native library, which tests of simulated programs do not require.
     const resumable = await import('./resumable-test.ts').catch(() => undefined);
     const run = await resumable?.performResumable(task, last);

@@ -17,7 +17,11 @@ const MIN_SHARE = 1 / 2;
  * Whether a snapshot is worth taking in a run like `previous`. `skipped` is the CPU time from time zero to the snapshot, and
  * `gained` is the CPU time since the preceding snapshot, in ms. Tests force snapshots with `MOMUS_SNAPSHOTS=always`.
  */
-export function pays(previous: Pick<Profile, 'cost'>, skipped: number, gained = skipped): boolean {
+export function isSnapshotWorthwhile(
+  previous: Pick<Profile, 'cost'>,
+  skipped: number,
+  gained = skipped,
+): boolean {
   if (process.env.MOMUS_SNAPSHOTS === 'always') return true;
   return gained >= MIN_SAVING && skipped >= MIN_SHARE * previous.cost;
 }

@@ -9,11 +9,11 @@ import { runInVirtualTime } from '../../../worlds/hosts/virtual-time/run-in-virt
 import type { ResultOf, RunTestRequest } from '../../../worlds/hosts/worker-process/protocol.ts';
 import type { Simulation } from '../../../worlds/sim/simulation.ts';
 import type { Channel } from '../channel.ts';
-import type { SnapshotRecord } from '../held.ts';
 import { takeSnapshot } from '../holder.ts';
+import type { SnapshotRecord } from '../snapshot-record.ts';
 import { dropSnapshots, type TakingRun, withCache } from '../with-cache.ts';
 import { isUnique, keyOf, type Position, pastOf } from './position.ts';
-import { momentsOf, type Profile, Profiler, pays } from './profile.ts';
+import { isSnapshotWorthwhile, momentsOf, type Profile, Profiler } from './profile.ts';
 
 const MAX_SNAPSHOTS_PER_RUN = 2;
 
@@ -53,7 +53,8 @@ export function performResumable(task: TestTask, previous: Profile): Promise<Cac
   }
   return withCache<TestSnapshot, Job, CachedTest>({
     key: keyOf(task),
-    fits: (snapshot) => pays(previous, snapshot.cost) && pastOf(task, snapshot) === snapshot.past,
+    fits: (snapshot) =>
+      isSnapshotWorthwhile(previous, snapshot.cost) && pastOf(task, snapshot) === snapshot.past,
     jobFrom(snapshot, freeSlots) {
       const moments = momentsOf(task, previous).filter((at) => at >= (snapshot?.time ?? 0));
       return {
@@ -148,7 +149,12 @@ class ResumableTest extends Profiler implements TakingRun {
     while (sim.branches.next <= sim.now) sim.branches.reach(sim);
     const slot = slots[this.taken.length];
     const position = { time: sim.now + 1, hasBegunFaults: run.hasBegunFaults, crash: run.crashRun?.progress };
-    if (slot === undefined || isUnique(task, position) || !pays(previous, cost, cost - this.skipped)) return;
+    if (
+      slot === undefined ||
+      isUnique(task, position) ||
+      !isSnapshotWorthwhile(previous, cost, cost - this.skipped)
+    )
+      return;
     const isBase = !this.isFromSnapshot;
     takeSnapshot<Job>(this.channel, slot, this.traced, {
       onBegin: () => {

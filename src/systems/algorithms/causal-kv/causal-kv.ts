@@ -1,7 +1,7 @@
 import { MILLISECOND } from '../../../core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
 import type { System } from '../../../core/world/system.ts';
-import { NOTHING as EMPTY_VECTOR } from '../shared/vector.ts';
+import { EMPTY_VECTOR } from '../shared/vector.ts';
 import { type Session, SessionClient } from './client.ts';
 import { CausalNode } from './program.ts';
 

@@ -7,7 +7,7 @@ import {
 } from '../../../core/world/client.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import type { ClientContext } from '../../../core/world/system.ts';
-import { merge, NOTHING, type Vector } from '../shared/vector.ts';
+import { EMPTY_VECTOR, merge, type Vector } from '../shared/vector.ts';
 import type { Query, Reply } from './messages.ts';
 
 /** The session of a client process. It survives reconnections. */
@@ -88,7 +88,7 @@ export class SessionClient implements Client {
     const { bugs } = this.options;
     const changesReplica = session.node !== null && session.node !== node;
     // The bug: without its vector, the session may read state older than its earlier reads.
-    const seen = changesReplica && bugs.has('moves-without-vector') ? NOTHING : session.seen;
+    const seen = changesReplica && bugs.has('moves-without-vector') ? EMPTY_VECTOR : session.seen;
     // A write may be caused by an earlier read, so it must depend on the versions that the session read.
     const dependencies = bugs.has('read-dependencies-dropped') ? session.wrote : seen;
     return { f, key, value, seen, dependencies };

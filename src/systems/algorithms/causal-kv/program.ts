@@ -3,7 +3,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { DiskError, NodeContext, NodeProgram, RequestId } from '../../../core/world/node-program.ts';
 import { OutputCommit } from '../shared/output-commit.ts';
 import { readRecords } from '../shared/record-file.ts';
-import { covers, NOTHING } from '../shared/vector.ts';
+import { covers, EMPTY_VECTOR } from '../shared/vector.ts';
 import type { Message, Query, Reply, Write } from './messages.ts';
 import { Replica } from './replica.ts';
 
@@ -66,7 +66,7 @@ export class CausalNode implements NodeProgram<Message, Query> {
     if (!covers(replica.applied, seen)) return { type: 'behind' };
     if (f === 'read') {
       const write = replica.read(key);
-      if (write === undefined) return { type: 'ok', value: null, seen: NOTHING };
+      if (write === undefined) return { type: 'ok', value: null, seen: EMPTY_VECTOR };
       return {
         type: 'ok',
         value: write.value,

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 /** A version vector: the number of writes from each node (Parker et al. 1983). A missing node counts as 0. */
 export type Vector = Readonly<Record<NodeId, number>>;
 
-export const NOTHING: Vector = {};
+export const EMPTY_VECTOR: Vector = {};
 
 /** Whether `a` is at least `b` in every component. */
 export function covers(a: Vector, b: Vector): boolean {

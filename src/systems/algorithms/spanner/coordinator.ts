@@ -1,9 +1,9 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RequestId } from '../../../core/world/node-program.ts';
+import type { GroupContext } from './context.ts';
 import type { Locks } from './locks.ts';
 import type { Entry, Group, GroupMessage, Outcome, Part, Reply, Txn } from './messages.ts';
 import type { Replica } from './replica.ts';
-import type { GroupContext } from './surroundings.ts';
 
 /** The operations that a coordinator needs from the group that this node leads. */
 export interface LedGroup {

@@ -6,11 +6,11 @@ import type { Message as PaxosMessage } from '../shared/multi-paxos/messages.ts'
 import type { Leadership } from '../shared/multi-paxos/node.ts';
 import { MultiPaxosProgram } from '../shared/multi-paxos/program.ts';
 import type { OutputCommit } from '../shared/output-commit.ts';
+import type { GroupContext } from './context.ts';
 import { Coordinator } from './coordinator.ts';
 import { Locks } from './locks.ts';
 import type { Entry, Group, GroupMessage, Outcome, Part, Query, Reply, Txn } from './messages.ts';
 import { Replica } from './replica.ts';
-import type { GroupContext } from './surroundings.ts';
 
 /** A replica of one group. As leader it also locks, prepares and coordinates (Corbett et al. 2012, §4.2.1). */
 export class GroupProgram extends MultiPaxosProgram {

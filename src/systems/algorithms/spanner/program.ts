@@ -3,12 +3,12 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { DiskError, NodeContext, NodeProgram, RequestId } from '../../../core/world/node-program.ts';
 import type { Message as PaxosMessage } from '../shared/multi-paxos/messages.ts';
 import { shownValue } from '../shared/state-machine-data.ts';
+import type { GroupContext } from './context.ts';
 import { GroupProgram } from './group.ts';
 import { groupContext } from './group-context.ts';
 import type { GroupMessage, Message, Query, Reply } from './messages.ts';
 import { groupOf } from './messages.ts';
 import type { Settings } from './settings.ts';
-import type { GroupContext } from './surroundings.ts';
 import { type TrueTime, trueTime } from './truetime.ts';
 
 /** A snapshot read at timestamp `at`, which waits until this node's replicas have caught up to it. */

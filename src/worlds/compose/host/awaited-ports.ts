@@ -1,10 +1,10 @@
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 
 /** How long a service that listens on some of its ports may take to open the rest. */
-export const OTHER_PORTS_WITHIN: Nanos = 10 * SECOND;
+export const OTHER_PORTS_TIMEOUT: Nanos = 10 * SECOND;
 
 /** How long a service may take to open its first port. After that it counts as a background worker. */
-export const FIRST_PORT_WITHIN: Nanos = 60 * SECOND;
+export const FIRST_PORT_TIMEOUT: Nanos = 60 * SECOND;
 
 /**
  * Decides from its ports whether a service without a health check is ready. A published port need not be open: a
@@ -25,7 +25,7 @@ export class AwaitedPorts {
   missing(isOpen: (port: number) => boolean, waited: Nanos): number | undefined {
     const open = this.ports.filter(isOpen);
     const hasTimedOut =
-      !this.wasReady && waited >= (open.length > 0 ? OTHER_PORTS_WITHIN : FIRST_PORT_WITHIN);
+      !this.wasReady && waited >= (open.length > 0 ? OTHER_PORTS_TIMEOUT : FIRST_PORT_TIMEOUT);
     if (open.length < this.ports.length && !hasTimedOut) return this.ports.find((port) => !isOpen(port));
     this.ports = open;
     this.wasReady = true;

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { statUserPath } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { kindOfCommand, TEMPLATES, type TestCommand } from '../../../core/world/test-commands.ts';
 import type { Mount } from '../project.ts';
 import { resolveWithin } from './image-files.ts';

@@ -38,7 +38,7 @@ const ALIASES: Readonly<Record<string, string>> = {
 };
 
 /** Whether this machine can run images for a platform such as `linux/amd64/v2`, `linux` or `x86_64`. */
-export function runsHere(platform: string, architecture = ARCHITECTURE): boolean {
+export function isSupportedPlatform(platform: string, architecture = ARCHITECTURE): boolean {
   const [wanted = ''] = platform
     .toLowerCase()
     .replace(/^linux(\/|$)/, '')
@@ -76,7 +76,7 @@ export function chooseManifest({ manifests }: ManifestList, architecture = ARCHI
   // The lowest variant runs on every CPU of the architecture, so all machines choose the same image.
   const [match] = images
     .filter(({ platform: { os = 'linux', architecture: imageArchitecture = architecture } = {} }) =>
-      runsHere(`${os}/${imageArchitecture}`, architecture),
+      isSupportedPlatform(`${os}/${imageArchitecture}`, architecture),
     )
     .sort((a, b) => variantRank(a) - variantRank(b));
   if (match !== undefined) return match;

@@ -4,8 +4,8 @@ import { pathAt } from './load-files.ts';
 import { type DataMap, isMap, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
 import type { MountOptions } from './mounts.ts';
-import { isTrue } from './refusals.ts';
 import { Settings } from './settings.ts';
+import { isTrue } from './unsupported.ts';
 
 /** A context that is not a local directory, such as a Git repository or `docker-image://alpine`. */
 const REMOTE = /^(https?|ssh|git):|^git@|^github\.com\/|^[\w-]+:\/\//;

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
-import { statUserPath } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 import { readDotEnv, readRawEnv } from './dot-env.ts';
 import type { Lookup } from './interpolate.ts';
 import { pathAt } from './load-files.ts';
 import { positionOf } from './located.ts';
 import type { MountOptions } from './mounts.ts';
-import { isTrue } from './refusals.ts';
 import type { Settings } from './settings.ts';
+import { isTrue } from './unsupported.ts';
 
 /** Returns a service's environment. Each `env_file` is applied in order, and `environment` overrides them. */
 export function environmentOf(service: Settings, options: MountOptions): Record<string, string> {

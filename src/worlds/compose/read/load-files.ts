@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { statUserPath } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 import { canonical } from './canonical.ts';

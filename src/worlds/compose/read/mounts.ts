@@ -7,8 +7,8 @@ import type { Lookup } from './interpolate.ts';
 import { pathAt } from './load-files.ts';
 import { type DataMap, isMap, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
-import { ENGINE_SOCKET_ERROR, isTrue } from './refusals.ts';
 import { Settings } from './settings.ts';
+import { ENGINE_SOCKET_ERROR, isTrue } from './unsupported.ts';
 
 export interface MountOptions {
   /** The whole project, for its volumes, configs and secrets. */

@@ -2,8 +2,8 @@ import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { type Data, type DataMap, entriesOf, isMap, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
 import type { MountOptions } from './mounts.ts';
-import { isTrue } from './refusals.ts';
 import { Settings } from './settings.ts';
+import { isTrue } from './unsupported.ts';
 
 /**
  * Returns the service whose network `service` shares through `network_mode`, if any. `all` is needed to resolve
@@ -17,7 +17,7 @@ export function sharesNetworkOf(service: DataMap, all: DataMap): string | undefi
 }
 
 /** Whether a service uses host networking. */
-export function isOnMachine(service: DataMap): boolean {
+export function usesHostNetwork(service: DataMap): boolean {
   return service.network_mode === 'host';
 }
 

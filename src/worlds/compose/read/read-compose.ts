@@ -1,6 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { statUserPath } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 import { NEWEST, type Semantics } from '../../../core/world/semantics.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
@@ -11,11 +11,11 @@ import { declaredName, type LoadContext, loadFiles, withEnvFiles } from './load-
 import { type DataMap, entriesOf, isMap, mapOf, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
 import { sharesNetworkOf } from './networks.ts';
-import { reportUnsupported } from './refusals.ts';
 import { checkedReplicas, copiesOf, withReplicas } from './replicas.ts';
 import { selectServices, withImpliedDependencies } from './selection.ts';
 import { readService } from './service.ts';
 import { withSharedDirectories } from './shared-directories.ts';
+import { reportUnsupported } from './unsupported.ts';
 
 const PROJECT_NAME = 'COMPOSE_PROJECT_NAME';
 

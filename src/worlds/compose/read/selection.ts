@@ -13,8 +13,8 @@ import {
 } from './located.ts';
 import { mapAt } from './merge.ts';
 import { sharesNetworkOf } from './networks.ts';
-import { isTrue } from './refusals.ts';
 import { replicasOf } from './replicas.ts';
+import { isTrue } from './unsupported.ts';
 
 /** Adds the dependencies that `links` and a shared network imply. */
 export function withImpliedDependencies(service: DataMap, all: DataMap, { isLegacy }: Findings): DataMap {

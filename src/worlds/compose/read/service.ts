@@ -4,10 +4,10 @@ import { buildOf } from './build.ts';
 import { environmentOf } from './environment.ts';
 import { type Data, type DataMap, isList } from './located.ts';
 import { type MountOptions, mountsOf } from './mounts.ts';
-import { isOnMachine, networksOf } from './networks.ts';
+import { networksOf, usesHostNetwork } from './networks.ts';
 import { rangeOf } from './port-text.ts';
-import { isTrue } from './refusals.ts';
 import { Settings, textOf } from './settings.ts';
+import { isTrue } from './unsupported.ts';
 import { splitWords } from './words.ts';
 
 /** Reads a service from its settings in long form. */
@@ -28,7 +28,7 @@ export function readService(
   return {
     name,
     host: name,
-    isOnMachine: isOnMachine(map),
+    isOnMachine: usesHostNetwork(map),
     place,
     image,
     build,

@@ -4,7 +4,7 @@
  *
  * - `text`, `flag`, `value`: a string, a boolean or any scalar that is honoured
  * - `texts`: a scalar or a list of scalars that is honoured
- * - `checked`: `refusals.ts` rejects the values that are not supported
+ * - `checked`: `unsupported.ts` rejects the values that are not supported
  * - `ignored`: has no effect, which a note reports
  * - `inert`: has no effect on running containers in Docker either
  */

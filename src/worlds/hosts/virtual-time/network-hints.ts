@@ -3,7 +3,7 @@ import { TESTER } from '../../../core/function-test/run/tester.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import type { Host } from '../../node/machine/host.ts';
 import { isLoopback } from '../../sim/sockets/address.ts';
-import type { RefusalListener } from '../../sim/sockets/surroundings.ts';
+import type { RefusalListener } from '../../sim/sockets/network-context.ts';
 
 /** The machines of a test, with the state of their programs. */
 export interface HostStates {

@@ -16,7 +16,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import { semanticsOf, worded } from '../../../core/world/semantics.ts';
 import type { Cancel, World } from '../../../core/world/world.ts';
 import type { ProgramPaths } from '../../node/files/program-paths.ts';
-import { BEGINNING, Host, type HostListener } from '../../node/machine/host.ts';
+import { DEFAULT_START_DATE, Host, type HostListener } from '../../node/machine/host.ts';
 import { createLan } from '../../node/machine/lan-in.ts';
 import { keepScopes } from '../../node/modules/scopes.ts';
 import { declareSourceUrls } from '../../node/modules/source-urls.ts';
@@ -29,7 +29,7 @@ import { runSimulation } from '../../sim/run.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import type { Lan } from '../../sim/sockets/lan.ts';
 import { worldOf } from '../../sim/world.ts';
-import { tryStat } from '../../traced/disk/look-at.ts';
+import { tryStat } from '../../traced/disk/real-files.ts';
 import { runStateOf } from '../../traced/kernel/run-state.ts';
 import { schedulingOf } from '../../traced/schedule/scheduling.ts';
 import type { OutputListener } from './commands.ts';
@@ -92,7 +92,7 @@ export class VirtualHosts implements Hosts {
 
   constructor(run: TestRun, options: VirtualHostsOptions) {
     const { task, random, coverage } = run;
-    const { date = BEGINNING, script, halt } = task;
+    const { date = DEFAULT_START_DATE, script, halt } = task;
     const onHappening = allOf([task.onHappening, coverage && coverHappenings(coverage)]);
     this.run = run;
     this.options = options;

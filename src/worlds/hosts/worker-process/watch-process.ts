@@ -2,7 +2,7 @@ import { writeSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { outside, THREAD } from '../../../core/determinism/thread-state.ts';
 import { onFailedAssertion } from '../../../core/faults/invariant.ts';
-import { threadNumber } from '../../../core/watchdog/cpu-time.ts';
+import { currentThreadId } from '../../../core/watchdog/cpu-time.ts';
 import type { Hang } from '../../../core/watchdog/hang.ts';
 import { PARENT_PIPE } from './protocol.ts';
 import type { WatchTask } from './watch-thread.ts';
@@ -15,7 +15,7 @@ const busy = new Int32Array(new SharedArrayBuffer(4));
  * to the parent.
  */
 export function watchProcess(grace = 0): void {
-  const task: WatchTask = { grace, thread: threadNumber(), busy, signs: THREAD.signs };
+  const task: WatchTask = { grace, thread: currentThreadId(), busy, signs: THREAD.signs };
   new Worker(new URL('./watch-thread.js', import.meta.url), { workerData: task, execArgv: [] }).unref();
 }
 

@@ -6,8 +6,8 @@ import { CHECKING, EVENTS } from '../../../core/determinism/thread-state.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
 import { printNotice } from '../../../core/runtime/notice.ts';
 import { describeBusy, describeHang } from '../../../core/watchdog/hang.ts';
-import { watchThread } from '../../../core/watchdog/standstill.ts';
-import { whereIsMain } from '../../../core/watchdog/where.ts';
+import { watchThread } from '../../../core/watchdog/hang-detector.ts';
+import { locateMainThread } from '../../../core/watchdog/thread-location.ts';
 import { PARENT_PIPE } from './protocol.ts';
 
 /** The data that the watchdog shares with the watched thread. */
@@ -31,7 +31,7 @@ watchThread(
     number: () => thread,
     progress: () => (busy[0] === 0 ? null : signs[EVENTS]!),
     isChecking: () => signs[CHECKING] !== 0,
-    onBusy: async () => printNotice(describeBusy(await whereIsMain(), TESTER)),
+    onBusy: async () => printNotice(describeBusy(await locateMainThread(), TESTER)),
   },
-  async (how) => void parent.write(JSON.stringify(describeHang(how, await whereIsMain(), TESTER))),
+  async (how) => void parent.write(JSON.stringify(describeHang(how, await locateMainThread(), TESTER))),
 );

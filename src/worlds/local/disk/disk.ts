@@ -34,7 +34,7 @@ const COMMAND_TIMEOUT_MS = 30_000;
 const EXIT_TIMEOUT_MS = 5_000;
 
 /** The fault settings of a healthy disk. */
-export const NO_TROUBLE: OngoingDiskFaults = { eio: 0, full: false, slow: 0 };
+export const NO_DISK_FAULTS: OngoingDiskFaults = { eio: 0, full: false, slow: 0 };
 
 /**
  * A node's disk: a FUSE file system that tracks unsynced changes so that a power loss can discard them. Like a newly
@@ -92,7 +92,7 @@ export class NodeDisk {
 
   /** Clears all faults. Lost or corrupted data is not restored. */
   async heal(): Promise<void> {
-    await this.change(NO_TROUBLE);
+    await this.change(NO_DISK_FAULTS);
   }
 
   /**

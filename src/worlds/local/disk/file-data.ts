@@ -2,7 +2,7 @@ import { closeSync, ftruncateSync, readSync, writeSync } from 'node:fs';
 import type { FileBytes } from '../../../core/faults/file-bytes.ts';
 import type { ByteRange } from '../../../core/faults/storage/disk-event.ts';
 import { removeFile } from '../../../core/runtime/remove.ts';
-import { openIgnoringPermissions } from './open-anyway.ts';
+import { openIgnoringPermissions } from './ignore-permissions.ts';
 
 const EMPTY = Buffer.alloc(0);
 

@@ -2,7 +2,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { KILLED_WITH } from '../../../../histories/recorded-texts.ts';
 import type { CommandEnd } from '../../../core/world/command-end.ts';
-import { howItEnded, type UnexpectedExit, unexpectedExit } from '../../servers/unexpected-exit.ts';
+import { exitText, type UnexpectedExit, unexpectedExit } from '../../servers/unexpected-exit.ts';
 
 /** Captures a command's stdout and stderr separately, for the test that awaits the command. */
 export class CommandOutput {
@@ -26,7 +26,7 @@ export class CommandOutput {
     const { code, signal } = exit;
     const exitCode = code ?? 128 + (constants.signals[signal as NodeJS.Signals] ?? 0);
     const why = unexpectedExit(exit, stdout + stderr).error;
-    const error = exitCode === 0 ? null : `${name} on ${host} ${howItEnded(exit)}: ${why}`;
+    const error = exitCode === 0 ? null : `${name} on ${host} ${exitText(exit)}: ${why}`;
     return { error, exitCode, stdout, stderr };
   }
 }

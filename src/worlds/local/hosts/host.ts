@@ -5,10 +5,10 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import type { NodeClock } from '../clock/clock.ts';
 import type { NodeDisk } from '../disk/disk.ts';
+import type { Mount } from './namespaces.ts';
 import type { ProcessInstance } from './process-instance.ts';
 import { copyProject } from './project-copy.ts';
 import type { Network } from './sockets.ts';
-import type { Mount } from './surroundings.ts';
 
 export interface LocalHostOptions {
   /** The host's ID, IP address and directories. */

@@ -14,8 +14,8 @@ import { processesMarked } from '../process/process-table.ts';
 import { commandsWith } from '../programs/required.ts';
 import { CommandOutput } from './command-output.ts';
 import { IdleDetector, isListening } from './listening.ts';
+import { inOwnNamespaces, type Mount } from './namespaces.ts';
 import type { HostProgram } from './program.ts';
-import { inOwnNamespaces, type Mount } from './surroundings.ts';
 
 /** Interval and default timeout of readiness checks. */
 const POLL_INTERVAL_MS = 50;

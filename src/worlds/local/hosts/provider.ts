@@ -30,12 +30,12 @@ import { siteOf } from '../site.ts';
 import { linuxSupport } from '../support.ts';
 import { Testbed } from '../testbed.ts';
 import { LocalHost } from './host.ts';
+import { hostsFileOf } from './namespaces.ts';
 import { ProcessInstance } from './process-instance.ts';
 import type { HostProgram } from './program.ts';
 import { type ProgramLine, type ProgramMessage, ProgramMessages } from './program-messages.ts';
 import type { LinuxProviderOptions } from './provider-options.ts';
 import { closeNetwork, closeSockets, networkAt, openSocketsIn } from './sockets.ts';
-import { hostsFileOf } from './surroundings.ts';
 
 /** Maximum number of hosts in a run. */
 const MAX_HOSTS = 64;

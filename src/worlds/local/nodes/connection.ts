@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { ConnectionError } from '../../../core/world/client.ts';
 import { encodeFrame, FrameReader, unpacked } from './frames.ts';
-import { type Answer, CLIENT_PORT, type NodeAddress, type Question } from './task.ts';
+import { CLIENT_PORT, type NodeAddress, type NodeRequest, type NodeResponse } from './task.ts';
 
 /** Timeout for establishing a connection. */
 const CONNECT_TIMEOUT_MS = 2_000;
@@ -31,7 +31,7 @@ export class Connection {
   }
 
   /** Sends a request. The response may never come. Rejects with a `ConnectionError` if the process is dead or dies. */
-  ask(question: WithoutId<Question>): Promise<unknown> {
+  ask(question: WithoutId<NodeRequest>): Promise<unknown> {
     const id = ++this.lastRequestId;
     const socket = this.socket ?? this.open();
     // Node buffers the write until the socket connects.
@@ -56,7 +56,7 @@ export class Connection {
       clearTimeout(connectTimer);
       this.connected = true;
     });
-    const reader = new FrameReader(({ content }) => this.receive(content as Answer));
+    const reader = new FrameReader(({ content }) => this.receive(content as NodeResponse));
     socket.on('data', (chunk) => {
       if (!reader.push(chunk)) socket.destroy();
     });
@@ -73,7 +73,7 @@ export class Connection {
     return socket;
   }
 
-  private receive(answer: Answer): void {
+  private receive(answer: NodeResponse): void {
     if ('trace' in answer) {
       this.onTrace(unpacked(answer.trace));
       return;

@@ -12,11 +12,11 @@ import {
 import { randomOf } from '../../../core/world/random.ts';
 import type { SimDeployment } from '../../../core/world/system.ts';
 import { loadWallClock } from '../libc.ts';
-import { NodeServer } from './door.ts';
 import { recordFatalErrors } from './end.ts';
 import { Files } from './files.ts';
 import { decodeFrame, encodeFrame, type Frame, packed, unpacked } from './frames.ts';
 import { Liar } from './liar.ts';
+import { NodeServer } from './node-server.ts';
 import { Peers } from './peers.ts';
 import type { NodeTask } from './task.ts';
 import { Timers } from './timers.ts';

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { type LiarState, type LiePolicy, lie, newLiar, noteValues } from '../../../core/faults/lie.ts';
-import { signAgain } from '../../../core/text/signature.ts';
+import { recomputeSignatures } from '../../../core/text/signature.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 
 /** Falsifies the messages that a Byzantine node sends to its peers. */
@@ -32,7 +32,7 @@ export class Liar {
   falsify(message: unknown): readonly unknown[] {
     if (this.policy === null) return [message];
     return lie(this.policy, this.state, message, this.random).map((sent) =>
-      sent === message ? sent : signAgain(this.node, sent),
+      sent === message ? sent : recomputeSignatures(this.node, sent),
     );
   }
 }

@@ -39,8 +39,8 @@ export interface NodeAddress {
 export const PEER_PORT = 7_001;
 export const CLIENT_PORT = 7_002;
 
-/** A request from a client or the controller to a node's process. The response is an `Answer` with the same ID. */
-export type Question = { readonly id: number } & (
+/** A request from a client or the controller to a node's process. The response is an `NodeResponse` with the same ID. */
+export type NodeRequest = { readonly id: number } & (
   | { readonly ask: 'request'; readonly client: NodeId; readonly query: unknown }
   /** Checks that the node is listening. */
   | { readonly ask: 'ready' }
@@ -55,4 +55,4 @@ export type Question = { readonly id: number } & (
 );
 
 /** A response, or an unsolicited trace event from the actor. */
-export type Answer = { readonly id: number; readonly answer: unknown } | { readonly trace: unknown };
+export type NodeResponse = { readonly id: number; readonly answer: unknown } | { readonly trace: unknown };

@@ -14,11 +14,11 @@ export function requirePrograms(requires: readonly ServerBinary[] = []): void {
       `version: ${inQuotes(installation)} has no ${requires.map(({ binary }) => binary).join(' or ')}; name a conda prefix or the directory of an unpacked Debian package`,
     );
   const missing = requires.filter((required) => locateBinary(required) === null);
-  if (missing.length > 0) throw new UsageError(howToGet(missing));
+  if (missing.length > 0) throw new UsageError(installInstructions(missing));
 }
 
 /** Returns a message that names the missing programs and explains how to install them. */
-export function howToGet(missing: readonly ServerBinary[]): string {
+export function installInstructions(missing: readonly ServerBinary[]): string {
   for (const { binary, beside = [] } of missing) {
     const found = findProgram(binary);
     if (found !== null)

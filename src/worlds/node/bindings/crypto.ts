@@ -1,8 +1,8 @@
 import type { RandomStream } from '../../../core/world/random.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { adopt as adoptCopy } from './adopt.ts';
-import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
+import { withOverrides } from './pass-through.ts';
 
 /** Virtual durations of thread pool jobs. */
 const RANDOM_JOB_NS = 10_000;

@@ -1,6 +1,6 @@
 import type { Binding } from '../realm/internals.ts';
-import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
+import { withOverrides } from './pass-through.ts';
 
 /**
  * `internalBinding('encoding_binding')`: makes `TextEncoder` return a `Uint8Array` of the program's realm, because

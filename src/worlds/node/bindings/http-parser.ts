@@ -1,7 +1,7 @@
 import { whenNoneRuns } from '../process/current-process.ts';
 import type { Binding, Untyped } from '../realm/internals.ts';
-import { withOverrides } from './lent.ts';
 import type { Handle, Owner } from './owner.ts';
+import { withOverrides } from './pass-through.ts';
 
 /**
  * `internalBinding('http_parser')`: the real parser. `ConnectionsList`, which servers use to time out slow requests,

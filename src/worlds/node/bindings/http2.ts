@@ -1,9 +1,9 @@
 import type { Kernel } from '../machine/kernel.ts';
 import type { Binding, Untyped } from '../realm/internals.ts';
 import { adopt } from './adopt.ts';
-import { wrapCallbacks } from './entering.ts';
-import { withOverrides } from './lent.ts';
 import type { Handle, Owner } from './owner.ts';
+import { withOverrides } from './pass-through.ts';
+import { wrapCallbacks } from './wrap-callbacks.ts';
 
 /** The functions of a process's library that native code calls. */
 interface Callbacks {

@@ -16,13 +16,13 @@ import { fileEvents } from './fs/watch.ts';
 import { httpParser } from './http-parser.ts';
 import { http2 } from './http2.ts';
 import { jsStream } from './js-stream.ts';
-import { passThrough, withOverrides } from './lent.ts';
 import { errors, serdes, terminal, util, v8 } from './library.ts';
 import { caresWrap } from './network/names.ts';
 import { pipe } from './network/pipe.ts';
 import { tcp } from './network/tcp.ts';
 import { udp } from './network/udp.ts';
 import type { Owner } from './owner.ts';
+import { passThrough, withOverrides } from './pass-through.ts';
 import { asyncWrap } from './process/async-wrap.ts';
 import { credentials } from './process/credentials.ts';
 import { taskQueue, timers } from './process/event-loop.ts';
@@ -31,10 +31,15 @@ import { options } from './process/options.ts';
 import { processMethods } from './process/process-methods.ts';
 import { report } from './process/report.ts';
 import { os, performance, signals } from './process/surroundings.ts';
-import { OFTEN_PROBED, refusal, refusedClass, unsupportedBinding } from './refused.ts';
 import { messaging } from './threads/messaging.ts';
 import { worker } from './threads/worker.ts';
 import { tls } from './tls.ts';
+import {
+  OFTEN_PROBED,
+  unsupportedBinding,
+  unsupportedClass,
+  unsupportedFeatureError,
+} from './unsupported.ts';
 import { webStorage } from './web-storage.ts';
 import { zlib } from './zlib.ts';
 
@@ -59,7 +64,8 @@ const SIMULATED: Readonly<Record<string, BindingFactory>> = {
   tcp_wrap: tcp,
   tls_wrap: tls,
   // Tracing is unsupported, because it would write to the real disk.
-  trace_events: (owner, real) => withOverrides(real, { CategorySet: refusedClass(owner, 'trace_events') }),
+  trace_events: (owner, real) =>
+    withOverrides(real, { CategorySet: unsupportedClass(owner, 'trace_events') }),
   tty_wrap: terminal,
   udp_wrap: udp,
   config,
@@ -134,5 +140,5 @@ export function bindingFor(name: string, owner: Owner): Binding {
   const feature = UNUSABLE[name];
   if (feature !== undefined) return unsupportedBinding(feature)(owner, internals().binding(name));
   if (PASSED_THROUGH.has(name)) return passThrough(internals().binding(name));
-  throw refusal(owner, `Node's ${name}`, OFTEN_PROBED);
+  throw unsupportedFeatureError(owner, `Node's ${name}`, OFTEN_PROBED);
 }

@@ -1,8 +1,8 @@
 import { noteNativeStream } from '../machine/host-turns.ts';
 import type { Binding, Untyped } from '../realm/internals.ts';
-import { wrapCallbacks } from './entering.ts';
-import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
+import { withOverrides } from './pass-through.ts';
+import { wrapCallbacks } from './wrap-callbacks.ts';
 
 /** The library functions through which native code, such as TLS and HTTP/2, reads and writes. */
 const CALLBACKS = ['isClosing', 'onreadstart', 'onreadstop', 'onshutdown', 'onwrite'] as const;

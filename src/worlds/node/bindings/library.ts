@@ -1,10 +1,10 @@
 import type { Binding, Untyped } from '../realm/internals.ts';
 import { adopt } from './adopt.ts';
 import { filesOf } from './fs/process-files.ts';
-import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
+import { withOverrides } from './pass-through.ts';
 import { MEMORY } from './process/process-methods.ts';
-import { refusedClass } from './refused.ts';
+import { unsupportedClass } from './unsupported.ts';
 
 /** `internalBinding('errors')`: reporting of uncaught errors, and formatting of stacks. */
 export function errors(owner: Owner, real: Binding): Binding {
@@ -71,7 +71,7 @@ export function util(owner: Owner, real: Binding): Binding {
 
 /** `internalBinding('tty_wrap')`: there is no terminal. */
 export function terminal(owner: Owner, real: Binding): Binding {
-  return withOverrides(real, { isTTY: () => false, TTY: refusedClass(owner, 'a terminal') });
+  return withOverrides(real, { isTTY: () => false, TTY: unsupportedClass(owner, 'a terminal') });
 }
 
 /** `internalBinding('serdes')`: makes `v8.deserialize` return objects of the program's realm. */

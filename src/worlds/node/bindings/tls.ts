@@ -1,7 +1,7 @@
 import type { Binding, Untyped } from '../realm/internals.ts';
 import { adopt } from './adopt.ts';
-import { withOverrides } from './lent.ts';
 import type { Owner } from './owner.ts';
+import { withOverrides } from './pass-through.ts';
 
 /** Callbacks to which native code passes buffers. */
 const BUFFER_CALLBACKS = ['onnewsession', 'onclienthello', 'onkeylog', 'onocspresponse'] as const;

@@ -6,6 +6,7 @@ import type { NameChange } from '../../../core/faults/storage/journal.ts';
 import { inputsOf } from '../../servers/run-inputs.ts';
 import { FileError } from './file-error.ts';
 import { contentOf } from './file-trace.ts';
+import { GeneratedText } from './generated-text.ts';
 import type { HostEntry, HostFolder } from './host-folder.ts';
 import {
   type Attributes,
@@ -21,7 +22,6 @@ import {
   REGULAR,
   SYMLINK,
 } from './inode.ts';
-import { GeneratedText } from './made-text.ts';
 import { MemoryDisk, type MemoryDiskOptions } from './memory-disk.ts';
 import { Pages } from './pages.ts';
 import { requirePermission, USER, WRITE } from './permissions.ts';

@@ -6,13 +6,13 @@ import { type Damage, matchesFile } from '../../../core/faults/storage/corruptio
 import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
 import { type DiskObservers, type FileRanges, notify } from '../../../core/faults/storage/disk-event.ts';
 import { DiskSpace } from '../../../core/faults/storage/disk-space.ts';
-import { drawDurableBit } from '../../../core/faults/storage/forgiving-flip.ts';
+import { drawDurableBit } from '../../../core/faults/storage/durable-bit.ts';
 import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import { type RandomSource, singleStreamSource } from '../../sim/chance.ts';
 import { type DiskSync, DiskSyncs } from '../../sim/disk-syncs.ts';
 import type { MachineDisk } from '../../sim/machine.ts';
+import { type RandomSource, singleStreamSource } from '../../sim/random-source.ts';
 import { type FileTraceEvent, lossesOf, type SizedFile } from './file-trace.ts';
 import type { HostFolder } from './host-folder.ts';
 import { type Inode, isDirectory, namesIn, pathOf } from './inode.ts';

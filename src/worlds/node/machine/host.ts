@@ -17,7 +17,7 @@ import { layOut } from '../files/layout.ts';
 import { isRunning } from '../process/current-process.ts';
 import { Process } from '../process/process.ts';
 import type { ProcessEnd, ProcessObserver } from '../process/process-end.ts';
-import { type ProgramToRun, withSeenPaths } from '../process/program.ts';
+import { type ProgramToRun, withVirtualPaths } from '../process/program.ts';
 import { type ChildProcess, Children } from './children.ts';
 import { drawFileCalls, drawFileSystem } from './drawn-disk.ts';
 import type { HostTurns } from './host-turns.ts';
@@ -31,7 +31,7 @@ import { systemFiles } from './system-files.ts';
 const START_LATENCY: Latency = { base: 20_000_000, tail: 20_000_000 };
 
 /** Default start date of a run, in ms since the epoch. */
-export const BEGINNING = Date.UTC(2026, 0, 5, 9);
+export const DEFAULT_START_DATE = Date.UTC(2026, 0, 5, 9);
 
 /** A fault that waits for a number of system calls is injected after this time at the latest. */
 const MAX_FAULT_DELAY: Nanos = 20_000_000;
@@ -40,7 +40,7 @@ const MAX_FAULT_DELAY: Nanos = 20_000_000;
 const DOUBLINGS = 6;
 
 /** The part of a simulation that a machine uses. */
-export interface HostSurroundings extends Steps, HostTurns {
+export interface HostContext extends Steps, HostTurns {
   readonly now: Nanos;
   /** The wall clock reading at simulator time 0. */
   readonly epoch: Nanos;
@@ -114,7 +114,7 @@ export class Host implements Machine, Kernel {
   gone = false;
   /** Returns whether the machine believes that it is the leader. */
   leads: () => boolean = () => false;
-  private readonly sim: HostSurroundings;
+  private readonly sim: HostContext;
   private readonly listener: HostListener;
   private readonly restart: (() => void) | undefined;
   readonly running = new Set<Running>();
@@ -136,7 +136,7 @@ export class Host implements Machine, Kernel {
   /** A pending fault that strikes after `calls` more file system calls, so that it can land between two writes. */
   private pendingFault: { calls: number; readonly strike: () => void } | null = null;
 
-  constructor(sim: HostSurroundings, options: HostOptions) {
+  constructor(sim: HostContext, options: HostOptions) {
     this.sim = sim;
     this.id = options.name;
     this.network = options.network;
@@ -264,7 +264,7 @@ export class Host implements Machine, Kernel {
   /** Starts a program. Its first line runs after a startup delay. */
   run(original: ProgramToRun): Running {
     this.isUsed = true;
-    const program = withSeenPaths(original, this.files.paths);
+    const program = withVirtualPaths(original, this.files.paths);
     const running: Running = { program, pid: this.newPid(), process: null };
     this.running.add(running);
     this.latest = running;

@@ -1,6 +1,6 @@
 import type { Simulation } from '../../sim/simulation.ts';
 import { Lan } from '../../sim/sockets/lan.ts';
-import type { PacketListener } from '../../sim/sockets/surroundings.ts';
+import type { PacketListener } from '../../sim/sockets/network-context.ts';
 
 /** Creates the LAN for a simulation's machines, connected to its network faults and packet trace. */
 export function createLan(sim: Simulation): Lan {

@@ -1,5 +1,5 @@
-import { withOverrides } from '../bindings/lent.ts';
 import type { Owner } from '../bindings/owner.ts';
+import { withOverrides } from '../bindings/pass-through.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
 import { withScope } from './scopes.ts';

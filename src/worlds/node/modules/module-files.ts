@@ -9,7 +9,7 @@ import { fastLookup, find, lookup } from '../files/lookup.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
 import { type CompilerOptions, compilerOptionsOf } from './tsconfig.ts';
-import { javascriptExtension, meantFile } from './typescript-imports.ts';
+import { javascriptExtension, resolveTypeScriptImport } from './typescript-imports.ts';
 
 /** The suffixes that Node's loaders try for a package's `main`, in order, and the index files that they try next. */
 const MAIN_SUFFIXES = ['', '.js', '.json', '.node', '/index.js', '/index.json', '/index.node'] as const;
@@ -85,7 +85,7 @@ export function withModuleLookups(owner: Owner, fs: Binding): Binding {
     realModulePath: (path: string) => files.realPath(path),
     meantFile: (specifier: unknown, importer: unknown) =>
       typeof specifier === 'string' && importer != null
-        ? meantFile(files, specifier, String(importer))
+        ? resolveTypeScriptImport(files, specifier, String(importer))
         : undefined,
     javascriptExtension: (url: unknown, extension: string) =>
       javascriptExtension(files, String(url), extension),

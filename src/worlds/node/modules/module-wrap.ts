@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { withOverrides } from '../bindings/lent.ts';
 import type { Owner } from '../bindings/owner.ts';
+import { withOverrides } from '../bindings/pass-through.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { linksByName } from './link.ts';
 import type { Evaluation } from './modules.ts';

@@ -1,8 +1,8 @@
 import type { FileSystem } from '../files/file-system.ts';
 import { internals, type Untyped } from '../realm/internals.ts';
 import type { Realm } from '../realm/realm.ts';
-import { ResolutionCache } from './known-paths.ts';
 import { loadOwnModule } from './own-module.ts';
+import { ResolutionCache } from './resolution-cache.ts';
 
 /** Functions of a realm's loader that V8 calls. Their arguments differ between versions of Node. */
 export interface ModuleHooks {

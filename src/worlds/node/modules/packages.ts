@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { withOverrides } from '../bindings/lent.ts';
 import type { Owner } from '../bindings/owner.ts';
+import { withOverrides } from '../bindings/pass-through.ts';
 import { foldersAbove } from '../files/project-folders.ts';
 import type { Binding } from '../realm/internals.ts';
 import { ModuleFiles } from './module-files.ts';

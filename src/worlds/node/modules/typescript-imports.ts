@@ -19,7 +19,11 @@ const SUFFIXES = ['.ts', '.tsx', '.js', '.json', '/index.ts', '/index.tsx', '/in
  * and aliases from `paths` in tsconfig.json. `importer` is a path or URL. Returns undefined if Node should resolve the
  * import itself.
  */
-export function meantFile(files: Files, specifier: string, importer: string | undefined): string | undefined {
+export function resolveTypeScriptImport(
+  files: Files,
+  specifier: string,
+  importer: string | undefined,
+): string | undefined {
   if (importer === undefined || !isTypeScript(importer)) return undefined;
   const isUrl = importer.startsWith('file:');
   const from = isUrl ? fileURLToPath(importer) : importer;

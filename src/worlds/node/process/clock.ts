@@ -1,6 +1,6 @@
 import { monotonicAt, wallAt } from '../../../core/faults/clock.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
-import { MAX_FREE_CALLS } from '../../sim/free-looks.ts';
+import { MAX_FREE_CALLS } from '../../sim/free-calls.ts';
 import type { OwnerClock } from '../bindings/owner.ts';
 import type { Kernel } from '../machine/kernel.ts';
 

@@ -4,7 +4,7 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import { filesForWebAssembly } from '../bindings/fs/for-web-assembly.ts';
 import { bindingFor } from '../bindings/index.ts';
 import type { Handle, OutputStream, Owner } from '../bindings/owner.ts';
-import { refusal } from '../bindings/refused.ts';
+import { unsupportedFeatureError } from '../bindings/unsupported.ts';
 import { turnHost } from '../machine/host-turns.ts';
 import type { Kernel } from '../machine/kernel.ts';
 import { type ModuleHooks, Modules } from '../modules/modules.ts';
@@ -24,9 +24,9 @@ import { formatStack, withoutSimulator, withoutSuspendedFrames } from './own-fra
 import type { ProcessEnd, ProcessListener, ProcessObserver } from './process-end.ts';
 import { processFields } from './process-fields.ts';
 import type { ProgramToRun } from './program.ts';
-import { Refusals } from './refusals.ts';
 import { runProgram } from './run-program.ts';
 import { effectOf } from './signals.ts';
+import { UnsupportedFeatures } from './unsupported-features.ts';
 import { Waits } from './waits.ts';
 
 /** If an event takes longer than this in virtual time, later events wait until the process is done. */
@@ -72,7 +72,7 @@ export class Process implements Owner, Runner {
   /** Whether the process is still working on the previous event. */
   private busy = false;
   private backlog: (() => void)[] = [];
-  readonly refusals: Refusals;
+  readonly refusals: UnsupportedFeatures;
   private readonly observer: ProcessObserver<Process> | undefined;
 
   constructor(
@@ -85,7 +85,7 @@ export class Process implements Owner, Runner {
     this.observer = observer;
     this.kernel = kernel;
     this.pid = pid;
-    this.refusals = new Refusals(listener, () => kernel.now);
+    this.refusals = new UnsupportedFeatures(listener, () => kernel.now);
     this.listener = this.refusals.listener;
     this.program = program;
     const { thread } = program;
@@ -230,7 +230,7 @@ export class Process implements Owner, Runner {
 
   /** Ends the process with an uncatchable error. Used when an unsupported feature is detected only after the call has begun. */
   private refuse(feature: string): void {
-    const error = outside(() => refusal(this, feature));
+    const error = outside(() => unsupportedFeatureError(this, feature));
     error.stack = withoutSuspendedFrames(String(error.stack));
     this.print('stderr', `${error.message}\n`);
     this.end({ code: 1, error });

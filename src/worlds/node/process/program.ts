@@ -31,7 +31,7 @@ export interface ProgramToRun {
 }
 
 /** Replaces the real paths in a program's command line and environment with fixed paths. */
-export function withSeenPaths(program: ProgramToRun, paths: ProgramPaths): ProgramToRun {
+export function withVirtualPaths(program: ProgramToRun, paths: ProgramPaths): ProgramToRun {
   if (paths.view === null) return program;
   const { file, cwd, args, env, flags } = program;
   return { ...program, ...paths.seenIn({ args, env, flags }), file: paths.seen(file), cwd: paths.seen(cwd) };

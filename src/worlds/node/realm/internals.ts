@@ -30,7 +30,7 @@ const OLDEST_MINOR: Readonly<Record<number, number>> = { 20: 19, 22: 13, 24: 0, 
 export const INTERNALS_FLAGS = ['--expose-internals', '--no-warnings'] as const;
 
 /** Whether this thread was started with `INTERNALS_FLAGS`. */
-export function seesInternals(): boolean {
+export function hasInternalsFlags(): boolean {
   return process.execArgv.includes(INTERNALS_FLAGS[0]);
 }
 
@@ -43,7 +43,7 @@ export function internals(): Internals {
 }
 
 function loadInternals(): Internals {
-  refuseUnknownNode(process.versions.node);
+  requireSupportedNode(process.versions.node);
   const require = createRequire(import.meta.url);
   const { internalBinding } = require('internal/test/binding') as {
     readonly internalBinding: (name: string) => Binding;
@@ -73,7 +73,7 @@ interface OldProcess {
 }
 
 /** Throws a `UsageError` on a version of Node whose internals are not supported. */
-export function refuseUnknownNode(version: string): void {
+export function requireSupportedNode(version: string): void {
   const [major, minor] = version.split('.').map(Number);
   if (minor! >= (OLDEST_MINOR[major!] ?? Number.POSITIVE_INFINITY)) return;
   throw new UsageError(

@@ -4,7 +4,7 @@ import { StartError, UnsupportedStartError } from '../../../core/errors/start-er
 import type { Aim } from '../../../core/faults/aim.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import { CLIENTS, isMaintenance, type MaintenanceFault, type NodeId } from '../../../core/faults/fault.ts';
-import { alsoBeside } from '../../../core/faults/other-links.ts';
+import { extendToNeighbour } from '../../../core/faults/other-links.ts';
 import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import type { Halt } from '../../../core/world/halt.ts';
 import type { HappeningListener } from '../../../core/world/happening.ts';
@@ -26,7 +26,7 @@ import { Simulation } from '../../sim/simulation.ts';
 import { worldOf } from '../../sim/world.ts';
 import { fixPaths, pathsOf } from '../files/program-paths.ts';
 import { hostFoldersOf } from '../files/project-folders.ts';
-import { BEGINNING, Host, type HostListener } from '../machine/host.ts';
+import { DEFAULT_START_DATE, Host, type HostListener } from '../machine/host.ts';
 import { createLan } from '../machine/lan-in.ts';
 import { keepScopes } from '../modules/scopes.ts';
 import { declareSourceUrls } from '../modules/source-urls.ts';
@@ -126,7 +126,7 @@ class ServersRun {
         network: networks[i]!,
         listener: this.nodeListener(),
         random: sim.random.fork(`machine/${site.id}`),
-        date: BEGINNING,
+        date: DEFAULT_START_DATE,
         restart: () => this.control.send((remote) => remote.start(site.id)),
       });
       this.machines.set(site.id, servers);
@@ -135,7 +135,7 @@ class ServersRun {
       name: CLIENTS,
       network: networks.at(-1)!,
       random: sim.random.fork(`machine/${CLIENTS}`),
-      date: BEGINNING,
+      date: DEFAULT_START_DATE,
       folders,
       listener: this.controlListener(),
     });
@@ -175,7 +175,7 @@ class ServersRun {
         if (fault.kind === 'process/kill' || fault.kind === 'disk/lose-unsynced')
           control.send((remote) => remote.killed(fault.node));
         const { nodes, faultyClients } = options;
-        return world.inject(faultyClients ? alsoBeside(fault, nodes[0]!, CLIENTS) : fault);
+        return world.inject(faultyClients ? extendToNeighbour(fault, nodes[0]!, CLIENTS) : fault);
       },
       healAll: async () => {
         healAll(sim, { starts: false });

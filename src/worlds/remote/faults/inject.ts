@@ -1,6 +1,6 @@
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { healBy } from '../../../core/faults/healing.ts';
-import { assertFaultSupported, POWERED, unhandledFault } from '../../../core/faults/worlds.ts';
+import { assertFaultSupported, NO_POWER_LOSS_REASON, unhandledFault } from '../../../core/faults/worlds.ts';
 import { changeMembers, performOnProcesses } from '../../servers/process-faults.ts';
 import type { RemoteHosts } from '../remote-hosts.ts';
 import type { ServersRun } from '../servers-run.ts';
@@ -33,7 +33,7 @@ export async function inject(run: ServersRun, fault: Fault): Promise<unknown> {
     case 'maintenance/restart':
       return run.maintainer.begin(fault);
     case 'disk/lose-unsynced':
-      throw new Error(POWERED);
+      throw new Error(NO_POWER_LOSS_REASON);
     default:
       return injectOnHosts(run.hosts, fault, (node) => run.cluster.node(node).site.data);
   }

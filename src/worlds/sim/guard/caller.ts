@@ -23,7 +23,7 @@ export function framesAbove(callee: object): readonly NodeJS.CallSite[] {
 }
 
 /** Whether Node.js made a call for its own purposes: the caller is a built-in module, or `isService` is true. */
-export function isMachinery(frames: readonly NodeJS.CallSite[]): boolean {
+export function isNodeInternalCall(frames: readonly NodeJS.CallSite[]): boolean {
   const caller = fileOf(frames[0]);
   if (caller.startsWith('node:') && !RUNS_CALLBACKS.test(caller)) return true;
   return isService(frames);

@@ -1,5 +1,5 @@
 import { THREAD } from '../../../core/determinism/thread-state.ts';
-import { type Advice, refuse, throwingWrapper } from './refuse.ts';
+import { type Advice, forbidInSimulation, throwingWrapper } from './forbid.ts';
 import { replaceClass, replaceFunction, replaceGetter } from './replace.ts';
 
 const CLOCK_ADVICE: Advice = { instead: 'context.wallClock() or context.monotonic()' };
@@ -23,11 +23,11 @@ export function guardClocks(): void {
 function guardDate(): void {
   const { prototype } = Date;
   const construct = (target: object, args: unknown[], newTarget: unknown): object => {
-    if (args.length === 0 && THREAD.watch !== null) refuse('new Date()', CLOCK_ADVICE, construct);
+    if (args.length === 0 && THREAD.watch !== null) forbidInSimulation('new Date()', CLOCK_ADVICE, construct);
     return Reflect.construct(target as DateConstructor, args, newTarget as DateConstructor);
   };
   const apply = (target: object): string => {
-    if (THREAD.watch !== null) refuse('Date()', CLOCK_ADVICE, apply);
+    if (THREAD.watch !== null) forbidInSimulation('Date()', CLOCK_ADVICE, apply);
     return (target as DateConstructor)();
   };
   replaceClass(globalThis, 'Date', { construct, apply });

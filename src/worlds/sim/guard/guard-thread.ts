@@ -1,10 +1,10 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { THREAD } from '../../../core/determinism/thread-state.ts';
 import { guardClocks } from './clocks.ts';
-import { throwingWrapper } from './refuse.ts';
+import { throwingWrapper } from './forbid.ts';
 import { replaceFunction } from './replace.ts';
 import { seedCrypto } from './seeded-crypto.ts';
-import { guardSurroundings } from './surroundings.ts';
+import { guardSystemAccess } from './system-access.ts';
 import { guardTimers } from './timers.ts';
 
 /**
@@ -22,7 +22,7 @@ export function guardThread(): void {
   replaceFunction(Math, 'random', 'Math.random', throwingWrapper({ instead: 'context.random' }));
   seedCrypto();
   guardTimers();
-  guardSurroundings();
+  guardSystemAccess();
   // Propagate the patches to named imports, such as `import { randomUUID } from 'node:crypto'`.
   syncBuiltinESMExports();
 }

@@ -1,6 +1,6 @@
 import timers from 'node:timers';
 import timersPromises from 'node:timers/promises';
-import { throwingWrapper } from './refuse.ts';
+import { throwingWrapper } from './forbid.ts';
 import { replaceFunction } from './replace.ts';
 
 const FORBID_TIMER = throwingWrapper({ instead: 'context.setTimer(), or context.sleep() in a client' });

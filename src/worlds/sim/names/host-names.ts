@@ -3,7 +3,7 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import { isLoopback, LOOPBACK, LOOPBACK6 } from '../sockets/address.ts';
 
 /** Maps a name to hosts, optionally for some machines only. */
-export interface Meaning {
+export interface NameMapping {
   readonly hosts: readonly NodeId[];
   /** The machines that see this mapping. Default: all. */
   readonly knownTo?: readonly NodeId[];
@@ -32,7 +32,7 @@ function normalized(name: string): string {
 export class HostNames {
   private readonly hosts = new Map<string, NamedHost>();
   private readonly byAddress = new Map<string, NamedHost>();
-  private readonly mappings = new Map<string, readonly Meaning[]>();
+  private readonly mappings = new Map<string, readonly NameMapping[]>();
   private readonly random: RandomStream;
 
   constructor(random: RandomStream) {
@@ -48,7 +48,7 @@ export class HostNames {
   }
 
   /** Replaces the mappings of a name. A machine that sees several mappings gets the hosts of all of them. */
-  define(name: string, mappings: readonly Meaning[]): void {
+  define(name: string, mappings: readonly NameMapping[]): void {
     this.mappings.set(normalized(name), mappings);
   }
 

@@ -2,9 +2,9 @@ import { LOST } from '../../../core/faults/link.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { type Endpoint, isBroadcast, isMulticast } from './address.ts';
 import type { Datagram, DatagramSocket } from './datagram-socket.ts';
+import { EMPTY_PACKET, type PacketTransport, type Peer } from './packet-transport.ts';
 import type { Ports } from './ports.ts';
 import { shown } from './segment.ts';
-import { EMPTY_PACKET, type PacketTransport, type Peer } from './wires.ts';
 
 /** A machine that receives datagrams. */
 export interface Receiver extends Peer {

@@ -3,8 +3,8 @@ import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Endpoint } from './address.ts';
 import { Flow } from './flow.ts';
 import type { Listener } from './listener.ts';
+import { EMPTY_PACKET, type PacketTransport } from './packet-transport.ts';
 import type { Kernel, StreamSocket } from './stream-socket.ts';
-import { EMPTY_PACKET, type PacketTransport } from './wires.ts';
 
 /** A SYN is retransmitted after 1 s, 2 s, 4 s and so on, and times out after 127 s (`tcp_syn_retries`). */
 const FIRST_RETRY: Nanos = SECOND;

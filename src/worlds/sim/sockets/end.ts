@@ -1,7 +1,7 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NetworkError } from './errors.ts';
+import type { Peer } from './packet-transport.ts';
 import type { SegmentKind } from './segment.ts';
-import type { Peer } from './wires.ts';
 
 /** One end of a TCP connection, as the connection's two `Flow`s see it. */
 export interface End {

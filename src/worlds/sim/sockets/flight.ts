@@ -1,8 +1,8 @@
 import { invariant } from '../../../core/faults/invariant.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../event-queue.ts';
+import type { PacketTransport } from './packet-transport.ts';
 import { DATA, type Segment } from './segment.ts';
-import type { PacketTransport } from './wires.ts';
 
 /** The segments in flight in one direction of a connection. They arrive in order, and simultaneous arrivals share one event. */
 export class Flight {

@@ -5,10 +5,10 @@ import type { Release } from '../traffic.ts';
 import { ByteQueue } from './byte-queue.ts';
 import type { End } from './end.ts';
 import { Flight } from './flight.ts';
+import { EMPTY_PACKET, type PacketTransport } from './packet-transport.ts';
 import { type ProbeResult, probe } from './probe.ts';
 import { RetryTimer } from './retry-timer.ts';
 import { contentOf, DATA, FIN, OPEN, RESET, type Segment, type SegmentKind } from './segment.ts';
-import { EMPTY_PACKET, type PacketTransport } from './wires.ts';
 
 /** The size of the send buffer, which holds bytes that are written and not yet acknowledged. */
 const SEND_BUFFER = 256 * 1024;

@@ -1,8 +1,8 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../event-queue.ts';
 import type { NetworkError } from './errors.ts';
+import type { PacketTransport } from './packet-transport.ts';
 import type { ProbeResult } from './probe.ts';
-import type { PacketTransport } from './wires.ts';
 
 /** The settings of TCP keep-alive (tcp(7)). */
 export interface KeepAliveOptions {

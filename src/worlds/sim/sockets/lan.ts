@@ -3,10 +3,10 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import { HostNames } from '../names/host-names.ts';
 import { serveNames } from '../names/name-server.ts';
 import { addressOf } from './address.ts';
+import type { NetworkContext, PacketListener, RefusalListener } from './network-context.ts';
 import { type Neighbours, NetworkStack } from './network-stack.ts';
+import { PacketTransport } from './packet-transport.ts';
 import type { StreamSocket } from './stream-socket.ts';
-import type { NetworkContext, PacketListener, RefusalListener } from './surroundings.ts';
-import { PacketTransport } from './wires.ts';
 
 /** The network of all simulated machines, with their names and addresses. */
 export class Lan implements Neighbours {

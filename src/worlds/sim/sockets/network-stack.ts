@@ -18,10 +18,10 @@ import { type Receiver, sendDatagram } from './datagrams.ts';
 import { type Callee, dial } from './dial.ts';
 import type { NetworkError } from './errors.ts';
 import { Listener } from './listener.ts';
+import type { PacketTransport, Peer } from './packet-transport.ts';
 import { type Claim, Ports } from './ports.ts';
 import { StreamSocket } from './stream-socket.ts';
 import { UnixSockets } from './unix-sockets.ts';
-import type { PacketTransport, Peer } from './wires.ts';
 
 /** A connection to an unassigned address fails after this time, as when ARP gets no reply. */
 const ARP_TIMEOUT = 3 * SECOND;

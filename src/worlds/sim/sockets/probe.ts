@@ -1,6 +1,6 @@
 import { LOST } from '../../../core/faults/link.ts';
 import type { End } from './end.ts';
-import { EMPTY_PACKET, type PacketTransport } from './wires.ts';
+import { EMPTY_PACKET, type PacketTransport } from './packet-transport.ts';
 
 /** The result of a probe: an acknowledgement (`alive`), a reset because the peer has no such connection (`unknown`), or nothing (`silent`). */
 export type ProbeResult = 'alive' | 'unknown' | 'silent';

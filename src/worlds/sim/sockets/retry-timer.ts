@@ -1,6 +1,6 @@
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../event-queue.ts';
-import type { PacketTransport } from './wires.ts';
+import type { PacketTransport } from './packet-transport.ts';
 
 /** The initial and the maximum retransmission timeout, as in Linux. The timeout doubles with each retransmission. */
 const MIN_TIMEOUT: Nanos = 200 * MILLISECOND;

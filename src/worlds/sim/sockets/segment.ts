@@ -1,5 +1,5 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
-import type { PacketContent } from './surroundings.ts';
+import type { PacketContent } from './network-context.ts';
 
 /** Kinds of TCP segments. `OPEN` is the final ACK of the handshake. */
 export const OPEN = 0;

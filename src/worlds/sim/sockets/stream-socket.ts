@@ -7,9 +7,9 @@ import type { End } from './end.ts';
 import type { NetworkError } from './errors.ts';
 import { type Flow, RECEIVE_BUFFER } from './flow.ts';
 import { KeepAlive, type KeepAliveOptions } from './keep-alive.ts';
+import type { PacketTransport, Peer } from './packet-transport.ts';
 import type { ProbeResult } from './probe.ts';
 import { DATA, FIN, OPEN, type SegmentKind } from './segment.ts';
-import type { PacketTransport, Peer } from './wires.ts';
 
 /**
  * The edge-triggered notifications that a socket's owner receives. After `readable`, the owner can read data, EOF or an error until

@@ -1,7 +1,7 @@
 import { accessSync, closeSync, constants, openSync, readSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { statUserPath } from '../../../core/runtime/stats-at.ts';
+import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 
 /** The shebang line that a script needs, by file extension. */

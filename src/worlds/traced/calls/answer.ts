@@ -29,10 +29,10 @@ import { TIMER_CALLS } from './processes/timers.ts';
 import { USAGE_CALLS } from './processes/usage.ts';
 import { WAIT_CALLS } from './processes/waits.ts';
 import { REAL_CALLS } from './real.ts';
-import { missed, nameOfCall, refusalBy, unsupported } from './refusals.ts';
 import { MESSAGE_CALLS } from './sockets/messages.ts';
 import { SOCKET_OPTION_CALLS } from './sockets/options.ts';
 import { SOCKET_CALLS } from './sockets/sockets.ts';
+import { missed, nameOfCall, rejectionBy, unsupported } from './unsupported.ts';
 import { USER_CALLS } from './users.ts';
 
 const TABLES: readonly HandlerTable[] = [
@@ -98,5 +98,5 @@ export function answerCall(thread: Thread): Outcome {
 /** Whether Momus rejected a call that most programs can do without. rseq(2) is excluded, because libc calls it at every start. */
 function isOptionalRefusal({ call }: Thread, handler: Handler, outcome: Outcome): outcome is number {
   if (outcome !== ERRNO.ENOSYS && outcome !== ERRNO.EPERM && outcome !== ERRNO.EOPNOTSUPP) return false;
-  return call !== CALL.rseq && (refusalBy(handler) ?? 'missed') !== 'missed';
+  return call !== CALL.rseq && (rejectionBy(handler) ?? 'missed') !== 'missed';
 }

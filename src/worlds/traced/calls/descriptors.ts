@@ -15,7 +15,7 @@ import type { Handler, HandlerTable } from './handler.ts';
 import { ioSignalCommand, O_ASYNC, setAsync, stopIoSignals } from './io-signals.ts';
 import { isOpen } from './open-descriptor.ts';
 import { interfaceIoctl } from './sockets/interfaces.ts';
-import { creatorOf } from './sockets/of-socket.ts';
+import { creatorOf } from './sockets/socket-handler.ts';
 
 /**
  * Binds an emulated description to a real descriptor. The real descriptor only reserves the number and holds options. It is never

@@ -1,8 +1,8 @@
 import { ERRNO } from '../kernel/errno.ts';
-import { KERNEL } from '../kernel/files/own-files.ts';
+import { KERNEL } from '../kernel/files/synthetic.ts';
 import type { TracedCall } from '../trace/filter.ts';
 import type { Handler, HandlerTable } from './handler.ts';
-import { forbidden, missed, missedAsForbidden, unknown } from './refusals.ts';
+import { forbidden, missed, missedAsForbidden, unknown } from './unsupported.ts';
 
 const UTSNAME_FIELD_BYTES = 65;
 

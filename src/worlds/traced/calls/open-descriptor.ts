@@ -1,6 +1,6 @@
 import { outside } from '../../../core/determinism/thread-state.ts';
-import { tryLstat } from '../disk/look-at.ts';
 import { openState } from '../disk/open-state.ts';
+import { tryLstat } from '../disk/real-files.ts';
 import { O_ACCMODE, O_PATH } from '../kernel/files/open-flags.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { AT_FDCWD, CALL } from '../trace/calls.ts';

@@ -8,7 +8,7 @@ import { timespecOf } from '../kernel/time/clock.ts';
 import { MASK_BYTES } from '../kernel/waiting-thread.ts';
 import type { Handler, HandlerTable } from './handler.ts';
 import { isOpen, isUsable } from './open-descriptor.ts';
-import { timeoutAt, within } from './time-outs.ts';
+import { timeoutAt, within } from './timeouts.ts';
 
 /** A regular file is always ready. */
 const FILE_EVENTS = POLLIN | POLLOUT;

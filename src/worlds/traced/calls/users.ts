@@ -12,7 +12,7 @@ import {
   UNCHANGED,
 } from '../kernel/users/credentials.ts';
 import type { Handler, HandlerTable } from './handler.ts';
-import { markAsRejecting } from './refusals.ts';
+import { markAsRejecting } from './unsupported.ts';
 
 type Kind = 'user' | 'group';
 

@@ -3,12 +3,12 @@ import { basename, join } from 'node:path';
 import type { Region } from '../../../core/runtime/regions.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { isInRunFolder } from '../run-folder.ts';
-import { SHARED_PAGE_ADDRESS } from '../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../trace/shared-page-layout.ts';
 import { AddressSpace, PAGE_BYTES } from './address-space.ts';
 import { type Segment, writeCoreFile } from './core-file.ts';
 import { encodeNotes, words } from './core-notes.ts';
+import { registersForDebugger } from './debugger-registers.ts';
 import { LINK_MAP, type Library, librariesOf } from './libraries.ts';
-import { shownRegisters } from './shown-registers.ts';
 
 /** Larger regions, such as the shadow memory of a sanitizer, are left out. */
 const MAX_REGION_BYTES = 2 ** 36;
@@ -38,7 +38,7 @@ export function dumpCore(thread: Thread, signal: number, file: string): string {
       signal,
       threads: [...new Set([thread, ...process.threads])].map(({ id, tracee }) => ({
         id,
-        general: shownRegisters(tracee, memory, regions).bytes,
+        general: registersForDebugger(tracee, memory, regions).bytes,
         floating: tracee.vectorRegisters,
       })),
       auxiliaryVector: memory.auxiliaryVector(),

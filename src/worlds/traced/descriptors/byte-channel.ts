@@ -1,7 +1,7 @@
 import { ByteQueue } from '../../sim/sockets/byte-queue.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import { Description, POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
-import { DescriptorQueue } from './passage.ts';
+import { DescriptorQueue } from './descriptor-queue.ts';
 
 /** The default capacity of a pipe, and the largest atomic write (pipe(7)). */
 const DEFAULT_CAPACITY = 65_536;

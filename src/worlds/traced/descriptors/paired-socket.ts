@@ -2,7 +2,7 @@ import { ERRNO } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
 import { ByteChannel, ChannelEnd } from './byte-channel.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
-import type { DescriptorQueue } from './passage.ts';
+import type { DescriptorQueue } from './descriptor-queue.ts';
 import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, writeSocketAddress } from './socket-address.ts';
 

@@ -1,6 +1,6 @@
 import type { Identity } from '../kernel/users/credentials.ts';
 import type { Description } from './description.ts';
-import type { DescriptorQueue } from './passage.ts';
+import type { DescriptorQueue } from './descriptor-queue.ts';
 import type { SocketAddress } from './socket-address.ts';
 
 // Directions of shutdown(2).

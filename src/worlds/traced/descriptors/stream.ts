@@ -7,7 +7,7 @@ import type { Readiness, StreamSocket } from '../../sim/sockets/stream-socket.ts
 import { ERRNO, errnoOf } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
 import { Description, POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
-import { DescriptorQueue } from './passage.ts';
+import { DescriptorQueue } from './descriptor-queue.ts';
 import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, anyAddress, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 

@@ -1,8 +1,8 @@
 import { ERRNO } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
 import { Description, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
+import { DescriptorQueue } from './descriptor-queue.ts';
 import type { Mailboxes } from './mailboxes.ts';
-import { DescriptorQueue } from './passage.ts';
 import { SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, AF_UNSPEC, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 

@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { removeFile, removeTree } from '../../../core/runtime/remove.ts';
-import { tryLstat } from './look-at.ts';
+import { tryLstat } from './real-files.ts';
 
 /**
  * The change that is about to happen at a path:

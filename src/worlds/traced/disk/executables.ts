@@ -13,7 +13,7 @@ import {
 import { dirname, join } from 'node:path';
 import { newRunFolder } from '../run-folder.ts';
 import { readElf } from './elf.ts';
-import { tryLstat } from './look-at.ts';
+import { tryLstat } from './real-files.ts';
 
 /**
  * The real prefix of an executable's path is padded to this length. The path goes on the program's stack, so its length must not

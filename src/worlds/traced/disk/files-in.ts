@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { tryLstat } from './look-at.ts';
+import { tryLstat } from './real-files.ts';
 import { idOf } from './volatile-names.ts';
 
 export interface FoundFile {

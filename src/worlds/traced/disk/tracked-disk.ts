@@ -9,7 +9,7 @@ import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
 import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
 import type { ByteRange, DiskObservers, FileRanges } from '../../../core/faults/storage/disk-event.ts';
 import { DiskSpace } from '../../../core/faults/storage/disk-space.ts';
-import { drawDurableBit } from '../../../core/faults/storage/forgiving-flip.ts';
+import { drawDurableBit } from '../../../core/faults/storage/durable-bit.ts';
 import { type PowerLoss, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import { removeTree } from '../../../core/runtime/remove.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';

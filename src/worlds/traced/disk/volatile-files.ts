@@ -6,7 +6,7 @@ import { resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
 import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
 import { type ByteRange, notify } from '../../../core/faults/storage/disk-event.ts';
 import type { SyncScope } from '../../../core/faults/unsynced-changes.ts';
-import { resolvedPath, tryLstat, tryStat } from './look-at.ts';
+import { resolvedPath, tryLstat, tryStat } from './real-files.ts';
 import { TrackedDisk, type VolatileFilesOptions } from './tracked-disk.ts';
 import { idOf, inodeOf, VolatileNames } from './volatile-names.ts';
 

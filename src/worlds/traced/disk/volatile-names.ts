@@ -4,7 +4,7 @@ import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
 import type { NameChange } from '../../../core/faults/storage/journal.ts';
 import type { UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import { removeFile, removeTree } from '../../../core/runtime/remove.ts';
-import { tryLstat } from './look-at.ts';
+import { tryLstat } from './real-files.ts';
 
 /** A directory, which keeps its identity when it is moved, or removed and restored. */
 interface Directory {

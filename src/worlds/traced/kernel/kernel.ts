@@ -17,7 +17,7 @@ import type { Scheduler } from '../schedule/scheduler.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
 import type { MapCode } from '../trace/fast-path-code.ts';
 import type { CodeMapping } from '../trace/instructions.ts';
-import type { Equipment, Provision } from '../trace/launch.ts';
+import type { AppliedPatches, ProgramSetup } from '../trace/launch.ts';
 import type { Stop, Tracee } from '../trace/tracee.ts';
 import type { MachineFiles } from './files/machine-files.ts';
 import type { ResourceLimits } from './resource-limits.ts';
@@ -25,7 +25,7 @@ import type { RunState } from './run-state.ts';
 import type { Attachments, SharedSegments } from './shared-memory.ts';
 import type { PendingSignals, Signal, SignalActions } from './signals.ts';
 import type { Deadline } from './time/clock.ts';
-import type { CpuTime } from './time/processor-time.ts';
+import type { CpuTime } from './time/cpu-time.ts';
 import type { TimeSlice } from './time-slice.ts';
 import type { Credentials, Identity } from './users/credentials.ts';
 
@@ -227,7 +227,7 @@ export interface Process {
   /** Returns the outcome of a failed execve(2). Kills a job's first process if it has no earlier program to return to. */
   onFailedExec(error: number): Outcome;
   /** Resets the process after a successful execve(2). Only the main thread remains. */
-  onExec(equipment: Equipment): void;
+  onExec(equipment: AppliedPatches): void;
   /** Wakes the threads that are blocked in wait(2), because a child has changed state. */
   wakeChildWaiters(): void;
   readonly hasEnded: boolean;
@@ -317,7 +317,7 @@ export interface Kernel {
   /** Returns seeded random bytes for programs. */
   chance(length: number): Uint8Array;
   /** Returns the data needed to set up a new program before its first instruction. */
-  provision(credentials: Credentials): Provision;
+  provision(credentials: Credentials): ProgramSetup;
   /** Translates a real PID or thread ID to the virtual ID. */
   idOf(real: number): number;
   /** Signals an untraced process, or a process group if `to` is negative. Returns false if there is no such target. */

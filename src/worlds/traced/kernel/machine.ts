@@ -10,25 +10,25 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import { uuidOf } from '../../../core/world/uuid.ts';
 import { diagnosisLine } from '../../servers/unsupported-features.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
-import { MAX_FREE_CALLS } from '../../sim/free-looks.ts';
+import { MAX_FREE_CALLS } from '../../sim/free-calls.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { Traffic } from '../../sim/traffic.ts';
 import { answerCall } from '../calls/answer.ts';
 import { coverCall } from '../calls/coverage.ts';
-import { answerFreeCall } from '../calls/looks.ts';
+import { answerFreeCall } from '../calls/free-calls.ts';
 import { Mailboxes } from '../descriptors/mailboxes.ts';
 import type { NamedPipe } from '../descriptors/named-pipe.ts';
 import { randomBytes } from '../descriptors/small.ts';
 import type { UnixDatagrams } from '../descriptors/unix-datagrams.ts';
 import type { FileWatcher } from '../descriptors/watcher.ts';
-import { isExecutable } from '../disk/look-at.ts';
 import { forgetOpenStates } from '../disk/open-state.ts';
+import { isExecutable } from '../disk/real-files.ts';
 import type { VolatileFiles } from '../disk/volatile-files.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
 import { SharedPage } from '../trace/clock-page.ts';
-import { ALL_CLOSED, type Command, type NondeterminismSource, type Provision } from '../trace/launch.ts';
-import { SHARED_BYTES } from '../trace/shared-place.ts';
+import { ALL_CLOSED, type Command, type NondeterminismSource, type ProgramSetup } from '../trace/launch.ts';
+import { SHARED_BYTES } from '../trace/shared-page-layout.ts';
 import { CpuidWindow } from './cpuid-window.ts';
 import { MachineFiles } from './files/machine-files.ts';
 import { INIT } from './files/process-files.ts';
@@ -208,7 +208,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return randomBytes(this.random, length);
   }
 
-  provision(credentials: Credentials): Provision {
+  provision(credentials: Credentials): ProgramSetup {
     const { files, open, page, pace, semantics } = this;
     return {
       page: page.path,

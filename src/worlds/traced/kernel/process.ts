@@ -8,7 +8,7 @@ import type { SharedPage } from '../trace/clock-page.ts';
 import { startCpuTicks } from '../trace/cpu-ticks.ts';
 import { installFastPath, type MapCode } from '../trace/fast-path-code.ts';
 import { type CodeMapping, recordSpinLoop, replaceInstructions } from '../trace/instructions.ts';
-import type { Equipment } from '../trace/launch.ts';
+import type { AppliedPatches } from '../trace/launch.ts';
 import { kill as sendSignal, yieldCpu } from '../trace/libc.ts';
 import type { Stop, Tracee } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
@@ -33,8 +33,8 @@ import { releaseLocks } from './robust-list.ts';
 import type { Attachments } from './shared-memory.ts';
 import { SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions, WCOREFLAG } from './signals.ts';
 import { LinuxThread } from './thread.ts';
-import { enforceCpuLimit } from './time/processor-limit.ts';
-import { CpuTime } from './time/processor-time.ts';
+import { enforceCpuLimit } from './time/cpu-limit.ts';
+import { CpuTime } from './time/cpu-time.ts';
 import { IntervalTimer } from './time/timers.ts';
 import { SLOW_PATH_ODDS, TimeSlice } from './time-slice.ts';
 import { UnsupportedCalls } from './unsupported-calls.ts';
@@ -277,7 +277,7 @@ export class LinuxProcess implements Process {
     return HANDLED;
   }
 
-  onExec({ instructions, hasFastPath }: Equipment): void {
+  onExec({ instructions, hasFastPath }: AppliedPatches): void {
     const { leader } = this;
     for (const thread of this.threads) {
       thread.settle();

@@ -2,11 +2,11 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import { invariant } from '../../../core/faults/invariant.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
-import { MAX_FREE_CALLS } from '../../sim/free-looks.ts';
+import { MAX_FREE_CALLS } from '../../sim/free-calls.ts';
 import { Registers } from '../processors/registers.ts';
 import { answerInstruction, skipPause } from '../trace/answer-instruction.ts';
 import { CALL, CALL_NAMES } from '../trace/calls.ts';
-import { equip } from '../trace/launch.ts';
+import { setUpProgram } from '../trace/launch.ts';
 import { signalThread } from '../trace/libc.ts';
 import { blockedBy, changeMask } from '../trace/signal-mask.ts';
 import { followLoop, QUICK_STEP_LIMIT, ROUNDS, stepLimitAfter } from '../trace/spin-loop.ts';
@@ -138,7 +138,7 @@ export class LinuxThread extends WaitingThread implements Thread {
       return HANDLED;
     }
     if (!didExec) return process.onFailedExec(this.endCall(before));
-    process.onExec(outside(() => equip(tracee, machine.provision(credentials))));
+    process.onExec(outside(() => setUpProgram(tracee, machine.provision(credentials))));
     thread.credentials = credentials;
     thread.go();
     return HANDLED;

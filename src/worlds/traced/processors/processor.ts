@@ -1,6 +1,6 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { MachineCode } from '../../local/clock/machine-code.ts';
-import type { ClockRules } from '../trace/shared-place.ts';
+import type { ClockRules } from '../trace/shared-page-layout.ts';
 import type { Registers } from './registers.ts';
 import type { CallName } from './x86-64/calls.ts';
 

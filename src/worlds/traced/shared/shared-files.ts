@@ -35,7 +35,7 @@ import { socketFiles } from '../../node/machine/socket-files.ts';
 import { noteTimes } from '../calls/files/file-names.ts';
 import { IN_ATTRIB, IN_CREATE, IN_DELETE } from '../descriptors/watcher.ts';
 import type { FileChangeKind } from '../disk/copies.ts';
-import { tryLstat, tryStat } from '../disk/look-at.ts';
+import { tryLstat, tryStat } from '../disk/real-files.ts';
 import type { FinishChange } from '../disk/volatile-files.ts';
 import type { FileTime } from '../kernel/files/file-times.ts';
 import type { VirtualKernel } from '../kernel/machine.ts';

@@ -3,7 +3,7 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import { FileError } from '../../node/files/file-error.ts';
 import { type Device, type FileContent, type Inode, pathOf } from '../../node/files/inode.ts';
 import { IN_MODIFY } from '../descriptors/watcher.ts';
-import { tryLstat } from '../disk/look-at.ts';
+import { tryLstat } from '../disk/real-files.ts';
 import { USER } from '../kernel/user.ts';
 import type { SharedDisk } from './shared-disk.ts';
 import { SharedNames } from './shared-names.ts';

@@ -57,7 +57,7 @@ export class FrozenRun {
   freeze(owner: number): void {
     const { run, processes } = this;
     run.keepsFolder = true;
-    // Skip the cleanup that would return pooled directory copies (`lent-copies.ts`).
+    // Skip the cleanup that would return pooled directory copies (`copy-pool.ts`).
     for (const { files } of run.kernels) files.atEnd.length = 0;
     this.preservingPages(() => {
       const saved = new Set<string>();

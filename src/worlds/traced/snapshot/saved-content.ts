@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, ftruncateSync, readSync, writeSync } from 'node:fs';
-import { openIgnoringPermissions } from '../../local/disk/open-anyway.ts';
+import { openIgnoringPermissions } from '../../local/disk/ignore-permissions.ts';
 import { checkedCall, systemCall } from '../trace/system-calls.ts';
 
 const SEEK_DATA = 3;

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { removeFile } from '../../../core/runtime/remove.ts';
-import { tryLstat } from '../disk/look-at.ts';
+import { tryLstat } from '../disk/real-files.ts';
 import { idOf } from '../disk/volatile-names.ts';
 import { SavedContent } from './saved-content.ts';
 

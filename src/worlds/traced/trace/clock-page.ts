@@ -8,7 +8,7 @@ import {
   READS_PER_YIELD,
   SHARED_BYTES,
   SHARED_PAGE_ADDRESS,
-} from './shared-place.ts';
+} from './shared-page-layout.ts';
 import { StatCache } from './stat-cache.ts';
 import { SyscallFastPath } from './syscall-fast-path.ts';
 

@@ -10,7 +10,7 @@ import { installFastPath, type MapCode } from './fast-path-code.ts';
 import { callFilter, type OptionalStops } from './filter.ts';
 import { codeMappingsOf, replaceInstructions, type SpinLoopPauses } from './instructions.ts';
 import { ignoreStops, limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
-import { type ClockRules, SHARED_BYTES, SHARED_PAGE_ADDRESS } from './shared-place.ts';
+import { type ClockRules, SHARED_BYTES, SHARED_PAGE_ADDRESS } from './shared-page-layout.ts';
 import { Tracee } from './tracee.ts';
 
 export interface Command {
@@ -180,8 +180,8 @@ export function gadgetIn(pid: number): number {
   return mapping.address + at;
 }
 
-/** The patches that `equip` has applied to a program. */
-export interface Equipment {
+/** The patches that `setUpProgram` has applied to a program. */
+export interface AppliedPatches {
   /** The patched instructions, by address. */
   readonly instructions: Map<number, Instruction>;
   /** Whether the program uses the fast path (`fast-path-code.ts`). */
@@ -192,7 +192,7 @@ export interface Equipment {
 const patches = new Map<string, ClockPatch>();
 
 /** The data that a machine provides for each new program. */
-export interface Provision {
+export interface ProgramSetup {
   /** The file behind the shared memory. */
   readonly page: string;
   readonly clock: ClockRules;
@@ -210,7 +210,7 @@ export interface Provision {
 }
 
 /** Sets up a new program before its first instruction: patches its clocks and code, seeds its randomness, and hides its real path. */
-export function equip(tracee: Tracee, provision: Provision): Equipment {
+export function setUpProgram(tracee: Tracee, provision: ProgramSetup): AppliedPatches {
   const { page, clock, random, seen, credentials, coversFiles, open, waits } = provision;
   const pid = tracee.tid;
   const stack = tracee.readRegisters().get(PROCESSOR.registers.stack);

@@ -1,4 +1,4 @@
-import { SHARED_PAGE_ADDRESS } from './shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from './shared-page-layout.ts';
 
 /** The offset of the `PlainCalls` area in the shared page, and the offsets of its fields. */
 export const PLAIN_CALLS_OFFSET = 1_024;

@@ -7,7 +7,7 @@ import { FileSystem } from '../../../../src/worlds/node/files/file-system.ts';
 import { HostFolder } from '../../../../src/worlds/node/files/host-folder.ts';
 import { REGULAR } from '../../../../src/worlds/node/files/inode.ts';
 import { find } from '../../../../src/worlds/node/files/lookup.ts';
-import { ResolutionCache } from '../../../../src/worlds/node/modules/known-paths.ts';
+import { ResolutionCache } from '../../../../src/worlds/node/modules/resolution-cache.ts';
 import { project } from '../project.ts';
 import { type Ran, runFiles, runPrograms } from '../world.ts';
 

@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag node-internals
 import { expect, test, vi } from 'vitest';
-import { Refusals } from '../../../../src/worlds/node/process/refusals.ts';
+import { UnsupportedFeatures } from '../../../../src/worlds/node/process/unsupported-features.ts';
 
 test.each([
   ['may miss it if it ends itself with an exit code', { code: 1 }, 1],
@@ -11,7 +11,7 @@ test.each([
   ['does without if a signal ends it', { code: 143, signal: 15 }, 0],
 ])('a program that has tried for an addon %s', (_, end, times) => {
   const onRefused = vi.fn();
-  const refusals = new Refusals(
+  const refusals = new UnsupportedFeatures(
     { onOutput() {}, onLoaded() {}, onListening() {}, onExit() {}, onRefused },
     () => 0,
   );

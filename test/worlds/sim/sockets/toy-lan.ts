@@ -1,10 +1,10 @@
 import type { Fault } from '../../../../src/core/faults/fault.ts';
 import type { Nanos } from '../../../../src/core/world/nanos.ts';
 import { randomOf } from '../../../../src/core/world/random.ts';
-import { singleStreamSource } from '../../../../src/worlds/sim/chance.ts';
 import type { Alarm } from '../../../../src/worlds/sim/event-queue.ts';
 import { EventQueue } from '../../../../src/worlds/sim/event-queue.ts';
 import { Network } from '../../../../src/worlds/sim/network.ts';
+import { singleStreamSource } from '../../../../src/worlds/sim/random-source.ts';
 import { Lan } from '../../../../src/worlds/sim/sockets/lan.ts';
 import type { NetworkStack } from '../../../../src/worlds/sim/sockets/network-stack.ts';
 import type { StreamSocket } from '../../../../src/worlds/sim/sockets/stream-socket.ts';

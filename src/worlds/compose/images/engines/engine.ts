@@ -1,5 +1,5 @@
 import { type ExecaError, execa } from 'execa';
-import { lastLines } from '../../../servers/last-words.ts';
+import { lastLines } from '../../../servers/crash-cause.ts';
 
 /** A container engine, used only to build, pull and store images. Its methods reject with an `EngineError`. */
 export interface Engine {

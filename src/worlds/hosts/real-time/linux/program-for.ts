@@ -5,9 +5,9 @@ import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts
 import { own } from '../../../../core/world/own.ts';
 import type { NodeSite } from '../../../../core/world/process-deployment.ts';
 import type { HostProgram } from '../../../local/hosts/program.ts';
-import { howToGet } from '../../../local/programs/missing.ts';
+import { installInstructions } from '../../../local/programs/missing.ts';
+import { requireReadablePrograms } from '../../../local/programs/readable.ts';
 import { locateBinary } from '../../../local/programs/required.ts';
-import { requireReadablePrograms } from '../../../local/programs/within-reach.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
 import { SERVERS, type ServerRecipe } from '../../installed-programs/servers.ts';
 import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
@@ -44,7 +44,7 @@ function resolveProgram(requested: ProgramToStart, started: StartedPrograms): Ho
 function serverProgram(recipe: ServerRecipe, { file, args, env }: ProgramToStart): HostProgram {
   const { program, user, ready, files = {} } = recipe;
   const binary = locateBinary(program);
-  if (binary === null) throw new UsageError(howToGet([program]));
+  if (binary === null) throw new UsageError(installInstructions([program]));
   if (user !== undefined) requireReadablePrograms([program], user);
   const directoriesOf = ({ data, home }: NodeSite) => ({ data, home, sockets: home });
   return {

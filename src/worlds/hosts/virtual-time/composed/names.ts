@@ -1,5 +1,5 @@
 import type { PlannedService } from '../../../compose/host/plan.ts';
-import type { Meaning } from '../../../sim/names/host-names.ts';
+import type { NameMapping } from '../../../sim/names/host-names.ts';
 
 /**
  * Maps each name that services use for each other to the hosts that it resolves to, and to the machines that can resolve it. The
@@ -8,7 +8,7 @@ import type { Meaning } from '../../../sim/names/host-names.ts';
  */
 export function namesOf(
   services: ReadonlyMap<string, PlannedService>,
-): ReadonlyMap<string, readonly Meaning[]> {
+): ReadonlyMap<string, readonly NameMapping[]> {
   // A service that shares another's network resolves the same names, so only hosts are considered.
   const hosts = [...services].filter(([name, { container }]) => container.service.host === name);
   const resolvers = new Map<string, Map<string, string[]>>();
@@ -22,7 +22,7 @@ export function namesOf(
       }
     }
   const hostNames = hosts.map(([name]) => name);
-  const mappingFor = (name: string, host: string, knownTo: readonly string[]): Meaning =>
+  const mappingFor = (name: string, host: string, knownTo: readonly string[]): NameMapping =>
     hostNames.includes(name) && name !== host
       ? { hosts: [host], knownTo }
       : { hosts: [host], unknownTo: hostNames.filter((other) => !knownTo.includes(other)) };

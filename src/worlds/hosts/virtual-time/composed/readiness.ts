@@ -1,7 +1,11 @@
 import { NOT_READY } from '../../../../../histories/recorded-texts.ts';
 import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
-import { AwaitedPorts, FIRST_PORT_WITHIN, OTHER_PORTS_WITHIN } from '../../../compose/host/awaited-ports.ts';
+import {
+  AwaitedPorts,
+  FIRST_PORT_TIMEOUT,
+  OTHER_PORTS_TIMEOUT,
+} from '../../../compose/host/awaited-ports.ts';
 import type { Health } from '../../../compose/host/container.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import { START_TIMEOUT } from '../../../compose/stack.ts';
@@ -79,7 +83,7 @@ export function readinessOf(
     machine.at(startTime, checkPorts);
     if (ports.length === 0) machine.at(startTime + LISTEN_TIMEOUT, () => start.ready());
     else if (!legacyCompose)
-      for (const time of [OTHER_PORTS_WITHIN, FIRST_PORT_WITHIN]) machine.at(startTime + time, checkPorts);
+      for (const time of [OTHER_PORTS_TIMEOUT, FIRST_PORT_TIMEOUT]) machine.at(startTime + time, checkPorts);
     return checkPorts;
   };
 }

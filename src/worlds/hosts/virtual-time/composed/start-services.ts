@@ -11,7 +11,7 @@ import { type Stack, startInOrder, withNotes } from '../../../compose/stack.ts';
 import type { Host } from '../../../node/machine/host.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
-import { tryLstat } from '../../../traced/disk/look-at.ts';
+import { tryLstat } from '../../../traced/disk/real-files.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { OutputChunk, TracedHost } from '../../../traced/traced-host.ts';

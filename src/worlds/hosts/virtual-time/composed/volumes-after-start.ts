@@ -4,8 +4,8 @@ import type { NodeId } from '../../../../core/faults/fault.ts';
 import { HOUR } from '../../../../core/world/nanos.ts';
 import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
-import type { Meaning } from '../../../sim/names/host-names.ts';
-import { tryLstat } from '../../../traced/disk/look-at.ts';
+import type { NameMapping } from '../../../sim/names/host-names.ts';
+import { tryLstat } from '../../../traced/disk/real-files.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
 import type { ContainerContext } from '../launcher.ts';
@@ -21,7 +21,7 @@ export interface NewService {
   readonly surroundings: ContainerContext;
   /** All machines of the run, in the order in which they joined the network. */
   readonly machines: readonly NodeId[];
-  readonly names: ReadonlyMap<string, readonly Meaning[]>;
+  readonly names: ReadonlyMap<string, readonly NameMapping[]>;
   /** Start date of the run, in ms since the epoch. */
   readonly date: number;
   /** Default: the newest semantics. */

@@ -6,7 +6,7 @@ import { commandFor } from '../../installed-programs/command-for.ts';
 import { fileAt } from '../../installed-programs/test-path.ts';
 import type { Launcher, LauncherOptions, StartListener } from '../launcher.ts';
 import { nodeProgram, packageProgram } from './node-program.ts';
-import { missingFor, type Service, serviceCalled } from './services/services.ts';
+import { missingFor, type Service, serviceByName } from './services/services.ts';
 
 /** Starts Node.js programs, and the emulators of servers, as simulated processes. */
 export class NodeLauncher implements Launcher {
@@ -19,7 +19,7 @@ export class NodeLauncher implements Launcher {
   }
 
   start(host: Host, program: ProgramToRun, listener: StartListener): void {
-    const service = serviceCalled(program.file);
+    const service = serviceByName(program.file);
     if (service !== undefined) {
       this.startService(host, service, program, listener);
       return;

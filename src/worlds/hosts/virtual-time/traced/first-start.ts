@@ -5,22 +5,22 @@ import { fileURLToPath } from 'node:url';
 import { EVENTS, THREAD } from '../../../../core/determinism/thread-state.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
-import { cachedDirectory, FALLBACK_CACHE, touchAndEvict } from '../../../servers/kept-folder.ts';
+import { cachedDirectory, FALLBACK_CACHE, touchAndEvict } from '../../../servers/cached-directory.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
-import { AskedInput } from '../../../traced/descriptors/asked-input.ts';
-import { tryLstat } from '../../../traced/disk/look-at.ts';
+import { InteractiveInput } from '../../../traced/descriptors/interactive-input.ts';
+import { tryLstat } from '../../../traced/disk/real-files.ts';
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
 import type { Job } from '../../../traced/kernel/job.ts';
 import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
 import { signalFrom } from '../../../traced/kernel/signals.ts';
+import { ReadinessWatch } from '../../../traced/readiness-watch.ts';
+import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import {
   type AloneOptions,
   copyFolder,
   isolatedMachine,
   setFutureTimes,
-} from '../../../traced/made-folder.ts';
-import { ReadinessWatch } from '../../../traced/readiness-watch.ts';
-import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
+} from '../../../traced/setup-directory.ts';
 import type { OutputChunk, TracedProgram } from '../../../traced/traced-host.ts';
 import { programInRoot } from './program-in-root.ts';
 
@@ -194,7 +194,7 @@ function endsCleanly(
   const job: Job = {
     name: command[0],
     isFirst,
-    ...(input && { input: new AskedInput(input) }),
+    ...(input && { input: new InteractiveInput(input) }),
     onOutput: (stream, text) => void output.push([stream, text]),
     onListening() {
       if (watch === null) isReady = true;

@@ -2,7 +2,7 @@ import { delimiter } from 'node:path';
 import { own } from '../../../../core/world/own.ts';
 import { LINE_VARIABLES, MESSAGES_FILE_VARIABLE } from '../../../../core/world/program-lines.ts';
 import type { Semantics } from '../../../../core/world/semantics.ts';
-import { howToGet } from '../../../local/programs/missing.ts';
+import { installInstructions } from '../../../local/programs/missing.ts';
 import { locateBinary } from '../../../local/programs/required.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { portablePath } from '../../../traced/environment.ts';
@@ -39,7 +39,7 @@ export function programFor(
   const server = own(SERVERS, file);
   if (server !== undefined) {
     const binary = locateBinary(server.program);
-    if (binary === null) return howToGet([server.program]);
+    if (binary === null) return installInstructions([server.program]);
     const settings = separateKernels ? [] : (own(FAST_START, file) ?? []);
     const serverArgs = [...installServer(server, binary, env, files), ...settings, ...args];
     return { file, args, cwd: home, env: fullEnv, command: [binary, ...serverArgs], ready: server.ready };

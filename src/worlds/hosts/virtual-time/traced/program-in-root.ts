@@ -3,7 +3,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
 import { LINE_VARIABLES, MESSAGES_FILE_VARIABLE } from '../../../../core/world/program-lines.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
-import { tryLstat } from '../../../traced/disk/look-at.ts';
+import { tryLstat } from '../../../traced/disk/real-files.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
-import { placeSetupDirectory } from '../../../traced/made-folder.ts';
+import { placeSetupDirectory } from '../../../traced/setup-directory.ts';
 import type { ServerDirectories, ServerRecipe } from '../../installed-programs/servers.ts';
 
 const DIRECTORIES: ServerDirectories = { data: '/node/data', home: '/node/home', sockets: '/tmp' };

@@ -7,8 +7,8 @@ import type { TestCommand, TestSuite } from '../../../../core/world/test-command
 import type { Host, HostListener, Running } from '../../../node/machine/host.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
+import { blindSpotReporters } from '../../../traced/blind-spot-reporters.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
-import { blindSpotReporters } from '../../../traced/report-oddities.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { Scheduling } from '../../../traced/schedule/scheduling.ts';
 import type { TracedRun } from '../../../traced/snapshot/traced-run.ts';

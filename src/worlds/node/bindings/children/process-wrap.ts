@@ -2,8 +2,8 @@ import { constants } from 'node:os';
 import type { Child } from '../../machine/kernel.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { OK } from '../errno.ts';
-import { withOverrides } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { Referenced } from '../referenced.ts';
 import { type ChildEnd, startChild } from './start-child.ts';
 

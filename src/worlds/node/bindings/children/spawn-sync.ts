@@ -3,8 +3,8 @@ import type { SocketPairEnd } from '../../machine/socket-pair.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { errnoOf } from '../errno.ts';
 import { bytesOf } from '../fs/contents.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { type ChildEnd, startChild } from './start-child.ts';
 import type { Stdio } from './stdio.ts';
 

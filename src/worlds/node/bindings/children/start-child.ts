@@ -9,7 +9,7 @@ import { errnoOf } from '../errno.ts';
 import { orErrno } from '../fs/errors.ts';
 import { filesOf } from '../fs/process-files.ts';
 import type { Owner } from '../owner.ts';
-import { refusal } from '../refused.ts';
+import { unsupportedFeatureError } from '../unsupported.ts';
 import { openStdio, printTo, type Stdio } from './stdio.ts';
 
 /** A child's exit status, in the form that Node's library expects. */
@@ -48,7 +48,7 @@ export function startChild(
     commandOf(new ModuleFiles(kernel.files), String(options.file), args, context),
   );
   if (typeof command !== 'string' && 'refused' in command)
-    throw refusal(owner, `child_process: ${command.refused}`);
+    throw unsupportedFeatureError(owner, `child_process: ${command.refused}`);
   const inherited = openStdio(owner, options.stdio ?? [], connect);
   if (command === 'ENOENT') {
     // Close the child's ends of the pipes, so that the parent sees EOF.

@@ -4,7 +4,7 @@ import { SocketPairEnd } from '../../machine/socket-pair.ts';
 import type { Untyped } from '../../realm/internals.ts';
 import { filesOf } from '../fs/process-files.ts';
 import type { Owner } from '../owner.ts';
-import { refusal } from '../refused.ts';
+import { unsupportedFeatureError } from '../unsupported.ts';
 
 /** One entry of the `stdio` option, as Node's library passes it to the binding. */
 export interface Stdio {
@@ -34,7 +34,8 @@ export function openStdio(
       opened.set(fd, open(files.disk, '/dev/null', constants.O_RDWR, 0));
     } else if (type === 'wrap') {
       const end: SocketPairEnd | null = handle.end ?? null;
-      if (end === null) throw refusal(owner, 'a socket as the standard input or output of another process');
+      if (end === null)
+        throw unsupportedFeatureError(owner, 'a socket as the standard input or output of another process');
       opened.set(fd, end.share());
     } else opened.set(fd, (files.pipeAt(parentFd) ?? files.file(parentFd)).share());
   });

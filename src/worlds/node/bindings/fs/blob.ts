@@ -1,8 +1,8 @@
 import { constants } from 'node:fs';
 import { open } from '../../files/open-file.ts';
 import type { Binding } from '../../realm/internals.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { callable, fileCall } from './call.ts';
 import { readAll } from './contents.ts';
 import { filesOf, type PathArgument } from './process-files.ts';

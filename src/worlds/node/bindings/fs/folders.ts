@@ -1,7 +1,7 @@
 import { readdir } from '../../files/names.ts';
 import type { Binding } from '../../realm/internals.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { callable, fileCall } from './call.ts';
 import { direntType, inRealm } from './names.ts';
 import { encoded, filesOf, type PathArgument } from './process-files.ts';

@@ -3,9 +3,9 @@ import { FileError } from '../../files/file-error.ts';
 import { isDirectory } from '../../files/inode.ts';
 import { fastLookup, find } from '../../files/lookup.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
-import { refusal } from '../refused.ts';
+import { withOverrides } from '../pass-through.ts';
+import { unsupportedFeatureError } from '../unsupported.ts';
 import { attributeCalls, STATS_FIELDS } from './attributes.ts';
 import { callable, type FileCalls, fileCall } from './call.ts';
 import { contentCalls } from './contents.ts';
@@ -70,7 +70,7 @@ export function fs(owner: Owner, real: Binding): Binding {
 
 function unsupportedCall(owner: Owner, name: string): () => never {
   return () => {
-    throw refusal(owner, `fs.${name}`);
+    throw unsupportedFeatureError(owner, `fs.${name}`);
   };
 }
 

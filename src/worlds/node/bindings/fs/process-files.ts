@@ -7,7 +7,7 @@ import { SocketPairEnd } from '../../machine/socket-pair.ts';
 import type { ThreadGroup } from '../../threads/thread-group.ts';
 import type { Handle, Owner } from '../owner.ts';
 import { errorFor } from './errors.ts';
-import { initialDescriptors } from './first-files.ts';
+import { initialDescriptors } from './initial-descriptors.ts';
 import { bytesOfPath, pathOfBytes } from './names-as-text.ts';
 import { ThreadPool } from './thread-pool.ts';
 

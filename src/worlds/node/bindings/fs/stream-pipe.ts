@@ -1,8 +1,8 @@
 import { FileError } from '../../files/file-error.ts';
 import { type Binding, internals, type Untyped } from '../../realm/internals.ts';
 import { errnoOf } from '../errno.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { filesOf } from './process-files.ts';
 import type { Outcome } from './thread-pool.ts';
 

@@ -6,8 +6,8 @@ import { isLoopback, isNearby, isVersion6, mapped } from '../../../sim/sockets/a
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { adopt } from '../adopt.ts';
 import { errnoOf, OK } from '../errno.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { queryServers, type RetryPolicy, type Server } from './name-client.ts';
 import { type FoundRecord, resultOf, resultOfAny } from './name-results.ts';
 import { requestClass } from './request.ts';

@@ -4,7 +4,7 @@ import type { Readiness, StreamSocket } from '../../../sim/sockets/stream-socket
 import { type SharedSocket, SocketPairEnd } from '../../machine/socket-pair.ts';
 import { internals, type Untyped } from '../../realm/internals.ts';
 import { errnoOf, OK } from '../errno.ts';
-import { refusal } from '../refused.ts';
+import { unsupportedFeatureError } from '../unsupported.ts';
 import { NativeHandle, NEXT_ITERATION_NS } from './native-handle.ts';
 import { release, subscribeHandle, unsubscribeHandle } from './sharing.ts';
 import { WriteQueue } from './write-queue.ts';
@@ -270,7 +270,7 @@ export abstract class StreamHandle extends NativeHandle {
   private writeWithHandle(request: Untyped, bytes: Uint8Array, handle: SendableHandle): Untyped {
     const shared = handle.share();
     if (!(this.socket instanceof SocketPairEnd) || shared === null)
-      throw refusal(this.process, 'such a handle in a message to another process');
+      throw unsupportedFeatureError(this.process, 'such a handle in a message to another process');
     this.socket.attach(shared);
     return this.write(request, bytes);
   }

@@ -5,12 +5,12 @@ import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import type { SharedSocket } from '../../machine/socket-pair.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { errnoOf, OK } from '../errno.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { portOf, requestClass } from './request.ts';
 import { release, share } from './sharing.ts';
-import { type Version, writeEndpoint } from './show-end.ts';
 import { StreamHandle } from './stream-handle.ts';
+import { type Version, writeEndpoint } from './write-endpoint.ts';
 
 /** Keep-alive defaults of Linux and of libuv. Times are in seconds. */
 const LINUX_KEEPALIVE = { idle: 7200, interval: 75, count: 9 };

@@ -5,12 +5,12 @@ import type { SharedSocket } from '../../machine/socket-pair.ts';
 import { type Binding, internals, type Untyped } from '../../realm/internals.ts';
 import { errnoOf, OK } from '../errno.ts';
 import { bytesOf } from '../fs/contents.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { NativeHandle } from './native-handle.ts';
 import { portOf, requestClass } from './request.ts';
 import { release, share, subscribeHandle, unsubscribeHandle } from './sharing.ts';
-import { type Version, writeEndpoint } from './show-end.ts';
+import { type Version, writeEndpoint } from './write-endpoint.ts';
 
 /** Default socket buffer size (`net.core.rmem_default`). When a size is set, Linux reports twice that value. */
 const DEFAULT_BUFFER_BYTES = 212_992;

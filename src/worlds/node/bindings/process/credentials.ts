@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 import { USER } from '../../files/permissions.ts';
 import type { Binding } from '../../realm/internals.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 
 /** Name of the unprivileged user that all programs run as. */
 export const USER_NAME = 'user';

@@ -1,7 +1,7 @@
 import type { Binding } from '../../realm/internals.ts';
-import { passThrough } from '../lent.ts';
 import type { Owner } from '../owner.ts';
-import { unsupportedBinding } from '../refused.ts';
+import { passThrough } from '../pass-through.ts';
+import { unsupportedBinding } from '../unsupported.ts';
 
 /**
  * `internalBinding('config')`: `hasInspector` is false while Node's library boots, and true afterwards, so that

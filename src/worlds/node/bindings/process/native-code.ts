@@ -1,6 +1,6 @@
 import type { Untyped } from '../../realm/internals.ts';
 import type { Owner } from '../owner.ts';
-import { refusal } from '../refused.ts';
+import { unsupportedFeatureError } from '../unsupported.ts';
 
 /**
  * Native database packages that servers often load without using them. These load successfully, and fail only when
@@ -11,7 +11,7 @@ const OFTEN_UNUSED_ADDONS = /\/node_modules\/(leveldown|classic-level|rocksdb)\/
 /** `process.dlopen`: rejects native addons, which would escape the simulation. */
 export function loadNativeCode(owner: Owner, module: Untyped, file: string): void {
   const throwUnsupported = (isMissed?: () => boolean) => {
-    throw refusal(owner, `${file} is native code, which`, isMissed);
+    throw unsupportedFeatureError(owner, `${file} is native code, which`, isMissed);
   };
   if (!OFTEN_UNUSED_ADDONS.test(file)) {
     const ancestors = loadingAncestors(module);

@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 import { type Binding, internals, type Untyped } from '../../realm/internals.ts';
 import { filesOf } from '../fs/process-files.ts';
-import { withOverrides } from '../lent.ts';
 import type { Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { loadNativeCode } from './native-code.ts';
 
 const { SIGABRT, SIGSEGV } = constants.signals;

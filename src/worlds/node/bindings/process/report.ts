@@ -1,6 +1,6 @@
 import type { Binding } from '../../realm/internals.ts';
 import type { Owner } from '../owner.ts';
-import { OFTEN_PROBED, unsupportedBinding } from '../refused.ts';
+import { OFTEN_PROBED, unsupportedBinding } from '../unsupported.ts';
 
 /** The glibc version in reports, fixed for determinism. Packages read it to choose a native addon. */
 const GLIBC_VERSION = '2.36';

@@ -2,8 +2,8 @@ import { constants } from 'node:os';
 import { USER } from '../../files/permissions.ts';
 import { ARCH } from '../../process/process-fields.ts';
 import type { Binding } from '../../realm/internals.ts';
-import { withOverrides } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { USER_NAME } from './credentials.ts';
 import { MEMORY } from './process-methods.ts';
 

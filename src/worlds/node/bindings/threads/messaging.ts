@@ -1,7 +1,7 @@
 import { type Binding, internals, type Untyped } from '../../realm/internals.ts';
 import { type Message, PortEnd, type PortHolder } from '../../threads/port-end.ts';
-import { withOverrides } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { MessageCopies } from './message-copies.ts';
 
 /** Delivery delay of a message or of a channel's closing, in ns. */

@@ -4,10 +4,10 @@ import { type NodeFlags, readNodeCommand } from '../../process/node-command.ts';
 import type { Binding, Untyped } from '../../realm/internals.ts';
 import { PortEnd } from '../../threads/port-end.ts';
 import type { Thread } from '../../threads/thread-group.ts';
-import { withOverrides } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
+import { withOverrides } from '../pass-through.ts';
 import { Referenced } from '../referenced.ts';
-import { refusal } from '../refused.ts';
+import { unsupportedFeatureError } from '../unsupported.ts';
 import { portFor } from './messaging.ts';
 
 /** Time from `new Worker` until the thread runs its first line. */
@@ -32,7 +32,7 @@ const DEFAULT_LIMITS = [48, 2048, 0, 4];
 function flagsOf(owner: Owner, execArgv: readonly string[]): NodeFlags {
   const command = readNodeCommand([...execArgv, 'thread']);
   if (typeof command === 'string')
-    throw refusal(owner, `worker_threads: a thread with the flags ${execArgv.join(' ')}`);
+    throw unsupportedFeatureError(owner, `worker_threads: a thread with the flags ${execArgv.join(' ')}`);
   return command.flags;
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { ServerProcess } from '../../../../core/world/process-deployment.ts';
-import { lastLines } from '../../../servers/last-words.ts';
+import { lastLines } from '../../../servers/crash-cause.ts';
 import {
   CommandError,
   type CommandOptions,

@@ -9,10 +9,10 @@ import {
   TYPE_MASK,
 } from '../../../node/files/inode.ts';
 import type { FileChangeKind } from '../../disk/copies.ts';
-import { tryLstat, tryStat } from '../../disk/look-at.ts';
+import { tryLstat, tryStat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { MachineFiles } from '../../kernel/files/machine-files.ts';
-import { isOnPseudoFs } from '../../kernel/files/own-directories.ts';
+import { isOnPseudoFs } from '../../kernel/files/private-directories.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { USER } from '../../kernel/user.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
@@ -21,7 +21,7 @@ import type { TracedCall } from '../../trace/filter.ts';
 import { statInto } from '../../trace/libc.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
-import { markAsRejecting, unknown } from '../refusals.ts';
+import { markAsRejecting, unknown } from '../unsupported.ts';
 import { changeRoot } from './change-root.ts';
 import { pathOf } from './file-names.ts';
 import { changeMode, changeOwner, checkedAccessHandler, recordCreator } from './owners.ts';

@@ -4,7 +4,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { SIGPIPE, signalFrom } from '../../kernel/signals.ts';
 import { identityOf } from '../../kernel/users/credentials.ts';
-import { gather, type IoBuffer, scatter, totalLength } from './pieces.ts';
+import { gather, type IoBuffer, scatter, totalLength } from './io-buffers.ts';
 
 /** Blocks until the description is readable or its SO_RCVTIMEO expires. */
 export function waitToRead(thread: Thread, description: Description): Outcome {

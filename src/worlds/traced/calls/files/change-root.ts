@@ -1,10 +1,10 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { tryLstat } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { CAP_SYS_CHROOT } from '../../kernel/users/capabilities.ts';
 import { has } from '../../kernel/users/credentials.ts';
 import type { Handler } from '../handler.ts';
-import { unsupported } from '../refusals.ts';
+import { unsupported } from '../unsupported.ts';
 import { pathOf } from './file-names.ts';
 import { virtualPathOf } from './real-paths.ts';
 

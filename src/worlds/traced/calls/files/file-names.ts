@@ -1,13 +1,13 @@
 import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { isWritable, tryLstat } from '../../disk/look-at.ts';
+import { isWritable, tryLstat } from '../../disk/real-files.ts';
 import type { FinishChange, VolatileFiles } from '../../disk/volatile-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { MachineFiles } from '../../kernel/files/machine-files.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { numbersOf } from '../../trace/calls.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
-import { roomBelowLimit } from './file-writes.ts';
+import { bytesBelowSizeLimit } from './file-writes.ts';
 import { recordCreator } from './owners.ts';
 import { change, isSymlinkTarget, realPaths, virtualPathOf } from './real-paths.ts';
 
@@ -122,7 +122,7 @@ export const FILE_NAME_CALLS: HandlerTable = {
       if (!disk.holds(path) || !stats?.isFile()) return thread.native(realPaths(thread, 0));
       if (!isWritable(path)) return ERRNO.EACCES;
       const size = thread.argument(1);
-      if (size > stats.size && roomBelowLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
+      if (size > stats.size && bytesBelowSizeLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
       if (size > stats.size && disk.space.refuses('grow')) return ERRNO.ENOSPC;
       disk.resize(path, size);
       files.times.modified(stats);

@@ -1,8 +1,8 @@
 import { closeSync, type Stats, statSync, writeSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { openIgnoringPermissions } from '../../../local/disk/open-anyway.ts';
-import { tryStat } from '../../disk/look-at.ts';
+import { openIgnoringPermissions } from '../../../local/disk/ignore-permissions.ts';
 import { openState } from '../../disk/open-state.ts';
+import { tryStat } from '../../disk/real-files.ts';
 import { idOf } from '../../disk/volatile-names.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { O_ACCMODE, O_APPEND, O_DSYNC, O_RDWR, O_SYNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
@@ -13,8 +13,8 @@ import { identityOf } from '../../kernel/users/credentials.ts';
 import { CALL } from '../../trace/calls.ts';
 import type { HandlerTable } from '../handler.ts';
 import { writeTo } from './bytes.ts';
+import { gather, type IoBuffer, readIovecs, singleBuffer, totalLength } from './io-buffers.ts';
 import { drawIoError } from './io-errors.ts';
-import { gather, type IoBuffer, readIovecs, singleBuffer, totalLength } from './pieces.ts';
 import { beginSync, finishSync, type SyncTarget } from './sync.ts';
 
 /** An open file on the simulated disk. `path` is its `/proc/PID/fd` link, which survives renames. */
@@ -68,7 +68,7 @@ interface WriteOptions {
 const MAX_FILE_SIZE = 2 ** 44;
 
 /** The number of bytes that RLIMIT_FSIZE allows from offset `begin`. Sends SIGXFSZ if the limit is already reached. */
-export function roomBelowLimit({ process }: Thread, begin: number): number {
+export function bytesBelowSizeLimit({ process }: Thread, begin: number): number {
   const { soft } = process.limits.get(RLIMIT_FSIZE)!;
   const limit = soft === RLIM_INFINITY ? MAX_FILE_SIZE : Number(soft);
   if (begin >= limit && soft !== RLIM_INFINITY)
@@ -97,7 +97,7 @@ export function writeFile(thread: Thread, from: readonly IoBuffer[], options: Wr
   if (disk.space.fails(requested, admitted)) return ERRNO.ENOSPC;
   if (policy.eioShare === undefined && drawIoError(thread, fd)) return ERRNO.EIO;
   if (options.at !== null && options.at < 0) return ERRNO.EINVAL;
-  const total = requested === 0 ? 0 : Math.min(admitted, roomBelowLimit(thread, begin));
+  const total = requested === 0 ? 0 : Math.min(admitted, bytesBelowSizeLimit(thread, begin));
   if (total === 0 && requested > 0) return ERRNO.EFBIG;
   const isOpen = stillOpen(thread, fd, file);
   let done = 0;
@@ -132,7 +132,7 @@ export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number)
   const begin = file.appends ? file.size : at;
   const admitted = disk.admit(file.stats, begin, bytes.length);
   if (disk.space.fails(bytes.length, admitted)) return ERRNO.ENOSPC;
-  const room = Math.min(admitted, roomBelowLimit(thread, begin));
+  const room = Math.min(admitted, bytesBelowSizeLimit(thread, begin));
   if (room === 0 && bytes.length > 0) return ERRNO.EFBIG;
   outside(() =>
     disk.write(file.path, bytes.subarray(0, room), begin, file.stats, stillOpen(thread, fd, file)),
@@ -209,7 +209,7 @@ function resize(thread: Thread, size: number, isAllocated = false): Outcome {
   const file = outside(() => openFile(thread, thread.int(0)));
   if (file === null) return PASS_THROUGH;
   const { disk, files } = thread.process.machine;
-  if (size > file.size && roomBelowLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
+  if (size > file.size && bytesBelowSizeLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
   if (size > file.size && !isAllocated && disk.space.refuses('grow')) return ERRNO.ENOSPC;
   outside(() => disk.resize(file.path, size));
   files.times.modified(file.stats);

@@ -3,7 +3,7 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
-import { SHARED_BYTES, SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
+import { SHARED_BYTES, SHARED_PAGE_ADDRESS } from '../../trace/shared-page-layout.ts';
 
 /** Scratch space in the shared page. The real kernel writes results there, and Momus translates them for the program. */
 const SCRATCH_OFFSET = 32_768;

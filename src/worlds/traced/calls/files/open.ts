@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { isWritable, tryLstat, tryStat } from '../../disk/look-at.ts';
+import { isWritable, tryLstat, tryStat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { O_ACCMODE, O_CREAT, O_TMPFILE, O_TRUNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
-import { isOnPseudoFs } from '../../kernel/files/own-directories.ts';
 import { isBelow } from '../../kernel/files/paths.ts';
+import { isOnPseudoFs } from '../../kernel/files/private-directories.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';

@@ -1,7 +1,7 @@
 import { chmodSync, type Stats } from 'node:fs';
 import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { tryLstat, tryStat } from '../../disk/look-at.ts';
+import { tryLstat, tryStat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { CAP_CHOWN, CAP_FSETID } from '../../kernel/users/capabilities.ts';

@@ -1,7 +1,7 @@
 import { readlinkSync, type Stats } from 'node:fs';
 import { dirname } from 'node:path';
 import { SYMLINK, TYPE_MASK } from '../../../node/files/inode.ts';
-import { tryLstat, tryStat } from '../../disk/look-at.ts';
+import { tryLstat, tryStat } from '../../disk/real-files.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { FoundPath } from '../../kernel/files/paths.ts';

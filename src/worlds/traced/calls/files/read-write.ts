@@ -1,14 +1,14 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { SignalDescription } from '../../descriptors/signals.ts';
-import { tryStat } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
+import { tryStat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { type Outcome, PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import type { HandlerTable } from '../handler.ts';
 import { readSignals } from '../processes/signals.ts';
 import { readFrom, writeTo } from './bytes.ts';
 import { writeFile } from './file-writes.ts';
-import { type IoBuffer, readIovecs, singleBuffer, totalLength } from './pieces.ts';
+import { type IoBuffer, readIovecs, singleBuffer, totalLength } from './io-buffers.ts';
 
 /** The buffers of a call such as `readv` or `writev`. */
 const iovecBuffers = (thread: Thread): IoBuffer[] => readIovecs(thread, thread.argument(1), thread.int(2));

@@ -106,7 +106,7 @@ function pathArguments(thread: Thread): PathArguments {
   return entry;
 }
 
-/** Clears the cache. A free call (`looks.ts`) must do this first, because it does not advance the machine's call count. */
+/** Clears the cache. A free call (`free-calls.ts`) must do this first, because it does not advance the machine's call count. */
 export function forgetPaths(thread: Thread): void {
   PATH_ARGUMENTS.delete(thread);
 }

@@ -1,5 +1,5 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { tryStat } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/real-files.ts';
 import type { FileTime } from '../../kernel/files/file-times.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import type { Handler, HandlerTable } from '../handler.ts';

@@ -5,7 +5,7 @@ import { LineSink } from '../../descriptors/line-sink.ts';
 import { NamedEnd, NamedPipe } from '../../descriptors/named-pipe.ts';
 import { RandomDevice } from '../../descriptors/small.ts';
 import { isSocket } from '../../descriptors/socket.ts';
-import { tryLstat } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import {
   O_ACCMODE,
@@ -19,7 +19,7 @@ import {
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
 import { openReal } from '../open-descriptor.ts';
-import { unsupported } from '../refusals.ts';
+import { unsupported } from '../unsupported.ts';
 import { Permissions } from './permissions.ts';
 import { lookUpPath } from './real-paths.ts';
 import { openVoidstar } from './voidstar.ts';

@@ -1,5 +1,5 @@
 import { readdirSync, type Stats } from 'node:fs';
-import { tryStat } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/real-files.ts';
 import { idOf } from '../../disk/volatile-names.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 

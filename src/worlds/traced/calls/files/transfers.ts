@@ -1,6 +1,6 @@
 import { closeSync, readSync, statSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { openIgnoringPermissions } from '../../../local/disk/open-anyway.ts';
+import { openIgnoringPermissions } from '../../../local/disk/ignore-permissions.ts';
 import { ChannelEnd } from '../../descriptors/byte-channel.ts';
 import type { Description } from '../../descriptors/description.ts';
 import { isSocket } from '../../descriptors/socket.ts';
@@ -14,7 +14,7 @@ import type { HandlerTable } from '../handler.ts';
 import { accessOf } from '../open-descriptor.ts';
 import { readFrom, waitToRead, waitToWrite } from './bytes.ts';
 import { putInFile } from './file-writes.ts';
-import { gather, readIovecs } from './pieces.ts';
+import { gather, readIovecs } from './io-buffers.ts';
 
 /** The maximum number of bytes per transfer. */
 const MAX_BYTES = 1 << 18;

@@ -20,8 +20,8 @@ import {
   IN_OPEN,
   Watcher,
 } from '../../descriptors/watcher.ts';
-import { tryLstat, tryStat } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
+import { tryLstat, tryStat } from '../../disk/real-files.ts';
 import { idOf } from '../../disk/volatile-names.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { O_ACCMODE, O_CREAT, O_PATH, O_TRUNC } from '../../kernel/files/open-flags.ts';

@@ -3,7 +3,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { isTime } from '../../kernel/time/clock.ts';
 import type { HandlerTable } from '../handler.ts';
-import { unsupported } from '../refusals.ts';
+import { unsupported } from '../unsupported.ts';
 
 const FUTEX_PRIVATE_FLAG = 128;
 const FUTEX_CLOCK_REALTIME = 256;

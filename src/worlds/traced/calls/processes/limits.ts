@@ -1,7 +1,7 @@
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Outcome, Process, Thread } from '../../kernel/kernel.ts';
 import { RLIMIT_CPU } from '../../kernel/resource-limits.ts';
-import { enforceCpuLimit } from '../../kernel/time/processor-limit.ts';
+import { enforceCpuLimit } from '../../kernel/time/cpu-limit.ts';
 import type { HandlerTable } from '../handler.ts';
 
 interface LimitCall {

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { tryStat } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { isBelow } from '../../kernel/files/paths.ts';
 import { INIT } from '../../kernel/files/process-files.ts';

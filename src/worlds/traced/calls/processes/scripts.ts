@@ -1,15 +1,15 @@
 import { closeSync, readSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { openIgnoringPermissions } from '../../../local/disk/open-anyway.ts';
+import { openIgnoringPermissions } from '../../../local/disk/ignore-permissions.ts';
 import type { Executable } from '../../disk/executables.ts';
-import { tryStat } from '../../disk/look-at.ts';
+import { tryStat } from '../../disk/real-files.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { MachineFiles } from '../../kernel/files/machine-files.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import type { Command } from '../../trace/launch.ts';
-import { miss } from '../refusals.ts';
+import { miss } from '../unsupported.ts';
 
 const BINPRM_BUF_SIZE = 256;
 

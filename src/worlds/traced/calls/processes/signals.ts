@@ -17,7 +17,7 @@ import { CAP_KILL } from '../../kernel/users/capabilities.ts';
 import { has, identityOf } from '../../kernel/users/credentials.ts';
 import { bindDescription } from '../descriptors.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
-import { timeoutAt, within } from '../time-outs.ts';
+import { timeoutAt, within } from '../timeouts.ts';
 
 const NEW_SIGNALFD = -1;
 const MASK_BYTES = 8;

@@ -7,7 +7,7 @@ import { sleepDeadline } from '../../kernel/time/short-sleeps.ts';
 import { isCpuClock } from '../../kernel/time/timers.ts';
 import { writeTimer } from '../descriptors.ts';
 import type { HandlerTable } from '../handler.ts';
-import { forbidden } from '../refusals.ts';
+import { forbidden } from '../unsupported.ts';
 import { liveProcessById } from './signals.ts';
 
 const TIMER_ABSTIME = 1;

@@ -10,7 +10,7 @@ import {
   readSocketAddress,
   type SocketAddress,
 } from '../../descriptors/socket-address.ts';
-import { tryLstat } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/real-files.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Thread } from '../../kernel/kernel.ts';

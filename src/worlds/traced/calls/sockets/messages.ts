@@ -16,15 +16,15 @@ import {
   singleBuffer,
   totalLength,
   UIO_MAXIOV,
-} from '../files/pieces.ts';
+} from '../files/io-buffers.ts';
 import type { HandlerTable } from '../handler.ts';
-import { rejectFeature } from '../refusals.ts';
-import { timeoutAt, within } from '../time-outs.ts';
-import { applyHeaderFields, writeAncillaryData } from './about-messages.ts';
+import { timeoutAt, within } from '../timeouts.ts';
+import { rejectFeature } from '../unsupported.ts';
 import { addressAt, isMissing, writeAddress } from './addresses.ts';
+import { applyHeaderFields, writeAncillaryData } from './ancillary-data.ts';
 import { ControlWriter } from './control-messages.ts';
-import { socketHandler } from './of-socket.ts';
 import { MSG_CMSG_CLOEXEC, passedDescriptors, takeDescriptors } from './passing.ts';
+import { socketHandler } from './socket-handler.ts';
 
 // Flags of messages (recv(2), send(2)).
 const MSG_OOB = 0x1;

@@ -6,8 +6,8 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { durationOf } from '../../kernel/time/clock.ts';
 import type { HandlerTable } from '../handler.ts';
-import { encodeUcred, setAncillaryOption, setHeaderField } from './about-messages.ts';
-import { socketHandler } from './of-socket.ts';
+import { encodeUcred, setAncillaryOption, setHeaderField } from './ancillary-data.ts';
+import { socketHandler } from './socket-handler.ts';
 
 /** SO_RCVTIMEO and SO_SNDTIMEO, by their old and new option numbers. Their value is a `struct timeval`. */
 const TIMEOUT_OPTIONS: ReadonlyMap<number, 'readTimeout' | 'writeTimeout'> = new Map([

@@ -1,5 +1,5 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { openIgnoringPermissions, withPermission } from '../../../local/disk/open-anyway.ts';
+import { openIgnoringPermissions, withPermission } from '../../../local/disk/ignore-permissions.ts';
 import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Description } from '../../descriptors/description.ts';
 import { PassedFile } from '../../descriptors/passed-file.ts';

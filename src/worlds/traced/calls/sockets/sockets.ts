@@ -8,7 +8,7 @@ import type { Socket } from '../../descriptors/socket.ts';
 import { AF_INET, AF_INET6, AF_UNIX, AF_UNSPEC, canReach } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
 import { UnixDatagrams } from '../../descriptors/unix-datagrams.ts';
-import { tryLstat } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { networkInterfaces } from '../../kernel/interfaces.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
@@ -19,9 +19,9 @@ import { waitToRead, waitToWrite } from '../files/bytes.ts';
 import { checkPath } from '../files/guarded-calls.ts';
 import { recordCreator } from '../files/owners.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
-import { rejectFeature, unsupported } from '../refusals.ts';
+import { rejectFeature, unsupported } from '../unsupported.ts';
 import { requiredAddress, writeAddress } from './addresses.ts';
-import { creatorOf, socketHandler } from './of-socket.ts';
+import { creatorOf, socketHandler } from './socket-handler.ts';
 
 const SOCK_TYPE_MASK = 0xf;
 

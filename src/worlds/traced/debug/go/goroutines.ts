@@ -8,7 +8,7 @@ import type { Thread } from '../../kernel/kernel.ts';
 import { RIP, RSP } from '../../processors/x86-64/layout.ts';
 import type { GoFrame, GoTable } from '../../symbols/go-table.ts';
 import { AddressSpace } from '../address-space.ts';
-import { shownRegisters } from '../shown-registers.ts';
+import { registersForDebugger } from '../debugger-registers.ts';
 import { loadedGoTable } from './module.ts';
 
 /** Byte offsets in `runtime.g`, Go's structure for a goroutine (runtime/runtime2.go). */
@@ -48,7 +48,7 @@ export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
     );
     if (functionTable === null || idOffset === undefined) return null;
     const threadRegisters = [...process.threads].map((thread) =>
-      shownRegisters(thread.tracee, memory, regions),
+      registersForDebugger(thread.tracee, memory, regions),
     );
     return addresses.flatMap((address) => {
       const g = memory.read(address, idOffset + 8);

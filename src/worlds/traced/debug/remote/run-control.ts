@@ -3,10 +3,10 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { Region } from '../../../../core/runtime/regions.ts';
 import { regionAt } from '../../../../core/runtime/regions.ts';
 import { RIP } from '../../processors/x86-64/layout.ts';
-import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-page-layout.ts';
 import { SIGTRAP, type Stop, type Tracee, type TraceeControl } from '../../trace/tracee.ts';
 import type { AddressSpace } from '../address-space.ts';
-import { isStub } from '../shown-registers.ts';
+import { isStub } from '../debugger-registers.ts';
 import { type Watchpoint, Watchpoints } from './watchpoints.ts';
 
 const INT3 = Uint8Array.of(0xcc);

@@ -2,8 +2,8 @@
 import type { Process, Thread } from '../../kernel/kernel.ts';
 import type { Tracee } from '../../trace/tracee.ts';
 import { AddressSpace } from '../address-space.ts';
+import { registersForDebugger } from '../debugger-registers.ts';
 import { firstEntry } from '../libraries.ts';
-import { shownRegisters } from '../shown-registers.ts';
 import type { Connection } from './connection.ts';
 import { DOCUMENTS, hex } from './documents.ts';
 import { FS_BASE, registerPacket } from './register-packet.ts';
@@ -141,7 +141,7 @@ export class GdbSession {
         return this.threadById(rest) === undefined ? ERROR : OK;
       case 'g':
         return registerPacket(
-          shownRegisters(selected.tracee, memory, memory.regions()),
+          registersForDebugger(selected.tracee, memory, memory.regions()),
           selected.tracee.vectorRegisters,
         );
       case 'm':

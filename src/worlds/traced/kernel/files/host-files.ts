@@ -3,7 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { type PathView, PROJECT } from '../../../../core/runtime/path-view.ts';
 import { findExecutableIn, findProgram } from '../../../local/programs/search-path.ts';
 import { SYSTEM_FOLDERS } from '../../../servers/program-folders.ts';
-import { tryLstat, tryStat } from '../../disk/look-at.ts';
+import { tryLstat, tryStat } from '../../disk/real-files.ts';
 import { isBelow } from './paths.ts';
 
 /**

@@ -15,6 +15,7 @@ import { type FileTime, type FileTimes, VirtualFileTimes } from './file-times.ts
 import { HostFiles } from './host-files.ts';
 import type { MachineFilesOptions } from './machine-files-options.ts';
 import { mountTables, REAL_MOUNTS } from './mount-tables.ts';
+import { type FoundPath, isBelow, type LookupOptions, Paths } from './paths.ts';
 import {
   isOnPseudoFs,
   isOnRealDisk,
@@ -23,12 +24,11 @@ import {
   PRIVATE_DIRECTORIES,
   SIMULATED_DIRECTORIES,
   STABLE_PROC_FILES,
-} from './own-directories.ts';
-import { fixedFiles, SHARED_MEMORY, syntheticFiles, syntheticFilesOfImage, UUID_FILE } from './own-files.ts';
-import { type FoundPath, isBelow, type LookupOptions, Paths } from './paths.ts';
-import { FAKE_INIT, ProcessFiles, type ShownProcess } from './process-files.ts';
+} from './private-directories.ts';
+import { FAKE_INIT, ProcessFiles, type ProcessInfo } from './process-files.ts';
 import { RootFiles } from './root-files.ts';
 import { SOCKET_TABLES, type SocketHolder, socketTable } from './socket-tables.ts';
+import { fixedFiles, SHARED_MEMORY, syntheticFiles, syntheticFilesOfImage, UUID_FILE } from './synthetic.ts';
 
 /** Subdirectory for synthetic files, such as `/proc/meminfo`. */
 const SYNTHETIC = 'own';
@@ -80,7 +80,7 @@ export class MachineFiles {
   /** `processes` lists the live processes. */
   constructor(
     { folder, name, address, date, now, isShared, root, cores = 1, run }: MachineFilesOptions,
-    processes: () => Iterable<ShownProcess & SocketHolder>,
+    processes: () => Iterable<ProcessInfo & SocketHolder>,
   ) {
     this.folder = folder;
     this.host = run ? new HostFiles(run.paths, join(folder, SYNTHETIC), () => run.searchPath) : null;

@@ -1,6 +1,6 @@
 import { readlinkSync, type Stats } from 'node:fs';
 import { dirname } from 'node:path';
-import { tryLstat } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/real-files.ts';
 import type { Ownership } from '../users/permissions.ts';
 
 /** The maximum number of symlinks in one resolution (path_resolution(7)). */

@@ -2,13 +2,13 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { removeTree } from '../../../../core/runtime/remove.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
-import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-page-layout.ts';
 import type { ResourceLimits } from '../resource-limits.ts';
 import { type Credentials, type Ids, SINGLE_USER } from '../users/credentials.ts';
 import { type MountTables, REAL_MOUNTS } from './mount-tables.ts';
 
 /** The data that /proc shows about a process. */
-export interface ShownProcess {
+export interface ProcessInfo {
   /** The virtual and the real PID. */
   readonly id: number;
   readonly realId: number;
@@ -35,10 +35,10 @@ const STATES = { R: 'running', S: 'sleeping', T: 'stopped' } as const;
 
 const SMAPS = `${PROCESSOR.mapping}Size:              16384 kB\nRss:               16384 kB\nPss:               16384 kB\nPrivate_Dirty:     16384 kB\n`;
 
-type FileMaker = (process: ShownProcess, name: string, thread: number) => string;
+type FileMaker = (process: ProcessInfo, name: string, thread: number) => string;
 
 /** Formats the `Uid`, `Gid` and `Groups` lines of `status`. */
-function credentialLines({ credentials: { user, group, groups }, masks }: ShownProcess): string {
+function credentialLines({ credentials: { user, group, groups }, masks }: ProcessInfo): string {
   const line = (name: string, { real, effective, saved, files }: Ids) =>
     `${name}:\t${[real, effective, saved, files].join('\t')}\n`;
   // Only a multi-user machine lists groups, and only such a machine has capability masks.
@@ -81,7 +81,7 @@ const STABLE_ENTRIES = new RegExp(
 );
 
 /** A fake PID 1 for machines on which no program is PID 1. */
-export const FAKE_INIT: ShownProcess = {
+export const FAKE_INIT: ProcessInfo = {
   id: INIT,
   realId: INIT,
   parentId: 0,
@@ -97,8 +97,8 @@ export const FAKE_INIT: ShownProcess = {
 export class ProcessFiles {
   private readonly folder: string;
   /** The fake init, or null if a program is PID 1. */
-  init: ShownProcess | null = FAKE_INIT;
-  private readonly all: () => Iterable<ShownProcess>;
+  init: ProcessInfo | null = FAKE_INIT;
+  private readonly all: () => Iterable<ProcessInfo>;
   private readonly seen: (path: string) => string;
   /** The last state written for each PID. This avoids slow rewrites when a program polls its own files. */
   private readonly written = new Map<number, string>();
@@ -109,7 +109,7 @@ export class ProcessFiles {
     mountinfo: () => this.mounts.mountinfo,
   };
 
-  private readonly edits: Readonly<Record<string, (text: string, process: ShownProcess) => string>> = {
+  private readonly edits: Readonly<Record<string, (text: string, process: ProcessInfo) => string>> = {
     // `su` gives its programs the limits that it finds here (pam_limits(8)).
     '/limits': (text, { limits }) => limits?.shownIn(text) ?? text,
     '/cmdline': (text) => text.replace(/[^\0]+/g, (argument) => this.seen(argument)),
@@ -125,7 +125,7 @@ export class ProcessFiles {
   };
 
   /** `folder` is the real directory behind /proc. `seen` translates real paths to virtual paths. */
-  constructor(folder: string, all: () => Iterable<ShownProcess>, seen: (path: string) => string) {
+  constructor(folder: string, all: () => Iterable<ProcessInfo>, seen: (path: string) => string) {
     this.folder = folder;
     this.all = () => (this.init === null ? all() : [this.init, ...all()]);
     this.seen = seen;
@@ -145,7 +145,7 @@ export class ProcessFiles {
   }
 
   /** The real path of `/proc/PID/task` or of a file below it. */
-  private threads(process: ShownProcess, path: string): string {
+  private threads(process: ProcessInfo, path: string): string {
     const { id, realId, threadIds } = process;
     const [, , thread = '', ...rest] = path.split('/');
     const real = threadIds.get(Number(thread));
@@ -174,7 +174,7 @@ export class ProcessFiles {
     for (const process of all) this.write(process);
   }
 
-  private write(process: ShownProcess): void {
+  private write(process: ProcessInfo): void {
     const name = process.executable ?? readFileSync(`/proc/${process.realId}/comm`, 'latin1').trimEnd();
     const masks = Object.values(process.masks).join(' ');
     const state = `${credentialLines(process)}${process.state} ${process.parentId} ${process.group} ${process.threadIds.size} ${masks} ${name}`;
@@ -187,7 +187,7 @@ export class ProcessFiles {
   }
 
   /** Writes a copy of a real /proc file with real paths and IDs removed. Returns false if the file needs no edits or does not exist. */
-  private writeEdited(process: ShownProcess, path: string, emulatedPath: string): boolean {
+  private writeEdited(process: ProcessInfo, path: string, emulatedPath: string): boolean {
     const { realId } = process;
     const edit = path.startsWith('/fdinfo/') ? withoutInode : this.edits[path];
     if (edit === undefined) return false;

@@ -14,7 +14,7 @@ import {
 import { dirname, join } from 'node:path';
 import { removeTree } from '../../../../core/runtime/remove.ts';
 import { Copies, type FileChangeKind } from '../../disk/copies.ts';
-import { tryLstat } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/real-files.ts';
 import { CallError } from '../call-error.ts';
 import { ERRNO } from '../errno.ts';
 import { type FileOwners, ownedByRoot, ownersOfShared } from '../users/file-owners.ts';

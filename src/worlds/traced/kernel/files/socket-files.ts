@@ -1,7 +1,7 @@
 import { unlinkSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { SocketFiles } from '../../../sim/sockets/unix-sockets.ts';
-import { tryLstat } from '../../disk/look-at.ts';
+import { tryLstat } from '../../disk/real-files.ts';
 import type { MachineFiles } from './machine-files.ts';
 
 /** Gives the simulated network access to the files of Unix sockets. The bind(2) handler has already created the real file when `create` is called. */

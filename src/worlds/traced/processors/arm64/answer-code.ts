@@ -1,6 +1,6 @@
 import { load } from '../../../local/clock/arm64/assemble.ts';
 import { BITMAP_DESCRIPTORS, PLAIN_CALLS_FIELDS, PLAIN_CALLS_OFFSET } from '../../trace/plain-calls.ts';
-import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-page-layout.ts';
 import { PARTS, QUERY_AT } from '../../trace/stat-cache.ts';
 import {
   FAST_CALL_NANOS,

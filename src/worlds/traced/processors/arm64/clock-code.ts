@@ -3,12 +3,12 @@ import { assemble, load } from '../../../local/clock/arm64/assemble.ts';
 import type { MachineCode } from '../../../local/clock/machine-code.ts';
 import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
 import {
-  AHEAD_AT,
   type ClockRules,
   FREE_READS_OFFSET,
   READS_PER_YIELD,
   SHARED_PAGE_ADDRESS,
-} from '../../trace/shared-place.ts';
+  WALL_CLOCK_DELTA_OFFSET,
+} from '../../trace/shared-page-layout.ts';
 import { CALL } from './calls.ts';
 
 const ENOSYS = 38;
@@ -50,7 +50,7 @@ advance:                            // at once, since the thread may be switched
   movz w4, #${WALL_CLOCKS}
   lsr w4, w4, w0
   tbz w4, #0, split
-  ldr x4, [x2, #${AHEAD_AT}]
+  ldr x4, [x2, #${WALL_CLOCK_DELTA_OFFSET}]
   add x3, x3, x4
 split:
   ${load('x4', SECOND)}

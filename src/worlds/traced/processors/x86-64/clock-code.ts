@@ -6,7 +6,7 @@ import {
   FREE_READS_OFFSET,
   READS_PER_YIELD,
   SHARED_PAGE_ADDRESS,
-} from '../../trace/shared-place.ts';
+} from '../../trace/shared-page-layout.ts';
 import { CALL } from './calls.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { assemble, JUMP_BYTES } from '../../../local/clock/x86-64/assemble.ts';
-import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-page-layout.ts';
 import {
   FAST_CALL_NANOS,
   FAST_PATH_OFFSET,

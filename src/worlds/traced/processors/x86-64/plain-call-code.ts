@@ -1,5 +1,5 @@
 import { BITMAP_DESCRIPTORS, PLAIN_CALLS_FIELDS, PLAIN_CALLS_OFFSET } from '../../trace/plain-calls.ts';
-import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-page-layout.ts';
 import { FAST_CALL_NANOS, FAST_PATH_OFFSET } from '../../trace/syscall-fast-path.ts';
 import { type CallSite, isJumpedTo, offsetsOf } from './call-site.ts';
 import { CALL } from './calls.ts';

@@ -1,6 +1,6 @@
 import { assemble } from '../../../local/clock/x86-64/assemble.ts';
 import { PLAIN_CALLS_FIELDS, PLAIN_CALLS_OFFSET } from '../../trace/plain-calls.ts';
-import { SHARED_PAGE_ADDRESS } from '../../trace/shared-place.ts';
+import { SHARED_PAGE_ADDRESS } from '../../trace/shared-page-layout.ts';
 import { PARTS, QUERY_AT } from '../../trace/stat-cache.ts';
 import { FAST_CALL_NANOS } from '../../trace/syscall-fast-path.ts';
 import { type CallSite, isJumpedTo, lengthOf, offsetsOf } from './call-site.ts';

@@ -1,5 +1,9 @@
 import type { FaultKind } from '../../../../../core/faults/fault.ts';
-import { checkFaultSupport, NO_MAINTENANCE, POWERED } from '../../../../../core/faults/worlds.ts';
+import {
+  checkFaultSupport,
+  NO_MAINTENANCE,
+  NO_POWER_LOSS_REASON,
+} from '../../../../../core/faults/worlds.ts';
 import type {
   CommandName,
   RunningOptions,
@@ -64,7 +68,7 @@ function canInjectOn(remotes: RemoteHosts, fault: FaultKind): true | string {
   if (fault.startsWith('members/'))
     return 'Momus did not start these servers, so it does not know how they join';
   if (fault.startsWith('maintenance/')) return NO_MAINTENANCE;
-  if (fault === 'disk/lose-unsynced') return POWERED;
+  if (fault === 'disk/lose-unsynced') return NO_POWER_LOSS_REASON;
   for (const { id, remote } of remotes.all())
     if (fault.startsWith('disk/') && remote.whyNoMachine === undefined && remote.data === undefined)
       return `${id}: name a folder on the disk that is to be full, as in ${remote.url}?data=/var/lib/etcd`;

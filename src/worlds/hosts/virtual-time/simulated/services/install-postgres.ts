@@ -8,7 +8,7 @@ import { makeFolder } from '../../../../node/files/place-file.ts';
 import { hostFoldersOf } from '../../../../node/files/project-folders.ts';
 import type { Host } from '../../../../node/machine/host.ts';
 import type { ProgramToRun } from '../../../../node/process/program.ts';
-import { cachedDirectory, FALLBACK_CACHE, isWritable } from '../../../../servers/kept-folder.ts';
+import { cachedDirectory, FALLBACK_CACHE, isWritable } from '../../../../servers/cached-directory.ts';
 import { placeProgram, programOf } from './place-program.ts';
 import { runAlone } from './run-alone.ts';
 

@@ -48,7 +48,7 @@ function installProgram(host: Host, service: 'redis' | 'mqtt', cwd: string): Pro
   return { file: programOf(service), args: [], env: {}, cwd };
 }
 
-export function serviceCalled(name: string): Service | undefined {
+export function serviceByName(name: string): Service | undefined {
   return own(SERVICES, name);
 }
 

@@ -1,0 +1,73 @@
+import { isThreadOrChildBusy, threadCpuTime } from './cpu-time.ts';
+
+/**
+ * The kinds of hang. `computes`: the thread uses CPU time without progress. `waits`: the thread and all child processes are idle.
+ * Elapsed real time is not a criterion, since healthy work can take arbitrarily long on a busy or suspended machine.
+ */
+export type HangKind = 'computes' | 'waits';
+
+/** CPU time (ms) that a thread may use without progress. It is generous, because loading a large program reports no progress. */
+const MAX_CPU_TIME = 60_000;
+/** The CPU time limit (ms) while the thread runs a checker, which analyses a test's history and can take minutes. */
+export const MAX_CHECKER_CPU_TIME = 1_200_000;
+
+/** CPU time (ms) without progress after which `onBusy` is called, so that the user can be warned. */
+export const BUSY_WARNING_CPU_TIME = 10_000;
+
+/** The polling interval, in ms. */
+const POLL_INTERVAL = 1_000;
+/** The number of consecutive idle polls that counts as a hang. */
+const MAX_IDLE_POLLS = 600;
+
+export interface WatchedThread {
+  /** The kernel's ID of the thread (TID). */
+  number(): number;
+  /** A number that changes whenever the thread makes progress; null while it has nothing to do. */
+  progress(): number | null;
+  /** Whether the thread is running a checker, which may take long. */
+  isChecking?(): boolean;
+  /** Called once if the thread computes for `BUSY_WARNING_CPU_TIME` without progress, outside checkers. */
+  onBusy?(): void;
+  /** CPU time (ms) without progress that counts as a hang, outside checkers. Default: one minute. */
+  readonly patience?: number | undefined;
+}
+
+/** Polls a thread of this process, and calls `onStandstill` if it hangs. Returns a function that stops the polling. */
+export function watchThread(
+  { number: threadId, progress, isChecking, onBusy, patience: cpuTimeLimit = MAX_CPU_TIME }: WatchedThread,
+  onStandstill: (kind: HangKind) => void,
+): () => void {
+  let lastProgress: number | null = null;
+  let cpuTimeAtProgress = 0;
+  let idlePolls = 0;
+  let hasReportedBusy = false;
+  const poll = (): HangKind | null => {
+    const currentProgress = progress();
+    const cpuTime = threadCpuTime(threadId());
+    if (currentProgress === null || currentProgress !== lastProgress) {
+      lastProgress = currentProgress;
+      cpuTimeAtProgress = cpuTime;
+      idlePolls = 0;
+      return null;
+    }
+    if (cpuTime - cpuTimeAtProgress >= (isChecking?.() ? MAX_CHECKER_CPU_TIME : cpuTimeLimit))
+      return 'computes';
+    if (!hasReportedBusy && cpuTime - cpuTimeAtProgress >= BUSY_WARNING_CPU_TIME && !isChecking?.()) {
+      hasReportedBusy = true;
+      onBusy?.();
+    }
+    // A poll is idle if neither the thread nor any child process is running or waiting for disk I/O.
+    idlePolls = isThreadOrChildBusy(threadId()) ? 0 : idlePolls + 1;
+    return idlePolls >= MAX_IDLE_POLLS ? 'waits' : null;
+  };
+  const timer = setInterval(
+    () => {
+      const kind = poll();
+      if (kind === null) return;
+      clearInterval(timer);
+      onStandstill(kind);
+    },
+    Math.min(POLL_INTERVAL, cpuTimeLimit),
+  );
+  return () => clearInterval(timer);
+}
