@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 import Keyv from 'keyv';
-import { Store } from './mended.mjs';
+import { Store } from './patched.mjs';
 
 const keyv = new Keyv({ store: new Store({ uri: 'postgres://postgres@db/postgres' }) });
 keyv.on('error', () => {});

@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import { record, sleep } from 'momus/test';
-import lockfile from './mended.mjs';
+import lockfile from './patched.mjs';
 
 const lock = promisify(lockfile.lock);
 const unlock = promisify(lockfile.unlock);

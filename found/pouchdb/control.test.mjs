@@ -3,7 +3,7 @@ import { test } from 'momus/test';
 import httpAdapter from 'pouchdb-adapter-http';
 import memory from 'pouchdb-adapter-memory';
 import PouchDB from 'pouchdb-core';
-import replication from './mended.mjs';
+import replication from './patched.mjs';
 
 for (const plugin of [memory, httpAdapter, replication]) PouchDB.plugin(plugin);
 

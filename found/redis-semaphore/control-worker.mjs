@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis';
 import { record, sleep } from 'momus/test';
-import { Mutex } from './mended.mjs';
+import { Mutex } from './patched.mjs';
 
 const redis = new Redis('redis://redis').on('error', () => {});
 const options = { lockTimeout: 5000, acquireTimeout: Infinity, retryInterval: 100, onLockLost() {} };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'momus/test';
-import get from './mended.mjs';
+import get from './patched.mjs';
 
 test.each(50)('each request has an answer or an error', async ({ host, faults, sleep }) => {
   await host('server').start('server.mjs');

@@ -1,6 +1,6 @@
 import { createClient } from 'redis';
 import { Server } from 'socket.io';
-import { createAdapter } from './mended.mjs';
+import { createAdapter } from './patched.mjs';
 
 const redisClient = createClient({ url: 'redis://redis' }).on('error', () => {});
 await redisClient.connect();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'momus/test';
 import { createStore } from 'tinybase';
-import { createFilePersister } from './mended.mjs';
+import { createFilePersister } from './patched.mjs';
 
 const open = () => createFilePersister(createStore(), 'blog.json').load();
 
