@@ -97,7 +97,7 @@ test('what a test says itself is refused, and so is a test that is not there', a
   const misspelt = await run('test', file, '-t', 'it anwers');
   expect(misspelt.err).toContain('no test has "it anwers" in its name (did you mean "it answers"?)');
   const dry = await run('test', file, '--dry-run');
-  expect(dry.err).toContain('--dry-run: applies only to the running world');
+  expect(dry.err).toContain('--dry-run: applies only to --world running');
   expect([rated.code, misspelt.code, dry.code]).toEqual([64, 64, 64]);
 });
 

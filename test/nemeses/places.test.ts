@@ -76,7 +76,9 @@ test('a spec keeps where faults hit, and is read back as the same', () => {
 
 test('places that there are not, or where such a fault can’t be, are refused', () => {
   expect(() => resolve('kill:hosts=n9')).toThrow('nemesis kill: hosts: unknown host "n9"');
-  expect(() => resolve('kill:between=n1/n2')).toThrow('its faults hit hosts, not the links between them');
+  expect(() => resolve('kill:between=n1/n2')).toThrow(
+    'this nemesis targets hosts, not the links between them',
+  );
   expect(() => resolve('partition:between=n1/n1')).toThrow('has the same host at both ends');
   expect(() => resolve('partition:between=n1/n2/n3')).toThrow('is not a link; write two hosts, as in api/db');
   expect(() => resolve('partition:between=n1')).toThrow('"n1" is not a link');

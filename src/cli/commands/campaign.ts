@@ -122,7 +122,10 @@ async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Ca
     const specs = cells.map(({ resolved }) => resolved.spec);
     return localExecutor(poolFor(specs, threads));
   }
-  if (threads !== undefined) throw new UsageError('--threads: with --queue each worker sets its own threads');
+  if (threads !== undefined)
+    throw new UsageError(
+      '--threads: cannot be combined with --queue; pass --threads to each momus worker instead',
+    );
   return queueExecutor(queue, name);
 }
 
@@ -131,7 +134,8 @@ async function readCampaign(file: string | undefined, flags: CampaignFlags): Pro
   if (file !== undefined) rejectMistypedServer(file);
   rejectServerFlags(flags);
   if (file !== undefined) {
-    if (flags.seeds !== undefined) throw new UsageError('--seeds: a campaign file sets its own seeds');
+    if (flags.seeds !== undefined)
+      throw new UsageError('--seeds: a campaign file sets its own seeds; edit seeds in the file instead');
     return readCampaignFile(file, registryWithAll);
   }
   const report = (['junit', 'sarif'] as const).find((name) => flags[name] !== undefined);

@@ -91,7 +91,7 @@ function requireSameFailure(
 ): void {
   if (!repeats)
     throw new UsageError(
-      `${run}: does not replay, so its branches would prove nothing: the program has changed since, or isn't deterministic; ${replay} shows the difference`,
+      `${run}: does not replay, so its cause cannot be analysed: the program has changed since the run, or isn't deterministic; ${replay} shows the difference`,
     );
   if (valid !== false)
     throw new UsageError(`${run}: ${valid === true ? 'is valid' : 'has no verdict'}, so there is no failure`);

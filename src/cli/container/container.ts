@@ -45,7 +45,7 @@ export class Container {
       `${options.client} could not start the container:`,
       ...(errorLines.length === 0 ? [shortMessage] : errorLines).map((line) => `  ${line}`),
       isMountDenied
-        ? 'the engine must run on this computer and share that directory with its virtual machine; your home directory is usually shared'
+        ? 'a directory could not be mounted: use a container engine on this computer, and add the directory to its file sharing settings; your home directory is usually shared'
         : 'run momus doctor --in-container to check the engine',
     ]);
   }

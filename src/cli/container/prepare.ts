@@ -109,7 +109,7 @@ export async function prepareContainer(
   if (version === VERSION) return { container, program: `${folder}/bin/momus.mjs` };
   await container.close();
   throw new UsageError(
-    `this is Momus ${VERSION}, but the lockfile of ${momus.project.root} gives the container ${version ?? 'none'}; install Momus there again, as a dependency`,
+    `this is Momus ${VERSION}, but the lockfile of ${momus.project.root} installs ${version === undefined ? 'no Momus' : `Momus ${version}`} in the container; install Momus ${VERSION} as a dependency of that project`,
   );
 }
 

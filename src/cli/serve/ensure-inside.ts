@@ -13,5 +13,5 @@ export function ensureInside(store: string, folder: string): void {
   );
   for (const path of [folder, ...links.map(({ parentPath, name }) => join(parentPath, name))])
     if (!existsSync(path) || !realpathSync(path).startsWith(storePrefix))
-      throw new UsageError(`${path} is a link that leads out of the store`);
+      throw new UsageError(`${path} is a link that leads out of the store, or to a missing file`);
 }

@@ -17,7 +17,7 @@ export function readNemesisParameters(nemesis: Nemesis, given: PlainParameters):
   if (on === undefined || own(nemesis.parameters, 'on') !== undefined) return readWithTargets(nemesis, given);
   const events = readPlainParameters({ on: ON }, { on }, `nemesis ${nemesis.name}`).on;
   if (events.length === 0)
-    throw new UsageError(`nemesis ${nemesis.name}: on is empty; name at least one event`);
+    throw new UsageError(`nemesis ${nemesis.name}: the parameter "on" is empty; name at least one event`);
   return { ...readWithTargets(nemesis, rest), aimedAt: events };
 }
 
@@ -40,7 +40,7 @@ function readWithTargets(nemesis: Nemesis, given: PlainParameters): AnyParameter
   if (links === undefined) return values;
   if (![...nemesis.uses(values)].some((kind) => kind.startsWith('network/')))
     throw new UsageError(
-      `${where}: between=${links}: its faults hit hosts, not the links between them; use hosts`,
+      `${where}: between=${links}: this nemesis targets hosts, not the links between them; use the parameter "hosts" instead`,
     );
   return { ...values, ...(declaresBetween && { between: ['nodes'] }), links };
 }

@@ -29,7 +29,9 @@ export function deploy(system: System, options: DeployOptions): Deployed {
   const installedIn = installationOf(system, options.parameters);
   if (installedIn === undefined) return { kind: 'servers', deployment };
   if (!deployment.requires?.length)
-    throw new UsageError(`${system.name}: version needs a system that lists its programs in \`requires\``);
+    throw new UsageError(
+      `${system.name}: the parameter "version" works only for a system that lists its programs in \`requires\``,
+    );
   const requires = deployment.requires.map((required) => ({ ...required, installedIn }));
   return { kind: 'servers', deployment: { ...deployment, requires } };
 }

@@ -41,7 +41,9 @@ export async function storedRun(
   const trail = replayed && following?.trail();
   if (trail !== undefined) writeTrail(folder, trail);
   if (replayed === undefined && resolved.spec.world === 'sim' && !orRecorded)
-    throw new UsageError('it did not replay: the system is not deterministic, or has changed since');
+    throw new UsageError(
+      'the run did not replay: the system is not deterministic, or has changed since the run',
+    );
   const { page, history } = replayed ?? (await readBack(folder, resolved, recorded));
   const { momus: version, node, ...record } = recorded.record;
   const verdict = JSON.parse(textIn(join(folder, VERDICT_FILE)) ?? '{}') as Pick<

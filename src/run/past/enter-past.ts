@@ -78,6 +78,6 @@ export async function enterPast(
     if (refused !== undefined) throw new UsageError(refused);
     if (end === undefined) throw error;
   }
-  if (end === undefined) throw new UsageError('the run ended before that moment');
+  if (end === undefined) throw new UsageError('the run ended before that moment; choose an earlier time');
   return end;
 }

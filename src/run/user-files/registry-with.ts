@@ -22,7 +22,7 @@ export async function registryWith(named: Named): Promise<TestRegistry> {
 async function registryWithSystem({ system, variables }: Named): Promise<TestRegistry> {
   if (system !== undefined && /\.ya?ml$/.test(system))
     throw new UsageError(
-      `${system}: this file does not say what clients do: for a compose file, momus init ${system} writes a test; --spec reads one from YAML`,
+      `${system}: is not a test; if it is a compose file, momus init ${system} writes a test for it; if it is a spec, pass it with --spec`,
     );
   if (system === undefined || !isPath(system)) return BUILT_IN;
   const tests = await declaredTests(system, variables);

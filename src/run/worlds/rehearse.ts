@@ -14,7 +14,10 @@ const MAX_EVENTS = 2_000;
 /** A dry run: prints, without running them, the commands that start the servers and inject the first fault of each kind. */
 export async function rehearse(resolved: SystemTest): Promise<void> {
   const { world: kind, seed } = resolved.spec;
-  if (kind !== 'running') throw new UsageError('--dry-run: applies only to the running world');
+  if (kind !== 'running')
+    throw new UsageError(
+      '--dry-run: applies only to --world running, which tests servers that are already running',
+    );
   const random = randomOf(seed);
   const world = await makeWorld(resolved, random);
   try {

@@ -73,6 +73,6 @@ function moduleOf({ spec, system }: SystemTest): string {
   if (isPath(spec.system)) return resolve(spec.system);
   if (system.module !== undefined) return fileURLToPath(system.module);
   throw new UsageError(
-    `${system.name}: its servers can run in the simulator only if it names its module; add module: import.meta.url`,
+    `${system.name}: the simulator needs the file that defines this system; add module: import.meta.url to the system's definition`,
   );
 }

@@ -113,7 +113,7 @@ function duplicateAddressError(hosts: readonly RemoteHost[]): UsageError | undef
     const other = seen.get(address);
     if (other !== undefined)
       return new UsageError(
-        `${other} and ${id} have the same address, ${address}; specify the address at which other hosts reach each, with ?address=10.0.0.7`,
+        `${other} and ${id} have the same address, ${address}; add the address at which the other hosts reach each of them to its URL, as in ?address=10.0.0.7`,
       );
     seen.set(address, id);
   }

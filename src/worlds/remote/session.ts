@@ -76,7 +76,7 @@ class ShellSession implements Session {
     this.lost = this.process.then(({ stderr, exitCode }) => {
       stopHeartbeat();
       const why = lastLines(stderr, LAST_LINES).join('\n') || `its shell ended with code ${exitCode}`;
-      const error = new StartError(`${remote.url} is lost: ${why}`);
+      const error = new StartError(`the connection to ${remote.url} was lost: ${why}`);
       this.endError = error;
       for (const { reject } of this.pending.splice(0)) reject(error);
       if (this.isClosing) return new Promise<never>(() => {});

@@ -173,7 +173,7 @@ test.each<[string, Behaviour, number, string]>([
   ['dies', { ends: 'engine' }, 70, 'the container stopped before the command finished'],
   ['runs out of memory', { ends: 137 }, 70, 'has enough memory'],
   ['runs Windows', { info: { OSType: 'windows' } }, 64, 'Switch to Linux containers'],
-  ['has not the folder', { refuses: 'bind source path does not exist' }, 64, 'share that directory'],
+  ['has not the folder', { refuses: 'bind source path does not exist' }, 64, 'file sharing settings'],
   ['lacks a package', { lacksPackages: true }, 64, 'npm error code E404'],
 ])('an engine that %s gives no verdict', async (_, behaviour, code, words) => {
   const { exitCode, stderr } = await project(behaviour).momus('test', 'python.test.mjs');

@@ -130,13 +130,13 @@ test.each([
   ],
   [
     'include: [{ system: echo, script: { faults: [] } }]\nseeds: 1..9\nexplore: true',
-    'c.yaml:3:10: explore: no test runs in virtual time without a script, so none can be steered',
+    'c.yaml:3:10: explore: needs a test that runs in virtual time and has no script, but this campaign has none',
   ],
   [
     'systems: [echo]\nseeds: 1..9\nexplore: yes please',
     'c.yaml:3:10: explore: expected true or false, not a string',
   ],
-  ['seeds: 1', 'c.yaml: no test is left; add systems, or remove exclusions'],
+  ['seeds: 1', 'c.yaml: the campaign has no tests; add systems, or remove exclusions'],
   ['systems: [echo]', 'c.yaml:1:1: seeds: specify the seeds, as in 1..100'],
 ])('%j is refused with its place', (text, line) => {
   expect(mistakes(text)).toEqual([line]);

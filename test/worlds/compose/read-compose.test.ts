@@ -245,7 +245,7 @@ volumes: { data: }
 });
 
 test.each([
-  ['a: 1', 'compose.yaml: it has no services'],
+  ['a: 1', 'compose.yaml: the compose file has no services'],
   ['services:\n  a: "x', /^compose.yaml:2:\d+: /],
   ['services:\n  a:', 'compose.yaml:2:3: the service a is empty; give it an image or a build'],
   [

@@ -56,7 +56,7 @@ test.runIf(noHosts === undefined)('a host whose connection breaks undoes everyth
   expect(on('n2', 'nft list tables')).toContain('momus');
   // The shell there sees no more than that its input ends.
   on('n2', 'kill -KILL $(ps -o ppid= -p $(cat /run/momus-hosts/*/keeper))');
-  await expect(hosts.lost).rejects.toThrow(/^ssh:\/\/n2 is lost: /);
+  await expect(hosts.lost).rejects.toThrow(/^the connection to ssh:\/\/n2 was lost: /);
   await expect.poll(() => on('n2', 'nft list tables; ls /run/momus-hosts')).toBe('');
   await hosts.close();
 });

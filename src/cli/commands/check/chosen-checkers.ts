@@ -75,7 +75,7 @@ function unsupportedInitialValues(subject: string, { initial, initialKeys }: Ini
       `--initial-keys: applies to transactions on registers, and ${subject} does not take it; --initial gives one value for all registers or counters`,
     );
   return new UsageError(
-    `--initial: ${subject} cannot start with ${printable(JSON.stringify(initial))}; registers take any initial value, counters and semaphores a number, --model bank the balances`,
+    `--initial: ${subject} cannot start with ${printable(JSON.stringify(initial))}; give any value for a register, a number for a counter or a semaphore, and the balances for --model bank`,
   );
 }
 
@@ -95,7 +95,7 @@ function checkerForModel(checker: string | undefined, model: string, initialValu
   }
   if (checker !== undefined && checker !== LINEARIZABLE)
     throw new UsageError(
-      `--checker ${checker} takes no --model; ${list([LINEARIZABLE, ...Object.keys(TRANSACTION_CHECKERS)])} do`,
+      `--checker ${checker} takes no --model; only these checkers do: ${list([LINEARIZABLE, ...Object.keys(TRANSACTION_CHECKERS)])}`,
     );
   if (isObjectModel(model)) return linearizableWith(model, initialValues);
   const modelNames = checker === LINEARIZABLE ? MODEL_NAMES : [...MODEL_NAMES, ...CONSISTENCY];

@@ -107,7 +107,7 @@ async function examineLinuxWorld(
       stdin: 'ignore',
     });
     await container.close();
-    if (!stdout.startsWith('{')) throw new UsageError(`Momus does not start in it: ${stderr}`);
+    if (!stdout.startsWith('{')) throw new UsageError(`Momus does not start in the container: ${stderr}`);
     const { machine } = JSON.parse(stdout) as { machine: Finding[] };
     return machine.filter(({ what }) => LINUX_WORLD_FINDINGS.includes(what));
   } catch (error) {

@@ -55,7 +55,7 @@ export async function list(
     throw new UsageError(`specify what to list: ${[...Object.keys(LISTS), RUNS].join(', ')}`);
   const entries = LISTS[choose(topic, [...Object.keys(LISTS), RUNS], 'list')]!;
   if (system !== undefined && topic !== 'bugs')
-    throw new UsageError(`only bugs are listed by system; write momus list ${topic}`);
+    throw new UsageError(`only bugs are listed by system; leave out the system: momus list ${topic}`);
   terminal.out(json ? JSON.stringify(entries(system), null, 2) : entryList(entries(system), terminal));
   if (!json && topic in EXPLAIN_PLACEHOLDERS)
     terminal.out(

@@ -66,5 +66,7 @@ export async function gdbServer(
 function parsePort(text: string): number {
   if (text === '') return DEFAULT_PORT;
   if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text);
-  throw new UsageError(`--gdb: ${inQuotes(text)} is not a port; the server listens only on 127.0.0.1`);
+  throw new UsageError(
+    `--gdb: ${inQuotes(text)} is not a port; give only a port number, because the gdb server always listens on 127.0.0.1`,
+  );
 }

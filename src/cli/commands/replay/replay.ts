@@ -173,7 +173,7 @@ async function runAgain(
     );
   if (flags.diagram !== undefined || flags.log)
     throw new UsageError(
-      `${flags.log ? '--log' : '--diagram'}: only runs in virtual time report each message and step`,
+      `${flags.log ? '--log' : '--diagram'}: needs a run in virtual time, because real-time runs do not record each message and step`,
     );
   const code = await runInDetail(resolved, { ...flags, runs: '1', report: true }, terminal);
   if (flags.json || recorded === undefined) return code;

@@ -28,7 +28,7 @@ export class SmallestFile {
     if (isNamed || !existsSync(file)) return;
     const unfinished = isUnfinished(file) ? `; ${this.resumeCommand} continues from it` : '';
     throw new UsageError(
-      `${file} exists; use --to to choose another file, or to overwrite this one${unfinished}`,
+      `${file} exists; name another file with --to, or name this one with --to to overwrite it${unfinished}`,
     );
   }
 

@@ -23,7 +23,9 @@ export function crashLimitOf(
   if (!isSimulated(spec.world))
     throw new UsageError(`crash points need virtual time, which the ${spec.world} world does not have`);
   if (spec.crash !== undefined)
-    throw new UsageError('--crash-points: this spec describes a single crash state; leave out its crash');
+    throw new UsageError(
+      '--crash-points: this spec describes a single crash state; remove its "crash" setting to try all crash points',
+    );
   if (typeof crashPoints === 'string' && crashPoints !== '') return readCount(crashPoints, '--crash-points');
   return typeof declared === 'number' ? declared : DEFAULT_STATE_LIMIT;
 }

@@ -158,11 +158,12 @@ function validateModes({ resolved, seeds }: ChosenTest, flags: RunFlags): void {
 }
 
 function validateExplore({ spec }: ResolvedSpec, runs: number): void {
-  if (!isSimulated(spec.world)) throw new UsageError('--explore: only runs in virtual time can be steered');
+  if (!isSimulated(spec.world))
+    throw new UsageError('--explore: needs virtual time; use the sim or virtual world');
   if (runs === 1) throw new UsageError('--explore: specify the maximum number of runs, as in --runs 500');
   if (!canBeExplored(spec))
     throw new UsageError(
-      '--explore: this spec describes a single run; leave out its script, branch or steering',
+      '--explore: this spec describes a single run; remove its "script", "branch" or "steering" setting',
     );
 }
 

@@ -57,7 +57,9 @@ export async function test(
 /** Rejects `--dry-run` outside the running world, where the tests would ignore it and inject their faults. */
 function validateDryRun(tests: readonly ResolvedSpec[], { dryRun }: TestFlags): void {
   if (dryRun && tests.some(({ spec }) => spec.world !== 'running'))
-    throw new UsageError('--dry-run: applies only to the running world');
+    throw new UsageError(
+      '--dry-run: applies only to --world running, which tests servers that are already running',
+    );
 }
 
 /** Runs function tests. A single run is reported in detail; otherwise each test gets one line. Returns the exit code. */

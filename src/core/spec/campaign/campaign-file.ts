@@ -82,10 +82,11 @@ function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registr
   );
   const cells = deduplicate(specs.filter(({ spec }) => isKept(spec)));
   rejectUselessPatterns(data.exclude, usedPatterns, registry, locate);
-  if (cells.length === 0) throw new UsageError(`${file}: no test is left; add systems, or remove exclusions`);
+  if (cells.length === 0)
+    throw new UsageError(`${file}: the campaign has no tests; add systems, or remove exclusions`);
   if (data.explore && !cells.some(({ spec }) => canBeExplored(spec)))
     throw new UsageError(
-      `${locate(['explore'])}: explore: no test runs in virtual time without a script, so none can be steered`,
+      `${locate(['explore'])}: explore: needs a test that runs in virtual time and has no script, but this campaign has none`,
     );
   const { cellFailures, ...stop } = data.stop;
   return {

@@ -47,7 +47,7 @@ export class ImageFinder {
   async pull(name: string): Promise<ServiceImage> {
     if (process.env.MOMUS_PULL === 'never')
       throw new UsageError(
-        'MOMUS_PULL=never: nothing is pulled; momus images load FILE loads it from an archive',
+        'MOMUS_PULL=never forbids pulling the image; momus images load FILE loads it from an archive',
       );
     // Imported lazily: the HTTP client is slow to load, and most commands pull nothing.
     if (this.engine === null) return (await import('./pull.ts')).pullImage(this.cache, name);

@@ -91,7 +91,7 @@ async function orUsageError<T>(
 }
 
 function needsEngine(engine: Engine | string): string {
-  const why = typeof engine === 'string' ? engine : `${engine.client} alone can't`;
+  const why = typeof engine === 'string' ? engine : `${engine.client} cannot build images`;
   return `build: needs Docker, Podman or nerdctl to build the image (${why}); momus doctor says how to get one`;
 }
 

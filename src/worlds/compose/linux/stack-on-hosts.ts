@@ -24,7 +24,7 @@ export async function prepareForHosts(
 ): Promise<LinuxStack> {
   if (isRootOnlyUser())
     throw new UsageError(
-      'compose files need root, since images define their own users: run it with sudo --preserve-env',
+      'in the linux world, compose files need root, since images define their own users: run Momus with sudo --preserve-env',
     );
   const hostNetworked = project.services.find(({ isOnMachine }) => isOnMachine);
   if (hostNetworked !== undefined)

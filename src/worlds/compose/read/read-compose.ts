@@ -85,7 +85,7 @@ export function readCompose(
     ]),
   );
   if (Object.keys(services).length === 0)
-    throw new UsageError(`${pathForDisplay(paths[0])}: it has no services`);
+    throw new UsageError(`${pathForDisplay(paths[0])}: the compose file has no services`);
   const profiles = options.profiles ?? (lookup('COMPOSE_PROFILES') ?? '').split(/\s*,\s*/).filter(Boolean);
   const selected = selectServices(services, profiles, options.services, findings);
   checkKeys(

@@ -45,7 +45,8 @@ export function readYamlData(text: string, options: YamlOptions): DataMap[] {
   return documents.map((document) => {
     const data = new Converter(document, at, options).convert(document.contents as Node | null);
     if (data === null) return mapOf([]);
-    if (!isDataMap(data)) throw new UsageError(`${file}: not a compose file; it should begin with services:`);
+    if (!isDataMap(data))
+      throw new UsageError(`${file}: not a compose file; it should begin with "services:"`);
     return data;
   });
 }

@@ -25,7 +25,9 @@ export function programAt(path: string): string {
     throw new UsageError(`maelstrom: bin: ${displayPath} is a directory; specify an executable file`);
   const shebang = SHEBANGS[extname(file)];
   if (shebang !== undefined && !hasShebang(file))
-    throw new UsageError(`maelstrom: bin: ${displayPath} has no shebang line; start it with ${shebang}`);
+    throw new UsageError(
+      `maelstrom: bin: ${displayPath} has no shebang line; add ${shebang} as its first line`,
+    );
   try {
     accessSync(file, constants.X_OK);
   } catch {

@@ -96,7 +96,7 @@ async function stackOf(
   const clashing = project.services.find(({ name }) => name === TESTER);
   if (clashing !== undefined)
     throw new UsageError(
-      `${clashing.place}: the test's own host is called ${TESTER}, too; rename the service, or start others alone: compose(file, { services: ['api'] })`,
+      `${clashing.place}: the name ${TESTER} is reserved for the test's own host; rename the service, or start only the other services: compose(file, { services: ['api'] })`,
     );
   const stack = await prepareStack(options.templates ? withTemplateSupport(project) : project, images);
   if (options.templates) return { ...stack, commands: testCommandsIn(stack) };
