@@ -68,7 +68,7 @@ function checkBanks(history: History, { total, negativeBalances = false }: BankO
     compared += reads.length - (usual === undefined ? 0 : 1);
     if (usual !== undefined && !isAnchored(reads, transfers))
       unanchored.push(
-        `bank inferred the total${keySuffix(key)} from ${reads.length === 1 ? 'its only read' : 'reads with no transfer between them'}, so lost money would go unnoticed; pass the total, as in bank({ total: 100 })`,
+        `the bank checker inferred the total${keySuffix(key)} from ${reads.length === 1 ? 'its only read' : 'reads with no transfer between them'}, so lost money would go unnoticed; pass the total, as in bank({ total: 100 })`,
       );
     const lastRight = statements.findLastIndex((statement) => statement.total === (total ?? usual?.total));
     let lost: LostTransfer | undefined;

@@ -52,7 +52,7 @@ function withEmptyComparison(verdict: Verdict): Verdict {
   if (valid !== true || compared?.count !== 0 || vacuous.length > 0) return verdict;
   return {
     ...verdict,
-    vacuous: [`${checker} had no ${compared.unit} to compare, so it could not have failed`],
+    vacuous: [`the checker ${checker} had no ${compared.unit} to compare, so it could not have failed`],
   };
 }
 

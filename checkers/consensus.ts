@@ -3,12 +3,12 @@ import type { Key } from '../histories/op.ts';
 import type { Checker, OnlineChecker, Verdict } from './checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from './deadline.ts';
 import { Findings } from './findings.ts';
-import { count, describeOp, formatValue } from './history/describe.ts';
+import { count, describeOp, formatValue, nameOp } from './history/describe.ts';
 import { permanentlyKilled } from './history/faulty-nodes.ts';
 import { healingOf, nodeOfOperation } from './history/final-reads.ts';
 import { identity } from './history/identity.ts';
 import { groupBy, type Operation, operationsByKey } from './history/operations.ts';
-import { listed, type Phrase, phrase } from './history/phrase.ts';
+import { joined, type Phrase, phrase } from './history/phrase.ts';
 import { PeriodicChecker } from './online.ts';
 
 /** Options of `consensus`. */
@@ -91,7 +91,7 @@ function whyVacuous(
   if (contested === 0) out.push('no two proposals for the same key differed, so agreement was not tested');
   if (undecided! > 0 && !termination)
     out.push(
-      `after all faults had ended, ${count(undecided!, 'request')} for a decision got none; termination is not checked`,
+      `${count(undecided!, 'proposal')} got no decision after all faults had ended, but this checker does not check termination`,
     );
   return out;
 }
@@ -103,8 +103,7 @@ function reportDisagreement(history: History, findings: Findings, answers: reado
     const pair = onTwoNodes(decided!, rivals);
     if (pair === undefined) continue;
     const explain = () => {
-      const [a, b] = pair.map((op) => `${formatValue(op.result)} on ${nodeOfOperation(op)}`);
-      return phrase`Two values were decided${forKey(pair[0].key)}, ${a} and ${b}: ${both(history, pair)}.`;
+      return phrase`Two values were decided${forKey(pair[0].key)}. ${both(history, pair)}.`;
     };
     findings.add('agreement', eventsOf(pair), explain, pair[0].key);
   }
@@ -126,9 +125,7 @@ function reportChangedDecisions(history: History, findings: Findings, answers: r
     const [first, ...others] = [...groupBy(own, (op) => identity(op.result)).values()];
     for (const other of others) {
       const pair = [first![0]!, other[0]!] as const;
-      const explain = () =>
-        phrase`${node} decided twice${forKey(pair[0].key)}, first ${formatValue(pair[0].result)} and then
-          ${formatValue(pair[1].result)}: ${both(history, pair)}.`;
+      const explain = () => phrase`${node} decided twice${forKey(pair[0].key)}. ${both(history, pair)}.`;
       findings.add('integrity', eventsOf(pair), explain, pair[0].key);
     }
   }
@@ -149,10 +146,10 @@ function reportUnproposed(
     reported.add(id);
     const proposal = same[0];
     const explain = () => {
-      const observation = phrase`${describeOp(history, answer.event)} decided ${formatValue(answer.result)}, `;
-      if (proposal === undefined) return phrase`${observation}which no client proposed.`;
+      const observation = phrase`${decisionText(history, answer)}${forKey(answer.key)}, `;
+      if (proposal === undefined) return phrase`${observation}but no client proposed that value.`;
       const why = proposal.outcome === 'fail' ? 'definitely failed' : 'began only after that';
-      return phrase`${observation}but the matching proposal, ${describeOp(history, proposal.event)}, ${why}.`;
+      return phrase`${observation}but ${nameOp(history, proposal.event, `proposal of ${formatValue(proposal.argument)}`)} ${why}.`;
     };
     findings.add(
       'validity',
@@ -172,7 +169,15 @@ function reportUndecided(history: History, findings: Findings, attempts: readonl
 }
 
 function both(history: History, pair: readonly Operation[]): Phrase {
-  return listed(pair.map((op) => describeOp(history, op.event)));
+  return joined(
+    pair.map((op) => decisionText(history, op)),
+    ', but ',
+  );
+}
+
+function decisionText(history: History, op: Operation): Phrase {
+  const noun = `proposal of ${formatValue(op.argument)}`;
+  return phrase`${nameOp(history, op.event, noun)} returned the decision ${formatValue(op.result)}`;
 }
 
 function eventsOf(ops: readonly Operation[]): number[] {

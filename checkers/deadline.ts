@@ -21,7 +21,7 @@ export const ZERO_DEADLINE: Deadline = { within: 0 };
 export function earlyReadBlindSpots(early: number, { within }: Deadline, what: string): string[] {
   if (early === 0) return [];
   return [
-    `${count(early, what)} came too early to be checked: the system may take ${formatTime(within)} after the last update ` +
+    `${count(early, what)} came too early to be checked: the system gets ${formatTime(within)} to settle after the last update ` +
       'and the last fault (--settle)',
   ];
 }

@@ -88,7 +88,7 @@ function checkProgress(history: History, { within, tolerates, faultsExpected }: 
   if (healing.faulty) vacuous.push('faults were never healed, so recovery was not checked');
   else if (dueAttempts.length === 0)
     vacuous.push(
-      `recovery was not checked: no operation began after the last fault plus the recovery period of ${formatTime(within)} (--recovery, --settle)`,
+      `recovery was not checked: after the last fault, the system gets a recovery period of ${formatTime(within)} (--recovery, --settle), and no operation began after that`,
     );
   if (faultCount === 0 && faultsExpected === true)
     vacuous.push('no fault was injected, so recovery was not checked');

@@ -74,7 +74,7 @@ function discardedAssertions(history: History): BlindSpot[] {
   const spots: BlindSpot[] = [];
   for (let i = 0; i < history.length; i++)
     if (history.process[i] === NEMESIS && history.fName(i) === SDK_STUB) {
-      const text = `${history.node(i) ?? 'this machine'} has ${history.value(i)}, so assertions of the Antithesis SDKs are discarded in real-time worlds and were not checked`;
+      const text = `Antithesis SDK assertions on ${history.node(i) ?? 'this machine'} were not checked: outside virtual time, the SDK sends them to ${history.value(i)}, which discards them`;
       spots.push(blindSpot('unsupported-feature:libvoidstar', text));
     }
   return spots;
@@ -168,7 +168,9 @@ function hitNothing(history: History, { spans }: Faults): BlindSpot[] {
 function neverInjected({ spans, refused }: Faults): BlindSpot[] {
   return [...refused]
     .filter(([kind]) => !spans.some((span) => span.kind === kind))
-    .map(([kind, error]) => blindSpot(`ineffective-fault:${kind}`, `${kind} never took effect: ${error}`));
+    .map(([kind, error]) =>
+      blindSpot(`ineffective-fault:${kind}`, `the fault ${kind} never took effect: ${error}`),
+    );
 }
 
 /** Kinds of faults that took effect, but not each time. */

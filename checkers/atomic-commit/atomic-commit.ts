@@ -4,7 +4,7 @@ import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, isPropertyRequired, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
-import { count, describeOp, formatTime, formatValue } from '../history/describe.ts';
+import { count, formatTime, formatValue, nameOp } from '../history/describe.ts';
 import { nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { entriesAbout, type LastLog } from '../history/node-logs.ts';
@@ -113,7 +113,7 @@ function blockingNote({ median, p99, max }: Quantiles, inDoubt: number): string 
 
 function whyVacuous({ transactions, committed, aborted, logs }: Readonly<Record<string, number>>): string[] {
   if (transactions === 0) return ['no transaction was requested'];
-  if (logs === 0) return ["no node's log was read"];
+  if (logs === 0) return ['no log operation succeeded, so no node reported what it had decided'];
   const out: string[] = [];
   if (committed === 0) out.push('no transaction committed');
   if (aborted === 0) out.push('no transaction aborted');
@@ -165,8 +165,8 @@ function reportDisagreement(subject: Subject, transaction: Transaction): void {
     for (const b of decidersOf(transaction, 'abort')) {
       if (a.op === b.op) continue;
       const explain = () =>
-        phrase`Transaction ${formatValue(transaction.txn)} committed ${forWhom(a)} but aborted ${forWhom(b)}. See
-          ${sourceText(subject.history, a.op, transaction.txn)} and ${sourceText(subject.history, b.op, transaction.txn)}.`;
+        phrase`Transaction ${formatValue(transaction.txn)} committed ${forWhom(a)} but aborted ${forWhom(b)}.
+        ${sourceText(subject.history, a.op, transaction.txn)} ${sourceText(subject.history, b.op, transaction.txn)}`;
       report(subject, 'agreement', transaction.txn, [a.op, b.op], explain);
       return;
     }
@@ -176,8 +176,8 @@ function reportDisagreement(subject: Subject, transaction: Transaction): void {
 function reportUnrequested(subject: Subject, { txn, request }: Transaction, commit: Decider): void {
   if (request !== undefined) return;
   const explain = () =>
-    phrase`Transaction ${formatValue(txn)} committed ${forWhom(commit)}, but no client had requested it. See
-      ${sourceText(subject.history, commit.op, txn)}.`;
+    phrase`Transaction ${formatValue(txn)} committed ${forWhom(commit)}, but no client had requested it.
+        ${sourceText(subject.history, commit.op, txn)}`;
   report(subject, 'validity', txn, [commit.op], explain);
 }
 
@@ -190,8 +190,8 @@ function reportReversals(subject: Subject, { txn, parts }: Transaction): void {
     const [first, second] = decisions;
     if (first === undefined || second === undefined) continue;
     const explain = () =>
-      phrase`${node} first decided to ${first} transaction ${formatValue(txn)}, and later to ${second} it. See
-        ${sourceText(subject.history, log.read, txn)}.`;
+      phrase`${node} first decided to ${first} transaction ${formatValue(txn)}, and later to ${second} it.
+        ${sourceText(subject.history, log.read, txn)}`;
     report(subject, 'reversed', txn, [log.read], explain);
   }
 }
@@ -212,9 +212,9 @@ function reportMissingVotes(
     const alone = part?.decisions.includes('commit') === true;
     const decider = alone ? { who: node, op: log.read } : commit;
     const explain = () => {
-      const shown = alone ? '' : phrase` and ${sourceText(subject.history, decider.op, txn)}`;
-      return phrase`Transaction ${formatValue(txn)} committed ${forWhom(decider)}, although ${node} ${why}. See
-          ${sourceText(subject.history, log.read, txn)}${shown}.`;
+      const shown = alone ? '' : phrase` ${sourceText(subject.history, decider.op, txn)}`;
+      return phrase`Transaction ${formatValue(txn)} committed ${forWhom(decider)}, although ${node} ${why}.
+        ${sourceText(subject.history, log.read, txn)}${shown}`;
     };
     report(subject, 'commit-without-yes', txn, [decider.op, log.read], explain);
   }
@@ -241,15 +241,21 @@ function isInDoubt({ log, vote, decisions }: Part): boolean {
 function reportInDoubt(subject: Subject, { txn }: Transaction, { log }: Part): void {
   const explain = () =>
     phrase`${log.node} voted yes on transaction ${formatValue(txn)} and never learned the decision, although all
-      faults had ended. See ${sourceText(subject.history, log.read, txn)}.`;
+      faults had ended.
+        ${sourceText(subject.history, log.read, txn)}`;
   report(subject, 'in-doubt', txn, [log.read], explain);
 }
 
-/** The request for a transaction, or what a node's log says of it: `n1's log (yes, commit; read at 15 ms)`. */
+/** A sentence about the outcome of a transaction's request, or about its entries in a node's log. */
 function sourceText(history: History, op: Operation, txn: unknown): Words {
-  if (op.f !== 'log') return describeOp(history, op.event);
+  if (op.f !== 'log') return phrase`The client's request was ${nameOp(history, op.event)}.`;
   const events = op.result as readonly (readonly [what: string, txn: unknown])[];
-  const own = events.filter((event) => identity(event[1]) === identity(txn)).map(([what]) => what);
-  const said = own.length === 0 ? 'no entry for the transaction' : own.join(', ');
-  return `${nodeOfOperation(op)}'s log (${said}; read at ${formatTime(op.endTime)})`;
+  const own = events
+    .filter((event) => identity(event[1]) === identity(txn))
+    .map(([what]) => (what === 'yes' || what === 'no' ? `vote ${what}` : what));
+  const said =
+    own.length === 0
+      ? 'no entry for the transaction'
+      : `${own.length === 1 ? 'only this entry' : 'these entries'} for the transaction: ${own.join(', ')}`;
+  return `At ${formatTime(op.endTime)}, ${nodeOfOperation(op)}'s log had ${said}.`;
 }

@@ -133,7 +133,7 @@ function entriesOf(
 
 function whyVacuous(runs: readonly Run[], required: readonly string[], deadline: Deadline): string[] {
   const logs = runs.flatMap((run) => run.logs);
-  if (logs.length === 0) return ["no node's log was read"];
+  if (logs.length === 0) return ['no log operation succeeded, so no node reported what it had delivered'];
   const out: string[] = [];
   if (logs.every(({ deliveredAt }) => deliveredAt.size === 0)) out.push('no message was ever delivered');
   const early = logs.filter((log) => log.early).length;

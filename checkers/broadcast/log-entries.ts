@@ -38,7 +38,7 @@ function checkSent(
     seen.add(message);
     if (isRequested && !isRepeated) continue;
     const how = isRequested ? ' twice' : ', which no client had requested';
-    const explain = () => `${node} broadcast ${formatValue(value)}${how}: ${seeLogs(history, log)}.`;
+    const explain = () => `${node} broadcast message ${formatValue(value)}${how}: ${seeLogs(history, log)}.`;
     findings.add('inconsistent-log', [read.event], explain, read.key, () => ({
       entries: entriesAbout(
         [read],

@@ -40,7 +40,7 @@ export function checkCausal(run: Run, report: Report): void {
       for (const first of delivered) {
         if (first === message) continue;
         const explain = () =>
-          `${log.node} broadcast message ${formatValue(message.value)} after it had delivered message ${formatValue(first.value)}`;
+          `Message ${formatValue(message.value)} depends on message ${formatValue(first.value)}, which ${log.node} had delivered before it broadcast message ${formatValue(message.value)}`;
         checkPrecedence(run, 'causal-order', { first, second: message, proof: log, explain }, report);
       }
     }
@@ -73,7 +73,10 @@ function checkPrecedence(
       const [a, b] = [first, second].map(({ value }) => formatValue(value));
       const fault = `delivered message ${b} ${deliveredAt.has(first) ? 'before' : 'without'} message ${a}`;
       const where = seeLogs(history, ...(source === undefined ? [log] : [source, log]));
-      return phrase`${explain()}, but ${node} ${fault}: ${where}.`;
+      // Within one log, the only way to break causal order is to deliver a message before broadcasting it.
+      const early =
+        kind === 'causal-order' && source === log ? `, and so before it broadcast message ${b}` : '';
+      return phrase`${explain()}. But ${node} ${fault}${early}: ${where}.`;
     });
   }
 }
@@ -117,7 +120,7 @@ export function checkTotal({ history, logs }: Run, report: Report): void {
         [a.read, b.read],
         swapped,
         () =>
-          `${a.node} delivered ${first} before ${then}, but ${b.node} delivered ${then} before ${first}: ` +
+          `${a.node} delivered message ${first} before message ${then}, but ${b.node} delivered them in the opposite order: ` +
           `${seeLogs(history, a, b)}.`,
       );
     }

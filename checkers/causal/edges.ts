@@ -1,6 +1,6 @@
 import type { Edge } from '../checker.ts';
 import { joined, type Phrase, phrase, type Words } from '../history/phrase.ts';
-import { describe } from './explain.ts';
+import { describe, isProcessOrder } from './explain.ts';
 import type { Sessions } from './sessions.ts';
 
 /** An ordering step between two operations. `why` completes the sentence "`from` comes before `to`". */
@@ -32,10 +32,10 @@ function stepText(sessions: Sessions, { from, to, why }: Step): Phrase {
 }
 
 /** Converts a causal path to one step for each pair of consecutive operations. */
-export function pathSteps({ session, writer }: Sessions, path: readonly number[]): Step[] {
+export function pathSteps(sessions: Sessions, path: readonly number[]): Step[] {
   return path.slice(1).map((to, i) => {
     const from = path[i]!;
-    return session[from] === session[to] && writer[to] !== from
+    return isProcessOrder(sessions, from, to)
       ? { from, to, kind: 'process', why: ', by process order' }
       : { from, to, kind: 'wr', why: ', which read its value' };
   });

@@ -1,9 +1,9 @@
 import { INVOKE, OK } from '../../histories/op.ts';
 import { firstIndex } from '../../src/core/binary-search.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { describeOp, formatValue, narrateOp } from '../history/describe.ts';
 import { joined, type Phrase, phrase } from '../history/phrase.ts';
 import type { CausalOrder } from './causal-order.ts';
-import type { Sessions } from './sessions.ts';
+import { INITIAL, type Sessions } from './sessions.ts';
 
 /**
  * Returns a causal path from `a` to `b`, inclusive. Each operation precedes the next in its session, or is
@@ -27,14 +27,36 @@ export function causalPath(order: CausalOrder, a: number, b: number): number[] {
 /** Describes a causal path in one sentence per operation, without the final period. */
 export function describePath(sessions: Sessions, path: readonly number[]): Phrase {
   const clauses = path.map((op, i) => {
-    const text = describe(sessions, op);
-    if (i === 0) return phrase`The chain starts with ${text}`;
-
-    const before = path[i - 1]!;
-    const followed = sessions.session[before] === sessions.session[op] && sessions.writer[op] !== before;
-    return followed ? phrase`Later in that process came ${text}` : phrase`That write was seen by ${text}`;
+    const before = path[i - 1];
+    if (before === undefined) return narrate(sessions, op);
+    if (sessions.event[before] === sessions.event[op])
+      return `The same cas wrote ${assignment(sessions, op)}`;
+    return isProcessOrder(sessions, before, op)
+      ? phrase`Later, ${narrate(sessions, op)}`
+      : phrase`${narrate(sessions, op)}, and so saw that write`;
   });
   return joined(clauses, '. ');
+}
+
+/** Whether a step of a causal path follows process order. Otherwise, `to` read the value of `from`. */
+export function isProcessOrder({ session, writer }: Sessions, from: number, to: number): boolean {
+  return session[from] === session[to] && writer[to] !== from;
+}
+
+/** States a read or write as a clause: `process 0 wrote x = 1 (0 s to 5 ms)`. */
+export function narrate(sessions: Sessions, op: number): Phrase {
+  const { history, event, writer } = sessions;
+  const inCas = history.fName(event[op]!) === 'cas' ? ' in a cas' : '';
+  return narrateOp(
+    history,
+    event[op]!,
+    `${writer[op] === op ? 'wrote' : 'read'} ${assignment(sessions, op)}${inCas}`,
+  );
+}
+
+/** The process that issued an operation. */
+export function processOf({ history, event }: Sessions, op: number): number {
+  return history.process[event[op]!]!;
 }
 
 export function describe(sessions: Sessions, op: number): Phrase {
@@ -55,9 +77,33 @@ export function eventsOf(sessions: Sessions, ops: readonly number[]): number[] {
   return [...shown].map((op) => event[op]!);
 }
 
-/** Names a write that the message has already described in full: `the write of 2`. */
-export function writeName({ history, event }: Sessions, op: number): string {
-  const i = event[op]!;
+/** Names a write by its key and value: `the write of x = 2`. */
+export function writeName(sessions: Sessions, op: number): string {
+  return `the write of ${assignment(sessions, op)}`;
+}
+
+/** Formats the value that an operation read or wrote. */
+export function valueText({ history, event, writer }: Sessions, op: number): string {
+  const write = writer[op]!;
+  if (write === INITIAL) return 'null';
+  const i = event[write]!;
   const argument = history.value(history.type[i] === INVOKE || history.pair[i]! < 0 ? i : history.pair[i]!);
-  return `the write of ${formatValue(history.fName(i) === 'cas' ? (argument as unknown[])[1] : argument)}`;
+  return formatValue(history.fName(i) === 'cas' ? (argument as unknown[])[1] : argument);
+}
+
+/** `x = 2`, `key 0 = 2`, or `2` if the register has no key. */
+function assignment(sessions: Sessions, op: number): string {
+  const key = sessions.history.key(sessions.event[op]!);
+  const value = valueText(sessions, op);
+  if (key === undefined) return value;
+  return `${typeof key === 'string' && key !== '' ? key : `key ${formatValue(key)}`} = ${value}`;
+}
+
+/** Explains why `write` must precede the write that `read` returned, as a clause that starts with ", because". */
+export function whyOverwritten(sessions: Sessions, write: number, read: number): Phrase {
+  const { start, session, writer } = sessions;
+  for (let op = start[session[read]!]!; op < read; op++)
+    if (writer[op] === write)
+      return phrase`, because ${narrate(sessions, read)} after it had ${op === write ? 'written' : 'read'} ${assignment(sessions, op)}`;
+  return phrase`, because ${describe(sessions, read)} must follow both writes, and saw the value ${valueText(sessions, read)}`;
 }

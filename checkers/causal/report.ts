@@ -6,7 +6,17 @@ import { joined, type Phrase, phrase, type Words } from '../history/phrase.ts';
 import type { OrderStep } from './arbitration.ts';
 import type { CausalOrder } from './causal-order.ts';
 import { cycleText, edgesOf, pathSteps, type Step } from './edges.ts';
-import { causalPath, describe, describePath, eventsOf, writeName } from './explain.ts';
+import {
+  causalPath,
+  describe,
+  describePath,
+  eventsOf,
+  isProcessOrder,
+  narrate,
+  processOf,
+  whyOverwritten,
+  writeName,
+} from './explain.ts';
 import { INITIAL, type Sessions, type ThinAirRead } from './sessions.ts';
 import type { StaleRead } from './stale-reads.ts';
 import type { SessionWithoutView } from './view-orders.ts';
@@ -16,12 +26,12 @@ const key = (sessions: Sessions, op: number) => sessions.history.key(sessions.ev
 
 export function reportThinAir(findings: Findings, { history }: Sessions, read: ThinAirRead): void {
   const explain = () => {
-    const evidenceText =
-      read.shownBy < 0
-        ? ''
-        : phrase` must have succeeded, because ${describeOp(history, read.shownBy)} depends on its new value. But it`;
     const verb = history.fName(read.event) === 'cas' ? 'expected' : 'returned';
-    const observation = phrase`${describeOp(history, read.event)}${evidenceText} ${verb} a value`;
+    const observation =
+      read.shownBy < 0
+        ? phrase`${describeOp(history, read.event)} ${verb} a value`
+        : phrase`${describeOp(history, read.event)} must have succeeded, because ${describeOp(history, read.shownBy)} took effect
+          and saw its new value. But ${describeOp(history, read.event)} expected a value`;
     return read.failedWrite < 0
       ? phrase`${observation} that no client wrote.`
       : phrase`${observation} whose only write, ${describeOp(history, read.failedWrite)}, definitely failed.`;
@@ -32,8 +42,11 @@ export function reportThinAir(findings: Findings, { history }: Sessions, read: T
 
 export function reportCausalCycle(findings: Findings, sessions: Sessions, cycle: readonly number[]): void {
   const around = [...cycle, cycle[0]!];
+  const closing = isProcessOrder(sessions, cycle.at(-1)!, cycle[0]!)
+    ? 'the first of these operations came later in the same process'
+    : 'the first of these operations returned the value of that write';
   const explain = () =>
-    phrase`${describePath(sessions, around)}. The chain ends where it began, so each of these operations would have to precede itself.`;
+    phrase`${describePath(sessions, cycle)}. But ${closing}, so it would have to precede itself.`;
   const evidence = () => ({ edges: edgesOf(sessions, pathSteps(sessions, around)) });
   findings.add('CyclicCO', eventsOf(sessions, cycle), explain, undefined, evidence);
 }
@@ -53,14 +66,14 @@ export function reportStaleRead(
   const evidence = () => ({ edges: edgesOf(sessions, [...pathSteps(sessions, toRead), back]) });
   if (write === INITIAL) {
     const explain = () =>
-      phrase`${describe(sessions, read)} returned the initial value, although a write to its key causally precedes it. ${describePath(sessions, toRead)}.`;
+      phrase`${describePath(sessions, toRead)}. So ${writeName(sessions, newer)} causally precedes the last read, which still returned the initial value.`;
     findings.add('WriteCOInitRead', eventsOf(sessions, toRead), explain, key(sessions, read), evidence);
     return;
   }
   const path = [...causalPath(order, write, newer), ...toRead.slice(1)];
   const explain = () =>
-    phrase`${describe(sessions, read)} returned the value of ${describe(sessions, write)}, but a later write to its key causally precedes the read.
-      ${describePath(sessions, path)}.`;
+    phrase`${describePath(sessions, path)}. So ${writeName(sessions, newer)} causally follows ${writeName(sessions, write)}
+      and precedes the last read, which still returned the older value.`;
   findings.add('WriteCORead', eventsOf(sessions, path), explain, key(sessions, read), evidence);
 }
 
@@ -76,13 +89,10 @@ export function reportArbitrationCycle(
   findings.add('CyclicCF', eventsOf(sessions, ops), explain, undefined, evidence);
 }
 
-function whyBefore(sessions: Sessions, { why, witness, to }: OrderStep): Pick<Step, 'kind' | 'why'> {
+function whyBefore(sessions: Sessions, { why, witness, from }: OrderStep): Pick<Step, 'kind' | 'why'> {
   if (why === 'session') return { kind: 'process', why: ', by process order' };
   if (why === 'read') return { kind: 'wr', why: ', which read its value' };
-  return {
-    kind: 'ww',
-    why: phrase`, because ${describe(sessions, witness)} had seen both writes and chose ${writeName(sessions, to)}`,
-  };
+  return { kind: 'ww', why: whyOverwritten(sessions, from, witness) };
 }
 
 /** Reports a session that has no valid view, as an anomaly of type `kind`. */
@@ -96,8 +106,8 @@ export function reportSessionWithoutView(
   if (violation.kind === 'cycle') {
     const { steps } = violation;
     const explain = () =>
-      phrase`${stepsText(sessions, steps)} Together with the order in which the writes were issued, this forms a cycle, so no order of
-        the writes explains the reads of ${who}.`;
+      phrase`${stepsText(sessions, steps)} ${joined(linksOf(sessions, steps))}These constraints form a cycle, so no order of the writes explains
+        the reads of ${who}.`;
     const evidence = () => ({ edges: edgesOf(sessions, viewCycle(sessions, steps)) });
     findings.add(
       kind,
@@ -119,9 +129,15 @@ export function reportSessionWithoutView(
   }
   const { applied } = violation;
   const explain = () => {
-    const why = applied.because.length === 0 ? '' : phrase`${stepsText(sessions, applied.because)} `;
-    return phrase`${why}${describe(sessions, read)} returned the initial value, although ${describe(sessions, write)} precedes
-      that read in every order that ${who} can have seen${evidenceText(sessions, applied)}.`;
+    const [first, last] = [applied.because[0], applied.because.at(-1)];
+    if (first === undefined || last === undefined)
+      return phrase`${narrate(sessions, read)}, the initial value, when it had already seen ${seenText(sessions, write, applied)}.`;
+    const leads =
+      first.from === write
+        ? ''
+        : phrase`${describe(sessions, write)} causally precedes ${writeName(sessions, first.from)}, and `;
+    return phrase`${stepsText(sessions, applied.because)} Moreover, ${leads}${writeName(sessions, last.to)} causally precedes
+      ${describe(sessions, read)}. So that read must see ${writeName(sessions, write)}, but it returned the initial value.`;
   };
   const others = [...shownOps(applied), ...opsOfSteps(applied.because)];
   const evidence = () => {
@@ -147,15 +163,34 @@ function viewCycle(sessions: Sessions, steps: readonly ViewStep[]): Step[] {
 function stepsText(sessions: Sessions, steps: readonly ViewStep[]): Phrase {
   const stepText = (step: ViewStep): Phrase => {
     const why = step.because.length === 0 ? '' : phrase`${stepsText(sessions, step.because)} `;
-    const [earlier, later] = [step.from, step.to].map((write) => describe(sessions, write));
-    return phrase`${why}${earlier} was already visible${evidenceText(sessions, step)} when ${describe(sessions, step.read)} returned
-      the value of ${later}. So ${writeName(sessions, step.from)} precedes ${writeName(sessions, step.to)}.`;
+    const { shownBy } = step;
+    const reads =
+      shownBy !== undefined && sessions.writer[shownBy] === step.from
+        ? phrase`${narrate(sessions, shownBy)}, and later ${narrate(sessions, step.read)}`
+        : phrase`${narrate(sessions, step.read)} when it had already seen ${seenText(sessions, step.from, step)}`;
+    return phrase`${why}${reads}.
+      So in the view of process ${processOf(sessions, step.read)}, ${writeName(sessions, step.from)} precedes ${writeName(sessions, step.to)}.`;
   };
   return joined(steps.map(stepText), ' ');
 }
 
-function evidenceText(sessions: Sessions, { shownBy }: Applied): Words {
-  return shownBy === undefined ? '' : phrase` through ${describe(sessions, shownBy)}`;
+/** Describes a write, and the read through which a process saw it. */
+function seenText(sessions: Sessions, write: number, { shownBy }: Applied): Words {
+  const { session, writer } = sessions;
+  if (shownBy === undefined || session[shownBy] === session[write]) return describe(sessions, write);
+  return writer[shownBy] === write
+    ? phrase`${writeName(sessions, write)}, in ${describe(sessions, shownBy)}`
+    : phrase`${describe(sessions, write)}, which causally precedes the write that ${describe(sessions, shownBy)} returned`;
+}
+
+/** Sentences for the parts of a cycle that follow from the order in which the writes were issued. */
+function linksOf(sessions: Sessions, steps: readonly ViewStep[]): Phrase[] {
+  return steps.flatMap(({ to }, i) => {
+    const { from } = steps[(i + 1) % steps.length]!;
+    return to === from
+      ? []
+      : [phrase`${describe(sessions, to)} was issued before ${describe(sessions, from)}. `];
+  });
 }
 
 function shownOps({ shownBy }: Applied): number[] {

@@ -1,18 +1,18 @@
 import type { Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { NO_FUTURE_READS } from '../glossary/guarantees.ts';
-import { joined, phrase, type Words } from '../history/phrase.ts';
+import { joined, phrase } from '../history/phrase.ts';
 import { PeriodicChecker } from '../online.ts';
 import { judge } from './causal.ts';
 import { edgesOf, type Step } from './edges.ts';
-import { describe, eventsOf, writeName } from './explain.ts';
+import { describe, eventsOf, narrate, processOf, valueText, writeName } from './explain.ts';
 import {
   type GuaranteeViolation,
   guaranteeViolations,
   type SessionGuarantee,
 } from './guarantee-violations.ts';
+import { contradictionText, type Narration } from './missed-write.ts';
 import { INITIAL, REGISTER_FUNCTIONS, type Sessions } from './sessions.ts';
-import type { Reason } from './visible-writes.ts';
 
 export const SESSION_GUARANTEES: readonly SessionGuarantee[] = [
   'read-your-writes',
@@ -75,7 +75,7 @@ function reportCycle(
 ): void {
   const explain = () => {
     if (cycle.length === 1)
-      return phrase`The value of ${describe(sessions, cycle[0]!)} had been read earlier by the same process.`;
+      return phrase`${narrate(sessions, cycle[0]!)}, but it had already read that value.`;
     const steps = cycle.map((write, i) => {
       const next = cycle[(i + 1) % cycle.length]!;
       return phrase`${describe(sessions, write)} must precede ${describe(sessions, next)}`;
@@ -83,7 +83,7 @@ function reportCycle(
     return phrase`${joined(steps, '. ')}. In each pair, the process that issued the second write had already issued or read the first.
       These constraints form a cycle, so no order of the writes satisfies them.`;
   };
-  const why = ", because the latter's process had already issued or read the former";
+  const why = ', because the process that issued the second write had already issued or read the first';
   const steps = cycle.map((from, i): Step => {
     return { from, to: cycle[(i + 1) % cycle.length]!, kind: 'causal', why };
   });
@@ -121,16 +121,13 @@ function report(
   }
   const { read, missed, reason, earlier } = violation.contradiction;
   const write = writer[read]!;
-  const why = (of: number, because: Reason): Words => whyVisible(sessions, guarantee, of, because);
-  const explain = () => {
-    const value = write === INITIAL ? 'the initial value' : phrase`the value of ${describe(sessions, write)}`;
-    const fault = phrase`${why(missed, reason)}. But ${describe(sessions, read)} then returned ${value}`;
-    if (write === INITIAL) return phrase`${fault}.`;
-    if (earlier === undefined) return phrase`${fault}, which is older.`;
-    const before = phrase`${why(write, earlier.reason)}. ${describe(sessions, earlier.read)} then returned a different value, so
-      ${writeName(sessions, missed)} is newer than ${writeName(sessions, write)}`;
-    return phrase`${before}. ${fault}, which is older.`;
+  const narration: Narration = {
+    did: (op) => narrate(sessions, op),
+    name: (op) => writeName(sessions, op),
+    value: (op) => valueText(sessions, op),
+    process: (op) => processOf(sessions, op),
   };
+  const explain = () => contradictionText(narration, sessions, guarantee, violation.contradiction);
   const core = [missed, write, read, ...(earlier === undefined ? [] : [earlier.read])];
   const reasons = [reason, ...(earlier === undefined ? [] : [earlier.reason])];
   const others = reasons.flatMap(({ above, because }) => [above, ...because]);
@@ -143,22 +140,4 @@ function report(
   findings.add(guarantee, events([...core, ...others]), explain, history.key(event[read]!), () => ({
     witnesses: events(others).filter((i) => !shown.has(i)),
   }));
-}
-
-/** Explains in time order why the reading process must see `write`, without the final period. */
-function whyVisible(
-  sessions: Sessions,
-  guarantee: SessionGuarantee,
-  write: number,
-  { above, because }: Reason,
-): Words {
-  const [a, b] = because;
-  const [written, name] = [describe(sessions, above), writeName(sessions, above)];
-  const older = write === above ? '' : phrase`, which is newer than ${describe(sessions, write)}`;
-  const conclusion = phrase`so that process must keep seeing ${name}${older}`;
-  if (a === undefined) return phrase`The reading process had issued ${written}, ${conclusion}`;
-  if (b === undefined) return phrase`${describe(sessions, a)} saw ${written}, ${conclusion}`;
-  return guarantee === 'monotonic-writes'
-    ? phrase`${written} was followed by ${describe(sessions, b)}. ${describe(sessions, a)} saw the later write, so that process must also see ${name}${older}`
-    : phrase`${describe(sessions, a)} saw ${written}, and that process then wrote a value. ${describe(sessions, b)} saw that value, so its process must also see ${name}${older}`;
 }

@@ -60,11 +60,8 @@ function checkClocks(history: History, name: string, strong: boolean): Verdict {
 function checkForward(findings: Findings, event: LoggedEvent): void {
   for (const cause of [event.previous, event.sending]) {
     if (cause === null || isLess(cause.stamp, event.stamp)) continue;
-    const why =
-      cause === event.sending
-        ? `${describeEvent(event)} received the message of ${describeEvent(cause)}`
-        : `${describeEvent(event)} directly followed ${describeEvent(cause)}`;
-    const explain = () => `${why}, but does not have a greater timestamp.`;
+    const explain = () =>
+      `${describeEvent(cause)} happened before ${describeEvent(event)}, but does not have a smaller timestamp.`;
     findings.add('clock-condition', [cause.read, event.read], explain, undefined, () => ({
       entries: entriesOf(cause, event),
     }));

@@ -54,10 +54,11 @@ function isEntry(entry: unknown): entry is Entry {
   return what === 'local' || ((what === 'send' || what === 'receive') && typeof message === 'string');
 }
 
-/** `n1's event 3 (send n1-2 at 7)`. */
+/** `n1's event 3 (send of message "n1-2", timestamp 7)`. */
 export function describeEvent({ node, place, what, message, stamp }: LoggedEvent): string {
-  const of = message === null ? '' : ` ${message}`;
-  return `${node}'s event ${place + 1} (${what}${of}, timestamp ${formatValue(stamp)})`;
+  const action =
+    message === null ? what : `${what === 'receive' ? 'receipt' : what} of message ${formatValue(message)}`;
+  return `${node}'s event ${place + 1} (${action}, timestamp ${formatValue(stamp)})`;
 }
 
 /** References to these events' log entries, for an anomaly. */

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { Findings } from '../findings.ts';
-import { describeOp, formatTime } from '../history/describe.ts';
+import { formatTime, nameOp } from '../history/describe.ts';
 import { groupBy } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import type { Reading } from './readings.ts';
@@ -31,7 +31,6 @@ export function checkBounds(history: History, findings: Findings, readings: read
         history,
         findings,
         aFast ? [a.latest.reading, b.earliest.reading] : [b.latest.reading, a.earliest.reading],
-        gap,
       );
     }
   });
@@ -53,16 +52,16 @@ function extremesOf(node: string, readings: readonly Reading[]): Extremes {
   };
 }
 
-function report(
-  history: History,
-  findings: Findings,
-  [fast, slow]: readonly [Reading, Reading],
-  gap: Nanos,
-): void {
-  const described = (reading: Reading) =>
-    phrase`${describeOp(history, reading.op.event)} claims an error of at most ${formatTime(reading.error!)}`;
-  const explain = () =>
-    phrase`${described(fast)}, and ${described(slow)}. After allowing for the time between the readings, the first is ahead of
-      the second by ${formatTime(gap)} more than the two bounds permit, so at least one bound is wrong.`;
+function report(history: History, findings: Findings, [fast, slow]: readonly [Reading, Reading]): void {
+  const described = ({ op, time, error }: Reading) =>
+    phrase`${nameOp(history, op.event)} returned ${formatTime(time)} ± ${formatTime(error!)}`;
+  const [first, second] = fast.op.begin < slow.op.begin ? [fast, slow] : [slow, fast];
+  const explain = () => {
+    const errors = first.error! + second.error!;
+    const least = second.op.startTime - first.op.endTime - errors;
+    const most = second.op.endTime - first.op.startTime + errors;
+    return phrase`${described(first)}, and ${described(second)}. Given when the reads ran and their error bounds, the second
+      reading minus the first must be between ${formatTime(least)} and ${formatTime(most)}. But it is ${formatTime(second.time - first.time)}, so at least one bound is wrong.`;
+  };
   findings.add('clock-bound', [fast.op.event, slow.op.event], explain);
 }

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatTime } from '../history/describe.ts';
+import { formatTime, nameOp } from '../history/describe.ts';
 import { malformed } from '../history/malformed.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
@@ -59,9 +59,10 @@ function checkElapsed(history: History, findings: Findings, op: Operation, { dri
   const explain = () => {
     const why =
       elapsed > most
-        ? 'but the whole operation took less time than that'
-        : `but it had waited for ${formatTime(waited)}`;
-    return phrase`${describeOp(history, op.event)} measured ${formatTime(elapsed)}, ${why}.`;
+        ? `but the whole operation took only ${formatTime(op.endTime - op.startTime)}`
+        : 'which is too short';
+    return phrase`In ${nameOp(history, op.event, 'operation')}, the node waited for ${formatTime(waited)} and timed the wait. Its clock measured
+      ${formatTime(elapsed)}, ${why}.`;
   };
   findings.add('elapsed-time', [op.event], explain);
 }

@@ -1,7 +1,6 @@
 import type { History } from '../../histories/history.ts';
-import type { Nanos } from '../../histories/op.ts';
 import type { Findings } from '../findings.ts';
-import { describeOp, formatTime } from '../history/describe.ts';
+import { formatTime, nameOp } from '../history/describe.ts';
 import { groupBy } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 import type { Reading } from './readings.ts';
@@ -44,23 +43,19 @@ function checkPair(
   if (b.steps === a.steps) {
     if (least <= 0 && most >= 0) return;
     const explain = () =>
-      phrase`${a.node}'s clock ${advance < 0 ? 'went back' : 'jumped'}: ${both(history, a, b)}.
-        The clock was not stepped in between, but the second reading is ${howFar(least, most)} than the elapsed time allows.`;
+      phrase`${a.node}'s clock ${advance < 0 ? 'went back' : 'jumped'} without reporting a step. ${both(history, a, b)}`;
     findings.add('clock-jump', events, explain);
   } else if (b.steps === a.steps + 1 && Math.max(Math.abs(least), Math.abs(most)) < step) {
     const explain = () =>
-      phrase`${a.node}'s clock was stepped between two readings: ${both(history, a, b)}. The second reading is ${howFar(least, most)} than it
-      would be without the step, which is below the step threshold of ${formatTime(step)}.`;
+      phrase`${a.node}'s clock reported a step between two readings. ${both(history, a, b)} So the step was at most
+        ${formatTime(Math.round(Math.max(Math.abs(least), Math.abs(most))))}, but offsets below ${formatTime(step)} must be slewed.`;
     findings.add('needless-step', events, explain);
   }
 }
 
+/** States two readings, and compares their difference with the time that passed. */
 function both(history: History, a: Reading, b: Reading): Phrase {
-  return phrase`${describeOp(history, a.op.event)}, and then ${describeOp(history, b.op.event)}`;
-}
-
-function howFar(least: Nanos, most: Nanos): string {
-  if (least > 0) return `at least ${formatTime(Math.round(least))} later`;
-  if (most < 0) return `at least ${formatTime(Math.round(-most))} earlier`;
-  return `no more than ${formatTime(Math.round(Math.max(-least, most)))} earlier or later`;
+  const [least, most] = [b.op.startTime - a.op.endTime, b.op.endTime - a.op.startTime].map(formatTime);
+  return phrase`${nameOp(history, a.op.event)} returned ${formatTime(a.time)}, and then ${nameOp(history, b.op.event)} returned
+    ${formatTime(b.time)}. The clock ${b.time < a.time ? 'went back' : 'advanced'} by ${formatTime(Math.abs(b.time - a.time))}, while between ${least} and ${most} really passed.`;
 }

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, livenessVerdict } from '../deadline.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatTime } from '../history/describe.ts';
+import { formatTime, nameOp } from '../history/describe.ts';
 import { healingOf, nodeOfOperation } from '../history/final-reads.ts';
 import { operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
@@ -30,15 +30,15 @@ function checkClocks(history: History, { within }: Deadline): Verdict {
   for (const { op, error } of due) {
     if (error !== null) continue;
     const explain = () =>
-      phrase`The clock of ${nodeOfOperation(op)} still had no error bound ${formatTime(op.startTime - healedAt)} after the last fault ended:
-        ${describeOp(history, op.event)}.`;
+      phrase`${nameOp(history, op.event)} began ${formatTime(op.startTime - healedAt)} after the last fault ended, but the clock of
+        ${nodeOfOperation(op)} was still unsynchronized: it reported no error bound.`;
     findings.add('unsynchronized', [op.event], explain);
   }
   const vacuous =
     due.length > 0
       ? []
       : [
-          `synchronization was not checked: no clock was read after the last fault plus the ${formatTime(within)} allowed for synchronizing (--settle)`,
+          `synchronization was not checked: clocks get ${formatTime(within)} to synchronize after the last fault (--settle), and no clock was read after that`,
         ];
   return findings.verdict('synchronization', {
     compared: { count: due.length, unit: 'reading' },

@@ -3,7 +3,7 @@ import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
-import { count, describeOp, list } from '../history/describe.ts';
+import { describeOp, formatValue, keySuffix, list, nameOp } from '../history/describe.ts';
 import { finalReadsOf, healingOf, markedFinalReads, nodeOfOperation } from '../history/final-reads.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
@@ -91,8 +91,14 @@ function checkSum(
   if (isSumOfSome(possible, value - certain)) return;
   const explain = () => {
     const some =
-      possible.length === 0 ? '' : `, plus any subset of ${count(possible.length, 'indeterminate add')}`;
-    return phrase`${describeOp(history, read.event)}, a final read on ${nodeOfOperation(read)}, should have returned ${certain}, the sum of the acknowledged adds${some}.`;
+      possible.length === 0
+        ? ''
+        : possible.length === 1
+          ? `, or to ${certain + possible[0]!} with an indeterminate add of ${possible[0]}`
+          : `, and no subset of the indeterminate adds ${formatValue(possible)} makes up the difference`;
+    const sum =
+      initial === 0 ? 'the acknowledged adds' : `the initial value ${initial} and the acknowledged adds`;
+    return phrase`${nameOp(history, read.event, 'final read')}${keySuffix(key)} returned ${value}. But ${sum} sum to ${certain}${some}.`;
   };
   findings.add('wrong-sum', [read.event], explain, key);
 }

@@ -3,7 +3,7 @@ import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue, nameOp } from '../history/describe.ts';
 import { faultyNodes } from '../history/faulty-nodes.ts';
 import { nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
@@ -88,8 +88,8 @@ function reportDisagreement(
   const other = decided.find((log) => decisionOf(log, id) !== decisionOf(first!, id));
   if (first === undefined || other === undefined) return;
   const explain = () =>
-    `In council ${formatValue(council)} (one instance of the protocol), ${decisionText(first, id)} and ${decisionText(other, id)}, ` +
-    'although both nodes are honest.';
+    `${first.node} and ${other.node} are both honest. But in instance ${formatValue(council)} of the protocol, ` +
+    `${decisionText(first, id)} and ${decisionText(other, id)}.`;
   findings.add('agreement', [first.read.event, other.read.event], explain, undefined, () => ({
     entries: decisionsAbout(id, first, other),
   }));
@@ -107,7 +107,7 @@ function reportDisobedience(
     const decision = decisionOf(log, id);
     if (decision === undefined || decision === command.argument) continue;
     const explain = () =>
-      phrase`${describeOp(history, command.event)} came from an honest commander, but the honest node ${decisionText(log, id)}.`;
+      phrase`In ${nameOp(history, command.event)}, an honest commander gave the order ${formatValue(command.argument)}. But the honest node ${decisionText(log, id)}.`;
     findings.add('validity', [command.event, log.read.event], explain, undefined, () => ({
       entries: decisionsAbout(id, log),
     }));

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue, nameOp } from '../history/describe.ts';
 import { healingOf } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
@@ -40,8 +40,8 @@ function checkAttacks(history: History, given: Deadline | undefined): Verdict {
       reportLoneAttack(findings, logs, attacker, id, subject);
       if ((planned.get(id) ?? Number.POSITIVE_INFINITY) < attacker.read.end) continue;
       const explain = () =>
-        phrase`${attacker.node} decided to attack in battle ${formatValue(subject)} before any client had planned that battle:
-        ${describeOp(history, attacker.read.event)}.`;
+        phrase`${nameOp(history, attacker.read.event, 'read of the log')} shows that ${attacker.node} had decided to attack in battle ${formatValue(subject)}.
+          But no client had proposed that battle by then.`;
       findings.add('validity', [attacker.read.event], explain, undefined, () => ({
         entries: decisionsAbout(id, attacker),
       }));
@@ -90,7 +90,7 @@ function reportNoAttack(
   plan: Operation,
 ): void {
   const explain = () =>
-    phrase`${describeOp(history, plan.event)} planned a battle after all faults had ended, but no node decided to attack.`;
+    phrase`${nameOp(history, plan.event, 'request')} proposed battle ${formatValue(plan.key)} after all faults had ended, but no node decided to attack.`;
   findings.add(
     'no-attack',
     [plan.event, ...finals.map(({ read }) => read.event)],

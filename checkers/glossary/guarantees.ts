@@ -32,13 +32,13 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   'incompatible-order': 'All reads of a list must agree on the order of its elements.',
   G1c: 'Read committed is violated by circular information flow.',
   'observed-transaction-vanishes':
-    "Monotonic atomic view is violated: after reading one of a transaction's writes, a reader must see the others.",
+    'Monotonic atomic view is violated: once a reader has seen a transaction, it must see all writes of that transaction.',
   internal: 'Internal consistency is violated: a transaction must see its own reads and writes, in order.',
   'fractured-read': "Read atomic is violated: a transaction's writes must become visible together.",
   'causality-violation': 'Causal consistency is violated: a reader that sees an effect must see its cause.',
   'lost-update': 'An update must not be lost.',
   'update-atomic-violation':
-    'Update atomic is violated: transactions must be visible atomically, and writers of the same key must see each other.',
+    "Update atomic is violated: a reader must see all or none of a transaction's writes, and no update may be lost.",
   'G-single-item': 'Snapshot isolation is violated by read skew.',
   'prefix-violation':
     'Prefix consistency is violated: every transaction must see a prefix of one commit order.',
@@ -53,9 +53,9 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   'monotonic-writes-violation': MONOTONIC_WRITES,
   'writes-follow-reads-violation': WRITES_FOLLOW_READS,
   'observed-transaction-vanishes-process':
-    'Strong session monotonic atomic view is violated: a transaction must see the earlier transactions of its process.',
+    'Strong session monotonic atomic view is violated: transactions must take effect in process order, and once a reader has seen a transaction, it must not read older values.',
   'fractured-read-process':
-    'Strong session read atomic is violated: a transaction must see the earlier transactions of its process.',
+    'Strong session read atomic is violated: transactions must become visible atomically, and in process order.',
   'PRAM-violation':
     "PRAM is violated: each process must see all writes in one order that respects every writer's order.",
   'causality-violation-process':
@@ -156,14 +156,14 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   'no-attack': 'The generals must attack if no message is lost.',
   // Clocks.
   'clock-bound': 'A clock must be within its stated error bound.',
-  'clock-jump': 'Between steps, a clock must advance at nearly the true rate.',
+  'clock-jump': 'Unless it is stepped, a clock must advance at nearly the true rate.',
   'needless-step': 'A small clock offset must be slewed, not stepped.',
   'elapsed-time': 'A measured duration must match the time that really passed.',
   unsynchronized: 'Clocks must synchronize once the faults have ended.',
   'clock-condition':
-    'The clock condition is violated: if a happened before b, a must have the smaller timestamp.',
+    'The clock condition is violated: if one event happened before another, it must have the smaller timestamp.',
   'false-causality':
-    'The strong clock condition is violated: if a has a smaller timestamp than b, a must have happened before b.',
+    'The strong clock condition is violated: an event may have a smaller timestamp than another event only if it happened before that event.',
   // Watches and revisions.
   'watch-order': 'A watch must deliver each change once, in revision order.',
   'watch-gap': 'A watch must deliver every change.',
@@ -172,11 +172,11 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   'watch-split': 'A watch must deliver all changes of a revision in one message.',
   'watch-stalled': 'An open watch must keep delivering changes.',
   'wrong-previous': 'A watch event must report the previous state of its key.',
-  'wrong-compaction': 'The store must reject compacted revisions, and only those.',
-  'future-revision': 'The store must reject reads of future revisions, and only those.',
+  'wrong-compaction': 'The store must report a revision as compacted if and only if it was compacted.',
+  'future-revision':
+    'The store must reject a revision as being in the future if and only if it does not exist yet.',
   'revision-gap': 'Only writes may increase the revision.',
-  'revision-order':
-    'An operation must not report an older revision than an earlier operation, and a write must get a newer one.',
+  'revision-order': 'Revisions must never decrease, and every change must get a new revision.',
   'revision-conflict': 'Each write must have exactly one revision of its own.',
   'wrong-version': "A result must match the store's state at its revision.",
   // Replicas.

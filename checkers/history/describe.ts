@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { FAIL, INVOKE, type Key, NEMESIS, OK } from '../../histories/op.ts';
-import { listed, Phrase } from './phrase.ts';
+import { listed, type Mention, Phrase } from './phrase.ts';
 
 const UNITS = [
   ['s', 1e9],
@@ -71,6 +71,23 @@ export function count(n: number, noun: string): string {
  * `process 4's read("x") = 7 at n1 (2 s to 2.1 s)`.
  */
 export function describeOp(history: History, i: number): Phrase {
+  return new Phrase([mentionOf(history, i)]);
+}
+
+/**
+ * Refers to an operation without its argument and result, for a message that gives them in words: `process 1's poll at
+ * n2 (2 s to 2.1 s)`. `noun` defaults to the operation's function.
+ */
+export function nameOp(history: History, i: number, noun = history.fName(i)): Phrase {
+  return new Phrase([{ ...mentionOf(history, i), text: noun }]);
+}
+
+/** States what a client's operation did, as a clause: `process 3 wrote x = 7 at n2 (1.2 s to 1.31 s)`. */
+export function narrateOp(history: History, i: number, did: string): Phrase {
+  return new Phrase([{ ...mentionOf(history, i), by: `process ${history.process[i]}`, text: did }]);
+}
+
+function mentionOf(history: History, i: number): Mention {
   const other = history.pair[i]!;
   const isInvocation = history.type[i] === INVOKE;
   const begin = isInvocation ? i : other;
@@ -80,7 +97,7 @@ export function describeOp(history: History, i: number): Phrase {
   const node = (end < 0 ? undefined : history.node(end)) ?? history.node(event);
   const text = describeCall(history, begin, end);
   const time = describeTime(history, begin, end);
-  return new Phrase([{ event: history.origin(i), by, text, ...(node !== undefined && { node }), time }]);
+  return { event: history.origin(i), by, text, ...(node !== undefined && { node }), time };
 }
 
 function describeCall(history: History, begin: number, end: number): string {

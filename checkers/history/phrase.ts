@@ -4,9 +4,9 @@
  */
 export interface Mention {
   readonly event: number;
-  /** Such as `process 3's`. Absent, like `node` and `time`, if the operation is referred to only by name. */
+  /** Such as `process 3's`, or `process 3` before a verb. Absent, like `node` and `time`, if the operation is referred to only by name. */
   readonly by?: string;
-  /** Such as `write("x", 7)`, or a transaction's name such as `T14`. */
+  /** Such as `write("x", 7)`, `wrote x = 7`, or a transaction's name such as `T14`. */
   readonly text: string;
   readonly node?: string;
   /** Such as `1.2 s to 1.3 s`. */
@@ -70,12 +70,12 @@ export function listed(items: readonly Words[]): Phrase {
 }
 
 /**
- * Converts a phrase to an anomaly's `message` and `parts`, capitalizing operations that start a sentence.
- * Omits `parts` for plain text.
+ * Converts a phrase to an anomaly's `message` and `parts`. Capitalizes operations that start a sentence, and
+ * gives the time of an operation only once. Omits `parts` for plain text.
  */
 export function sentences(words: Words): { readonly message: string; readonly parts?: readonly Part[] } {
   if (typeof words === 'string') return { message: words };
-  const parts = words.parts.map((part, i): Part => {
+  const parts = withoutRepeatedTimes(words.parts).map((part, i): Part => {
     if (typeof part === 'string' || part.by === undefined) return part;
     const before = words.parts[i - 1];
     const isFirst = before === undefined || (typeof before === 'string' && before.endsWith('. '));
@@ -83,6 +83,23 @@ export function sentences(words: Words): { readonly message: string; readonly pa
   });
   const message = String(new Phrase(parts));
   return parts.every((part) => typeof part === 'string') ? { message } : { message, parts };
+}
+
+/** Drops the time from later mentions of an operation, unless it is needed to tell two operations apart. */
+function withoutRepeatedTimes(parts: readonly Part[]): Part[] {
+  const nameOf = ({ by, text, node }: Mention): string => `${by?.toLowerCase()} ${text} ${node}`;
+  const times = new Map<string, Set<string>>();
+  for (const part of parts)
+    if (typeof part !== 'string' && part.time !== undefined)
+      times.set(nameOf(part), (times.get(nameOf(part)) ?? new Set<string>()).add(part.time));
+  const mentioned = new Set<string>();
+  return parts.map((part) => {
+    if (typeof part === 'string' || times.get(nameOf(part))?.size !== 1) return part;
+    const { time: _, ...untimed } = part;
+    const isRepeated = mentioned.has(nameOf(part));
+    mentioned.add(nameOf(part));
+    return isRepeated ? untimed : part;
+  });
 }
 
 function capitalize(text: string): string {

@@ -1,9 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import type { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { listed, phrase } from '../history/phrase.ts';
 import type { LogOperation, Message, Partition } from './partitions.ts';
+import { nameOf } from './wording.ts';
 
 /** *inconsistent-offsets*: one offset holds two values. */
 export function reportInconsistentOffsets(
@@ -15,8 +16,8 @@ export function reportInconsistentOffsets(
     const [a, b] = messages;
     if (a === undefined || b === undefined) continue;
     const explain = () =>
-      phrase`Offset ${offset} of log ${name} holds ${formatValue(a.value)} according to ${describeOp(history, a.op.event)},
-        and ${formatValue(b.value)} according to ${describeOp(history, b.op.event)}.`;
+      phrase`Offset ${offset} of log ${name} holds message ${formatValue(a.value)} according to ${nameOf(history, a.op)},
+        but message ${formatValue(b.value)} according to ${nameOf(history, b.op)}.`;
     findings.add('inconsistent-offsets', [a.op.event, b.op.event], explain, name);
   }
 }
@@ -39,8 +40,8 @@ export function reportDuplicates(
     if (messages.length <= sent) continue;
     const shown = messages.slice(0, 3);
     const explain = () => {
-      const where = shown.map(({ offset, op }) => phrase`${offset} (${describeOp(history, op.event)})`);
-      return phrase`${formatValue(messages[0]!.value)} was sent ${sent === 1 ? 'once' : `${sent} times`} to log ${name}, but appears at offsets ${listed(where)}.`;
+      const where = shown.map(({ offset, op }) => phrase`at offset ${offset} in ${nameOf(history, op)}`);
+      return phrase`Message ${formatValue(messages[0]!.value)} was sent ${sent === 1 ? 'once' : `${sent} times`} to log ${name}, but appears ${listed(where)}.`;
     };
     const senders = (sends.get(id) ?? []).slice(0, 2);
     findings.add(
@@ -63,8 +64,8 @@ export function reportLostWrites(history: History, findings: Findings, partition
     );
     if (lost === undefined) continue;
     const explain = () =>
-      phrase`${describeOp(history, lost.op.event)} was acknowledged with offset ${lost.offset} in log ${name}, but no consumer
-      polled ${formatValue(lost.value)}, although ${describeOp(history, highest.op.event)} reached offset ${highest.offset}.`;
+      phrase`${nameOf(history, lost.op)} put message ${formatValue(lost.value)} at offset ${lost.offset} of log ${name}, and was acknowledged.
+      No consumer ever received that message, although ${nameOf(history, highest.op)} reached offset ${highest.offset}.`;
     findings.add('lost-write', [lost.op.event, highest.op.event], explain, name);
   }
 }
@@ -93,10 +94,10 @@ export function reportWrongReads(
     const aborted = sent === undefined ? failed.get(id) : undefined;
     const sender = sent ?? aborted;
     const explain = () => {
-      const observation = phrase`${describeOp(history, message.op.event)} polled ${formatValue(message.value)} from log ${name}, `;
+      const observation = phrase`${nameOf(history, message.op)} received message ${formatValue(message.value)} from log ${name}, `;
       if (sender === undefined) return phrase`${observation}but no producer sent that message.`;
       const why = aborted === undefined ? 'began only after that' : 'definitely failed';
-      return phrase`${observation}but ${describeOp(history, sender.op.event)} ${why}.`;
+      return phrase`${observation}but the operation that sent it, ${nameOf(history, sender.op)}, ${why}.`;
     };
     const ops = sender === undefined ? [message.op.event] : [sender.op.event, message.op.event];
     findings.add(aborted === undefined ? 'unexpected' : 'aborted-read', ops, explain, name);
@@ -112,7 +113,7 @@ export function reportPrecommittedReads(history: History, findings: Findings, op
   const read = polls.flat().find(isOwn);
   if (read === undefined) return;
   const explain = () =>
-    phrase`${describeOp(history, op.event)} polled ${formatValue(read.value)} from log ${read.partition}, a message that the same, still uncommitted
-      transaction had sent.`;
+    phrase`${nameOf(history, op)} sent message ${formatValue(read.value)} to log ${read.partition}, and received it in a poll before the
+      transaction had committed.`;
   findings.add('precommitted-read', [op.event], explain, read.partition);
 }

@@ -1,9 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import type { Findings } from '../findings.ts';
-import { count, describeOp, formatValue } from '../history/describe.ts';
+import { count, formatValue } from '../history/describe.ts';
 import { groupBy } from '../history/operations.ts';
 import { phrase, type Words } from '../history/phrase.ts';
 import type { LogOperation, Message, Partition } from './partitions.ts';
+import { nameOf } from './wording.ts';
 
 interface Context {
   readonly history: History;
@@ -45,24 +46,25 @@ function comparePolls({ history, findings, partitions }: Context, before: Messag
   if (to === from + 1) return;
   const prefix = before.op === after.op ? 'int-' : '';
   const { name } = partition;
-  const polled = () =>
-    phrase`${describeOp(history, before.op.event)} polled offset ${before.offset} of log ${name}`;
+  const polled = () => phrase`${nameOf(history, before.op)} returned offset ${before.offset} of log ${name}`;
   if (to <= from) {
     const explain = () =>
-      phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}, which is not higher.`;
+      phrase`${polled()}, and then ${describeSecond(history, before, after)} returned offset ${after.offset}, although it had to be greater than ${before.offset}.`;
     findings.add(`${prefix}nonmonotonic-poll`, [before.op.event, after.op.event], explain, name);
     return;
   }
   const skipped = partition.log.get(partition.offsets[from + 1]!)![0]!;
   const explain = () =>
-    phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}, skipping
-      ${count(to - from - 1, 'message')}. According to ${describeOp(history, skipped.op.event)}, ${formatValue(skipped.value)}
-      is at offset ${skipped.offset}.`;
+    phrase`${polled()}, and then ${describeSecond(history, before, after)} returned offset ${after.offset}, skipping
+      ${count(to - from - 1, 'message')}. According to ${nameOf(history, skipped.op)}, offset ${skipped.offset} holds message
+      ${formatValue(skipped.value)}.`;
   findings.add(`${prefix}poll-skip`, [before.op.event, skipped.op.event, after.op.event], explain, name);
 }
 
 function describeSecond(history: History, before: Message, after: Message): Words {
-  return before.op === after.op ? 'the same operation' : describeOp(history, after.op.event);
+  return before.op === after.op
+    ? `the same ${after.op.f === 'txn' ? 'transaction' : after.op.f}`
+    : nameOf(history, after.op);
 }
 
 /**
@@ -81,8 +83,8 @@ export function reportSendOrder({ history, findings }: Context, operations: read
         if (before === undefined || before.offset! < message.offset) continue;
         const prefix = before.op === op ? 'int-' : '';
         const explain = () =>
-          phrase`${describeOp(history, before.op.event)} sent ${formatValue(before.value)} to offset ${before.offset} of log
-            ${message.partition}, and then ${describeSecond(history, before, message)} sent ${formatValue(message.value)} to offset ${message.offset}.`;
+          phrase`${nameOf(history, before.op)} put message ${formatValue(before.value)} at offset ${before.offset} of log
+            ${message.partition}, and then ${describeSecond(history, before, message)} put message ${formatValue(message.value)} at offset ${message.offset}.`;
         findings.add(`${prefix}nonmonotonic-send`, [before.op.event, op.event], explain, message.partition);
       }
     }

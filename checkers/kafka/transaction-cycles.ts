@@ -1,11 +1,12 @@
 import type { History } from '../../histories/history.ts';
 import type { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { edge, type Operation } from '../history/operations.ts';
 import { joined, type Phrase, phrase } from '../history/phrase.ts';
 import { cyclicComponents, Edges, shortCycle } from '../structures/digraph.ts';
 import type { Logs, Message, Partition } from './partitions.ts';
+import { nameOf } from './wording.ts';
 
 /** `wr`: `to` polled the message that `from` sent. `ww`: `to` sent the message directly after that of `from`. */
 interface Dependency {
@@ -79,8 +80,8 @@ function writerOf({ sends }: Partition, message: Message): Message | undefined {
 }
 
 function dependencyText(history: History, { kind, from, to }: Dependency): Phrase {
-  const [a, b] = [describeOp(history, from.op.event), describeOp(history, to.op.event)];
+  const [a, b] = [nameOf(history, from.op), nameOf(history, to.op)];
   return kind === 'wr'
-    ? phrase`${b} polled ${formatValue(from.value)} from log ${from.partition}, which ${a} had sent`
-    : phrase`${b} sent ${formatValue(to.value)} to log ${from.partition} directly after ${a} sent ${formatValue(from.value)}`;
+    ? phrase`${b} received message ${formatValue(from.value)} from log ${from.partition}, which ${a} had sent`
+    : phrase`${b} sent message ${formatValue(to.value)} to log ${from.partition} directly after ${a} sent message ${formatValue(from.value)}`;
 }

@@ -2,9 +2,9 @@ import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatTime } from '../history/describe.ts';
+import { formatTime, nameOp } from '../history/describe.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
-import { phrase } from '../history/phrase.ts';
+import { type Phrase, phrase } from '../history/phrase.ts';
 import { LeaseFaults } from './lease-faults.ts';
 
 const FUNCTIONS = ['grant', 'renew', 'revoke', 'exists', 'lock'];
@@ -76,7 +76,7 @@ function checkLeases(
       if (owner === key) continue;
       const owned = owner === null ? 'no lease owned the lock' : `lease ${owner} owned the lock`;
       const message = () =>
-        phrase`${describeOp(history, op.event)} was granted the lock at revision ${revision}, but at that revision ${owned}.`;
+        phrase`${nameOp(history, op.event, 'lock request')} for lease ${key} was granted at revision ${revision}, but at that revision ${owned}.`;
       findings.add('lock-without-lease', [op.event], message, key);
     }
     const grant = operations.find(({ f, outcome }) => f === 'grant' && outcome === 'ok');
@@ -120,7 +120,8 @@ function checkRevival(checks: Checks, { grant, later }: Lease, end: Operation, i
     'lease-revived',
     [end.event, revived.event],
     () =>
-      phrase`Lease ${grant.key} had ended according to ${describeOp(history, end.event)}, but the later ${describeOp(history, revived.event)} succeeded, so the lease was valid again.${hint}`,
+      phrase`${nameOf(history, end)} shows that lease ${grant.key} had ended. But later, ${nameOf(history, revived)} shows that the
+        lease was valid again.${hint}`,
     grant.key,
   );
 }
@@ -158,8 +159,8 @@ function checkEarlyExpiry(
     'early-expiry',
     [last.event, end.event],
     () =>
-      phrase`Lease ${grant.key} should have lasted until ${formatTime(due)} according to ${describeOp(history, last.event)}, and no client
-        revoked it. But it had already ended in ${describeOp(history, end.event)}.${clocks}`,
+      phrase`${nameOp(history, last.event)} gave lease ${grant.key} a time to live of ${formatTime(ttlOf(grant))}, and no client
+        revoked the lease, so it should have lasted until time ${formatTime(due)}. But ${nameOf(history, end)} shows that it had already ended.${clocks}`,
     grant.key,
   );
 }
@@ -182,9 +183,9 @@ function checkLateExpiry({ history, findings, faults, grace }: Checks, { grant, 
         'late-expiry',
         [by.event, op.event],
         () =>
-          phrase`Lease ${grant.key} had a time to live of ${formatTime(ttl)}, and was last extended by ${describeOp(history, by.event)}.
-            Allowing for faults, it was due to expire by ${formatTime(due)}, but it was still valid more than ${formatTime(grace)} later:
-            ${describeOp(history, op.event)}.`,
+          phrase`Lease ${grant.key} had a time to live of ${formatTime(ttl)}, and was last extended by ${nameOp(history, by.event)}.
+            Allowing for faults, it was due to expire by ${formatTime(due)}, but ${nameOf(history, op)} shows that it was
+        still valid more than ${formatTime(grace)} later.`,
         grant.key,
       );
       return;
@@ -200,4 +201,8 @@ function checkLateExpiry({ history, findings, faults, grace }: Checks, { grant, 
 
 function ttlOf({ argument }: Operation): Nanos {
   return (argument as { readonly ttl: Nanos }).ttl;
+}
+
+function nameOf(history: History, { event, f }: Operation): Phrase {
+  return nameOp(history, event, f === 'exists' ? 'lookup' : `${f} request`);
 }

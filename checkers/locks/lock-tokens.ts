@@ -1,9 +1,9 @@
 import type { History } from '../../histories/history.ts';
 import type { Findings } from '../findings.ts';
-import { describeOp } from '../history/describe.ts';
+import { nameOp } from '../history/describe.ts';
 import { malformed } from '../history/malformed.ts';
 import type { Operation } from '../history/operations.ts';
-import { phrase } from '../history/phrase.ts';
+import { type Phrase, phrase } from '../history/phrase.ts';
 
 /** An operation and the fencing token that it received or presented. */
 interface TokenUse {
@@ -27,16 +27,15 @@ export function checkTokens(history: History, findings: Findings, ops: readonly 
   reportRepeated(history, findings, grants);
   eachOvertaken(grants, (higher, { op, token }) => {
     const explain = () =>
-      phrase`${describeOp(history, op.event)} got token ${token}, but the earlier grant, ${describeOp(history, higher.op.event)}, got a
-        higher token. The resource would reject the new holder and accept the old holder.`;
+      phrase`${tokensText(history, higher, { op, token })} The resource would reject the new holder and accept the old holder.`;
     findings.add('token-order', [higher.op.event, op.event], explain, op.key);
   });
   const reported = reportByAnswers(history, findings, writes);
   eachOvertaken(writes, (higher, { op, token }) => {
     if (reported.has(op)) return;
     const explain = () =>
-      phrase`The resource accepted ${describeOp(history, op.event)} with token ${token}, although it had already accepted
-        token ${higher.token} in ${describeOp(history, higher.op.event)}. So a former holder of the lock wrote after its successor.`;
+      phrase`The resource accepted ${nameOp(history, higher.op.event)} with token ${higher.token}. Later, it accepted ${nameOp(history, op.event)}
+        with the lower token ${token}. So a former holder of the lock wrote after its successor.`;
     findings.add('stale-write', [higher.op.event, op.event], explain, op.key);
   });
 }
@@ -65,11 +64,14 @@ export function checkFences(
   }
   reportRepeated(history, findings, [...first.values()]);
   eachOvertaken(grants, (higher, { op, token }) => {
-    const explain = () =>
-      phrase`${describeOp(history, op.event)} got token ${token}, but the earlier grant, ${describeOp(history, higher.op.event)}, got a
-        higher token.`;
+    const explain = () => tokensText(history, higher, { op, token });
     findings.add('token-order', [higher.op.event, op.event], explain, op.key);
   });
+}
+
+function tokensText(history: History, higher: TokenUse, lower: TokenUse): Phrase {
+  return phrase`${nameOp(history, higher.op.event)} got token ${higher.token}. Later, ${nameOp(history, lower.op.event)} got the lower token
+    ${lower.token}.`;
 }
 
 /**
@@ -116,9 +118,9 @@ function reportByAnswers(history: History, findings: Findings, writes: readonly 
     reported.add(op);
     const before = writes.findLast((other) => other.token === after && other.op.begin < op.end)?.op;
     const explain = () => {
-      const where = before === undefined ? '' : phrase`, ${describeOp(history, before.event)}`;
-      return phrase`The resource accepted ${describeOp(history, op.event)} with token ${token}, and reported that the previous write had
-        token ${after}${where}. So a former holder of the lock wrote after its successor.`;
+      const other = before === undefined ? 'a write' : nameOp(history, before.event);
+      return phrase`The resource accepted ${nameOp(history, op.event)} with token ${token}. Its response says that it had already accepted
+        ${other} with the higher token ${after}. So a former holder of the lock wrote after its successor.`;
     };
     findings.add(
       'stale-write',
@@ -140,7 +142,7 @@ function reportRepeated(history: History, findings: Findings, grants: readonly T
     }
     const explain = () =>
       phrase`Two grants got token ${token}, so the resource cannot tell their holders apart:
-        ${describeOp(history, other.event)} and ${describeOp(history, op.event)}.`;
+        ${nameOp(history, other.event)} and ${nameOp(history, op.event)}.`;
     findings.add('repeated-token', [other.event, op.event], explain, op.key);
   }
 }

@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatTime, keySuffix } from '../history/describe.ts';
+import { formatTime, keySuffix, nameOp, narrateOp } from '../history/describe.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { PeriodicChecker } from '../online.ts';
@@ -195,10 +195,10 @@ function reportOverlap(
         ? `held its lease until ${formatTime(lease)}`
         : release === undefined
           ? 'never released it'
-          : phrase`held it until ${describeOp(history, release.event)}`;
-    const who = holder.process === next.process ? 'to the same process again' : `to process ${next.process}`;
-    return phrase`Process ${holder.process} acquired the lock${keySuffix(next.key)} in ${describeOp(history, holder.event)} and ${until}.
-      During that time, the lock was granted ${who}: ${describeOp(history, next.event)}.`;
+          : phrase`held it at least until ${nameOp(history, release.event)} began`;
+    const again = holder.process === next.process ? 'acquired it again' : 'acquired it too';
+    return phrase`${narrateOp(history, holder.event, `acquired the lock${keySuffix(next.key)}`)} and ${until}.
+      During that time, ${narrateOp(history, next.event, again)}.`;
   };
   const events = [holder.event, next.event, ...(release === undefined ? [] : [release.event])];
   findings.add('mutual-exclusion', events, explain, next.key);
@@ -209,9 +209,9 @@ function reportNotHeld(history: History, findings: Findings, release: Operation,
   const explain = () => {
     const since =
       earlier === undefined
-        ? 'the process had never acquired it'
-        : phrase`the process had not acquired it since ${describeOp(history, earlier.event)}`;
-    return phrase`${describeOp(history, release.event)} released a lock that process ${release.process} did not hold: ${since}.`;
+        ? 'it had never acquired the lock'
+        : phrase`it had not acquired the lock again since ${nameOp(history, earlier.event)}`;
+    return phrase`${narrateOp(history, release.event, `released the lock${keySuffix(release.key)}`)}, although ${since}.`;
   };
   const events = earlier === undefined ? [release.event] : [earlier.event, release.event];
   findings.add('not-held', events, explain, release.key);
@@ -224,8 +224,7 @@ function reportLapsed(
   { grant, next }: Lapse,
 ): void {
   const explain = () =>
-    phrase`${describeOp(history, release.event)} released a lock that process ${release.process} no longer held.
-      The lease from ${describeOp(history, grant.event)} had expired, and the lock had been granted again in
-      ${describeOp(history, next.event)}.`;
+    phrase`${narrateOp(history, grant.event, `acquired the lock${keySuffix(release.key)}`)}. Its lease expired, and
+      ${narrateOp(history, next.event, 'acquired the lock')}. After that, ${narrateOp(history, release.event, 'released the lock')}, although it no longer held it.`;
   findings.add('not-held', [grant.event, next.event, release.event], explain, release.key);
 }

@@ -96,7 +96,7 @@ export function reportDuplicated(
       taken.map((dequeue) => describeOp(history, dequeue.event)),
       '; ',
     );
-    return phrase`${formatValue(value)} was enqueued at most ${times}, but was dequeued ${count(dequeues.length, 'time')}: ${by}.`;
+    return phrase`The element ${formatValue(value)} was enqueued at most ${times}, but was dequeued ${count(dequeues.length, 'time')}: ${by}.`;
   };
   findings.add(
     'duplicated',

@@ -3,7 +3,7 @@ import type { Key } from '../../histories/op.ts';
 import { EMPTY_MARKERS } from '../../histories/shapes/empty-queues.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { count, describeOp, formatValue, keySuffix } from '../history/describe.ts';
+import { describeOp, formatValue, keySuffix } from '../history/describe.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { reportDuplicated, reportUnexpected } from './queue.ts';
@@ -105,7 +105,7 @@ function reportLost(
       const excuse =
         unknown.length === 0
           ? ''
-          : `. In all, ${lost.length} elements are missing, more than ${count(unknown.length, 'indeterminate dequeue')} can explain`;
+          : `. In all, ${lost.length} acknowledged elements are missing, and indeterminate dequeues can account for at most ${unknown.length} of them`;
       return phrase`${describeOp(history, enqueue.event)} was acknowledged, but ${formatValue(enqueue.argument)} was never dequeued, and
       the queue was empty after ${describeOp(history, empty.event)}${excuse}.`;
     };

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { describeOp, formatValue, keySuffix, nameOp } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
@@ -107,8 +107,8 @@ function reportLink(history: History, findings: Findings, before: Operation, op:
   const position = history.marks(before.event)?.position;
   const link = history.marks(op.event)?.link;
   const explain = () =>
-    phrase`${describeOp(history, op.event)} names causal position ${formatValue(link)} as its predecessor. But the server gave the previous operation,
-      ${describeOp(history, before.event)}, position ${formatValue(position)}.`;
+    phrase`The server numbers the operations of a session, and it gave ${nameOp(history, before.event)} the number ${formatValue(position)}.
+      But the next operation, ${nameOp(history, op.event)}, names number ${formatValue(link)} as its predecessor.`;
   findings.add('broken-link', [before.event, op.event], explain, op.key);
 }
 
@@ -126,18 +126,18 @@ function checkRead(history: History, findings: Findings, { read, write, isWritte
   if (isInitial && write === undefined) return;
   if (!isInitial && !isWritten) {
     const explain = () =>
-      phrase`${describeOp(history, read.event)} returned ${formatValue(value)}, which no client wrote.`;
+      phrase`${nameOp(history, read.event, 'read')}${keySuffix(read.key)} returned ${formatValue(value)}, which no client wrote.`;
     findings.add('ThinAirRead', [read.event], explain, read.key);
     return;
   }
   const explain = () =>
     write === undefined
-      ? phrase`${describeOp(history, read.event)} returned ${formatValue(value)}, but no write of that value precedes it in the session.`
-      : phrase`${describeOp(history, read.event)} returned ${formatValue(value)}, but the latest write in its session was
+      ? phrase`${nameOp(history, read.event, 'read')}${keySuffix(read.key)} returned ${formatValue(value)}, but no write had completed by then.`
+      : phrase`${nameOp(history, read.event, 'read')}${keySuffix(read.key)} returned ${formatValue(value)}, but the latest write to take effect before it was
           ${describeOp(history, write.event)}.`;
   const ops = write === undefined ? [read.event] : [write.event, read.event];
   findings.add(isInitial ? 'WriteCOInitRead' : 'WriteCORead', ops, explain, read.key, () => ({
     guarantee:
-      'All operations on a key form one causal session, in which a read must return the latest write.',
+      'All operations on a key form one causal session, in the order in which they complete, so a read must return the latest write.',
   }));
 }

@@ -48,7 +48,7 @@ function checkCausalReverse(history: History): Verdict {
   if (counts.reads === 0) vacuous.push('no read succeeded');
   if (unseen > 0)
     vacuous.push(
-      `the last read lacks ${count(unseen, 'acknowledged write')}; serializability permits that, so loss could go unnoticed`,
+      `the last read lacks ${count(unseen, 'acknowledged write')}; this checker cannot distinguish a lost write from a stale read, so it reported neither`,
     );
   return findings.verdict('causal-reverse', {
     compared: { count: counts.reads, unit: 'read' },

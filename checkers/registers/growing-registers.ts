@@ -142,18 +142,18 @@ function reportCycle(
       if (grown === undefined)
         return edge(before, after, 'realtime', phrase`${a} completed before ${b} began.`);
       const { key, lesser, greater } = grown;
-      const [was, is] = [lesser, greater].map((value) => (value < 0 ? 'no value' : String(value)));
+
       return edge(
         before,
         after,
         'rw',
-        phrase`${a} must precede ${b}, because they saw ${was} and ${is} in register ${formatValue(key)}.`,
+        phrase`${a} must precede ${b}, because register ${formatValue(key)} had ${lesser < 0 ? 'no value' : `the value ${lesser}`} in the first and ${greater < 0 ? 'no value' : `the value ${greater}`} in the second.`,
       );
     });
   const explain = () => {
     const words = steps().map(({ text }) => phrase`${text} `);
-    const first = describeOp(history, ops[cycle[0]!]!.event);
-    return phrase`${words[0]}${words[1]}${words[2] ?? ''}${words.length > 3 ? 'Further steps close the cycle. ' : ''}So ${first} would have to precede itself.`;
+
+    return phrase`${words[0]}${words[1]}${words[2] ?? ''}${words.length > 3 ? 'Further steps close the cycle. ' : ''}No order satisfies all of these constraints.`;
   };
   findings.add(
     'monotonic-cycle',

@@ -1,10 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue, keySuffix, nameOp } from '../history/describe.ts';
 import { malformed } from '../history/malformed.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
-import { phrase } from '../history/phrase.ts';
+import { type Phrase, phrase } from '../history/phrase.ts';
 
 const FUNCTIONS = ['inc', 'read', 'read-at'];
 
@@ -96,8 +96,8 @@ function reportLostUpdates(history: History, findings: Findings, increments: rea
   for (const [value, [one, other]] of groupBy(increments, (observation) => observation.value)) {
     if (one === undefined || other === undefined) continue;
     const explain = () =>
-      phrase`${describeOp(history, one.op.event)} and ${describeOp(history, other.op.event)} both returned ${value}, so one
-        increment is lost.`;
+      phrase`${nameOp(history, one.op.event, 'increment')} and ${nameOp(history, other.op.event, 'increment')} both raised the
+        register${keySuffix(one.op.key)} to ${value}, so one increment is lost.`;
     findings.add('lost-update', [one.op.event, other.op.event], explain, one.op.key);
   }
 }
@@ -111,11 +111,9 @@ function reportSession(history: History, findings: Findings, observations: reado
       before.time !== undefined &&
       compareTimes(observation.time, before.time) < 0;
     if (observation.value >= before.value && !isEarlier) return;
-    const [was, is] =
-      observation.value < before.value ? [before.value, observation.value] : [before.time, observation.time];
+    const what = observation.value < before.value ? 'a lower value' : 'an earlier timestamp';
     const explain = () =>
-      phrase`Process ${observation.op.process} saw ${formatValue(was)} and then the lower value ${formatValue(is)}:
-        ${describeOp(history, before.op.event)}, then ${describeOp(history, observation.op.event)}.`;
+      phrase`${observed(history, before)}. Later, ${observed(history, observation)}. The register only increases, so the process must not see ${what}.`;
     findings.add('monotonic-reads', [before.op.event, observation.op.event], explain, observation.op.key);
   });
 }
@@ -129,10 +127,14 @@ function reportTimes(history: History, findings: Findings, observations: readonl
     const earlier = timed[i - 1];
     if (earlier === undefined || earlier.value <= later.value) return;
     const explain = () =>
-      phrase`The value was ${earlier.value} at timestamp ${formatValue(earlier.time)}, but only ${later.value} at
-        timestamp ${formatValue(later.time)}: ${describeOp(history, earlier.op.event)} and ${describeOp(history, later.op.event)}.`;
+      phrase`${observed(history, earlier)}. But ${observed(history, later)}, which is a lower value at ${compareTimes(earlier.time!, later.time!) === 0 ? 'the same' : 'a later'} timestamp.`;
     findings.add('time-order', [earlier.op.event, later.op.event], explain, later.op.key);
   });
+}
+
+function observed(history: History, { op, value, time }: Observation): Phrase {
+  const at = time === undefined ? '' : ` with timestamp ${formatValue(time)}`;
+  return phrase`${nameOp(history, op.event, op.f === 'inc' ? 'increment' : 'read')}${keySuffix(op.key)} returned the value ${value}${at}`;
 }
 
 /**

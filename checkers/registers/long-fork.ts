@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
 import type { Checker, Edge, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue, nameOp } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { MalformedOp, malformed } from '../history/malformed.ts';
 import { edge, type Operation, operationsOf } from '../history/operations.ts';
@@ -132,11 +132,12 @@ function checkSource(
       (micro) => micro?.[0] === 'w' && micro[1] === key && identity(micro[2]) === identity(value),
     );
   const read = () =>
-    phrase`${describeOp(history, reader.event)} read ${formatValue(value)} from key ${formatValue(key)}`;
+    phrase`${nameOp(history, reader.event, 'transaction')} read ${formatValue(value)} from key ${formatValue(key)}`;
   const writer = writes.get(key);
   if (writer !== undefined && wroteIt(writer)) {
     if (writer.begin < reader.end) return;
-    const explain = () => phrase`${read()}, but ${describeOp(history, writer.event)} began only after that.`;
+    const explain = () =>
+      phrase`${read()}, but its writer, ${nameOp(history, writer.event, 'transaction')}, began only after that.`;
     findings.add('future-read', [reader.event, writer.event], explain, key);
     return;
   }
@@ -146,7 +147,8 @@ function checkSource(
     findings.add('garbage-read', [reader.event], explain, key);
     return;
   }
-  const explain = () => phrase`${read()}, but ${describeOp(history, aborted.event)} failed.`;
+  const explain = () =>
+    phrase`${read()}, but its writer, ${nameOp(history, aborted.event, 'transaction')}, failed.`;
   findings.add('G1a', [aborted.event, reader.event], explain, key);
 }
 
@@ -171,8 +173,8 @@ function noteView(history: History, findings: Findings, { views, writes, op, has
   both.reported = true;
   const [a, b] = [formatValue(has), formatValue(lacks)];
   const explain = () =>
-    phrase`${describeOp(history, opposite.event)} saw the write to key ${b} but not the write to key ${a}.
-      ${describeOp(history, op.event)} saw the write to key ${a} but not the write to key ${b}. No order of the two
+    phrase`${nameOp(history, opposite.event, 'transaction')} saw the write to key ${b} but not the write to key ${a}.
+      ${nameOp(history, op.event, 'transaction')} saw the write to key ${a} but not the write to key ${b}. No order of the two
       writes explains both reads.`;
   const written = [has, lacks].flatMap((key) => writes.get(key) ?? []);
   const ops = [...written, opposite, op].map(({ event }) => event);
@@ -193,14 +195,14 @@ function forkEdges(
       write,
       read,
       'wr',
-      phrase`${describeOp(history, read.event)} saw ${describeOp(history, write.event)}.`,
+      phrase`${nameOp(history, read.event, 'transaction')} saw ${nameOp(history, write.event, 'transaction')}.`,
     );
   const missed = (read: Operation, write: Operation) =>
     edge(
       read,
       write,
       'rw',
-      phrase`${describeOp(history, read.event)} did not see ${describeOp(history, write.event)}.`,
+      phrase`${nameOp(history, read.event, 'transaction')} did not see ${nameOp(history, write.event, 'transaction')}.`,
     );
   return [saw(sawA, a), missed(sawA, b), saw(sawB, b), missed(sawB, a)];
 }

@@ -1,10 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp } from '../history/describe.ts';
+import { nameOp } from '../history/describe.ts';
 import { malformed } from '../history/malformed.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
-import { joined, phrase } from '../history/phrase.ts';
+import { listed, phrase } from '../history/phrase.ts';
 
 const FUNCTIONS = ['add', 'read'];
 
@@ -87,17 +87,17 @@ function checkRows({ history, findings, addOf }: Subject, read: Operation, rows:
     const [[a, from], [b, to]] = [before, row];
     if (a === b) {
       const explain = () =>
-        phrase`${describeOp(history, read.event)} contains the value ${a} in several [value, timestamp] rows.`;
+        phrase`${nameOp(history, read.event)} returned more than one row with the value ${a}.`;
       findings.add('duplicate', [read.event], explain, read.key);
     } else if (from > to) {
       const writers = [a, b].flatMap((number) => addOf.get(number) ?? []);
       const explain = () => {
-        const by = joined(
-          writers.map((op) => describeOp(history, op.event)),
-          ' and ',
-        );
-        return phrase`${describeOp(history, read.event)} contains ${a} with timestamp ${String(from)} and the greater value ${b} with the earlier
-          timestamp ${String(to)}. So the timestamps contradict the order in which the two transactions ran${writers.length === 0 ? '' : phrase` (${by})`}.`;
+        const by =
+          writers.length === 0
+            ? ''
+            : phrase` See ${listed(writers.map((op) => nameOp(history, op.event, 'insert')))}.`;
+        return phrase`${nameOp(history, read.event)} returned the value ${a} with timestamp ${String(from)}, and the value ${b} with the earlier
+          timestamp ${String(to)}. Each transaction inserts a value above the greatest one that it reads, so ${b} was inserted after ${a}.${by}`;
       };
       findings.add('time-order', [...writers.map((op) => op.event), read.event], explain, read.key);
     }
@@ -110,8 +110,8 @@ function reportSessions({ history, findings, adds }: Subject): void {
       const before = own[i - 1];
       if (before === undefined || before.row[0] < add.row[0]) return;
       const explain = () =>
-        phrase`Process ${add.op.process} inserted ${before.row[0]} and then ${add.row[0]}, which is not greater:
-          ${describeOp(history, before.op.event)}, then ${describeOp(history, add.op.event)}.`;
+        phrase`${nameOp(history, before.op.event, 'transaction')} inserted ${before.row[0]}. Later, ${nameOp(history, add.op.event, 'transaction')}
+          inserted ${add.row[0]}, which is not greater.`;
       findings.add('session-order', [before.op.event, add.op.event], explain, add.op.key);
     });
   }
@@ -122,8 +122,8 @@ function reportLost({ history, findings, adds }: Subject, last: Operation, rows:
   for (const { op, row } of adds) {
     if (op.end > last.begin || held.has(row[0])) continue;
     const explain = () =>
-      phrase`${describeOp(history, op.event)} was acknowledged, yet the last read, ${describeOp(history, last.event)},
-        has no [value, timestamp] row with the value ${row[0]}.`;
+      phrase`${nameOp(history, op.event, 'transaction')} inserted the value ${row[0]} and was acknowledged. But the last read,
+        ${nameOp(history, last.event)}, returned no row with that value.`;
     findings.add('lost', [op.event, last.event], explain, op.key);
   }
 }

@@ -128,7 +128,7 @@ function reportThinAir(
   const explain = () => {
     const observation = phrase`${describeOp(history, read.event)} returned ${formatValue(read.result)}`;
     return later === undefined
-      ? phrase`${observation}, but every write of that value failed or none was issued.`
+      ? phrase`${observation}, but no write of that value can have succeeded.`
       : phrase`${observation}, but completed before ${describeOp(history, later.event)} began.`;
   };
   findings.add('thin-air', events, explain, read.key);

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue, nameOp } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
@@ -51,7 +51,13 @@ function checkSubkeys(history: History): Verdict {
       const gap = found.indexOf(null, seen);
       if (seen >= 0 && gap >= 0) {
         const write = writes.get(identity(read.argument));
-        reportGap(history, findings, { read, write, later: found[seen], missing: found.length - gap });
+        reportGap(history, findings, {
+          read,
+          write,
+          total: found.length,
+          later: found.length - seen,
+          missing: found.length - gap,
+        });
       }
     }
   }
@@ -66,17 +72,23 @@ function checkSubkeys(history: History): Verdict {
 interface Gap {
   readonly read: Operation;
   readonly write: Operation | undefined;
-  readonly later: unknown;
-  /** One-based number of the missing subkey, in write order. */
+  readonly total: number;
+  /** One-based numbers of the subkey that was found and of the missing one, in write order. */
+  readonly later: number;
   readonly missing: number;
 }
 
-function reportGap(history: History, findings: Findings, { read, write, later, missing }: Gap): void {
+function reportGap(history: History, findings: Findings, { read, write, total, later, missing }: Gap): void {
   const explain = () => {
-    const by = write === undefined ? '' : phrase` by ${describeOp(history, write.event)}`;
-    return phrase`${describeOp(history, read.event)} found subkey ${formatValue(later)} and then got null for a subkey
-      that had been written before it${by} (number ${missing} in write order, counting from 1).`;
+    const writer = write === undefined ? 'A client' : nameOp(history, write.event);
+    return phrase`${writer} wrote the ${total} subkeys of key ${formatValue(read.argument)} in order. ${nameOp(history, read.event)}
+      found the ${ordinal(later)} subkey, and then did not find the ${ordinal(missing)}, which had been written earlier.`;
   };
   const ops = write === undefined ? [read.event] : [write.event, read.event];
   findings.add('monotonic-writes', ops, explain, read.key);
+}
+
+function ordinal(n: number): string {
+  const isTeen = Math.floor(n / 10) % 10 === 1;
+  return `${n}${(isTeen ? undefined : ['th', 'st', 'nd', 'rd'][n % 10]) ?? 'th'}`;
 }

@@ -101,13 +101,13 @@ function cycleText(history: History, updates: readonly Update[], cycle: readonly
   );
   if (cycle.length === 2 && observations.length === 2) {
     const [one, two] = cycle.map(({ before }) => value(before));
-    return phrase`Two reads saw the writes of both ${one} and ${two},
-      but disagree about which write won: ${observations[0]}, and ${observations[1]}.`;
+    return phrase`${observations[0]} and ${observations[1]} had both seen the write of ${one} and the write of ${two},
+      but they disagree about which write won.`;
   }
   const steps = cycle.map(({ before, after, win }) =>
     win === undefined
-      ? `${value(before)} must precede ${value(after)}, because the replica that wrote ${value(after)} had already applied ${value(before)}`
-      : phrase`${value(before)} must precede ${value(after)}, because ${describeOp(history, win.observation.op.event)} had seen both and returned ${value(after)}`,
+      ? `The write of ${value(before)} must precede the write of ${value(after)}, because the replica that wrote ${value(after)} had already applied ${value(before)}`
+      : phrase`The write of ${value(before)} must precede the write of ${value(after)}, because ${describeOp(history, win.observation.op.event)} had seen both and returned ${value(after)}`,
   );
   return phrase`${joined(steps, '. ')}. These constraints form a cycle, so no order of the writes satisfies them.`;
 }

@@ -42,9 +42,11 @@ function isWrong({ history, findings, key, updates, maybe }: Case, observation: 
   if (isSumOfSome(unsure, state - sum)) return false;
   const explain = () => {
     const some =
-      unsure.length === 0 ? '' : `, plus any subset of ${count(unsure.length, 'indeterminate update')}`;
-    return phrase`${describeOp(history, observation.op.event)} should have returned ${sum}${some}, because its replica had applied
-      ${count(total(seen), 'update')}${total(seen) === 0 ? '' : ' with that sum'}.`;
+      unsure.length === 0
+        ? ''
+        : ` No subset of the ${count(unsure.length, 'indeterminate update')} makes up the difference.`;
+    const applied = total(seen) === 0 ? 'no updates' : `${count(total(seen), 'update')} with a sum of ${sum}`;
+    return phrase`${describeOp(history, observation.op.event)} should have returned ${sum}, because its replica had applied ${applied}.${some}`;
   };
   // List the updates only if there are few enough to add up by hand.
   const few = delivered.length <= 4 ? delivered.map(({ op }) => op.event) : [];

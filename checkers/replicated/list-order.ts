@@ -1,6 +1,6 @@
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue, nameOp } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
-import { listed, phrase } from '../history/phrase.ts';
+import { joined, phrase } from '../history/phrase.ts';
 import type { Case } from './judge.ts';
 import { elementsOf, type Observation } from './observations.ts';
 
@@ -66,8 +66,8 @@ function reportReversal(
 ): void {
   const inserts = updates.filter(({ op }) => op.f === 'insert' && [a, b].some((x) => isOf(op.argument, x)));
   const explain = () =>
-    phrase`${formatValue(a)} and ${formatValue(b)} appear in opposite orders: ${describeOp(history, one.op.event)} has
-      ${formatValue(b)} first, but ${describeOp(history, two.op.event)} has ${formatValue(a)} first.`;
+    phrase`${nameOp(history, one.op.event)} returned a list with ${formatValue(b)} before ${formatValue(a)}, but
+      ${nameOp(history, two.op.event)} returned a list with ${formatValue(a)} before ${formatValue(b)}.`;
   const witnesses = inserts.flatMap(({ op }) => (op === one.op || op === two.op ? [] : [op.event]));
   findings.add('list-order', [...witnesses, one.op.event, two.op.event], explain, undefined, () => ({
     witnesses,
@@ -92,9 +92,10 @@ function reportCycle({ history, findings }: Case, orders: Orders): void {
   }));
   const explain = () => {
     const seen = steps.map(
-      ({ a, b, observation }) => phrase`${a} precedes ${b} in ${describeOp(history, observation.op.event)}`,
+      ({ a, b, observation }) =>
+        phrase`${nameOp(history, observation.op.event)} returned a list with ${a} before ${b}`,
     );
-    return phrase`Element ${listed(seen)}. These orders form a cycle, so no single order of the elements explains them.`;
+    return phrase`${joined(seen, '. ')}. These orders form a cycle, so no single order of the elements explains them.`;
   };
   findings.add(
     'list-order',

@@ -117,8 +117,8 @@ function reportLost(
   const explain = () => {
     const why =
       rival === undefined
-        ? 'That replica had not applied any removal of it'
-        : phrase`Only an update that has seen a value may remove or overwrite it, and ${describeOp(history, rival.op.event)} had not seen it`;
+        ? 'That replica had not applied any update that removes the value'
+        : phrase`${describeOp(history, rival.op.event)} had not seen that value, so it must not remove or overwrite it`;
     return phrase`${describeOp(history, op.event)} lacks the value ${formatValue(element)}, although its replica had applied
         ${describeOp(history, add.op.event)}. ${why}.`;
   };

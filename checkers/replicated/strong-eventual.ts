@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue, keySuffix, list } from '../history/describe.ts';
+import { formatValue, keySuffix, list, nameOp } from '../history/describe.ts';
 import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { finalReadsOf, healingOf, nodeOfOperation } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
@@ -114,10 +114,9 @@ function reportDivergence(
     if (canonical(other.state) === canonical(observation.state)) continue;
     const explain = () => {
       const n = observation.updates.size;
-      const same = n === 0 ? 'no updates' : n === 1 ? 'the same update' : `the same ${n} updates`;
-      return phrase`${nodesOf(other, observation)} applied ${same}${keySuffix(observation.read.key)}, but returned the different states
-      ${formatValue(other.state)} and ${formatValue(observation.state)}. See ${describeOp(history, other.read.event)} and
-          ${describeOp(history, observation.read.event)}.`;
+      const same = n === 0 ? 'no updates' : n === 1 ? 'the same single update' : `the same ${n} updates`;
+      return phrase`${nameOp(history, other.read.event)} returned the state ${formatValue(other.state)}${keySuffix(observation.read.key)}, and
+        ${nameOp(history, observation.read.event)} returned ${formatValue(observation.state)}. But at both reads, ${nodesOf(other, observation)} applied ${same}.`;
     };
     findings.add('divergence', [other.read.event, observation.read.event], explain, observation.read.key);
   }
@@ -126,7 +125,7 @@ function reportDivergence(
 
 function nodesOf(a: Observation, b: Observation): string {
   const [one, two] = [nodeOfOperation(a.read), nodeOfOperation(b.read)];
-  return one === two ? `At the time of two reads, ${one} had` : `${one} and ${two} had each`;
+  return one === two ? `${one} had` : `${one} and ${two} had`;
 }
 
 /** Serializes a value as JSON with sorted fields. */
@@ -170,10 +169,10 @@ function reportUndelivered(
     const explain = () => {
       const known =
         op.f === 'read'
-          ? phrase`${describeOp(history, op.event)} contains update ${formatValue(update)}`
-          : phrase`${describeOp(history, op.event)} was acknowledged as update ${formatValue(update)}`;
-      return phrase`${known}, but that update had still not reached ${nodes} after all updates and faults had ended. See
-          ${describeOp(history, last.event)}.`;
+          ? phrase`${nameOp(history, op.event)} shows that ${nodeOfOperation(op)} had applied update ${formatValue(update)}`
+          : phrase`${nameOp(history, op.event)} was acknowledged as update ${formatValue(update)}`;
+      return phrase`${known}. But after all updates and faults had ended, that update was missing on ${nodes}, as
+        ${nameOp(history, last.event, 'final read')} shows.`;
     };
     const isLost = isComplete && without.length === finals.length;
     findings.add(isLost ? 'lost' : 'undelivered', [op.event, last.event], explain, op.key);

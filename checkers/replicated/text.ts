@@ -1,5 +1,5 @@
 import type { Checker } from '../checker.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { displayedValue, formatValue, nameOp } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { groupBy } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
@@ -58,7 +58,8 @@ function elementHistories({ updates }: Case): ElementHistory[] {
 function judgeContent(object: Case, elements: readonly ElementHistory[], observation: Observation): void {
   const { history, findings } = object;
   const { op } = observation;
-  const shows = () => describeOp(history, op.event);
+  const shows = () =>
+    phrase`${nameOp(history, op.event)} returned ${formatValue(displayedValue(op.result))}, which`;
   const shown = new Set<unknown>();
   for (const element of elementsOf(history, observation)) {
     const id = identity(element);
@@ -79,19 +80,19 @@ function judgeContent(object: Case, elements: readonly ElementHistory[], observa
     const deleted = deletes.find(delivered);
     if (isShown && deleted !== undefined) {
       const explain = () =>
-        phrase`${shows()} contains ${formatValue(element)}, although its replica had applied ${describeOp(history, deleted.op.event)}.`;
+        phrase`${shows()} contains ${formatValue(element)}. But that replica had applied ${nameOp(history, deleted.op.event, `deletion of ${formatValue(element)}`)}.`;
       findings.add('resurrected', [insert.op.event, deleted.op.event, op.event], explain);
     } else if (!isShown && deleted === undefined && mayBeDeleted-- <= 0) {
       const explain = () =>
-        phrase`${shows()} lacks ${formatValue(element)}, although its replica had applied
-        ${describeOp(history, insert.op.event)}. That replica had not applied any deletion of it.`;
+        phrase`${shows()} lacks ${formatValue(element)}. But that replica had applied
+          ${nameOp(history, insert.op.event, `insert of ${formatValue(element)}`)}, and no deletion of that element.`;
       findings.add('lost', [insert.op.event, op.event], explain);
     }
   }
   for (const id of shown) {
     if (maybe.some(({ f, argument }) => f === 'insert' && identity(elementOf(argument)) === id)) continue;
     const explain = () =>
-      phrase`${shows()} contains ${formatValue(id)}, but its replica had not applied any insert of it.`;
+      phrase`${shows()} contains ${formatValue(id)}. But that replica had not applied any insert of that element.`;
     findings.add('thin-air', [op.event], explain);
   }
 }
@@ -105,7 +106,8 @@ function judgePlace(object: Case, observation: Observation): void {
   const due = Math.min(at, state.length - 1);
   if (place < 0 || place === due) return;
   const explain = () =>
-    phrase`${describeOp(history, observation.op.event)} put ${formatValue(element)} at position ${place} on its own replica, instead of position ${due}.`;
+    phrase`${nameOp(history, observation.op.event)} should have put ${formatValue(element)} at index ${due}. But it returned ${formatValue(state)}, with
+      ${formatValue(element)} at index ${place}.`;
   findings.add('misplaced', [observation.op.event], explain);
 }
 

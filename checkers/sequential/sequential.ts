@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { judge } from '../causal/causal.ts';
 import { cycleText, edgesOf, type Step } from '../causal/edges.ts';
-import { describe, eventsOf, writeName } from '../causal/explain.ts';
+import { describe, eventsOf, whyOverwritten } from '../causal/explain.ts';
 import { REGISTER_FUNCTIONS, readSessions, type Sessions } from '../causal/sessions.ts';
 import { writesByKey } from '../causal/writes-by-key.ts';
 import type { Budget, Checker } from '../checker.ts';
@@ -130,12 +130,11 @@ function reportCore(
 ): void {
   const events = [...new Set(sessions.event)].sort((a, b) => a - b);
   const explain = () => {
-    const why =
-      'cycle' in decision ? phrase`. ${cycleText(sessions, stepsOf(sessions, decision.cycle))}` : '';
+    if ('cycle' in decision) return phrase`${cycleText(sessions, stepsOf(sessions, decision.cycle))}.`;
     const [only] = events;
     if (events.length === 1 && only !== undefined)
-      return phrase`No order of the operations explains ${describe(sessions, 0)}${why}.`;
-    return phrase`No order of these ${events.length} operations both respects process order and explains every read${why}.`;
+      return phrase`No order of the operations explains ${describe(sessions, 0)}.`;
+    return phrase`No order of these ${events.length} operations both respects process order and explains every read.`;
   };
   const wanted = new Map(events.map((i) => [sessions.history.origin(i), i]));
   /** Maps events of the minimized history to events of `history`. */
@@ -156,22 +155,17 @@ function stepsOf(sessions: Sessions, cycle: readonly OrderConstraint[]): Step[] 
   return cycle.map((must) => ({ from: must.from, to: must.to, ...whyBefore(sessions, must) }));
 }
 
-function whyBefore(sessions: Sessions, { why, read, to }: OrderConstraint): Pick<Step, 'kind' | 'why'> {
+function whyBefore(sessions: Sessions, { why, read, from }: OrderConstraint): Pick<Step, 'kind' | 'why'> {
   switch (why) {
     case 'session':
       return { kind: 'process', why: ', by process order' };
     case 'read':
       return { kind: 'wr', why: ', which read its value' };
     case 'initial':
-      return { kind: 'rw', why: ', which overwrote the initial value that it saw' };
-    case 'overwritten': {
-      const reader = describe(sessions, read);
-      return {
-        kind: 'ww',
-        why: phrase`, because ${reader} must follow both writes and saw ${writeName(sessions, to)}`,
-      };
-    }
+      return { kind: 'rw', why: ', because the first saw the initial value and the second overwrote it' };
+    case 'overwritten':
+      return { kind: 'ww', why: whyOverwritten(sessions, from, read) };
     case 'read-first':
-      return { kind: 'rw', why: ', which overwrote the value that it saw' };
+      return { kind: 'rw', why: ', because the first saw a value that the second overwrote' };
   }
 }

@@ -145,7 +145,11 @@ function interleave(
 
 function anomalyOf(history: History, { longest, stuckAt }: Found, operations: number): Anomaly {
   const named = stuckAt.slice(0, MAX_NAMED).map(({ call }) => describeOp(history, call));
-  const text = phrase`No order of the operations both respects process order and satisfies the model. ${longest === 0 ? 'The model rejects every operation that could come first' : `After the longest valid sequence (${longest} of ${operations} operations), the model rejects every operation that could come next`}: ${listed(named)}.`;
+  const text =
+    longest === 0
+      ? phrase`No operation can come first, because the first operation of every process is impossible in the model's initial state: ${listed(named)}.`
+      : phrase`No order of the operations both respects process order and satisfies the model. The longest valid sequence has ${longest}
+          of ${operations} operations. After it, the next operation of every process is invalid: ${listed(named)}.`;
   return {
     kind: 'nonsequential',
     ...counterexample('nonsequential', text),

@@ -87,7 +87,7 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
   if (sets === 0) vacuous.push('no client performed an add or a read');
   if (unfollowed > 0)
     vacuous.push(
-      `this checker ignores elements that a client removes (${unfollowed} in this run); --model set checks them`,
+      `${count(unfollowed, 'element')} could not be checked, because this checker ignores elements that a client removes; use --model set to check removals`,
     );
   if (unfinished.length > 0) vacuous.push(describeUnfinished(unfinished, sets));
   return findings.verdict('set-full', {
@@ -187,6 +187,6 @@ function hasFinalRead(ops: readonly Operation[]): boolean {
 
 function describeUnfinished(keys: readonly (Key | undefined)[], sets: number): string {
   const missing = 'no successful read began after the last acknowledged add';
-  if (sets === 1 && keys[0] === undefined) return missing;
-  return `${missing} in ${keys.length} of ${count(sets, 'set')}, such as key ${formatValue(keys[0])}`;
+  if (sets === 1 && keys[0] === undefined) return `${missing}, so lost elements could go unnoticed`;
+  return `${missing} in ${keys.length} of ${count(sets, 'set')}, such as key ${formatValue(keys[0])}, so lost elements could go unnoticed`;
 }

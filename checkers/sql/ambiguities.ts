@@ -1,7 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
 import { counterexample, withoutGuarantee } from '../glossary/guarantees.ts';
-import { describeOp } from '../history/describe.ts';
 import { Phrase, phrase } from '../history/phrase.ts';
 import { type Ambiguity, type Assumptions, listOf } from './member-lists.ts';
 
@@ -56,9 +55,10 @@ function eitherWay(history: History, { event, member }: Ambiguity, early: Anomal
   const wordsOf = ({ parts, message }: Anomaly): Phrase => new Phrase(parts ?? [message]);
   const { key, writes } = member;
   const change = writes[1]!;
-  const words = phrase`A select in ${describeOp(history, event)} did not return member ${key}, so it either missed the insert of that row or saw its
-    ${change.f}. Both cases lead to a violation. Case 1: the select missed the insert of member ${key}. ${wordsOf(withoutGuarantee(early))} Case 2: the select saw the
-    ${change.f} of member ${key}. ${wordsOf(withoutGuarantee(late))}`;
+  const name = new Phrase([{ event: history.origin(event), text: `T${history.number(event)}` }]);
+  const words = phrase`A select of ${name} did not return row ${key}, so it either missed the row's insert or saw its ${change.f}.
+    Both are impossible. First, suppose that it missed the insert. ${wordsOf(withoutGuarantee(early))} Second, suppose that it saw the
+    ${change.f}. ${wordsOf(withoutGuarantee(late))}`;
   return {
     kind: 'phantom',
     ...counterexample('phantom', words),

@@ -1,6 +1,7 @@
 import { History } from '../../histories/history.ts';
 import type { MemberListOptions, MemberLists } from './member-lists.ts';
 import { isMemberStep, type ListStep, rowsOf, type Step, type TransactionEvent } from './steps.ts';
+import { NOT_SCANNED } from './vocabulary.ts';
 import type { Writes } from './writes.ts';
 
 /**
@@ -23,9 +24,10 @@ export function asLists(
     if (!transaction.isAcknowledged) return [];
     const rows = new Map(rowsOf(step));
     if (step[0] === 'scan' && options.predicates)
-      for (const key of writes.keysIn(step[1])) if (!rows.has(key)) rows.set(key, []);
+      for (const key of writes.keysIn(step[1])) if (!rows.has(key)) rows.set(key, NOT_SCANNED);
     // Elements that were rolled back are reported separately, under a more precise name than `garbage-read`.
     return [...rows].map(([key, elements]): ListStep => {
+      if (elements === NOT_SCANNED) return ['r', key, elements];
       return ['r', key, elements.filter((element) => writes.rollbackOf(key, element) === undefined)];
     });
   };

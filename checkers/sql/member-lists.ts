@@ -2,10 +2,6 @@ import type { History } from '../../histories/history.ts';
 import { foundRow, type Member, type Members, possibleVersions, type Selection } from './members.ts';
 import type { ListStep, MemberStep, TransactionEvent } from './steps.ts';
 
-/** The sentence that explains the lists of members in a counterexample. */
-export const MEMBER_LISTS =
-  ' In this proof, "member N" is row N, shown as the list of statements that changed it. A select "reads" the statements whose effects it saw.';
-
 /** A row that a select did not return, either because it missed the row's insert or because it saw the row's change. */
 export interface Ambiguity {
   /** The completion of the select's transaction. */
@@ -86,10 +82,6 @@ export class MemberLists {
       return predicates ? [['r', list, []]] : [];
     };
   }
-}
-
-export function isMemberList(key: unknown): boolean {
-  return typeof key === 'string';
 }
 
 export function listOf(key: number): string {

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue, nameOp } from '../history/describe.ts';
 import { phrase } from '../history/phrase.ts';
 import { LATEST, type Range, type Row, rowsOf, type TransactionEvent } from './steps.ts';
 import type { Writes } from './writes.ts';
@@ -24,11 +24,12 @@ export function checkRows(checks: RowChecks, { event, steps }: TransactionEvent)
       const rows = new Map(rowsOf(step));
       for (const key of latest)
         if (key >= step[1][0] && key <= step[1][1])
-          checkDurability(checks, event, [key, rows.get(key) ?? []]);
+          checkDurability(checks, event, [key, rows.get(key) ?? []], 'scan');
     }
     for (const row of rowsOf(step)) {
       if (!checks.allowsAbortedReads) checkRollbacks(checks, event, row);
-      if (step[0] === 'r' && step[3] === LATEST && checkDurability(checks, event, row)) latest.add(row[0]);
+      if (step[0] === 'r' && step[3] === LATEST && checkDurability(checks, event, row, 'read'))
+        latest.add(row[0]);
     }
   }
 }
@@ -42,10 +43,10 @@ function checkScan(
   const seen = new Set<number>();
   for (const [key] of rows) {
     const explain = (what: string) => () =>
-      phrase`${describeOp(history, event)} scanned keys ${low} to ${high} and got key ${key} ${what}.`;
+      phrase`${nameOp(history, event, 'transaction')} scanned keys ${low} to ${high} and got key ${key}${what}.`;
     if (key < low || key > high)
-      findings.add('unexpected', [event], explain('although it is outside that range'), key);
-    else if (seen.has(key)) findings.add('duplicated', [event], explain('twice'), key);
+      findings.add('unexpected', [event], explain(', which is outside that range'), key);
+    else if (seen.has(key)) findings.add('duplicated', [event], explain(' twice'), key);
     seen.add(key);
   }
 }
@@ -55,8 +56,8 @@ function checkRollbacks({ history, writes, findings }: RowChecks, event: number,
     const writer = writes.rollbackOf(key, element);
     if (writer === undefined) continue;
     const explain = () =>
-      phrase`${describeOp(history, event)} read ${formatValue(element)} from key ${key}, but
-        ${describeOp(history, writer)} had undone that append by rolling back to a savepoint.`;
+      phrase`${nameOp(history, event, 'transaction')} read key ${key} = ${formatValue(elements)}. But
+        ${nameOp(history, writer, 'transaction')} had appended ${formatValue(element)} and then undone the append by rolling back to a savepoint.`;
     findings.add('G1a', [writer, event], explain, key);
   }
 }
@@ -66,14 +67,15 @@ function checkDurability(
   { history, writes, findings }: RowChecks,
   event: number,
   [key, elements]: Row,
+  by: 'read' | 'scan',
 ): boolean {
   const began = history.pair[event]!;
   const present = new Set(elements);
   for (const [element, writer] of writes.acknowledgedOf(key)) {
     if (writer > began || present.has(element)) continue;
     const explain = () =>
-      phrase`${describeOp(history, writer)} appended ${formatValue(element)} to key ${key} and committed, but
-        ${describeOp(history, event)} later read the latest state of that key and got ${formatValue(elements)} from a read or a scan.`;
+      phrase`${nameOp(history, writer, 'transaction')} appended ${formatValue(element)} to key ${key} and committed. Later, ${nameOp(history, event, 'transaction')}
+ requested the latest state of that key, but its ${by} returned ${elements.length === 0 ? 'no row' : formatValue(elements)}.`;
     findings.add('lost-append', [writer, event], explain, key);
     return false;
   }

@@ -1,17 +1,16 @@
 import type { History } from '../../histories/history.ts';
 import type { Findings } from '../findings.ts';
-import { describeOp } from '../history/describe.ts';
+import { nameOp } from '../history/describe.ts';
 import { phrase } from '../history/phrase.ts';
 import { type Member, type Members, possibleVersions, type Selection } from './members.ts';
 import { LATEST, type TransactionEvent } from './steps.ts';
+import { PAST_TENSE } from './vocabulary.ts';
 
 interface SelectionChecks {
   readonly history: History;
   readonly members: Members;
   readonly findings: Findings;
 }
-
-const PAST_TENSE = { insert: 'inserted', update: 'updated', delete: 'deleted' } as const;
 
 /** Checks each select of an acknowledged transaction for violations that are visible in its result alone. */
 export function checkSelections(checks: SelectionChecks, { event, steps }: TransactionEvent): void {
@@ -24,7 +23,7 @@ export function checkSelections(checks: SelectionChecks, { event, steps }: Trans
     const keys = new Set<number>();
     for (const key of returned ?? []) {
       const explain = (suffix: string) => () =>
-        phrase`${describeOp(history, event)} selected the rows with IDs ${predicate[0]} to
+        phrase`${nameOp(history, event, 'transaction')} selected the rows with IDs ${predicate[0]} to
           ${predicate[1]} and group = ${predicate[2]}, and got row ${key}${suffix}.`;
       if (!possible.has(key))
         findings.add('unexpected', [event], explain(', which never matched that predicate'));
@@ -48,7 +47,7 @@ function checkDurability({ history, findings }: SelectionChecks, selection: Sele
     'lost-commit',
     [missed.event, event],
     () =>
-      phrase`${describeOp(history, missed.event)} ${PAST_TENSE[missed.f]} row ${member.key} and committed, but
-        ${describeOp(history, event)} later selected the latest state of the rows with group = ${predicate[2]}, and ${result} that row.`,
+      phrase`${nameOp(history, missed.event, 'transaction')} ${PAST_TENSE[missed.f]} row ${member.key} and committed. Later,
+        ${nameOp(history, event, 'transaction')} selected the rows with group = ${predicate[2]} from the latest state, but ${result} row ${member.key}.`,
   );
 }

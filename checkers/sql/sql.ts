@@ -4,21 +4,16 @@ import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
 import { PeriodicChecker } from '../online.ts';
 import { type AnomalyKind, REFUTES, readsProveCommits, refutedBy } from '../transactions/anomalies.ts';
-import { listAppend } from '../transactions/list-append.ts';
+import { checkLists } from '../transactions/list-append.ts';
 import { type ConsistencyModel, impliedBy } from '../transactions/models.ts';
 import { resolveAmbiguities } from './ambiguities.ts';
 import { asLists } from './as-lists.ts';
-import {
-  type Ambiguity,
-  isMemberList,
-  MEMBER_LISTS,
-  type MemberListOptions,
-  MemberLists,
-} from './member-lists.ts';
+import { type Ambiguity, type MemberListOptions, MemberLists } from './member-lists.ts';
 import { Members } from './members.ts';
 import { checkRows } from './rows.ts';
 import { checkSelections } from './selections.ts';
 import { type ListStep, rowsOf, transactionEvents } from './steps.ts';
+import { SQL_VOCABULARY } from './vocabulary.ts';
 import { Writes } from './writes.ts';
 
 /** Options of `sqlTransactions`. */
@@ -42,8 +37,8 @@ const WITH_PREDICATES: Readonly<Record<string, AnomalyName>> = {
 const UNDECIDED =
   'too many selects may have either missed the insert of a row or seen its change, so not all cases were checked';
 
-const ABSENT_ROWS =
-  ' In this proof, a read of [] can also be a scan whose range covered that key but did not return it.';
+const WHY_PHANTOM =
+  ' The violation depends on a row that a predicate read did not return, so it counts as a phantom.';
 
 /**
  * Transactions on rows that hold lists, with predicate reads and savepoints. Operation: `txn`, an array of
@@ -102,9 +97,7 @@ function checkSql(history: History, model: ConsistencyModel, options: CheckOptio
   const verdict: Verdict = {
     ...isolation,
     checker: 'sql',
-    anomalies: [...findings.anomalies(), ...isolation.anomalies.map(withMemberLists)].sort(
-      (a, b) => a.ops.length - b.ops.length,
-    ),
+    anomalies: [...findings.anomalies(), ...isolation.anomalies].sort((a, b) => a.ops.length - b.ops.length),
     counts: { ...counts, scans: scans.length, selects: selects.length },
     vacuous: [
       ...isolation.vacuous,
@@ -130,7 +123,7 @@ function checkIsolation(
   ambiguities: readonly Ambiguity[],
   translate: (listOptions: MemberListOptions) => History,
 ): Verdict {
-  const check = (lists: History): Verdict => listAppend({ model }).check(lists, options);
+  const check = (lists: History): Verdict => checkLists(lists, model, options.budget, SQL_VOCABULARY);
   if (ALLOW_PHANTOMS.includes(model)) return check(translate({ predicates: false }));
   const withPredicates = check(translate({ predicates: true }));
   if (withPredicates.valid === true && ambiguities.length > 0) {
@@ -156,7 +149,9 @@ function checkIsolation(
   const rows = translate({ predicates: false });
   const withoutPredicates = check(rows);
   if (withoutPredicates.valid === false) {
-    const phantoms = cyclesWithPredicates(withPredicates.anomalies, rows, model).map(asPhantom);
+    const phantoms = cyclesWithPredicates(withPredicates.anomalies, rows, model).map((anomaly) =>
+      asPhantom(anomaly, model),
+    );
     const counts = { ...withoutPredicates.counts };
     for (const { kind } of phantoms) counts[kind] = (counts[kind] ?? 0) + 1;
     return { ...withoutPredicates, counts, anomalies: [...withoutPredicates.anomalies, ...phantoms] };
@@ -166,7 +161,7 @@ function checkIsolation(
     const renamed = name in REFUTES ? predicateKind(name) : name;
     counts[renamed] = (counts[renamed] ?? 0) + count;
   }
-  const anomalies = withPredicates.anomalies.map(asPhantom);
+  const anomalies = withPredicates.anomalies.map((anomaly) => asPhantom(anomaly, model));
   return {
     checker: 'sql',
     valid: false,
@@ -207,21 +202,11 @@ function predicateKind(kind: string): AnomalyName {
   return WITH_PREDICATES[kind] ?? 'phantom';
 }
 
-function asPhantom(anomaly: Anomaly): Anomaly {
-  const keys = keysOf(anomaly);
-  const isOfMembers = keys.length > 0 && keys.every(isMemberList);
-  return {
-    ...(isOfMembers ? anomaly : appendSentence(anomaly, ABSENT_ROWS)),
-    kind: predicateKind(anomaly.kind),
-  };
-}
-
-function withMemberLists(anomaly: Anomaly): Anomaly {
-  return keysOf(anomaly).some(isMemberList) ? appendSentence(anomaly, MEMBER_LISTS) : anomaly;
-}
-
-function keysOf({ key, keys }: Anomaly): readonly unknown[] {
-  return keys ?? (key === undefined ? [] : [key]);
+function asPhantom(anomaly: Anomaly, model: ConsistencyModel): Anomaly {
+  const kind = predicateKind(anomaly.kind);
+  // The first sentence names the guarantee of the original kind. Only an anomaly that the model forbids is known to need the predicate.
+  const needsReason = kind === 'phantom' && refutedBy(anomaly.kind as AnomalyKind).has(model);
+  return { ...(needsReason ? appendSentence(anomaly, WHY_PHANTOM) : anomaly), kind };
 }
 
 function appendSentence(anomaly: Anomaly, sentence: string): Anomaly {

@@ -49,7 +49,8 @@ function checkInserts(history: History): Verdict {
     for (const { f, outcome, result, event } of ops) {
       if (f !== 'read' || outcome !== 'ok' || !Array.isArray(result) || result.length < 2) continue;
       const explain = () =>
-        phrase`${describeOp(history, event)} returned ${result.length} rows, but at most one may exist.`;
+        phrase`${describeOp(history, event)} returned ${result.length} rows for one key. But each insert first checks that the key has no
+          row, so at most one row may exist.`;
       findings.add('duplicated', [event], explain, key);
     }
   }

@@ -84,8 +84,8 @@ function checkRead(
     );
     if (missing.length === 0) continue;
     const explain = () =>
-      phrase`${describeOp(history, read.event)} contains some elements of ${describeOp(history, add.event)}, but not
-        ${formatValue(missing)}.`;
+      phrase`${describeOp(history, read.event)} saw only part of ${describeOp(history, add.event)}: it lacks the
+        ${missing.length === 1 ? `element ${formatValue(missing[0])}` : `elements ${formatValue(missing)}`}.`;
     findings.add('fractured-read', [add.event, read.event], explain, read.key);
   }
 }

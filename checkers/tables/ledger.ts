@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue, nameOp } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { groupBy, type Operation, operationsOf } from '../history/operations.ts';
@@ -47,8 +47,8 @@ function checkLedger(history: History): Verdict {
     if (balance >= 0) continue;
     const withdrawals = counted.filter(({ amount }) => amount < 0).map(({ op }) => op);
     const explain = () =>
-      phrase`Account ${formatValue(own[0]!.account)} was overdrawn by ${-balance}, even if every deposit took effect. The last successful withdrawal was
-        ${describeOp(history, last(withdrawals).event)}. In any serial order, a withdrawal would have been rejected.`;
+      phrase`Account ${formatValue(own[0]!.account)} has a balance of at most ${balance}, even if every indeterminate deposit took effect. In any serial
+        order, one of its withdrawals would have been rejected. The last successful withdrawal was ${nameOp(history, last(withdrawals).event)}.`;
     findings.add(
       'negative-balance',
       withdrawals.map(({ event }) => event),

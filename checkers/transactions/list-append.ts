@@ -1,12 +1,13 @@
+import type { History } from '../../histories/history.ts';
 import type { SessionGuarantee } from '../causal/guarantee-violations.ts';
-import type { Checker } from '../checker.ts';
+import type { Budget, Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { PeriodicChecker } from '../online.ts';
 import { analyse } from './analysis.ts';
 import { readsProveCommits } from './anomalies.ts';
 import type { Chains } from './graph/chains.ts';
 import type { Steps } from './graph/steps.ts';
-import { READ, readTransactions } from './input/micro-operations.ts';
+import { READ, readTransactions, type Vocabulary } from './input/micro-operations.ts';
 import { listReadsFrom } from './input/reads-from.ts';
 import { WriteIndex } from './input/write-index.ts';
 import { listDependencies } from './lists/dependencies.ts';
@@ -34,32 +35,40 @@ export function listAppend(options: ListAppendOptions = {}): Checker {
     name: 'list-append',
     about: `transactions that append to lists and read them, against ${model}`,
     looksAt: ['txn'],
-    check(history, { budget }) {
-      const txns = readTransactions(history, 'list-append');
-      const writes = new WriteIndex(txns);
-      const versions = listVersions(txns, writes, readsProveCommits(model));
-      const findings = new Findings(history);
-      checkListReads(txns, writes, versions, findings);
-      const sawSomething = txns.opKind.some((kind, o) => kind === READ && txns.opValue[o]! > 0);
-      const readsFrom = listReadsFrom(txns, writes, versions);
-      const resolved = {
-        checker: 'list-append',
-        txns,
-        readsFrom,
-        graph: listDependencies(txns, writes, versions, findings),
-        complete: !versions.ordered.includes(0),
-        isKnown: knownListOrder(txns, versions),
-        reasons: listReasons(txns, writes, versions),
-        guarantee: (guarantee: SessionGuarantee, sessions: Chains, steps: Steps) =>
-          listGuarantee(guarantee, txns, writes, sessions, steps),
-        views: (steps: Steps) => listViews(txns, readsFrom, writes, steps),
-        findings,
-        vacuous: sawSomething || txns.size === 0 ? [] : ['no read saw an element'],
-      };
-      return withLostAppends(analyse(resolved, model, budget), txns);
-    },
+    check: (history, { budget }) => checkLists(history, model, budget),
     online() {
       return new PeriodicChecker(this, 'history');
     },
   };
+}
+
+/** The check of `listAppend`, also for histories that another checker has translated to lists. */
+export function checkLists(
+  history: History,
+  model: ConsistencyModel,
+  budget: Budget,
+  vocabulary?: Vocabulary,
+): Verdict {
+  const txns = { ...readTransactions(history, 'list-append'), vocabulary };
+  const writes = new WriteIndex(txns);
+  const versions = listVersions(txns, writes, readsProveCommits(model));
+  const findings = new Findings(history);
+  checkListReads(txns, writes, versions, findings);
+  const sawSomething = txns.opKind.some((kind, o) => kind === READ && txns.opValue[o]! > 0);
+  const readsFrom = listReadsFrom(txns, writes, versions);
+  const resolved = {
+    checker: 'list-append',
+    txns,
+    readsFrom,
+    graph: listDependencies(txns, writes, versions, findings),
+    complete: !versions.ordered.includes(0),
+    isKnown: knownListOrder(txns, versions),
+    reasons: listReasons(txns, writes, versions),
+    guarantee: (guarantee: SessionGuarantee, sessions: Chains, steps: Steps) =>
+      listGuarantee(guarantee, txns, writes, sessions, steps),
+    views: (steps: Steps) => listViews(txns, readsFrom, writes, steps),
+    findings,
+    vacuous: sawSomething || txns.size === 0 ? [] : ['no read saw an element'],
+  };
+  return withLostAppends(analyse(resolved, model, budget), txns);
 }

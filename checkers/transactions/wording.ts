@@ -1,8 +1,8 @@
 import type { Key } from '../../histories/op.ts';
 import { formatTime, formatValue } from '../history/describe.ts';
-import { Phrase } from '../history/phrase.ts';
+import { Phrase, phrase } from '../history/phrase.ts';
 import { initialValue } from './input/initial-values.ts';
-import { eventOf, type Transactions } from './input/micro-operations.ts';
+import { eventOf, type Transactions, type Vocabulary } from './input/micro-operations.ts';
 import { NIL } from './input/value-ids.ts';
 
 /** Names a transaction by the event number of its completion, or else of its invocation: `T14`. */
@@ -50,7 +50,26 @@ export function resultText(txns: Transactions, o: number): string {
 
 /** Formats a read: `read x = [1, 2]`. */
 export function readText(txns: Transactions, o: number): string {
-  return `read ${keyText(txns, o)} = ${resultText(txns, o)}`;
+  const own = txns.vocabulary?.read(txns.keyNames[txns.opKey[o]!], txns.lists[o]!);
+  return own ?? `read ${keyText(txns, o)} = ${resultText(txns, o)}`;
+}
+
+/** Formats a write: `appended 1 to x`, `wrote 1 to x`. */
+export function wroteText(txns: Transactions, o: number): string {
+  const verb = txns.dialect === 'list-append' ? 'appended' : 'wrote';
+  return ownWords(txns, o)?.did ?? `${verb} ${valueText(txns, o)} to ${keyText(txns, o)}`;
+}
+
+/** Names a write: `T3's append of 1 to x`. A message that has just named the key can omit it. */
+export function writeName(txns: Transactions, o: number, { withKey } = { withKey: true }): Phrase {
+  const noun = txns.dialect === 'list-append' ? 'append' : 'write';
+  const plain = `${noun} of ${valueText(txns, o)}${withKey ? ` to ${keyText(txns, o)}` : ''}`;
+  return phrase`${txnName(txns, txns.opTxn[o]!)}'s ${ownWords(txns, o)?.noun ?? plain}`;
+}
+
+/** The vocabulary's words for a write, if it is not an append to a real list. */
+export function ownWords(txns: Transactions, o: number): ReturnType<Vocabulary['write']> {
+  return txns.vocabulary?.write(txns.keyNames[txns.opKey[o]!], txns.values.value(txns.opValue[o]!));
 }
 
 /** Formats the time of a transaction's invocation. */

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../histories/history.ts';
 import type { PollResult, WatchEvent } from '../../histories/watch-operations.ts';
 import { firstIndex } from '../../src/core/binary-search.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import { formatValue, nameOp } from '../history/describe.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 import { idOf, revisionOf, writesMadeBy } from './writes.ts';
@@ -155,10 +155,15 @@ export class ChangeLog {
   }
 }
 
-/** `the deletion of "k1" at revision 7, shown by process 2's delete("k1") ...` */
-export function describeChange(history: History, { revision, key, value, witness }: Change): Phrase {
+/** `the deletion of "k1" at revision 7` */
+export function describeChange({ revision, key, value }: Change): string {
   const what = value === null ? 'the deletion of' : `the write of ${formatValue(value)} to`;
-  return phrase`${what} ${formatValue(key)} at revision ${revision} (see ${describeOp(history, witness.event)})`;
+  return `${what} ${formatValue(key)} at revision ${revision}`;
+}
+
+/** A sentence that names the operation that shows a change. */
+export function changeEvidence(history: History, { witness }: Change): Phrase {
+  return phrase`${nameOp(history, witness.event)} ${witness.f === 'poll' ? 'reported' : 'made'} that change.`;
 }
 
 /** The events that a successful operation delivered. */

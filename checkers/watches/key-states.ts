@@ -3,7 +3,7 @@ import type { History } from '../../histories/history.ts';
 import { formatValue } from '../history/describe.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
-import { type Change, type ChangeLog, describeChange } from './change-log.ts';
+import { type Change, type ChangeLog, changeEvidence, describeChange } from './change-log.ts';
 import { writesMadeBy } from './writes.ts';
 
 /** A statement that a response makes about the state of one key at one revision. Undefined fields are not part of it. */
@@ -86,12 +86,12 @@ export class KeyStates {
   /** The reason why a claim is false, with the events that show it. */
   refutation(history: History, claim: Claim): { readonly events: number[]; readonly words: Phrase } {
     const last = this.log.upTo(claim.revision, claim.key);
-    if (last === undefined) return { events: [], words: phrase`that key had not been written by then` };
+    if (last === undefined) return { events: [], words: phrase`that key had not been written by then.` };
     const known = claim.version === undefined ? undefined : this.versions.get(last);
     const version = known === undefined || known === claim.version ? '' : `, which created version ${known}`;
     return {
       events: [last.witness.event],
-      words: phrase`the last change up to then was ${describeChange(history, last)}${version}`,
+      words: phrase`the key's last change up to then was ${describeChange(last)}${version}. ${changeEvidence(history, last)}`,
     };
   }
 
@@ -126,8 +126,10 @@ export function describeClaim({
     ];
     return `${at} had the value ${formatValue(value)}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
   }
-  if (modified !== undefined) return `${at} had the modification revision ${modified}`;
-  return notModified ? `${at} had a modification revision other than ${notModified}` : `${at} existed`;
+  if (modified !== undefined) return `${at} had last been modified at revision ${modified}`;
+  return notModified
+    ? `${at} had last been modified at a revision other than ${notModified}`
+    : `${at} existed`;
 }
 
 function fits(claim: Claim, value: unknown): boolean {

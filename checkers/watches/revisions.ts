@@ -2,13 +2,13 @@ import type { History } from '../../histories/history.ts';
 import type { ScanRequest, ScanResult, WatchResult } from '../../histories/watch-operations.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { count, describeOp } from '../history/describe.ts';
+import { count, nameOp } from '../history/describe.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { ChangeLog, describeChange, eventsOf } from './change-log.ts';
 import { claimsOf, requestedRevision } from './claims.ts';
 import { Compactions, UNRECORDED } from './compactions.ts';
-import { describeClaim, KeyStates } from './key-states.ts';
+import { type Claim, describeClaim, KeyStates } from './key-states.ts';
 import { REVISED, revisionOf, writesMadeBy } from './writes.ts';
 
 /**
@@ -76,14 +76,16 @@ class RevisionCheck {
       if (newest === undefined) continue;
       const { revision, by } = newest;
       const explain = (what: string) => () =>
-        phrase`${describeOp(history, op.event)} ${what}, but the store had reached revision ${revision} before it began:
-          ${describeOp(history, by.event)}.`;
+        phrase`${nameOp(history, op.event)} ${what}. But before it began, ${nameOp(history, by.event)} had shown
+          that the store had reached revision ${revision}.`;
       if (op.outcome === 'ok' && REVISED.includes(op.f)) {
         if (revisionOf(op) < revision + (writesMadeBy(op).length > 0 ? 1 : 0))
           findings.add(
             'revision-order',
             [by.event, op.event],
-            explain(`returned revision ${revisionOf(op)}`),
+            explain(
+              `${writesMadeBy(op).length > 0 ? 'made a change at' : 'reported'} revision ${revisionOf(op)}`,
+            ),
           );
       } else if (this.failedWith(op, 'future-revision')) {
         const wanted = op.f === 'compact' ? (op.argument as number) : requestedRevision(op);
@@ -91,7 +93,7 @@ class RevisionCheck {
           findings.add(
             'future-revision',
             [by.event, op.event],
-            explain(`was rejected because revision ${wanted ?? revision} was in the future`),
+            explain(`was rejected with the error that revision ${wanted ?? revision} is in the future`),
           );
       }
     }
@@ -107,7 +109,8 @@ class RevisionCheck {
         findings.add(
           'revision-conflict',
           [one.witness.event, other.witness.event],
-          () => phrase`${what}: ${describeChange(history, one)}, and ${describeChange(history, other)}.`,
+          () => phrase`${what}. ${nameOp(history, one.witness.event)} reported ${describeChange(one)}, but
+            ${nameOp(history, other.witness.event)} reported ${describeChange(other)}.`,
         );
   }
 
@@ -119,7 +122,7 @@ class RevisionCheck {
       const wanted = requestedRevision(op) ?? 0;
       if (wanted > revisionOf(op)) {
         const message = () =>
-          phrase`${describeOp(history, op.event)} requested revision ${wanted} and succeeded, although its response shows that the store had only reached revision ${revisionOf(op)}.`;
+          phrase`${nameOp(history, op.event)} requested revision ${wanted} and succeeded, although its response shows that the store had only reached revision ${revisionOf(op)}.`;
         findings.add('future-revision', [op.event], message, op.key);
         continue;
       }
@@ -127,7 +130,7 @@ class RevisionCheck {
       if (claim !== undefined) {
         const { events, words } = states.refutation(history, claim);
         const message = () =>
-          phrase`${describeOp(history, op.event)} implies that ${describeClaim(claim)}, but ${words}.`;
+          phrase`${sourceOfClaim(op, claim)} ${nameOp(history, op.event)} implies that ${describeClaim(claim)}. But ${words}`;
         findings.add('wrong-version', [...events, op.event], message, claim.key);
       } else if (op.f === 'scan') this.checkScan(op, states);
     }
@@ -156,7 +159,7 @@ class RevisionCheck {
       this.findings.add(
         'wrong-version',
         [op.event],
-        () => phrase`${describeOp(this.history, op.event)} ${wrong}.`,
+        () => phrase`${nameOp(this.history, op.event)} ${wrong}.`,
       );
   }
 
@@ -176,8 +179,9 @@ class RevisionCheck {
         'revision-gap',
         [first.witness.event, op.event],
         () =>
-          phrase`${describeOp(history, op.event)} returned revision ${revisionOf(op)}. Since ${describeChange(history, first)}, the revision
-          increased ${count(unknown, 'time')} more than the known writes explain. Indeterminate writes can explain at most ${begun} of these increases.`,
+          phrase`${nameOp(history, first.witness.event)} reported revision ${first.revision}, and ${nameOp(history, op.event)} reported revision
+          ${revisionOf(op)}. That leaves ${count(unknown, 'revision')} in between without a known write, and
+          ${begun === 0 ? 'no write was indeterminate' : `indeterminate writes can account for at most ${begun}`}.`,
       );
       return;
     }
@@ -193,14 +197,16 @@ class RevisionCheck {
       if (this.failedWith(op, 'compacted') && !compactions.mayHaveDiscarded(revision, op)) {
         const what = needed === null ? 'the current revision' : `revision ${needed}`;
         const message = () =>
-          phrase`${describeOp(history, op.event)} was rejected as compacted, but no compaction that had begun by then discards ${what}. ${UNRECORDED}`;
+          phrase`${nameOp(history, op.event)} was rejected with the error that ${what} had been compacted. But no compaction
+            of that revision had begun. ${UNRECORDED}`;
         findings.add('wrong-compaction', [op.event], message, op.key);
       }
       if (op.outcome !== 'ok' || needed === null) continue;
       const earlier = compactions.thatDiscarded(needed, op);
       if (earlier !== undefined) {
         const message = () =>
-          phrase`${describeOp(history, op.event)} succeeded, but revision ${needed} had been discarded before it began: ${describeOp(history, earlier.event)}.`;
+          phrase`${nameOp(history, op.event)} needed revision ${needed} and succeeded. But before it began,
+            ${nameOp(history, earlier.event, 'compaction')} had discarded all revisions before ${earlier.argument as number}.`;
         findings.add('wrong-compaction', [earlier.event, op.event], message, op.key);
       }
     }
@@ -221,4 +227,10 @@ function reachedBy(by: Operation): Reached[] {
   if (by.f === 'compact') return [{ revision: by.argument as number, by }];
   const revision = eventsOf(by).reduce((most, [one]) => Math.max(most, one), 0);
   return revision === 0 ? [] : [{ revision, by }];
+}
+
+/** The part of an operation that makes a claim, as the start of a sentence. */
+function sourceOfClaim({ f }: Operation, { modified, notModified }: Claim): string {
+  if (notModified !== undefined) return 'The failed guard of';
+  return f === 'batch' && modified !== undefined ? 'The successful guard of' : 'The result of';
 }

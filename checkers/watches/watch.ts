@@ -10,10 +10,10 @@ import type {
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
-import { describeOp, formatTime, formatValue } from '../history/describe.ts';
+import { formatTime, formatValue, nameOp } from '../history/describe.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
-import { ChangeLog, describeChange } from './change-log.ts';
+import { ChangeLog, changeEvidence, describeChange } from './change-log.ts';
 import { Compactions, UNRECORDED } from './compactions.ts';
 import { type Claim, describeClaim, KeyStates } from './key-states.ts';
 import { type Polled, Stalls, takenAt } from './stalls.ts';
@@ -115,7 +115,7 @@ class WatchCheck {
     const { created } = opened.result as WatchResult;
     this.counts.watches += watches.length;
     const positions = watches.map(({ from, key }, i) => ({
-      name: `Watch ${i} of stream ${stream}`,
+      name: `watch ${i} of stream ${stream}`,
       key,
       opened,
       // A watch from now begins at some moment before its creation is confirmed.
@@ -164,7 +164,8 @@ class WatchCheck {
         .at(revision)
         .find((change) => watches(position, change.key) && !keys.has(change.key));
       if (missing !== undefined) {
-        const why = () => phrase`that message lacks ${describeChange(this.history, missing)}`;
+        const why = () =>
+          phrase`that message lacks ${describeChange(missing)}. ${changeEvidence(this.history, missing)}`;
         this.reject('watch-split', position, revision, [missing.witness, op], why);
         return;
       }
@@ -191,34 +192,40 @@ class WatchCheck {
         ['watch-order', 'old revision'],
         [reached.by],
         () =>
-          phrase`it had reached revision ${reached.revision} earlier, in ${describeOp(history, reached.by.event)}`,
+          phrase`it had reached revision ${reached.revision} earlier, in ${nameOp(history, reached.by.event)}.`,
       );
     else if (revision <= start.revision)
       reject(
         ['watch-order', 'before its start'],
         [opened],
         () =>
-          phrase`it was to start at revision ${start.revision + 1}, according to ${describeOp(history, opened.event)}`,
+          phrase`it was to start at revision ${start.revision + 1}, as set by ${nameOp(history, opened.event, 'watch request')}.`,
       );
     else if (isRepeated)
       reject(
         ['watch-order', 'duplicate'],
         [],
-        () => phrase`that message contains the change of ${formatValue(key)} twice`,
+        () => phrase`that message contains the change of ${formatValue(key)} twice.`,
       );
     else if (!watches(position, key))
-      reject('unexpected', [], () => phrase`the watch does not cover the event's key, ${formatValue(key)}`);
+      reject(
+        'unexpected',
+        [],
+        () =>
+          phrase`the event is for key ${formatValue(key)}, and the watch covers only ${formatValue(position.key)}.`,
+      );
     else if ((this.log.writersOf(key, value)[0]?.begin ?? op.end) >= op.end)
       reject(
         'unexpected',
         [],
-        () => phrase`no client had set ${formatValue(key)} to ${formatValue(value)}, as the event claims`,
+        () =>
+          phrase`the event ${value === null ? 'deletes' : `writes ${formatValue(value)} to`} ${formatValue(key)}, which no client had requested.`,
       );
     else if (skipped !== undefined && skipped.revision < revision)
       reject(
         ['watch-gap', skipped.value === null ? 'deletion' : 'write'],
         [opened, skipped.witness],
-        () => phrase`skipped ${describeChange(history, skipped)}`,
+        () => phrase`it had skipped ${describeChange(skipped)}. ${changeEvidence(history, skipped)}`,
         skipped.key,
       );
   }
@@ -235,7 +242,7 @@ class WatchCheck {
     position.isOver = true;
     const [kind, subtype] = typeof named === 'string' ? [named] : named;
     const message = () =>
-      phrase`${position.name} delivered revision ${revision} in ${describeOp(this.history, ops.at(-1)!.event)}, but ${why()}.`;
+      phrase`In ${nameOp(this.history, ops.at(-1)!.event)}, ${position.name} delivered revision ${revision}. But ${why()}`;
     this.findings.add(
       kind,
       ops.map(({ event }) => event),
@@ -260,11 +267,11 @@ class WatchCheck {
       ...(isCreation === undefined ? [] : [{ ...before, exists: value === null || !isCreation }]),
     ];
     const got = () =>
-      phrase`${position.name} delivered revision ${revision} in ${describeOp(history, op.event)}`;
+      phrase`In ${nameOp(history, op.event)}, ${position.name} delivered revision ${revision}`;
     const claim = claims.find((one) => !states.allows(one, op));
     if (claim !== undefined) {
       const { events, words } = states.refutation(history, claim);
-      const message = () => phrase`${got()}. The event says that ${describeClaim(claim)}, but ${words}.`;
+      const message = () => phrase`${got()}. The event says that ${describeClaim(claim)}, but ${words}`;
       this.findings.add('wrong-previous', [...events, op.event], message, key);
     } else if (
       (position.opened.argument as WatchRequest).previous &&
@@ -273,7 +280,7 @@ class WatchCheck {
       !this.compactions.mayHaveDiscarded(before.revision, op)
     ) {
       const message = () =>
-        phrase`${got()} without the previous value of ${formatValue(key)}, although the watch requested it and no compaction had discarded it.`;
+        phrase`${got()} without the previous value of ${formatValue(key)}, although the watch had requested previous values and that value had not been compacted.`;
       this.findings.add('wrong-previous', [position.opened.event, op.event], message, key);
     }
   }
@@ -284,13 +291,13 @@ class WatchCheck {
     this.counts.compacted++;
     position.isOver = true;
     const cancelled = () =>
-      phrase`${position.name} was cancelled in ${describeOp(history, op.event)} because the revisions before ${oldest} were compacted`;
+      phrase`In ${nameOp(history, op.event)}, the store cancelled ${position.name}, claiming that the revisions before ${oldest} had been compacted`;
     if (oldest <= revision + 1) {
       const message = () =>
-        phrase`${cancelled()}, but it had already reached revision ${revision}${by === op ? '' : phrase` in ${describeOp(history, by.event)}`}, so it needed none of those.`;
+        phrase`${cancelled()}. But the watch had already reached revision ${revision}${by === op ? '' : phrase` in ${nameOp(history, by.event)}`}, so it needed none of those revisions.`;
       this.findings.add('wrong-compaction', [by.event, op.event], message);
     } else if (!this.compactions.mayHaveKeptFrom(oldest, op)) {
-      const message = () => phrase`${cancelled()}, but no such compaction had begun. ${UNRECORDED}`;
+      const message = () => phrase`${cancelled()}. But no such compaction had begun. ${UNRECORDED}`;
       this.findings.add('wrong-compaction', [position.opened.event, op.event], message);
     }
   }
@@ -301,16 +308,17 @@ class WatchCheck {
     const { reached, opened } = position;
     const due = this.log.after(position.covered, position.key);
     const notified = () =>
-      phrase`${position.name} was notified of progress to revision ${revision} in ${describeOp(history, op.event)}`;
+      phrase`In ${nameOp(history, op.event)}, ${position.name} got a progress notification for revision ${revision}`;
     this.counts.notifications++;
     if (reached !== undefined && revision < reached.revision) {
       const where = () =>
-        reached.by === op ? 'earlier in that poll' : phrase`in ${describeOp(history, reached.by.event)}`;
+        reached.by === op ? 'earlier in that poll' : phrase`in ${nameOp(history, reached.by.event)}`;
       const message = () =>
-        phrase`${notified()}, but had already reached revision ${reached.revision} ${where()}.`;
+        phrase`${notified()}. But the watch had already reached revision ${reached.revision} ${where()}.`;
       findings.add('progress-order', [reached.by.event, op.event], message);
     } else if (due !== undefined && due.revision <= revision) {
-      const message = () => phrase`${notified()}, but had not delivered ${describeChange(history, due)}.`;
+      const message = () =>
+        phrase`${notified()}. But the watch had not yet delivered ${describeChange(due)}. ${changeEvidence(history, due)}`;
       findings.add('early-progress', [opened.event, due.witness.event, op.event], message, due.key);
     } else {
       position.covered = Math.max(position.covered, revision);
@@ -331,8 +339,8 @@ class WatchCheck {
       'watch-stalled',
       [position.opened.event, due.witness.event, op.event],
       () =>
-        phrase`${position.name} had still not delivered ${describeChange(history, due)} in ${describeOp(history, op.event)}. Its stream was open
-        and unaffected by faults, but had delivered no event for ${formatTime(now - since)}. The limit is ${formatTime(within)}.`,
+        phrase`At ${nameOp(history, op.event)}, ${position.name} had still not delivered ${describeChange(due)}. ${changeEvidence(history, due)}
+        The stream was open and unaffected by faults, but the watch had delivered no event for ${formatTime(now - since)}. The limit is ${formatTime(within)}.`,
       due.key,
     );
   }

@@ -114,14 +114,18 @@ function timeScale(rows: readonly ProofRow[], untimed: boolean): TimeScale {
   return { name: 'time (s)', show: (t) => (t / 1e9).toFixed(decimals) };
 }
 
-/** Formats an invocation: `write x0 7`, `txn append x 1, r y`. A transaction is reduced to its accesses to `focusKey`, if it has any. */
+/** Formats an invocation: `write x0 7`, `txn append x 1, r y`. A transaction is reduced to its accesses to `focusKey` and its scans, if it has any. */
 export function invocationText(
   { f, key, asked: value, answered, outcome }: ProofRow,
   focusKey?: Key,
 ): string {
   if (isTransaction(value)) {
     const microOps = isTransaction(answered) && outcome === 'ok' ? answered : value;
-    const relevant = microOps.filter(([, object]) => object === focusKey);
+    const transaction = (micros: readonly MicroOperation[]) =>
+      micros.map((micro) => microOperation(micro, outcome === 'ok')).join(', ');
+    const relevant = microOps.filter(
+      ([name, object]) => object === focusKey || (name === 'scan' && focusKey !== undefined),
+    );
     return relevant.length === 0 || relevant.length === microOps.length
       ? `${f} ${transaction(microOps)}`
       : `${f} ${transaction(relevant)}, ...`;
@@ -164,14 +168,27 @@ function isTransaction(value: unknown): value is readonly MicroOperation[] {
   );
 }
 
-function transaction(micros: readonly MicroOperation[]): string {
-  return micros.map(([f, key, value]) => microOperation(f, key, value)).join(', ');
+/** Formats a micro-operation. Those of SQL transactions are described in `checkers/sql/steps.ts`. */
+function microOperation([f, key, value]: MicroOperation, isAcknowledged: boolean): string {
+  const result = isAcknowledged || isPresent(value) ? ` = ${short(value)}` : '';
+  if (f === 'r') return `r ${plain(key)}${result}`;
+  if (f === 'scan' && Array.isArray(key))
+    return `scan keys ${key[0]}..${key[1]}${isAcknowledged ? ` = ${rowsText(value)}` : ''}`;
+  if (f === 'select' && Array.isArray(key))
+    return `select rows ${key[0]}..${key[1]} in group ${key[2]}${result}`;
+  if (f === 'insert' && typeof key === 'number' && Array.isArray(value))
+    return value.length === 1
+      ? `insert row ${key} in group ${value[0]}`
+      : `insert rows ${key}..${key + value.length - 1} in groups ${short(value)}`;
+  if (f === 'update' && typeof value === 'number') return `update row ${plain(key)} to group ${value}`;
+  if (f === 'delete' && value === null) return `delete row ${plain(key)}`;
+  return `${f} ${plain(key)} ${plain(value)}`;
 }
 
-function microOperation(f: string, key: unknown, value: unknown): string {
-  const object = `${f} ${plain(key)}`;
-  if (f === 'r') return value === null || value === undefined ? object : `${object} = ${short(value)}`;
-  return `${object} ${plain(value)}`;
+/** Formats the rows of a scan: `{1: [1,2], 4: [3]}`. */
+function rowsText(rows: unknown): string {
+  if (!Array.isArray(rows) || !rows.every(Array.isArray)) return plain(rows);
+  return `{${rows.map(([key, list]) => `${plain(key)}: ${short(list)}`).join(', ')}}`;
 }
 
 /** Formats a value as JSON, except that simple words are not quoted. */

@@ -106,8 +106,8 @@ test('elapsed time is no less than what was waited for, and no more than the ope
   expect(judge(elapsed(100, 102.9, 103)).valid).toBe(true);
   const long = judge(elapsed(100, 250, 103));
   expect(long.blamed).toEqual(['elapsed-time: 1 elapsed']);
-  expect(long.message).toContain('measured 250 ms, but the whole operation took less');
-  expect(judge(elapsed(100, -20, 103)).message).toContain('measured -20 ms, but it had waited for 100 ms');
+  expect(long.message).toContain('measured 250 ms, but the whole operation took only 103 ms');
+  expect(judge(elapsed(100, -20, 103)).message).toContain('measured -20 ms, which is too short');
 });
 
 test('what is no reading is said to be none', () => {

@@ -42,7 +42,7 @@ test('two nodes that decide differently break agreement', () => {
 test('a node that changes its mind breaks integrity, and no other node need disagree', () => {
   const found = judge([propose('n1', 1, 1), propose('n1', 2, 2)]);
   expect(found.blamed).toEqual(['integrity: 1 propose, 1 propose']);
-  expect(found.message).toContain('n1 decided twice for key "x", first 1 and then 2');
+  expect(found.message).toMatch(/n1 decided twice for key "x".* decision 1, .* decision 2/);
 });
 
 test('a decision that nobody proposed breaks validity', () => {
@@ -72,7 +72,9 @@ test('a node that never answers once the faults are over breaks termination wher
   ] satisfies StoryOp[];
   expect(judge(story)).toMatchObject({
     valid: true,
-    vacuous: ['after all faults had ended, 1 request for a decision got none; termination is not checked'],
+    vacuous: [
+      '1 proposal got no decision after all faults had ended, but this checker does not check termination',
+    ],
   });
   expect(judge(story, { termination: { within: 0 } }).blamed).toEqual(['termination: 2 propose']);
   expect(judge([...story, propose('n2', 6, 1)], { termination: { within: 0 } }).valid).toBe(true);

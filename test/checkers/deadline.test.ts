@@ -80,7 +80,7 @@ test.each(CASES)(
 
     const early = check(liveness, historyWith(...story(60)));
     expect(early).toMatchObject({ valid: true, anomalies: [] });
-    expect(early.vacuous.join()).toContain('may take 100 ms');
+    expect(early.vacuous.join()).toContain('gets 100 ms');
   },
 );
 

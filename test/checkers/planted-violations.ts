@@ -122,7 +122,7 @@ const TEXT: Planted = {
     shows(i, wrong ? [...upTo(i - 1), i, i - 1] : upTo(i + 1)),
   ],
   blamed: (i) => [`list-order: 1001 insert, 1001 insert, ${10 * i} read`],
-  says: (i) => `${i} and ${i - 1}`,
+  says: (i) => `${i} before ${i - 1}`,
 };
 
 /** n1 sends messages that n2 receives; the clocks are vectors where `stamp` makes them so. */
@@ -138,7 +138,7 @@ function received(stamp: (sent: number, received: number) => unknown): Planted {
       },
     ],
     blamed: () => ['clock-condition: 1001 log, 1002 log'],
-    says: (i) => `receive m${i},`,
+    says: (i) => `receipt of message "m${i}"`,
   };
 }
 
@@ -308,7 +308,7 @@ export const PLANTED: Readonly<Record<string, Planted>> = {
     finale: (rounds, wrong) =>
       logs((node) => upTo(rounds).map((i) => [i, node === 'n2' && i === wrong ? 'retreat' : 'attack'])),
     blamed: () => ['agreement: 1001 log, 1002 log'],
-    says: (i) => `In council ${i}`,
+    says: (i) => `in instance ${i}`,
   },
   'coordinated-attack': {
     round: (i) => [op(10 * i, 'plan', null, { key: `b${i}`, node: 'n1' })],

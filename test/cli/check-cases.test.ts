@@ -173,10 +173,10 @@ describe('read uncommitted', () => {
   });
 });
 
-test('an acknowledged append that no read shows is called missing', async () => {
+test('an acknowledged append that no read shows is named with the read that lacks it', async () => {
   const appends = [1, 2, 3].map((element) => txn(element, ['append', 'a', element]));
   const { message } = await checked(lines(...appends, txn(0, ['r', 'a', [1, 3]])));
-  expect(message).toContain("T3's acknowledged append of 2 to a is missing: T7 read a = [1, 3]");
+  expect(message).toContain("T7 read a = [1, 3], which includes T5's append of 3 but not T3's append of 2");
 });
 
 test('the content of a file decides its format where the name is wrong', async () => {

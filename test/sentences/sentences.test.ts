@@ -1,13 +1,16 @@
 // Shows the sentences of the checkers in one place. After rewording one, run this file with `--update` and read the diff.
 // To show a new sentence, add a small history to examples.jsonl.
+
 import { expect, test } from 'vitest';
 import { blindSpotsIn } from '../../checkers/blind-spot.ts';
 import { type Anomaly, DEFAULT_BUDGET, type Verdict } from '../../checkers/checker.ts';
 import { runChecker } from '../../checkers/compose.ts';
 import { ANOMALIES } from '../../checkers/glossary/anomalies.ts';
-import { describeOp } from '../../checkers/history/describe.ts';
 import type { History } from '../../histories/history.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
+import { table } from '../../src/report/layout.ts';
+import { proofOf } from '../../src/report/proof.ts';
+import { proofLines } from '../../src/report/proof-table.ts';
 import { symptomsOf } from '../../src/run/campaign/findings/symptoms.ts';
 import { firstFailureOf } from '../../src/run/shrink/shrink-run.ts';
 import { prepare, readExamples } from './examples.ts';
@@ -44,10 +47,10 @@ function distinct(entries: readonly Entry[]): string {
     .join('\n');
 }
 
-/** The operations that a report lists below the message, if the message refers to them only by name. */
-function namedOperations({ message, ops }: Anomaly, history: History): string {
-  const named = ops.filter((i) => new RegExp(`\\bT${i}\\b`).test(message));
-  return named.map((i) => `\n    T${i}: ${describeOp(history, i)}`).join('') + (named.length > 0 ? '\n' : '');
+/** The table that a report prints below the message, if the message refers to operations only by name. */
+function namedOperations(anomaly: Anomaly, history: History): string {
+  if (!/\bT\d+\b/.test(anomaly.message)) return '';
+  return `\n${table(proofLines(proofOf(anomaly, history, [])).lines, '    ')}\n`;
 }
 
 test('counterexamples', async () => {

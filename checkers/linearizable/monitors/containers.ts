@@ -1,4 +1,5 @@
 import type { Anomaly } from '../../checker.ts';
+import { list } from '../../history/describe.ts';
 import { phrase, type Words } from '../../history/phrase.ts';
 import type { Intervals, ObjectRange } from '../intervals.ts';
 import {
@@ -103,8 +104,12 @@ function coveredEmpty(narrator: Narrator, { put, take }: ContainerValues, violat
     'false-empty',
     [violation.take, ...rows],
     [
-      phrase`${narrator.say(violation.take)} returned no element, but the container was nonempty throughout that operation. See`,
-      phrase`${narrator.list(rows)}.`,
+      phrase`${narrator.say(violation.take)} returned no element, but the container was nonempty throughout that operation.`,
+      ...violation.elements.map((v) =>
+        take[v]! < 0
+          ? phrase`It held ${narrator.element(put[v]!)} from ${narrator.say(put[v]!)} on.`
+          : phrase`It held ${narrator.element(put[v]!)} from ${narrator.say(put[v]!)} until ${narrator.say(take[v]!)}.`,
+      ),
     ],
   );
 }
@@ -116,7 +121,7 @@ function crossing(narrator: Narrator, values: ContainerValues, violation: NoBott
   const sentences =
     elements.length === 2
       ? crossingPair(narrator, values, elements)
-      : crossingMany(narrator, values, elements, rows);
+      : crossingMany(narrator, values, elements);
   return narrator.anomaly('wrong-order', rows, sentences);
 }
 
@@ -135,17 +140,21 @@ function crossingPair(narrator: Narrator, values: ContainerValues, elements: rea
   ];
 }
 
-function crossingMany(
-  narrator: Narrator,
-  values: ContainerValues,
-  elements: readonly number[],
-  rows: readonly number[],
-): Words[] {
-  const names = elements.map((v) => narrator.element(values.put[v]!)).join(', ');
+function crossingMany(narrator: Narrator, values: ContainerValues, elements: readonly number[]): Words[] {
+  const { put, take, putCall, putRet, takeCall, takeRet } = values;
+  const name = (v: number) => narrator.element(put[v]!);
+  const whyNot = (v: number): Words => {
+    const below = elements.find((w) => putRet[w]! < putCall[v]!);
+    if (below !== undefined)
+      return phrase`It is not ${name(v)}: ${narrator.say(put[below]!)} completed before ${narrator.say(put[v]!)} began.`;
+    const later = elements.find((w) => takeRet[v]! < takeCall[w]!)!;
+    return take[later]! < 0
+      ? phrase`It is not ${name(v)}: ${narrator.say(take[v]!)} succeeded, but ${name(later)} was never popped.`
+      : phrase`It is not ${name(v)}: ${narrator.say(take[v]!)} completed before ${narrator.say(take[later]!)} began.`;
+  };
   return [
-    `The elements ${names} overlapped on the stack, so one of them must have been pushed first and popped last.`,
-    "None qualifies: for each, either its push began after another element's push had completed, or its pop completed before another element's pop began. See",
-    phrase`${narrator.list(rows)}.`,
+    `The elements ${list(elements.map(name))} overlapped on the stack, so one of them must be at the bottom: pushed first and popped last.`,
+    ...elements.map(whyNot),
   ];
 }
 

@@ -130,8 +130,8 @@ function checkElement(intervals: Intervals, element: Element, narrator: Narrator
   if (missed === undefined) return 'valid';
   const until =
     end === NEVER
-      ? 'no client removed it'
-      : phrase`it stayed in the set until ${narrator.say(call[last] === end ? last : maybeRemove)} began`;
+      ? 'no client removed the element'
+      : phrase`the element must have stayed in the set until ${narrator.say(call[last] === end ? last : maybeRemove)} began`;
   return narrator.anomaly(
     'lost',
     [insert, first, missed, ...(end === NEVER ? [] : [last])],

@@ -5,7 +5,7 @@ import type { AnomalyName } from '../../glossary/anomalies.ts';
 import { counterexample } from '../../glossary/guarantees.ts';
 import { describeOp, formatValue, keySuffix } from '../../history/describe.ts';
 import { identity } from '../../history/identity.ts';
-import { listed, type Phrase, phrase, sentences, type Words } from '../../history/phrase.ts';
+import { joined, listed, type Phrase, phrase, sentences, type Words } from '../../history/phrase.ts';
 import { NEVER } from '../intervals.ts';
 import type { Chains, ClusterViolation } from './chains.ts';
 import { READ, type RegisterOperations, writerOf } from './encode.ts';
@@ -265,7 +265,13 @@ function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): nu
 }
 
 function linkSentence(evidence: Evidence, links: readonly number[]): Phrase {
-  return phrase`But a successful cas directly follows the value that it expected, so no other write can come just before ${listed(links.map((op) => describe(evidence, op)))}.`;
+  return phrase`But ${joined(
+    links.map(
+      (op) =>
+        phrase`${describe(evidence, op)} succeeded, so it directly replaced ${value(evidence, evidence.ops.value[op]!)}`,
+    ),
+    ', and ',
+  )}, with no other value in between.`;
 }
 
 /** Describes the writers of values that the counterexample only reads, and adds them to `proof`. */

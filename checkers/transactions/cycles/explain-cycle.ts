@@ -5,7 +5,7 @@ import { joined, type Phrase, phrase, type Words } from '../../history/phrase.ts
 import { COMMIT, REALTIME, RW, SESSION, WR, WW } from '../graph/graph.ts';
 import type { CycleEdge } from '../graph/path-search.ts';
 import { eventOf, events, type Transactions } from '../input/micro-operations.ts';
-import { beginText, endText, keyOf, readText, txnName } from '../wording.ts';
+import { beginText, endText, keyOf, readText, txnName, writeName } from '../wording.ts';
 import type { Cycle } from './cycles.ts';
 
 /** Explanation of a dependency, and the other transactions that are evidence for it. */
@@ -24,8 +24,10 @@ export interface Reasons {
    * [1, 2] and missed that append").
    */
   missed(edge: CycleEdge): { readonly did: Words; readonly saw: string };
-  /** The write of transaction `t` to the key of read `o`: "appended 4 to x". */
-  wrote(t: number, o: number): string;
+  /** The evidence for a `wr` edge, as a clause: "T5 read x = 4, which T3 wrote". */
+  saw(edge: CycleEdge): Words;
+  /** The write of transaction `t` to the key of micro-operation `o`. */
+  writeOf(t: number, o: number): number;
 }
 
 /** A counterexample with its explanation. */
@@ -41,8 +43,9 @@ export interface ExplainedEdge extends CycleEdge {
 }
 
 /** The conclusion of an argument that orders transactions in a cycle. */
-export function cycleConclusion(first: Words): Phrase {
-  return phrase`So ${first} would have to precede itself, and no valid order exists.`;
+export function cycleConclusion(txns: Transactions, cycle: readonly CycleEdge[]): Phrase {
+  const names = [...cycle, cycle[0]!].map(({ from }) => txnName(txns, from));
+  return phrase`These constraints form the cycle ${joined(names, ' → ')}, so no valid order exists.`;
 }
 
 /** Explains a cycle step by step. */
@@ -55,12 +58,12 @@ export function explainCycle(
   const shownBy = steps.flatMap((step) => step.shownBy);
   const stale = staleRead(txns, edges, reasons);
   if (stale !== undefined) return cycleCounterexample(txns, stale, steps, shownBy);
-  const first = txnName(txns, edges[0]!.from);
+
   const text = joined(
     steps.map(({ text }) => text),
     ' ',
   );
-  return cycleCounterexample(txns, phrase`${text} ${cycleConclusion(first)}`, steps, shownBy);
+  return cycleCounterexample(txns, phrase`${text} ${cycleConclusion(txns, edges)}`, steps, shownBy);
 }
 
 /** Builds the counterexample for a cycle. `shownBy` lists other transactions that are evidence for its edges. */
@@ -107,7 +110,7 @@ export function reasonOf(txns: Transactions, edge: CycleEdge, reasons: Reasons):
   if (edge.kind === COMMIT) {
     const reader = txnName(txns, txns.opTxn[edge.witness]!);
     return {
-      text: phrase`${reader} ${readText(txns, edge.witness)} from ${to} after it had seen ${from}, which ${reasons.wrote(edge.from, edge.witness)}, so ${from} precedes ${to}.`,
+      text: phrase`${from} precedes ${to}, because ${reader} had already seen ${writeName(txns, reasons.writeOf(edge.from, edge.witness))} when it ${readText(txns, edge.witness)}, the version of ${to}.`,
       shownBy: [txns.opTxn[edge.witness]!],
     };
   }

@@ -54,6 +54,15 @@ export interface Transactions {
   readonly keyNames: readonly unknown[];
   readonly values: ValueIds;
   readonly initial: InitialValues;
+  readonly vocabulary?: Vocabulary | undefined;
+}
+
+/** Words for lists that model something else, such as the rows of a table. Each method returns undefined for a real list. */
+export interface Vocabulary {
+  /** Describes a read, such as `did not find row 4`. */
+  read(key: unknown, list: readonly unknown[]): string | undefined;
+  /** Such as `inserted row 4` and `insert of row 4`. */
+  write(key: unknown, element: unknown): { readonly did: string; readonly noun: string } | undefined;
 }
 
 const EMPTY_LIST: readonly unknown[] = [];

@@ -5,7 +5,7 @@ import { type Graph, GraphBuilder, GUESSED, RW, WR, WW } from '../graph/graph.ts
 import { eventOf, events, firstWrite, READ, type Transactions, WRITE } from '../input/micro-operations.ts';
 import { sessionSuccessors } from '../input/sessions.ts';
 import type { WriteIndex } from '../input/write-index.ts';
-import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
+import { keyOf, readText, txnName, writeName, wroteText } from '../wording.ts';
 import { elementWrite, externalLength, type ListVersions } from './versions.ts';
 
 /**
@@ -72,9 +72,8 @@ export function listDependencies(
       'lost-update',
       events(txns, members),
       () =>
-        phrase`${txnName(txns, members[1]!)} ${readText(txns, o)} and then appended ${valueText(txns, own)} to
-          ${keyText(txns, o)}, but in the list's order, ${txnName(txns, members[0]!)}'s append of ${valueText(txns, wrote)} comes between the two.
-          So ${txnName(txns, members[1]!)} updated a version that was no longer current.`,
+        phrase`${txnName(txns, members[1]!)} ${readText(txns, o)} and then ${wroteText(txns, own)}, so its write must directly follow the
+          version that it read. But ${writeName(txns, wrote)}, which ${txnName(txns, members[1]!)} had not seen, comes first.`,
       keyOf(txns, o),
     );
   }

@@ -3,7 +3,7 @@ import type { Anomaly, Verdict } from '../../checker.ts';
 import { withoutGuarantee } from '../../glossary/guarantees.ts';
 import { healingOf } from '../../history/final-reads.ts';
 import { eventOf, READ, type Transactions, WRITE } from '../input/micro-operations.ts';
-import { keyOf, keyText, txnName, valueText } from '../wording.ts';
+import { keyOf, txnName, wroteText } from '../wording.ts';
 
 /**
  * Adds `loss` to each anomaly whose counterexample includes a permanently lost, acknowledged append. Anomaly
@@ -19,10 +19,10 @@ export function withLostAppends(verdict: Verdict, txns: Transactions): Verdict {
       .flatMap((event) => lost.get(event) ?? [])
       .find((append) => keys === undefined || keys.some((involved) => involved === keyOf(txns, append)));
     if (o === undefined) return anomaly;
-    const append = `${txnName(txns, txns.opTxn[o]!)} appended ${valueText(txns, o)} to ${keyText(txns, o)}`;
+    const append = `${txnName(txns, txns.opTxn[o]!)} ${wroteText(txns, o)}`;
     return {
       ...withoutGuarantee(anomaly),
-      loss: `An acknowledged write is lost: ${append}, and the list ends without it.`,
+      loss: `An acknowledged write is lost: ${append}, but the final state lacks that write.`,
     };
   };
   return { ...verdict, anomalies: verdict.anomalies.map(withLoss) };

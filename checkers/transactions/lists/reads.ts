@@ -5,7 +5,7 @@ import { identity } from '../../history/identity.ts';
 import { phrase, type Words } from '../../history/phrase.ts';
 import { events, isFinalWrite, READ, type Transactions, WRITE } from '../input/micro-operations.ts';
 import type { WriteIndex } from '../input/write-index.ts';
-import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
+import { keyOf, keyText, readText, txnName, valueText, wroteText } from '../wording.ts';
 import { elementWrite, externalLength, isPrefix, type ListVersions } from './versions.ts';
 
 /** Reports the anomalies that a single list read shows, independent of the order of transactions. */
@@ -113,8 +113,7 @@ function checkElements(
         'G1a',
         [writer, txns.opTxn[shown]!],
         () =>
-          phrase`${txnName(txns, txns.opTxn[shown]!)} ${readText(txns, shown)}, but ${element()} was appended by
-          ${txnName(txns, writer)}, which aborted.`,
+          phrase`${txnName(txns, txns.opTxn[shown]!)} ${readText(txns, shown)}, but ${txnName(txns, writer)}, which ${wroteText(txns, write)}, aborted.`,
       );
     }
     seen.add(id);
@@ -156,9 +155,8 @@ function dirtyUpdates(
         'dirty-update',
         events(txns, members),
         () =>
-          phrase`${txnName(txns, members[0]!)} appended ${valueText(txns, under)} to ${keyText(txns, o)} and aborted.
-          ${txnName(txns, members[2]!)} ${readText(txns, o)}, which shows that ${txnName(txns, t)} appended ${valueText(txns, write)}
-          on top of the aborted value.`,
+          phrase`${txnName(txns, members[0]!)} ${wroteText(txns, under)} and aborted.
+          ${txnName(txns, members[2]!)} ${readText(txns, o)}, which shows that ${txnName(txns, t)} ${wroteText(txns, write)} on top of the aborted value.`,
         keyOf(txns, o),
       );
       dirty = -1;
@@ -216,25 +214,29 @@ function checkAgainstOwn(txns: Transactions, o: number, findings: Findings): voi
   const t = txns.opTxn[o]!;
   const { firstOp, opKey, opKind, lists } = txns;
   const list = lists[o]!;
-  const own: unknown[] = [];
+
+  const ownWrites: number[] = [];
   let before = -1;
   for (let p = o - 1; p >= firstOp[t]! && before < 0; p--) {
     if (opKey[p] !== opKey[o]) continue;
     if (opKind[p] === READ) before = p;
-    else own.unshift(txns.values.value(txns.opValue[p]!));
+    else ownWrites.unshift(p);
   }
+  const own = ownWrites.map((p) => txns.values.value(txns.opValue[p]!));
   const kept = list.length - own.length;
   const explained =
     kept >= 0 &&
     own.every((element, i) => identity(element) === identity(list[kept + i])) &&
     (before < 0 || (lists[before]!.length === kept && isPrefix(lists[before]!, list)));
   if (!explained) {
-    const expected = before < 0 ? `appended ${JSON.stringify(own)}` : readText(txns, before);
-    const appended = before >= 0 && own.length > 0 ? ` and appended ${JSON.stringify(own)}` : '';
+    const earlier = () => [
+      ...(before < 0 ? [] : [readText(txns, before)]),
+      ...ownWrites.map((p) => wroteText(txns, p)),
+    ];
     findings.add(
       'internal',
       events(txns, [t]),
-      () => phrase`${txnName(txns, t)} ${readText(txns, o)}, although it had already ${expected}${appended}.`,
+      () => phrase`${txnName(txns, t)} ${earlier().join(', then ')}, but then it ${readText(txns, o)}.`,
       keyOf(txns, o),
     );
   }
@@ -246,7 +248,7 @@ function checkAgainstOwn(txns: Transactions, o: number, findings: Findings): voi
       'future-read',
       events(txns, [t]),
       () =>
-        phrase`${txnName(txns, t)} ${readText(txns, o)}, but it appended ${valueText(txns, p)} only after that read.`,
+        phrase`${txnName(txns, t)} ${readText(txns, o)}, but it ${wroteText(txns, p)} only after that read.`,
       keyOf(txns, o),
     );
   }

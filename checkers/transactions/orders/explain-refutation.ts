@@ -13,7 +13,7 @@ import {
 import { type Graph, GraphBuilder, RW, WR, WW } from '../graph/graph.ts';
 import type { CycleEdge } from '../graph/path-search.ts';
 import { firstWrite } from '../input/micro-operations.ts';
-import { txnName } from '../wording.ts';
+import { txnName, writeName } from '../wording.ts';
 import type { OrderClass } from './classes.ts';
 import type { OrderProblem } from './problem.ts';
 import type { Refutation } from './search.ts';
@@ -93,14 +93,14 @@ function cycleArgument(state: OrderState, kind: OrderClass, reasons: Reasons): A
   }));
   const stale = staleRead(problem.txns, edges, reasons);
   const steps = edges.map((edge) => ({ ...edge, ...reasonOf(problem.txns, edge, reasons) }));
-  const first = txnName(problem.txns, edges[0]!.from);
+
   const local = new Map(Array.from(problem.nodes, (t, i) => [t, i]));
-  const close = cycleConclusion(first);
+  const close = cycleConclusion(problem.txns, edges);
   return {
     sentences: [
       ...[...lemmas.values()].flatMap(({ sentences }) => sentences),
-      ...([...lemmas.values()].some(({ sentences }) => sentences.length > 0)
-        ? ['This version order leads to a contradiction.']
+      ...(stale === undefined && [...lemmas.values()].some(({ sentences }) => sentences.length > 0)
+        ? ['Given that order, a contradiction follows.']
         : []),
       ...(stale === undefined ? [...steps.map(({ text }) => text), close] : [stale]),
     ],
@@ -191,9 +191,12 @@ function lemmaFor(
   const sentences = path.map((edge) => reasonOf(problem.txns, whole(edge), reasons).text);
   if (read !== undefined && !path.includes(read))
     sentences.push(reasonOf(problem.txns, whole(read), reasons).text);
-  sentences.push(
-    phrase`It follows that ${olderText(problem, decision, reasons)}: the opposite order would form a cycle.`,
-  );
+  const reversed = cycle.find((edge) => !path.includes(edge));
+  const otherwise =
+    reversed?.kind === RW
+      ? phrase`: otherwise, ${txnName(problem.txns, whole(reversed).from)} would have read an overwritten value`
+      : '';
+  sentences.push(phrase`So ${olderText(problem, decision, reasons)}${otherwise}.`);
   return {
     sentences,
     members: [...cycle.map(({ from }) => from), ...(read === undefined ? [] : [read.from])],
@@ -202,7 +205,7 @@ function lemmaFor(
   };
 }
 
-/** `T3, which wrote 1 to x, came before T5, which wrote 2 to x`. */
+/** `T3's write of 1 to x is older than T5's write of 2`. */
 function olderText(
   { txns, nodes, keys }: OrderProblem,
   { key, before, after }: Decision,
@@ -210,8 +213,8 @@ function olderText(
 ): Phrase {
   const { writers, key: name } = keys[key]!;
   const [a, b] = [nodes[writers[before]!]!, nodes[writers[after]!]!];
-  const did = (t: number) => reasons.wrote(t, firstWrite(txns, t, name));
-  return phrase`${txnName(txns, a)}, which ${did(a)}, precedes ${txnName(txns, b)}, which ${did(b)}`;
+  const writeOf = (t: number) => reasons.writeOf(t, firstWrite(txns, t, name));
+  return phrase`${writeName(txns, writeOf(a))} is older than ${writeName(txns, writeOf(b), { withKey: false })}`;
 }
 
 /** The dependency graph implied by a prefix of the trail and an optional extra decision. */

@@ -1,13 +1,13 @@
 import { phrase, type Words } from '../../history/phrase.ts';
 import type { Reason, Reasons } from '../cycles/explain-cycle.ts';
 import type { CycleEdge } from '../graph/path-search.ts';
-import { isFinalWrite, type Transactions, WRITE } from '../input/micro-operations.ts';
+import { type Transactions, WRITE } from '../input/micro-operations.ts';
 import { keyText, readText, txnName, valueText } from '../wording.ts';
 
 /** Creates the explanations of dependencies between register transactions. */
 export function registerReasons(txns: Transactions): Reasons {
   const name = (t: number) => txnName(txns, t);
-  return { ww, wr, rw, missed, wrote };
+  return { ww, wr, rw, missed, saw, writeOf };
 
   function ww({ from, to, witness }: CycleEdge): Reason {
     const key = txns.opKey[witness]!;
@@ -15,11 +15,12 @@ export function registerReasons(txns: Transactions): Reasons {
     return { text, shownBy: [] };
   }
 
-  function wr({ from, to, witness }: CycleEdge): Reason {
-    return {
-      text: phrase`${name(from)} precedes ${name(to)}, because ${name(to)} ${readText(txns, witness)}, which ${name(from)} wrote.`,
-      shownBy: [],
-    };
+  function wr(edge: CycleEdge): Reason {
+    return { text: phrase`${name(edge.from)} precedes ${name(edge.to)}, because ${saw(edge)}.`, shownBy: [] };
+  }
+
+  function saw({ from, to, witness }: CycleEdge): Words {
+    return phrase`${name(to)} ${readText(txns, witness)}, which ${name(from)} wrote`;
   }
 
   function rw({ from, to, witness }: CycleEdge): Reason {
@@ -37,16 +38,17 @@ export function registerReasons(txns: Transactions): Reasons {
     };
   }
 
-  function wrote(t: number, o: number): string {
-    return `wrote ${written(t, txns.opKey[o]!)} to ${keyText(txns, o)}`;
+  function writeOf(t: number, o: number): number {
+    return lastWrite(t, txns.opKey[o]!);
   }
 
-  /** The last value that a transaction wrote to a key. */
   function written(t: number, key: number): string {
-    for (let o = txns.firstOp[t]!; o < txns.firstOp[t + 1]!; o++) {
-      if (txns.opKind[o] === WRITE && txns.opKey[o] === key && isFinalWrite(txns, o))
-        return valueText(txns, o);
-    }
-    return '';
+    return valueText(txns, lastWrite(t, key));
+  }
+
+  function lastWrite(t: number, key: number): number {
+    let o = txns.firstOp[t + 1]! - 1;
+    while (o > txns.firstOp[t]! && (txns.opKind[o] !== WRITE || txns.opKey[o] !== key)) o--;
+    return o;
   }
 }

@@ -7,7 +7,7 @@ import { GraphBuilder, WW } from '../graph/graph.ts';
 import type { KnownOrder } from '../input/known-order.ts';
 import { events, isFinalWrite, READ, type Transactions, WRITE } from '../input/micro-operations.ts';
 import { INITIAL, NONE, type ReadsFrom } from '../input/reads-from.ts';
-import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
+import { keyOf, keyText, readText, txnName, valueText, wroteText } from '../wording.ts';
 
 /** Assumptions about individual registers, independent of the transactional model. */
 export interface KeyAssumptions {
@@ -149,7 +149,8 @@ function reportClash(
   const { ended: endedA, began: beganA } = extremes(txns, readsFrom, a);
   const { ended: endedB, began: beganB } = extremes(txns, readsFrom, b);
   const shows = (end: number, begin: number) =>
-    phrase`${describeAccess(txns, end)}, completed before the start of ${describeAccess(txns, begin)}`;
+    phrase`${describeAccess(txns, end)} and completed. Afterwards, ${describeAccess(txns, begin)}, so ${valueText(txns, begin)} is newer than
+      ${valueText(txns, end)}`;
   const proofs = [shows(endedA, beganB), ...(isOlder(b, a) ? [shows(endedB, beganA)] : [])];
   const ops = [endedA, beganB, ...(isOlder(b, a) ? [endedB, beganA] : [])];
   findings.add(
@@ -159,7 +160,8 @@ function reportClash(
       ops.map((o) => txns.opTxn[o]!),
     ),
     () =>
-      phrase`No linearizable order of the versions of ${keyText(txns, endedA)} exists. ${joined(proofs, '. But ')}.`,
+      phrase`${joined(proofs, '. But ')}${proofs.length === 1 ? '. But no version can be older than the initial one' : ''}. So the versions of
+        ${keyText(txns, endedA)} have no linearizable order.`,
     keyOf(txns, endedA),
   );
 }
@@ -187,9 +189,7 @@ function extremes(
 
 function describeAccess(txns: Transactions, o: number): Phrase {
   const name = txnName(txns, txns.opTxn[o]!);
-  return txns.opKind[o] === READ
-    ? phrase`${name}, which ${readText(txns, o)}`
-    : phrase`${name}, which wrote ${valueText(txns, o)} to ${keyText(txns, o)}`;
+  return phrase`${name} ${txns.opKind[o] === READ ? readText(txns, o) : wroteText(txns, o)}`;
 }
 
 /** Orders versions by process order: A is older than B if a process wrote or read A before B. */
@@ -230,10 +230,10 @@ function processOrder(txns: Transactions, readsFrom: ReadsFrom, findings: Findin
         shown.map((o) => txns.opTxn[o]!),
       ),
       () =>
-        phrase`No sequentially consistent order of the versions of ${keyText(txns, shown[0]!)} exists, because these accesses order them in
-        a cycle: ${joined(
-          shown.map((o) => describeAccess(txns, o)),
-          ', and ',
+        phrase`Each process must see the versions of ${keyText(txns, shown[0]!)} in one order that starts with the initial value.
+        No such order explains these accesses: ${joined(
+          [...new Set(shown)].sort((a, b) => a - b).map((o) => describeAccess(txns, o)),
+          '; ',
         )}.`,
       keyOf(txns, shown[0]!),
     );

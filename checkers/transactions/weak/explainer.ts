@@ -1,12 +1,12 @@
 import { joined, type Phrase, phrase, type Words } from '../../history/phrase.ts';
 import type { ExplainedCounterexample, ExplainedEdge, Reason, Reasons } from '../cycles/explain-cycle.ts';
-import { cycleConclusion, cycleCounterexample, reasonOf } from '../cycles/explain-cycle.ts';
+import { cycleConclusion, cycleCounterexample, processOf, reasonOf } from '../cycles/explain-cycle.ts';
 import { COMMIT, type Graph, RW, SESSION, WR } from '../graph/graph.ts';
 import { type CycleEdge, PathSearch } from '../graph/path-search.ts';
 import { Steps } from '../graph/steps.ts';
 import type { Transactions } from '../input/micro-operations.ts';
 import { type ReadsFrom, sourceTxn } from '../input/reads-from.ts';
-import { readText, txnName } from '../wording.ts';
+import { readText, txnName, writeName } from '../wording.ts';
 import type { WeakViolation } from './violation.ts';
 import type { WeakModel } from './visibility.ts';
 
@@ -44,13 +44,18 @@ export class WeakViolationExplainer {
       return cycleCounterexample(txns, phrase`${text}.`, [...path, back], []);
     }
     const steps = violation.cycle.map((edge) => ({ ...edge, ...this.step(violation.model, edge) }));
+    // Steps of several sentences would run together without numbers.
     const text = joined(
-      steps.map(({ text }) => text),
+      steps.map(({ text }, i) => phrase`(${i + 1}) ${text}`),
       ' ',
     );
     const shownBy = steps.flatMap((step) => step.shownBy);
-    const first = txnName(txns, violation.cycle[0]!.from);
-    return cycleCounterexample(txns, phrase`${text} ${cycleConclusion(first)}`, steps, shownBy);
+    return cycleCounterexample(
+      txns,
+      phrase`${text} ${cycleConclusion(txns, violation.cycle)}`,
+      steps,
+      shownBy,
+    );
   }
 
   private step(model: WeakModel, edge: CycleEdge): Reason {
@@ -59,7 +64,7 @@ export class WeakViolationExplainer {
     const { text, path } = this.missed(model, edge.from, edge.witness);
     const shownBy = [...path.map((step) => step.from), this.txns.opTxn[edge.witness]!];
     return {
-      text: phrase`${text}. That version must therefore be the newer one, so ${from} precedes ${to}.`,
+      text: phrase`${text}. That is valid only if ${from} precedes ${to}.`,
       shownBy,
     };
   }
@@ -75,15 +80,20 @@ export class WeakViolationExplainer {
     const path = this.path(model, visible, reader).map((edge) => {
       return { ...edge, text: reasonOf(txns, edge, reasons).text };
     });
-    const [name, seen] = [txnName(txns, reader), txnName(txns, visible)];
+    const name = txnName(txns, reader);
     const source = sourceTxn(txns, readsFrom, read);
-    const of = source < 0 ? '' : phrase` from ${txnName(txns, source)}`;
-    const missed = phrase`So ${name} must see ${seen}, which ${reasons.wrote(visible, read)}. Yet ${name} ${readText(txns, read)}${of}`;
+    const of = source < 0 ? '' : phrase`, the version that ${txnName(txns, source)} wrote`;
+    const hasReadKey =
+      path.length === 1 && path[0]!.kind === WR && txns.opKey[path[0]!.witness] === txns.opKey[read];
+    const write = writeName(txns, reasons.writeOf(visible, read));
+    const missed = phrase`So ${name} must ${hasReadKey ? 'keep seeing' : 'see'} ${write}. But ${name} ${readText(txns, read)}${of}`;
+    const steps = path.map((edge) =>
+      edge.kind === WR
+        ? reasons.saw(edge)
+        : phrase`Process ${processOf(txns, edge.from)} ran ${txnName(txns, edge.from)} before ${txnName(txns, edge.to)}`,
+    );
     return {
-      text: phrase`${joined(
-        path.map(({ text }) => text),
-        ' ',
-      )} ${missed}`,
+      text: joined([...steps, missed], '. '),
       path,
       missed,
     };

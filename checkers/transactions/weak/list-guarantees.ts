@@ -1,4 +1,6 @@
 import type { SessionGuarantee } from '../../causal/guarantee-violations.ts';
+import { type Narration, orderText, type RequiredWrite, requiredText } from '../../causal/missed-write.ts';
+import { type Phrase, phrase } from '../../history/phrase.ts';
 import type { Chains } from '../graph/chains.ts';
 import type { Steps } from '../graph/steps.ts';
 import { READ, type Transactions, WRITE } from '../input/micro-operations.ts';
@@ -143,7 +145,7 @@ class SessionCheck {
       this.steps.spend(1);
       const at = positions.get(write);
       if (at === undefined || at > (positions.get(before) ?? at))
-        return { read: o, missed: write, because: because.filter((op) => op !== o) };
+        return missedAppend(o, { write, ...rolesOf(because) }, at !== undefined);
     }
     return undefined;
   }
@@ -158,7 +160,7 @@ class SessionCheck {
     const previousWrites = lists[last]!.map((element) => this.writes.find(opKey[o]!, values.id(element)));
     const missed =
       previousWrites.find((write, i) => write >= 0 && positions.get(write) !== i) ?? previousWrites[0]!;
-    return { read: o, missed, because: [last] };
+    return missedAppend(o, { write: missed, seenBy: last }, positions.has(missed));
   }
 
   /** Adds the requirements that follow from `read` observing `write`, based on the writer's earlier operations. */
@@ -217,4 +219,24 @@ class SessionCheck {
       this.states.set(key, (state = { read: -1, positions: new Map(), requirements: [], checked: 0 }));
     return state;
   }
+}
+
+/** The operations that justify a requirement end with the session's read. Before it come the writer's read and later write, if any. */
+function rolesOf(because: readonly number[]): Omit<RequiredWrite, 'write'> {
+  return { writerRead: because.at(-3), later: because.at(-2), seenBy: because.at(-1) };
+}
+
+/** Builds the violation for a read that lacks a required append, or has it in the wrong place. */
+function missedAppend(read: number, required: RequiredWrite, isPresent: boolean): SessionViolation {
+  const { write, writerRead, later, seenBy } = required;
+  const explain = (narration: Narration): Phrase => {
+    const { did, value } = narration;
+    if (isPresent && later !== undefined)
+      return phrase`${orderText(narration, required, later)}. So ${value(write)} must come before ${value(later)} in the list. But ${did(read)}.`;
+    const why = requiredText(narration, required);
+    if (seenBy === read) return phrase`${why} But the same read lacks that write.`;
+    return phrase`${why} But then ${did(read)}, ${isPresent ? 'which does not start with the list that it had read before' : 'and so missed that write'}.`;
+  };
+  const because = [writerRead, later, seenBy].filter((op): op is number => op !== undefined && op !== read);
+  return { read, missed: write, because, explain };
 }

@@ -3,6 +3,7 @@ import {
   guaranteeViolations,
   type SessionGuarantee,
 } from '../../causal/guarantee-violations.ts';
+import { contradictionText, type Narration } from '../../causal/missed-write.ts';
 import { INITIAL as NO_WRITE, type Sessions } from '../../causal/sessions.ts';
 import type { Chains } from '../graph/chains.ts';
 import { eventOf, READ, type Transactions } from '../input/micro-operations.ts';
@@ -22,25 +23,37 @@ export function registerGuarantee(
   chains: Chains,
 ): SessionViolation[] {
   const { sessions, micros } = plainOperations(txns, readsFrom, writes, chains);
-  return guaranteeViolations(guarantee, sessions).map((violation) => translate(violation, sessions, micros));
+  return guaranteeViolations(guarantee, sessions).map((violation) =>
+    translate(guarantee, violation, sessions, micros),
+  );
 }
 
 /** Renumbers a violation from the operations of `Sessions` to micro-operations. */
 function translate(
+  guarantee: SessionGuarantee,
   violation: GuaranteeViolation,
-  { writer }: Sessions,
+  sessions: Sessions,
   micros: readonly number[],
 ): SessionViolation {
   const micro = (op: number): number => micros[op]!;
   if ('cycle' in violation) return { cycle: violation.cycle.map(micro) };
   if ('futureRead' in violation) {
-    return { read: micro(violation.futureRead), future: micro(writer[violation.futureRead]!) };
+    return { read: micro(violation.futureRead), future: micro(sessions.writer[violation.futureRead]!) };
   }
   const { read, missed, reason, earlier } = violation.contradiction;
   const because = [reason.above, ...reason.because];
   if (earlier !== undefined) because.push(earlier.read, earlier.reason.above, ...earlier.reason.because);
   const evidence = new Set(because.filter((op) => op !== missed && op !== read));
-  return { read: micro(read), missed: micro(missed), because: [...evidence].map(micro) };
+  const explain = ({ did, name, value, process }: Narration) => {
+    const narration: Narration = {
+      did: (op) => did(micro(op)),
+      name: (op) => name(micro(op)),
+      value: (op) => value(micro(op)),
+      process: (op) => process(micro(op)),
+    };
+    return contradictionText(narration, sessions, guarantee, violation.contradiction);
+  };
+  return { read: micro(read), missed: micro(missed), because: [...evidence].map(micro), explain };
 }
 
 /**

@@ -1,3 +1,6 @@
+import type { Narration } from '../../causal/missed-write.ts';
+import type { Words } from '../../history/phrase.ts';
+
 /** A counterexample to a session guarantee. All numbers are micro-operations. */
 export type SessionViolation =
   /** A cycle of writes to one key, each of which must precede the next. */
@@ -5,4 +8,9 @@ export type SessionViolation =
   /** `read` returned the write `future`, which its own session made later. */
   | { readonly read: number; readonly future: number }
   /** `read` lacks `missed` or has it out of order, although the operations `because` require it. */
-  | { readonly read: number; readonly missed: number; readonly because: readonly number[] };
+  | {
+      readonly read: number;
+      readonly missed: number;
+      readonly because: readonly number[];
+      explain(narration: Narration): Words;
+    };

@@ -84,7 +84,11 @@ export function entryFor(error: unknown, source: ErrorSource): RaisedError | und
         : undefined;
     case 'caught':
       return isAssertion(error) && isFromUserCode(error)
-        ? entry('blind-spot', 'a failed assertion was caught', 'caught-assertion')
+        ? entry(
+            'blind-spot',
+            'an assertion failed, but the code caught the error, so the test did not fail',
+            'caught-assertion',
+          )
         : undefined;
     case 'handler':
       if (isAssertion(error))

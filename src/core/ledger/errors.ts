@@ -71,7 +71,7 @@ export class RaisedErrors {
 
   blindSpots(history: History): BlindSpot[] {
     return distinct(this.suspects, history).map((entry) =>
-      blindSpot(entry.name ?? 'uncaught-error', `${entry.how} (host ${entry.host}): ${described(entry)}`),
+      blindSpot(entry.name ?? 'uncaught-error', `on host "${entry.host}", ${entry.how}: ${described(entry)}`),
     );
   }
 }

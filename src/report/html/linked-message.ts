@@ -33,7 +33,8 @@ export function linkedMessage(
     }
     const { by, text, node } = part;
     followsName = by === undefined;
-    const who = atHome && node !== undefined ? `${node}'s` : by;
+    const possessive = by === undefined || by.endsWith("'s") ? "'s" : '';
+    const who = atHome && node !== undefined ? node + possessive : by;
     if (who !== undefined) linked.push(withClientWording(`${who} `));
     linked.push({ op, text: cutMiddle(text, MAX_PART_WIDTH) });
     if (node !== undefined && !atHome) linked.push(` at ${node}`);

@@ -35,7 +35,7 @@ test("a host with Antithesis's stub library in real time is a blind spot", () =>
     value: '/usr/lib/libvoidstar.so',
   } as const;
   expect(warnings(historyOf([stub]))).toContainEqual(
-    expect.stringMatching(/^api has .*libvoidstar.*discarded/),
+    expect.stringMatching(/on api were not checked.*libvoidstar.*discards/),
   );
 });
 
@@ -114,7 +114,7 @@ describe('a fault that nothing felt', () => {
       { ...common, time: 41_000_000, type: 'info', error: 'no clocks here' },
     ] as const;
     expect(warnings(historyOf([...historyWith(write, read), ...refused]))).toEqual([
-      'clock/step never took effect: no clocks here',
+      'the fault clock/step never took effect: no clocks here',
     ]);
   });
 

@@ -128,7 +128,9 @@ test('what can not be understood is refused by name', () => {
 
 test('a pass without a commit or an abort is vacuous', () => {
   expect(judge([]).vacuous).toEqual(['no transaction was requested']);
-  expect(judge([transfer(7, 'ok')]).vacuous).toEqual(["no node's log was read"]);
+  expect(judge([transfer(7, 'ok')]).vacuous).toEqual([
+    'no log operation succeeded, so no node reported what it had decided',
+  ]);
   expect(judge([transfer(7, 'info'), log('n1', [])]).vacuous).toEqual([
     'no transaction committed',
     'no transaction aborted',

@@ -147,7 +147,9 @@ test('two orders at two nodes break total order, but may be causal', () => {
   const story = [...TWO, log('n1', '+a a b'), log('n2', '+b b a')];
   const found = judge('total-order', ...story);
   expect(found.blamed).toEqual(['total-order: 1 log, 2 log']);
-  expect(found.message).toContain('n1 delivered "a" before "b", but n2 delivered "b" before "a"');
+  expect(found.message).toContain(
+    'n1 delivered message "a" before message "b", but n2 delivered them in the opposite order',
+  );
   expect(judge('causal', ...story).valid).toBe(true);
 });
 
@@ -178,7 +180,9 @@ test('what can not be understood is refused by name', () => {
 });
 
 test('a pass without logs, deliveries or anything to order is vacuous', () => {
-  expect(judge('reliable', cast('n1', 'a')).vacuous).toEqual(["no node's log was read"]);
+  expect(judge('reliable', cast('n1', 'a')).vacuous).toEqual([
+    'no log operation succeeded, so no node reported what it had delivered',
+  ]);
   expect(judge('reliable', log('n1', ''), log('n2', '')).vacuous).toEqual(['no message was ever delivered']);
   expect(judge('causal', cast('n1', 'a'), log('n1', '+a a')).vacuous).toEqual([
     'fewer than two logs were read after all broadcasts and faults had ended',

@@ -45,3 +45,11 @@ test('where indices stand for times, events are told and not nanoseconds', () =>
   expect(String(describeOp(timed(1), 0))).toContain('(events 0 to 1)');
   expect(String(describeOp(timed(5), 0))).toContain('(0 s to 5 ns)');
 });
+
+test('the time of an operation is given once, unless two operations differ only in their times', () => {
+  const op = (text: string, time: string) => new Phrase([{ event: 0, by: "process 3's", text, time }]);
+  const [add, early, late] = [op('add(1)', '1 s'), op('read()', '2 s'), op('read()', '3 s')];
+  expect(sentences(phrase`${add}, ${early}, ${late}, ${add}, ${early}`).message).toBe(
+    "Process 3's add(1) (1 s), process 3's read() (2 s), process 3's read() (3 s), process 3's add(1), process 3's read() (2 s)",
+  );
+});

@@ -47,7 +47,7 @@ test('an element that was removed may be missing, unless it was added again; it 
   const history = historyWith(add(0, 1), add(0, 2), read(1, [1, 2]), remove(1), read(1, [2]));
   expect(check(setFull(), history)).toMatchObject({
     valid: true,
-    vacuous: [expect.stringMatching(/^this checker ignores .*\(1 in this run/)],
+    vacuous: [expect.stringMatching(/^1 element could not be checked/)],
   });
 });
 

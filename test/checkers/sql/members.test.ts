@@ -146,7 +146,8 @@ test('the checker agrees with a search of all serial orders', () => {
     const { valid, anomalies } = check(sqlTransactions({ model: 'serializable' }), history);
     expect(valid, JSON.stringify(transactions)).toBe(isSerializable(transactions));
     seen[valid === true ? 'valid' : 'invalid']++;
-    if (anomalies.some(({ kind, message }) => kind === 'G2' && message.includes('member'))) seen.phantoms++;
+    if (anomalies.some(({ kind, keys }) => kind === 'G2' && keys?.some((key) => typeof key === 'string')))
+      seen.phantoms++;
   }
   for (const [outcome, count] of Object.entries(seen)) expect(count, outcome).toBeGreaterThan(5);
 });

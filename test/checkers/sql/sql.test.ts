@@ -121,7 +121,7 @@ test('the checker agrees with a search of all serial orders', () => {
     const { valid, anomalies } = check(sqlTransactions({ model: 'serializable' }), history);
     expect(valid, JSON.stringify(transactions)).toBe(isSerializable(transactions));
     seen[valid === true ? 'valid' : 'invalid']++;
-    if (anomalies.some(({ message }) => message.includes('can also be a scan'))) seen.phantoms++;
+    if (anomalies.some(({ message }) => message.includes('in a scan'))) seen.phantoms++;
   }
   for (const [outcome, count] of Object.entries(seen)) expect(count, outcome).toBeGreaterThan(5);
 });

@@ -132,7 +132,7 @@ test('an ordinary error that a worker thread passes to its parent is a blind spo
   const { code, blindSpots } = await verdictOf(`await host('a').run('parent.mjs');`, files);
   expect([code, blindSpots]).toEqual([
     0,
-    [expect.stringMatching(/a worker thread crashed \(host a\): .*boom/)],
+    [expect.stringMatching(/on host "a", a worker thread crashed: .*boom/)],
   ]);
 });
 

@@ -18,7 +18,7 @@ export function flawedValues({ checked, flaws = [] }: LedgerEvidence): Verdict[]
     const scopes = checked.filter(({ covers, events }) => event < events && isCovered(covers, f));
     if (scopes.length === 0) continue;
     if (hidden === undefined) {
-      const text = `a ${f} returned undefined, so its argument was recorded as its result; return null for a missing value`;
+      const text = `a ${f} returned undefined, which means "no result", so the history has its argument instead; return null for a missing value`;
       spots.push(blindSpot(`missing-result:${f}`, text));
       continue;
     }
@@ -29,7 +29,7 @@ export function flawedValues({ checked, flaws = [] }: LedgerEvidence): Verdict[]
       spots.push(
         blindSpot(
           `incomparable-values:${className}`,
-          `the history lacks the private state of a ${className}, so checkers cannot compare it; ${ADVICE}`,
+          `checkers cannot compare ${className} objects, because the history does not record their private state; ${ADVICE}`,
         ),
       );
   }

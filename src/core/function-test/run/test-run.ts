@@ -267,7 +267,7 @@ export class TestRun {
     if (isLate && !isBug(error) && !isThrownByUser(error))
       this.ledger.addBlindSpot(
         'pending-work',
-        `work that the test left pending failed: ${thrownBy(error).error}`,
+        `an asynchronous task failed after the test had returned: ${thrownBy(error).error}`,
       );
     else this.end(this.failure ?? this.failureOf(error, how));
   }

@@ -105,7 +105,10 @@ export function createClients(
       activeCalls.delete(thisCall);
     }
     if (hasActed) return;
-    const unit = typeof duration === 'number' ? ` (for: ${duration} means ${duration} ms)` : '';
+    const unit =
+      typeof duration === 'number'
+        ? `; its option "for" is in milliseconds, so ${duration} means ${duration} ms`
+        : '';
     backend.blindSpot('no-operations', `clients(...) ended before any client began an operation${unit}`);
   };
 }
