@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, type TestContext, test } from 'vitest';
 import { WORLD_KINDS, type WorldKind } from '../src/core/world/world.ts';
-import { linuxSupport } from '../src/worlds/local/support.ts';
-import { virtualSupport } from '../src/worlds/traced/support.ts';
+import { whyNoLinuxWorld } from '../src/worlds/local/support.ts';
+import { whyNoVirtualTime } from '../src/worlds/traced/support.ts';
 import { momus } from './cli/momus.ts';
 import { projectWith } from './worlds/hosts/project-with.ts';
 import { runNodes } from './worlds/stdio/run-nodes.ts';
@@ -53,13 +53,13 @@ const SMOKE: Readonly<Record<WorldKind, (context: TestContext) => Promise<void>>
     expect((await momus(...raft, '--bug', 'stale-leader-read')).code).toBe(1);
   },
   async virtual({ skip }) {
-    const support = await virtualSupport();
-    skip(support !== true, String(support));
+    const unsupported = await whyNoVirtualTime();
+    skip(unsupported !== undefined, String(unsupported));
     await functionTests('virtual');
   },
   async linux({ skip }) {
-    const support = linuxSupport();
-    skip(support !== true, String(support));
+    const unsupported = whyNoLinuxWorld();
+    skip(unsupported !== undefined, String(unsupported));
     await functionTests('linux');
   },
   async stdio({ skip }) {

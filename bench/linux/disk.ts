@@ -11,7 +11,7 @@ import {
 import { join } from 'node:path';
 import { processStat } from '../../src/core/runtime/process-stat.ts';
 import { NodeDisk } from '../../src/worlds/local/disk/disk.ts';
-import { diskSupport } from '../../src/worlds/local/disk/support.ts';
+import { whyNoFuseDisks } from '../../src/worlds/local/disk/support.ts';
 import type { Measure } from '../measuring.ts';
 
 const KIB = 1024;
@@ -63,8 +63,8 @@ const LOADS: readonly Load[] = [
 
 /** Our disk against its own backing directory in memory, by the same calls of one Node process. */
 export async function benchLinuxDisk(): Promise<Measure[]> {
-  const support = diskSupport();
-  if (support !== true) return [{ what: 'disks', measured: `not measured: ${support}` }];
+  const unsupported = whyNoFuseDisks();
+  if (unsupported !== undefined) return [{ what: 'disks', measured: `not measured: ${unsupported}` }];
   const folder = mkdtempSync('/dev/shm/momus-bench-');
   const plain = join(folder, 'plain');
   mkdirSync(plain);

@@ -5,7 +5,7 @@ import { addressOf, claimLease, type Lease, marksOf, namespaceOf } from '../../s
 import { loadLibc } from '../../src/worlds/local/libc.ts';
 import { makeNamespaces } from '../../src/worlds/local/network/namespaces.ts';
 import { Switch } from '../../src/worlds/local/network/switch.ts';
-import { linuxSupport } from '../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../src/worlds/local/support.ts';
 import { undo } from '../../src/worlds/local/undo.ts';
 import type { Measure } from '../measuring.ts';
 
@@ -29,8 +29,8 @@ socket.on('connect', more).on('drain', more).on('error', () => {});
 
 /** Measures the delay that the switch adds to a round trip and its throughput, between two nodes and from the controller's side. */
 export async function benchLinuxNetwork(): Promise<Measure[]> {
-  const support = linuxSupport();
-  if (support !== true) return [{ what: 'network', measured: `not measured: it ${support}` }];
+  const unsupported = whyNoLinuxWorld();
+  if (unsupported !== undefined) return [{ what: 'network', measured: `not measured: it ${unsupported}` }];
   const lease = await claimLease();
   const devices = await makeNamespaces(lease, 2, await loadLibc());
   const second = addressOf(lease, 2);

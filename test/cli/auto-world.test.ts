@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readTest } from '../../src/cli/commands/test/test-input.ts';
 import type { TestFlags } from '../../src/cli/flags/test-flags.ts';
-import { virtualSupport } from '../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
 import { build, canBuild } from '../worlds/traced/behaviours/build.ts';
 import { inShell } from './in-shell.ts';
 
-const canTrace = (await virtualSupport()) === true;
+const canTrace = (await whyNoVirtualTime()) === undefined;
 
 const TESTS = `
 import { execSync } from 'node:child_process';

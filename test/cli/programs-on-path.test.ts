@@ -4,18 +4,18 @@ import { delimiter, dirname, join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
 import { whatChanged } from '../../src/cli/commands/replay/what-changed.ts';
 import { COMMIT, VERSION } from '../../src/version.ts';
-import { linuxSupport } from '../../src/worlds/local/support.ts';
-import { virtualSupport } from '../../src/worlds/traced/support.ts';
+import { whyNoLinuxWorld } from '../../src/worlds/local/support.ts';
+import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
 import { inShell, storedRun } from './in-shell.ts';
 
-const tracing = await virtualSupport();
-const SUPPORT = { default: tracing, sim: true, virtual: tracing, linux: linuxSupport() } as const;
-type World = keyof typeof SUPPORT;
+const tracing = await whyNoVirtualTime();
+const UNSUPPORTED = { default: tracing, sim: undefined, virtual: tracing, linux: whyNoLinuxWorld() } as const;
+type World = keyof typeof UNSUPPORTED;
 
 /** Skips where the machine lacks the world, and returns the arguments that run the test file in it. */
 function testIn(world: World, { skip }: TestContext): string[] {
-  skip(SUPPORT[world] !== true, String(SUPPORT[world]));
+  skip(UNSUPPORTED[world] !== undefined, String(UNSUPPORTED[world]));
   return ['test', './it.test.mjs', ...(world === 'default' ? [] : ['--world', world])];
 }
 

@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openRun } from '../../src/store/recorded-run.ts';
-import { virtualSupport } from '../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { inShell } from '../cli/in-shell.ts';
 import { momus } from '../cli/momus.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
@@ -15,7 +15,7 @@ const RELEASES = [
   { release: '0.3.0', semantics: 5 },
 ];
 
-const canTrace = (await virtualSupport()) === true && canBuild;
+const canTrace = (await whyNoVirtualTime()) === undefined && canBuild;
 
 function copyOf(release: string): string {
   const folder = projectWith([], {});

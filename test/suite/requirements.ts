@@ -42,7 +42,7 @@ export const SUPERUSER = provided('root on Linux', () => LINUX.isMet() && isRoot
 export const TRACING = provided('ptrace, on Linux for x86-64 or arm64', () =>
   succeeds(
     ...[process.execPath, '--input-type=module', '--eval'],
-    "import { virtualSupport } from './dist/src/worlds/traced/support.js'; process.exit((await virtualSupport()) === true ? 0 : 1)",
+    "import { whyNoVirtualTime } from './dist/src/worlds/traced/support.js'; process.exit((await whyNoVirtualTime()) === undefined ? 0 : 1)",
   ),
 );
 export const PID_NAMESPACES = provided('the right to create PID namespaces', () =>

@@ -7,7 +7,7 @@ import { virtualSearch } from '../../src/cli/commands/test/virtual-search.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { wrongResult } from '../../src/run/judging/wrong-results.ts';
 import { registry } from '../../src/run/registry.ts';
-import { virtualSupport } from '../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { CONTRACTS } from '../../workloads/operations/contracts.ts';
 import { shapesOf } from '../../workloads/operations/operation.ts';
 import { matcherOf } from '../../workloads/operations/shape.ts';
@@ -15,7 +15,7 @@ import { inShell } from '../cli/in-shell.ts';
 import { ROOT, sourceFiles } from '../source-files.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
 
-const canTrace = (await virtualSupport()) === true;
+const canTrace = (await whyNoVirtualTime()) === undefined;
 const SHORT = ['--nemesis', 'none', '--time-limit', '1s', '--recovery', '0', '--settle', '300ms'];
 
 test('built-in servers import only each other and what momus/servers exports', () => {

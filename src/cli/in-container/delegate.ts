@@ -8,7 +8,7 @@ import { type Note, nodeImage, nodeImageName } from '../container/image.ts';
 import { prepareContainer, settingsFor } from '../container/prepare.ts';
 import { runInside } from '../container/run-inside.ts';
 import { findRunner, type Runner } from '../container/runner.ts';
-import { tracingSupport } from '../container/tracing.ts';
+import { whyContainerCannotTrace } from '../container/tracing.ts';
 import { Tunnel } from '../container/tunnel.ts';
 import { EXIT } from '../exit-codes.ts';
 import { choose } from '../flags/choose.ts';
@@ -85,10 +85,10 @@ async function whyNoTracing(
   // emulated x86-64 image.
   if (!needs.traces || needs.reasons.length === 0 || runner.arch === 'x64') return undefined;
   const node = await nodeImage(runner.engine, nodeImageName(settingsFor(computer)), note);
-  const support = await tracingSupport(runner, computer, node.name);
-  if (support === true) return undefined;
+  const unsupported = await whyContainerCannotTrace(runner, computer, node.name);
+  if (unsupported === undefined) return undefined;
   return [
-    `${subject}: no virtual time in ${runner.name}: ${support}`,
+    `${subject}: no virtual time in ${runner.name}: ${unsupported}`,
     '--world linux runs the real programs in that engine in real time, where a seed does not reproduce the run',
     '--world sim runs Node programs in virtual time, with emulators for PostgreSQL, Redis and MQTT',
   ];

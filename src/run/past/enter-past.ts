@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import { virtualSupport } from '../../worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../worlds/traced/support.ts';
 import { performTest } from '../perform/perform-test.ts';
 import { type Difference, differenceBefore } from '../stored-runs/compare-runs.ts';
 import type { FromPast, PastEnd, PastTask } from './messages.ts';
@@ -31,7 +31,7 @@ export interface PastListener {
 async function withTracing(resolved: ResolvedSpec): Promise<ResolvedSpec> {
   const { spec } = resolved;
   if (resolved.kind !== 'function' || spec.world !== 'sim' || spec.traced !== undefined) return resolved;
-  return (await virtualSupport()) === true ? { ...resolved, spec: { ...spec, traced: [] } } : resolved;
+  return (await whyNoVirtualTime()) === undefined ? { ...resolved, spec: { ...spec, traced: [] } } : resolved;
 }
 
 /**

@@ -5,8 +5,8 @@ import type { Seed } from '../../core/world/random.ts';
 import { annotateBlindSpot, annotateReport } from '../../report/formats/annotation.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
 import { requirePackageVersions, VITEST } from '../../worlds/local/npm-packages.ts';
-import { linuxSupport } from '../../worlds/local/support.ts';
-import { virtualSupport } from '../../worlds/traced/support.ts';
+import { whyNoLinuxWorld } from '../../worlds/local/support.ts';
+import { whyNoVirtualTime } from '../../worlds/traced/support.ts';
 import { runAsTest, TIMEOUT } from './run-as-test.ts';
 
 /** Registers a test with a test runner, once per seed. `here` is the test with its function, if it runs in this process. */
@@ -92,6 +92,6 @@ function titleOf(name: string, seed: Seed): string {
 /** Returns the reason for skipping tests if this machine does not support their world. */
 async function skipReasonFor(world: TestWorld): Promise<string | undefined> {
   if (world !== 'linux' && world !== 'virtual') return undefined;
-  const support = world === 'linux' ? linuxSupport() : await virtualSupport();
-  return support === true ? undefined : `the ${world} world: ${support}`;
+  const unsupported = world === 'linux' ? whyNoLinuxWorld() : await whyNoVirtualTime();
+  return unsupported === undefined ? undefined : `the ${world} world: ${unsupported}`;
 }

@@ -2,14 +2,14 @@ import { execa } from 'execa';
 import { scaledByLoad } from '../../core/watchdog/deadline.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { clockSupport } from './clock/support.ts';
-import { diskSupport } from './disk/support.ts';
+import { whyNoFuseDisks } from './disk/support.ts';
 import { loadLibc } from './libc.ts';
 import { cgroupRoot } from './process/cgroup-root.ts';
 import { whyUnreadable } from './programs/readable.ts';
 import { locateBinary } from './programs/required.ts';
 import { findProgram } from './programs/search-path.ts';
 import { versionCommand, versionIn } from './programs/version.ts';
-import { linuxSupport } from './support.ts';
+import { whyNoLinuxWorld } from './support.ts';
 
 /** The result of checking one capability of this machine. */
 export interface Finding {
@@ -22,9 +22,9 @@ export interface Finding {
 
 /** Checks the capabilities that the linux world needs. */
 export async function examineMachine(): Promise<Finding[]> {
-  const network = await networkSupport();
+  const network = await whyNoNetwork();
   const clocks = await clockSupport();
-  const disks = diskSupport();
+  const disks = whyNoFuseDisks();
   const cgroups = cgroupRoot();
   const missingTools = ['ip', 'nsenter', 'setpriv', 'umount'].filter((tool) => findProgram(tool) === null);
   return [
@@ -37,7 +37,7 @@ export async function examineMachine(): Promise<Finding[]> {
           ? 'ip, nsenter, setpriv'
           : `missing: ${missingTools} (iproute2, util-linux)`,
     },
-    finding('clocks', typeof clocks === 'string' ? clocks : true, 'each process has its own clock'),
+    finding('clocks', typeof clocks === 'string' ? clocks : undefined, 'each process has its own clock'),
     finding('disks', disks, 'FUSE'),
     {
       what: 'processes',
@@ -50,11 +50,11 @@ export async function examineMachine(): Promise<Finding[]> {
   ];
 }
 
-async function networkSupport(): Promise<true | string> {
-  const support = linuxSupport();
-  if (support !== true) return support;
+async function whyNoNetwork(): Promise<string | undefined> {
+  const unsupported = whyNoLinuxWorld();
+  if (unsupported !== undefined) return unsupported;
   return loadLibc().then(
-    () => true as const,
+    () => undefined,
     (error: Error) => error.message,
   );
 }
@@ -82,8 +82,9 @@ export async function examineBinary(binary: ServerBinary, user?: string): Promis
   return { binary, path, version, trouble };
 }
 
-export function finding(what: string, support: true | string, detailIfOk: string): Finding {
-  return { what, ok: support === true, detail: support === true ? detailIfOk : support };
+/** `unsupported` is the reason why the capability is missing, or undefined if the machine has it. */
+export function finding(what: string, unsupported: string | undefined, detailIfOk: string): Finding {
+  return { what, ok: unsupported === undefined, detail: unsupported ?? detailIfOk };
 }
 
 async function versionOf([program, ...args]: readonly string[]): Promise<string | null> {

@@ -4,14 +4,14 @@ import { checkFaultSupport, FIXED_MEMBERS, NO_BYZANTINE_REASON } from '../../cor
 import type { World } from '../../core/world/world.ts';
 import { beginRun } from './begin-run.ts';
 import { clockSupport } from './clock/support.ts';
-import { diskSupport } from './disk/support.ts';
+import { whyNoFuseDisks } from './disk/support.ts';
 import { healAll, inject } from './faults/inject.ts';
 import { MAX_NODES } from './lease.ts';
 import { requirePackages } from './npm-packages.ts';
 import { requirePrograms } from './programs/missing.ts';
 import { requireReadablePrograms } from './programs/readable.ts';
 import { type LinuxOptions, LinuxRun } from './run.ts';
-import { linuxSupport } from './support.ts';
+import { whyNoLinuxWorld } from './support.ts';
 
 export type { LinuxOptions } from './run.ts';
 
@@ -43,8 +43,8 @@ export async function linuxWorld(options: LinuxOptions): Promise<World> {
 }
 
 function checkMachine({ system, deployment, nodes }: LinuxOptions): void {
-  const support = linuxSupport();
-  if (support !== true) throw new UsageError(`the linux world: ${support}`);
+  const unsupported = whyNoLinuxWorld();
+  if (unsupported !== undefined) throw new UsageError(`the linux world: ${unsupported}`);
   if (nodes.length > MAX_NODES)
     throw new UsageError(`the linux world supports at most ${MAX_NODES} nodes, not ${nodes.length}`);
   requirePrograms(deployment.requires);
@@ -59,7 +59,9 @@ function faultSupport(
 ): true | string {
   if (fault.startsWith('clock/') && typeof clocks === 'string') return clocks;
   if (fault.startsWith('disk/'))
-    return plainDisks ? '--disk plain leaves the data on the disk of the machine' : diskSupport();
+    return plainDisks
+      ? '--disk plain leaves the data on the disk of the machine'
+      : (whyNoFuseDisks() ?? true);
   if (fault.startsWith('members/'))
     return (deployment.members ?? deployment.operator) !== undefined || FIXED_MEMBERS;
   if ((fault === 'process/lie' || fault === 'process/honest') && deployment.lie === undefined)

@@ -7,24 +7,25 @@ import { SHARED_PAGE_ADDRESS } from './trace/shared-page-layout.ts';
 /** The probe is retried, because it can fail spuriously on a busy machine and its result is cached. */
 const MAX_ATTEMPTS = 3;
 
-let cachedSupport: true | string | null = null;
+/** The result of `probe`; null until it is known. */
+let cachedReason: string | undefined | null = null;
 
-/** Returns true if this machine can run Linux programs in virtual time, and otherwise the reason why not. */
-export async function virtualSupport(): Promise<true | string> {
-  for (let i = 1; cachedSupport === null; i++) {
+/** Returns the reason why this machine cannot run Linux programs in virtual time, or undefined if it can. */
+export async function whyNoVirtualTime(): Promise<string | undefined> {
+  for (let i = 1; cachedReason === null; i++) {
     const result = await probe();
-    if (result === true || i === MAX_ATTEMPTS) cachedSupport = result;
+    if (result === undefined || i === MAX_ATTEMPTS) cachedReason = result;
   }
-  return cachedSupport;
+  return cachedReason;
 }
 
 /** Throws a `UsageError` with the reason if tracing is not supported. */
 export async function requireTracingSupport(): Promise<void> {
-  const support = await virtualSupport();
-  if (support !== true) throw new UsageError(`the virtual world: ${support}`);
+  const unsupported = await whyNoVirtualTime();
+  if (unsupported !== undefined) throw new UsageError(`the virtual world: ${unsupported}`);
 }
 
-async function probe(): Promise<true | string> {
+async function probe(): Promise<string | undefined> {
   const obstacle = whyCannotTrace({ platform: process.platform, arch: process.arch, read });
   if (obstacle !== null) return obstacle;
   try {
@@ -33,7 +34,7 @@ async function probe(): Promise<true | string> {
     const tracee = launch({ path: '/bin/true', args: ['true'], env: {}, folder: '/' });
     kill(tracee.tid, 9);
     tracee.waitForEnd();
-    return true;
+    return undefined;
   } catch (error) {
     const missingLibrary = withoutLibrary(error);
     if (missingLibrary !== null) return missingLibrary;

@@ -3,7 +3,7 @@ import { appendFileSync, chmodSync, existsSync, mkdtempSync, readFileSync, rmSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import {
   type Checkout,
   checkoutIn,
@@ -36,7 +36,7 @@ const RUNS: Readonly<Record<string, (directory: string) => readonly string[]>> =
 const [FUNCTION_TEST, ...SPEC_TESTS] = Object.keys(RUNS) as [string, ...string[]];
 
 const canRun =
-  (await virtualSupport()) === true && existsSync('/usr/bin/python3') && existsSync('/usr/bin/cc');
+  (await whyNoVirtualTime()) === undefined && existsSync('/usr/bin/python3') && existsSync('/usr/bin/cc');
 
 describe.runIf(canRun)('a failure that CI has found', () => {
   let base: string;

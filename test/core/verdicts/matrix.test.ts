@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import { TEST_WORLDS } from '../../../src/core/world/function-tests.ts';
 import { WORLDS } from '../../../src/run/worlds/table.ts';
 import * as tools from '../../../src/worlds/hosts/real-time/current-tools.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { sourceFiles } from '../../source-files.ts';
 import { expectAllReported, expectSystemReports, PLACES, RUNNERS, SPEC_ROWS } from './matrix.ts';
 
 const runners = Object.keys(RUNNERS) as (keyof typeof RUNNERS)[];
-const cannotTrace = (await virtualSupport()) !== true;
+const cannotTrace = (await whyNoVirtualTime()) !== undefined;
 
 for (const world of ['default', 'sim', 'virtual'] as const)
   test.skipIf(world !== 'sim' && cannotTrace).for(runners)(

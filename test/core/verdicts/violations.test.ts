@@ -1,10 +1,10 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { verdictOf, verdictsOfAll } from './run-tests.ts';
 
 const LOST = `await up('lossy'); await adds(); await read();`;
-const cannotTrace = (await virtualSupport()) !== true;
+const cannotTrace = (await whyNoVirtualTime()) !== undefined;
 
 const FAILING = [
   [

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { NEWEST, type Semantics } from '../../../src/core/world/semantics.ts';
 import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { project } from '../../worlds/node/project.ts';
 import { canBuild } from '../../worlds/traced/behaviours/build.ts';
@@ -14,7 +14,7 @@ import { createProject, momusIn } from './project.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
 
 const RUNS = join(import.meta.dirname, 'runs');
-const canTrace = (await virtualSupport()) === true;
+const canTrace = (await whyNoVirtualTime()) === undefined;
 
 /** A stored run of a scenario. */
 interface FenceRun {

@@ -1,10 +1,10 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { built, expectCrash, testWithBug } from '../../cli/planted-bug.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
-const hasSnapshots = (await virtualSupport()) === true && process.arch === 'x64';
+const hasSnapshots = (await whyNoVirtualTime()) === undefined && process.arch === 'x64';
 const temporary = temporaryFolder();
 
 test.skipIf(!hasSnapshots)(

@@ -10,7 +10,7 @@ import { NO_STEERING } from '../../../src/core/world/steering.ts';
 import { performTest } from '../../../src/run/perform/perform-test.ts';
 import { expectSearch } from '../../../src/run/snapshots/use.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { descendantsOf, endOwnWorkers, ownTemplates, statusOf, tolerateFallbacks } from './processes.ts';
 
@@ -47,7 +47,7 @@ for (const name of ['simulated', 'traced'])
   });`,
 };
 
-const hasSnapshots = (await virtualSupport()) === true && process.arch === 'x64';
+const hasSnapshots = (await whyNoVirtualTime()) === undefined && process.arch === 'x64';
 const temporary = temporaryFolder();
 const PATIENT = { timeout: 60_000 };
 

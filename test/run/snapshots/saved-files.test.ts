@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
 const temporary = temporaryFolder();
@@ -35,7 +35,7 @@ async function prepared(name: string) {
   return { root, save: () => new SavedFiles([root], temporary(`${name}-attic`), pinned) };
 }
 
-describe.runIf((await virtualSupport()) === true)('the files of a snapshot', () => {
+describe.runIf((await whyNoVirtualTime()) === undefined)('the files of a snapshot', () => {
   test('come back with their inodes, for earlier and later snapshots in any order', async () => {
     const { root, save } = await prepared('both');
     const [early, first] = [save(), listing(root)];

@@ -2,11 +2,11 @@
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { inShell } from '../../cli/in-shell.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
-const hasSnapshots = (await virtualSupport()) === true && process.arch === 'x64';
+const hasSnapshots = (await whyNoVirtualTime()) === undefined && process.arch === 'x64';
 const temporary = temporaryFolder();
 
 const FLAGS = '--world virtual --nodes 2 --rate 20 --nemesis none --time-limit 4s --settle 0s'.split(' ');

@@ -11,7 +11,7 @@ import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import type { JudgedRun, SeedRuns } from '../../../src/run/pool/run-task.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { Store } from '../../../src/store/store.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { ETCD } from '../../suite/requirements.ts';
 import {
@@ -39,7 +39,7 @@ export const checker = {
   },
 };`;
 
-const hasSnapshots = (await virtualSupport()) === true && process.arch === 'x64';
+const hasSnapshots = (await whyNoVirtualTime()) === undefined && process.arch === 'x64';
 const temporary = temporaryFolder();
 
 async function specOf(settings: Partial<TestSpec> & { readonly system: string }): Promise<TestSpec> {

@@ -7,10 +7,10 @@ import { type PlainParameters, readPlainParameters } from '../../../src/core/spe
 import { deploy } from '../../../src/core/world/deploy.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
 import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 
 const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
-const canTrace = (await virtualSupport()) === true;
+const canTrace = (await whyNoVirtualTime()) === undefined;
 
 /** Each registered system with its defaults, and the configurations that start other servers. */
 const CASES: readonly (readonly [title: string, name: string, parameters: PlainParameters])[] = [

@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest';
 import type { Op } from '../../../histories/op.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
-import { linuxSupport } from '../../../src/worlds/local/support.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { REAL, realRun } from '../../worlds/local/real-run.ts';
 import { runServers } from '../../worlds/node/servers/run-servers.ts';
 
-const support = linuxSupport();
-const inVirtual = (await virtualSupport()) === true;
+const unsupported = whyNoLinuxWorld();
+const inVirtual = (await whyNoVirtualTime()) === undefined;
 const lacks = (program: string) => findProgram(program) === null;
 
 /** Whether clients were served after a node had left and joined again. */
@@ -19,8 +19,8 @@ function goesOn(events: readonly Op[]): boolean {
   return left >= 0 && joined >= 0 && events.findLastIndex(({ type }) => type === 'ok') > joined;
 }
 
-describe.skipIf(support !== true)(
-  `a cluster that nodes leave and join again (${support === true ? 'as root' : support})`,
+describe.skipIf(unsupported !== undefined)(
+  `a cluster that nodes leave and join again (${unsupported ?? 'as root'})`,
   () => {
     for (const [system, program] of [
       ['etcd', 'etcd'],

@@ -2,13 +2,13 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { momus } from '../../cli/momus.ts';
 import { GCC } from '../../suite/requirements.ts';
 import { project } from '../node/project.ts';
 import { loadBox } from './box.ts';
 
-const can = (await virtualSupport()) === true && GCC.isMet();
+const can = (await whyNoVirtualTime()) === undefined && GCC.isMet();
 
 /** Runs a test with this body on these services. In the body, `sh(service, script)` returns the output of a script. */
 async function run(services: string, body: string, ...flags: string[]) {

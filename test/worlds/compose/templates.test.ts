@@ -2,13 +2,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { momus } from '../../cli/momus.ts';
 import { GCC } from '../../suite/requirements.ts';
 import { project } from '../node/project.ts';
 import { loadBox } from './box.ts';
 
-const can = (await virtualSupport()) === true && GCC.isMet();
+const can = (await whyNoVirtualTime()) === undefined && GCC.isMet();
 
 const IMAGE = 'momus-test-suite:1';
 const DIRECTORY = 'opt/antithesis/test/v1';

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { volumesAfterStart } from '../../../src/worlds/hosts/virtual-time/composed/volumes-after-start.ts';
 import { DEFAULT_START_DATE } from '../../../src/worlds/node/machine/host.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { smallRoot } from '../traced/small-root.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 const folder = mkdtempSync(join(tmpdir(), 'volumes-'));
 const image = smallRoot(join(folder, 'image'), {}, ['bash']);

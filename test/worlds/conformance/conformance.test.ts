@@ -8,10 +8,10 @@ import { randomOf } from '../../../src/core/world/random.ts';
 import type { World } from '../../../src/core/world/world.ts';
 import { nodeCommand } from '../../../src/run/perform/node-command.ts';
 import { clockSupport } from '../../../src/worlds/local/clock/support.ts';
-import { diskSupport } from '../../../src/worlds/local/disk/support.ts';
+import { whyNoFuseDisks } from '../../../src/worlds/local/disk/support.ts';
 import { nodeProgramsDeployment } from '../../../src/worlds/local/nodes/deployment.ts';
 import type { Transport } from '../../../src/worlds/local/nodes/task.ts';
-import { linuxSupport } from '../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { linuxWorld } from '../../../src/worlds/local/world.ts';
 import { simWorld } from '../../../src/worlds/sim/world.ts';
 import { CASES } from './cases.ts';
@@ -37,20 +37,19 @@ describe('in the simulator', () => {
   });
 });
 
-const clocks = linuxSupport() === true ? await clockSupport() : 'no linux world';
-const support = [linuxSupport(), diskSupport(), typeof clocks === 'string' ? clocks : true].find(
-  (one) => one !== true,
-);
-const why = support ?? 'as root';
+const clocks = whyNoLinuxWorld() === undefined ? await clockSupport() : 'no linux world';
+const unsupported =
+  whyNoLinuxWorld() ?? whyNoFuseDisks() ?? (typeof clocks === 'string' ? clocks : undefined);
+const why = unsupported ?? 'as root';
 
-describe.skipIf(support !== undefined)(`in the linux world, by datagrams (${why})`, () => {
+describe.skipIf(unsupported !== undefined)(`in the linux world, by datagrams (${why})`, () => {
   inLinux(
     'udp',
     CASES.filter(({ only }) => only !== 'connections'),
   );
 });
 
-describe.skipIf(support !== undefined)(`in the linux world, over connections (${why})`, () => {
+describe.skipIf(unsupported !== undefined)(`in the linux world, over connections (${why})`, () => {
   inLinux(
     'tcp',
     CASES.filter(({ only, local }) => only !== 'datagrams' && !local),

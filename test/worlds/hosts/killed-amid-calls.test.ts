@@ -6,12 +6,12 @@ import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { seeds } from '../../effort.ts';
 import { project } from '../node/project.ts';
 import { failureOf } from './failure-of.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 
 /** Programs that write a file at one go, in place or anew, and read it when they start. */
 const writer = (write: string) => `
@@ -115,7 +115,7 @@ test.each(WAYS)('a file that is rewritten at one go, in place, is found torn: %s
 test('nor does a traced program on another host keep others from a file that is half written', async ({
   skip,
 }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const file = join(project(FILES), 'all.test.mjs');
   const perform = () =>
     runInWorker({ file, test: 'read beside a traced program', seed: 1, traced: 'as needed' });

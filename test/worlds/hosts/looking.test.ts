@@ -4,10 +4,10 @@ import { describe, expect, test } from 'vitest';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { TestTask } from '../../../src/core/function-test/run/task.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { projectWith } from './project-with.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 
 const SERVICE = `
 import { appendFile } from 'node:fs/promises';
@@ -86,7 +86,7 @@ describe('a run is the same with one more line of output', () => {
   });
 
   test('of a traced program', async ({ skip }) => {
-    skip(support !== true, `programs can't be traced here: ${support}`);
+    skip(unsupported !== undefined, `programs can't be traced here: ${unsupported}`);
     const files = { 'it.test.mjs': testOf('python3', 'api.py'), 'api.py': IN_PYTHON };
     const before = await runWith(files, 'api.py', 'pass', { traced: 'as needed' });
     const line = `print(time.time(), os.getpid(), 'a visit', flush=True)`;

@@ -6,12 +6,12 @@ import type { TestTask } from '../../../src/core/function-test/run/task.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { POSTGRES } from '../../../src/worlds/servers/postgres.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
 import { WALLET } from './wallet.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 const hasPostgres = locateBinary(POSTGRES) !== null;
 
 /** Runs a test of these files, which may import Momus, `pg` and a native addon. */
@@ -24,7 +24,7 @@ function performer(files: Readonly<Record<string, string>>) {
 test('a simulated service loses updates in the real PostgreSQL, none with locks, and what the run names repeats it', async ({
   skip,
 }) => {
-  skip(support !== true || !hasPostgres, `needs a PostgreSQL in virtual time: ${support}`);
+  skip(unsupported !== undefined || !hasPostgres, `needs a PostgreSQL in virtual time: ${unsupported}`);
   const perform = performer(WALLET);
   const first = await perform('deposits ');
   expect(first.thrown?.name).toBe('AssertionError');
@@ -74,7 +74,7 @@ ${server("execFileSync('echo', ['-n', 'with'])")}`,
 test('a program is traced if it needs what the simulator refuses, and nothing is left of the attempt without', async ({
   skip,
 }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const perform = performer(PROGRAMS);
   const answers = async (name: string) => {
     const { history, traced } = await perform(name);
@@ -95,7 +95,7 @@ test('a program is traced if it needs what the simulator refuses, and nothing is
 });
 
 test('of the programs that one command starts, each run and its replay trace the same', async ({ skip }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const perform = performer({
     'it.test.mjs': `
 import { test } from 'momus/test';

@@ -2,13 +2,13 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { projectWith } from './project-with.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 
 test('simulated and traced programs find hosts by the same names', async ({ skip }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const folder = projectWith([], {
     'asks.mjs': `
       import dns from 'node:dns/promises';

@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { hasPython } from '../stdio/has-python.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 
 /** Runs a test whose host has a simulated program, `node.mjs`, and traced ones. */
 async function perform(node: string, act: string) {
@@ -28,7 +28,7 @@ async function perform(node: string, act: string) {
 test('simulated and traced programs of a host have one row of numbers, and get signals from each other', async ({
   skip,
 }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const result = await perform(
     `let got = 'nothing';
     process.on('SIGUSR2', () => { got = 'SIGUSR2'; });
@@ -123,7 +123,7 @@ const SHARING = `const shell = async (script) => {
 test('simulated and traced programs of a host write the same files, and lose the same with the power', async ({
   skip,
 }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const act = () => perform(FILES, SHARING);
   const first = await act();
   expect(failureOf(first)).toBeUndefined();
@@ -131,7 +131,7 @@ test('simulated and traced programs of a host write the same files, and lose the
 });
 
 test('a lock file keeps simulated and traced programs of a host apart', async ({ skip }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const result = await perform(
     `fs.appendFileSync('/data/count', '');
     const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -154,7 +154,7 @@ test('a lock file keeps simulated and traced programs of a host apart', async ({
 test('simulated and traced programs of a host watch the same files, and talk through Unix sockets', async ({
   skip,
 }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const result = await perform(
     `const seen = [];
     fs.mkdirSync('/data/watched');
@@ -176,7 +176,7 @@ test('simulated and traced programs of a host watch the same files, and talk thr
 });
 
 test('files have the same names for simulated and traced programs of a host', async ({ skip }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const result = await perform(
     `const answers = {
       '/link': () => fs.readlinkSync('/data/now') + ' ' + fs.readFileSync('/data/now', 'utf8'),
@@ -202,7 +202,7 @@ test('files have the same names for simulated and traced programs of a host', as
 test('a server that removes its Unix socket can bind it again, whichever inode the new one gets', async ({
   skip,
 }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   skip(!hasPython, 'needs python3');
   const script = `
 import os, socket
@@ -225,7 +225,7 @@ print('bound')`;
 test('a clock that is wrong before the first traced program of a host starts is wrong for that, too', async ({
   skip,
 }) => {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const result = await perform(
     `createServer((_, response) => response.end(String(Date.now()))).listen(80);`,
     `await one.start('node.mjs');

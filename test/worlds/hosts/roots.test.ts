@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { TestTask } from '../../../src/core/function-test/run/task.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { smallRoot } from '../traced/small-root.ts';
 import { projectWith } from './project-with.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 
 /** Writes a test whose host `box` has a small image as its root, and returns what runs it. It records what is printed at its end. */
 function written(options: string, act: string) {
@@ -31,31 +31,37 @@ function written(options: string, act: string) {
   };
 }
 
-test.runIf(support === true)('programs of a host run in the image that it has as its root', async () => {
-  const run = written(
-    '',
-    `await box.start('sh', '-c', 'cat /etc/hostname /etc/image; echo $PATH > /etc/image');
+test.runIf(unsupported === undefined)(
+  'programs of a host run in the image that it has as its root',
+  async () => {
+    const run = written(
+      '',
+      `await box.start('sh', '-c', 'cat /etc/hostname /etc/image; echo $PATH > /etc/image');
     await box.start('cat', '/etc/image');
     await assert.rejects(box.start('node'), /there is no program "node" in .*image, which is the root of the host/);
     assert.throws(() => host('box', { root: '.' }), /box has another root already/);
     await host('other').start('sh', '-c', 'ls /etc/image || true');
     assert.match(host('other').output, /No such file/);`,
-  );
-  const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
-  const first = await run({ traced: 'as needed' });
-  expect(first).toMatchObject({ printed: `box\nsmall\n${PATH}\n`, thrown: undefined });
-  expect(await run({ traced: first.traced as TestTask['traced'] })).toEqual(first);
-  expect(await run({ world: 'virtual' })).toMatchObject({ printed: first.printed, thrown: undefined });
-});
+    );
+    const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+    const first = await run({ traced: 'as needed' });
+    expect(first).toMatchObject({ printed: `box\nsmall\n${PATH}\n`, thrown: undefined });
+    expect(await run({ traced: first.traced as TestTask['traced'] })).toEqual(first);
+    expect(await run({ world: 'virtual' })).toMatchObject({ printed: first.printed, thrown: undefined });
+  },
+);
 
-test.runIf(support === true)('all runs begin after the first start of a program that is kept', async () => {
-  const run = written(
-    `keep: '/data'`,
-    `await box.start('sh', '-c', 'mkdir -p /data/by; cat /data/by/* || { echo kept > /data/by/first; echo made; }');`,
-  );
-  for (const seed of [1, 2])
-    expect(await run({ seed, traced: 'as needed' })).toMatchObject({ printed: 'kept\n' });
-});
+test.runIf(unsupported === undefined)(
+  'all runs begin after the first start of a program that is kept',
+  async () => {
+    const run = written(
+      `keep: '/data'`,
+      `await box.start('sh', '-c', 'mkdir -p /data/by; cat /data/by/* || { echo kept > /data/by/first; echo made; }');`,
+    );
+    for (const seed of [1, 2])
+      expect(await run({ seed, traced: 'as needed' })).toMatchObject({ printed: 'kept\n' });
+  },
+);
 
 test('a root is refused where all programs are simulated', async () => {
   const { thrown } = await written('', '')({});

@@ -5,16 +5,16 @@ import { fingerprint } from '../../../histories/fingerprint.ts';
 import { SERVERS } from '../../../src/worlds/hosts/installed-programs/servers.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
 import { WALLET } from './wallet.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 
 /** Skips a test with the reason where this machine can't run it. */
 function needs(skip: (condition: boolean, why: string) => void, server?: string): void {
-  skip(support !== true, `the virtual world: ${support}`);
+  skip(unsupported !== undefined, `the virtual world: ${unsupported}`);
   const isThere = server === undefined || locateBinary(SERVERS[server]!.program) !== null;
   skip(!isThere, `${server} is not on this machine`);
 }

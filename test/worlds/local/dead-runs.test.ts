@@ -11,9 +11,9 @@ import {
   release,
   unlock,
 } from '../../../src/worlds/local/lease.ts';
-import { linuxSupport } from '../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 
-const support = linuxSupport();
+const unsupported = whyNoLinuxWorld();
 
 /** A lease as it looks from another container: no process here has its controller's number. */
 async function foreignLease(): Promise<Lease> {
@@ -26,28 +26,25 @@ async function foreignLease(): Promise<Lease> {
 
 const ids = (runs: readonly Lease[]) => runs.map(({ id }) => id);
 
-describe.skipIf(support !== true)(
-  `what killed runs leave (${support === true ? 'as root' : support})`,
-  () => {
-    test('is taken away once their controller is dead, wherever that lives, and not before', async () => {
-      const lease = await foreignLease();
-      expect(ids(await deadRuns())).not.toContain(lease.id);
-      expect(ids((await clean({ nameless: true })).cleaned)).not.toContain(lease.id);
-      expect(existsSync(folderOf(lease))).toBe(true);
-      // As the kernel does when the controller dies.
-      unlock(lease);
-      expect(ids(await deadRuns())).toContain(lease.id);
-      expect(ids((await clean({ nameless: false })).cleaned)).toContain(lease.id);
-      expect([folderOf(lease), leaseFile(lease)].filter(existsSync)).toEqual([]);
-    });
+describe.skipIf(unsupported !== undefined)(`what killed runs leave (${unsupported ?? 'as root'})`, () => {
+  test('is taken away once their controller is dead, wherever that lives, and not before', async () => {
+    const lease = await foreignLease();
+    expect(ids(await deadRuns())).not.toContain(lease.id);
+    expect(ids((await clean({ nameless: true })).cleaned)).not.toContain(lease.id);
+    expect(existsSync(folderOf(lease))).toBe(true);
+    // As the kernel does when the controller dies.
+    unlock(lease);
+    expect(ids(await deadRuns())).toContain(lease.id);
+    expect(ids((await clean({ nameless: false })).cleaned)).toContain(lease.id);
+    expect([folderOf(lease), leaseFile(lease)].filter(existsSync)).toEqual([]);
+  });
 
-    test('is taken away without a lease only by whoever asks for it', async () => {
-      const lease = await foreignLease();
-      release(lease);
-      expect(ids((await clean({ nameless: false })).cleaned)).not.toContain(lease.id);
-      expect(existsSync(folderOf(lease))).toBe(true);
-      expect(ids((await clean({ nameless: true })).cleaned)).toContain(lease.id);
-      expect([folderOf(lease), leaseFile(lease)].filter(existsSync)).toEqual([]);
-    });
-  },
-);
+  test('is taken away without a lease only by whoever asks for it', async () => {
+    const lease = await foreignLease();
+    release(lease);
+    expect(ids((await clean({ nameless: false })).cleaned)).not.toContain(lease.id);
+    expect(existsSync(folderOf(lease))).toBe(true);
+    expect(ids((await clean({ nameless: true })).cleaned)).toContain(lease.id);
+    expect([folderOf(lease), leaseFile(lease)].filter(existsSync)).toEqual([]);
+  });
+});

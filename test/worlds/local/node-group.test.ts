@@ -3,13 +3,13 @@
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { networkGroup } from '../../../src/worlds/local/process/node-group.ts';
-import { linuxSupport } from '../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 
-const support = linuxSupport();
+const unsupported = whyNoLinuxWorld();
 const name = `momus-test-${process.pid}`;
 
-test.skipIf(support !== true)(
-  `where there are no control groups, servers that clear their environment are still paused and killed (${support === true ? 'as root' : support})`,
+test.skipIf(unsupported !== undefined)(
+  `where there are no control groups, servers that clear their environment are still paused and killed (${unsupported ?? 'as root'})`,
   async () => {
     await execa('ip', ['netns', 'add', name]);
     try {

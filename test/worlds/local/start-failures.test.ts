@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { StartError } from '../../../src/core/errors/start-error.ts';
 import { leases } from '../../../src/worlds/local/lease.ts';
-import { linuxSupport } from '../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { ROOT } from '../../source-files.ts';
 import { realRun } from './real-run.ts';
 
-const support = linuxSupport();
+const unsupported = whyNoLinuxWorld();
 
 const folder = mkdtempSync(join(ROOT, 'node_modules/.momus-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -55,8 +55,8 @@ const FAILURES: readonly [what: string, message: string, process: string, more?:
   ],
 ];
 
-describe.skipIf(support !== true)(
-  `servers that do not come up (${support === true ? 'as root' : support})`,
+describe.skipIf(unsupported !== undefined)(
+  `servers that do not come up (${unsupported ?? 'as root'})`,
   () => {
     test.each(FAILURES)('are reported with %s', async (_, message, process, more = '') => {
       const file = join(folder, `broken-${FAILURES.findIndex(([, one]) => one === message)}.mjs`);

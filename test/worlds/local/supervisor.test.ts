@@ -5,11 +5,11 @@ import { SECOND } from '../../../src/core/world/nanos.ts';
 import type { ProcessDeployment } from '../../../src/core/world/process-deployment.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import type { Observation, World } from '../../../src/core/world/world.ts';
-import { diskSupport } from '../../../src/worlds/local/disk/support.ts';
-import { linuxSupport } from '../../../src/worlds/local/support.ts';
+import { whyNoFuseDisks } from '../../../src/worlds/local/disk/support.ts';
+import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { type LinuxOptions, linuxWorld } from '../../../src/worlds/local/world.ts';
 
-const support = linuxSupport();
+const unsupported = whyNoLinuxWorld();
 
 /** A world whose nodes run a shell script. */
 function worldOf(
@@ -53,7 +53,7 @@ function endOf(world: World, node: string, code?: number, expected?: string): Pr
   });
 }
 
-describe.skipIf(support !== true)(`a supervisor (${support === true ? 'as root' : support})`, () => {
+describe.skipIf(unsupported !== undefined)(`a supervisor (${unsupported ?? 'as root'})`, () => {
   test('starts a server that ended by itself again, but not one that was killed meanwhile', async () => {
     const world = await worldOf('sleep 0.1');
     const seen: Observation[] = [];
@@ -116,7 +116,7 @@ describe.skipIf(support !== true)(`a supervisor (${support === true ? 'as root' 
     }
   });
 
-  test.skipIf(diskSupport() !== true)(
+  test.skipIf(whyNoFuseDisks() !== undefined)(
     'says which ends nobody is to blame for, because the disk was full',
     async () => {
       const script = 'echo 1 > $0/file || exit 6; sleep 0.1; exit 5';

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { NodeDisk } from '../../../src/worlds/local/disk/disk.ts';
 import { mountedDisks } from '../../../src/worlds/local/disk/leftovers.ts';
-import { diskSupport } from '../../../src/worlds/local/disk/support.ts';
+import { whyNoFuseDisks } from '../../../src/worlds/local/disk/support.ts';
 import {
   cgroupOf,
   claimLease,
@@ -24,10 +24,10 @@ import { loadLibc } from '../../../src/worlds/local/libc.ts';
 import { makeNamespaces } from '../../../src/worlds/local/network/namespaces.ts';
 import { controlGroup } from '../../../src/worlds/local/process/node-group.ts';
 import { processesMarked } from '../../../src/worlds/local/process/process-table.ts';
-import { linuxSupport } from '../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { undo } from '../../../src/worlds/local/undo.ts';
 
-const support = [linuxSupport(), diskSupport()].find((one) => one !== true);
+const unsupported = whyNoLinuxWorld() ?? whyNoFuseDisks();
 
 /** What has a run's name where namespaces and devices are. */
 function network(lease: Lease): string[] {
@@ -37,7 +37,7 @@ function network(lease: Lease): string[] {
     .filter((name) => own.some((one) => name.startsWith(one)));
 }
 
-describe.skipIf(support !== undefined)(`undoing a run (${support ?? 'as root'})`, () => {
+describe.skipIf(unsupported !== undefined)(`undoing a run (${unsupported ?? 'as root'})`, () => {
   test('a server that waits for a disk whose process hangs ends with that disk', async () => {
     const lease = await claimLease();
     const run = String(lease.id);

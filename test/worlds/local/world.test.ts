@@ -17,13 +17,13 @@ import {
 } from '../../../src/worlds/local/lease.ts';
 import { processesInNetwork, processesMarked } from '../../../src/worlds/local/process/process-table.ts';
 import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
-import { linuxSupport } from '../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { compiled } from '../../cli/compiled.ts';
 import { ROOT } from '../../source-files.ts';
 import { count, REAL, realRun } from './real-run.ts';
 
-const support = linuxSupport();
-const why = support === true ? 'as root' : support;
+const unsupported = whyNoLinuxWorld();
+const why = unsupported ?? 'as root';
 const hasEtcd = findProgram('etcd') !== null;
 
 const folder = mkdtempSync(join(tmpdir(), 'momus-test-'));
@@ -88,7 +88,7 @@ async function startMomus() {
   return { momus, lease: own()! };
 }
 
-describe.skipIf(support !== true)(`the linux world (${why})`, () => {
+describe.skipIf(unsupported !== undefined)(`the linux world (${why})`, () => {
   test(
     'the example of the documentation is found to be wrong, and nothing of the run is left',
     REAL,

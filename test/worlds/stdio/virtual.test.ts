@@ -1,11 +1,11 @@
 // @module-tag slow
 // @module-tag serial
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { hasPython } from './has-python.ts';
 import { runNodes } from './run-nodes.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 const FAULTS = '--world virtual --nemesis partition:interval=300ms,duration=1s';
 

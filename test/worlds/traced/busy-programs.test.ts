@@ -2,11 +2,11 @@
 // @module-tag serial
 import { expect, test } from 'vitest';
 import { SECOND } from '../../../src/core/world/nanos.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { runCode } from './code/run-code.ts';
 import { runProgram } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 const python = (code: string) => runProgram(1, '/usr/bin/python3', '-c', `import os, signal, time\n${code}`);
 

@@ -1,12 +1,12 @@
 // @module-tag slow
 // @module-tag serial
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { CallBatch } from '../../../src/worlds/traced/trace/call-batch.ts';
 import { CALL } from '../../../src/worlds/traced/trace/calls.ts';
 import { addressOf } from '../../../src/worlds/traced/trace/libc.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 test.runIf(can).each([
   ['the routine of this CPU', undefined],

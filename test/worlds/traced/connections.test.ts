@@ -1,10 +1,10 @@
 // @module-tag slow
 // @module-tag serial
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { runProgram } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 /** Asks for the states of its connections (TCP_INFO in tcp(7)), as Puma does before it answers. */
 const STATES = `

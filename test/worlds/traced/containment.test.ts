@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { randomOf } from '../../../src/core/world/random.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { seeds } from '../../effort.ts';
 import { build, canBuild } from './behaviours/build.ts';
 import { withMachine } from './run-program.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 
 /** A port at which nobody listens here. */
 const PORT = 47_998;
@@ -30,7 +30,7 @@ function living(program: string): string[] {
   });
 }
 
-test.runIf(support === true && canBuild)(
+test.runIf(unsupported === undefined && canBuild)(
   'nothing of a program that does all it can to lose its tracer gets out',
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'momus-unruly-'));

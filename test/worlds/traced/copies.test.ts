@@ -4,12 +4,12 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { ROOT } from '../../source-files.ts';
 import { project } from '../node/project.ts';
 import { withMachine } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 test.runIf(can)('what programs change of the real disk only their machine sees, and may lose', () => {
   const folder = project({ a: 'one\n', 'd/b': 'two\n', 'd/e/c': 'three\n' });

@@ -4,12 +4,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { CRASH_PROJECT } from '../../cli/crash-project.ts';
 import { momus } from '../../cli/momus.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 const temporary = temporaryFolder();
 
 function tested(name: string, file: string, ...flags: string[]) {
@@ -19,20 +19,26 @@ function tested(name: string, file: string, ...flags: string[]) {
   return momus('test', join(project, file), '-t', name, '--store', join(project, 'store'), ...flags);
 }
 
-test.runIf(support === true)('crash points find a file that a traced program rewrites in place', async () => {
-  const { code, out } = await tested('in place', 'traced.test.mjs');
-  expect([code, out]).toEqual([1, expect.stringMatching(/loses power after the truncation of\s+\S*data/)]);
-});
+test.runIf(unsupported === undefined)(
+  'crash points find a file that a traced program rewrites in place',
+  async () => {
+    const { code, out } = await tested('in place', 'traced.test.mjs');
+    expect([code, out]).toEqual([1, expect.stringMatching(/loses power after the truncation of\s+\S*data/)]);
+  },
+);
 
-test.runIf(support === true)('a traced program that syncs and renames recovers', async () => {
+test.runIf(unsupported === undefined)('a traced program that syncs and renames recovers', async () => {
   const { code, out } = await tested('safely', 'traced.test.mjs');
   expect([code, out]).toEqual([0, expect.stringMatching(/\d+ crash states recover/)]);
 });
 
-test.runIf(support === true)('a power loss strikes just after the response of a traced server', async () => {
-  const { code, out } = await tested('aimed', 'db.test.mjs', '--world', 'virtual');
-  expect([code, out]).toEqual([1, expect.stringContaining('hint: db responded to "PUT /1"')]);
-});
+test.runIf(unsupported === undefined)(
+  'a power loss strikes just after the response of a traced server',
+  async () => {
+    const { code, out } = await tested('aimed', 'db.test.mjs', '--world', 'virtual');
+    expect([code, out]).toEqual([1, expect.stringContaining('hint: db responded to "PUT /1"')]);
+  },
+);
 
 /** Writes a record and its commit flag through a mapping, with a single msync. */
 const MAPPED_LOG = `
@@ -61,11 +67,19 @@ test('log', { crashPoints: true, fileSystem: 'ext4' }, async ({ host }) => {
   await host('db').run('./program', 'check');
 });`;
 
-test.runIf(support === true)('writes through a mapping have a crash point before their sync', async () => {
-  const project = temporary('mapped');
-  mkdirSync(project);
-  execFileSync('gcc', ['-x', 'c', '-o', join(project, 'program'), '-'], { input: MAPPED_LOG });
-  writeFileSync(join(project, 'log.test.mjs'), MAPPED_TEST);
-  const { code, out } = await momus('test', join(project, 'log.test.mjs'), '--store', join(project, 'store'));
-  expect([code, out.replace(/\s+/g, ' ')]).toEqual([1, expect.stringContaining('a write to a mapping of')]);
-});
+test.runIf(unsupported === undefined)(
+  'writes through a mapping have a crash point before their sync',
+  async () => {
+    const project = temporary('mapped');
+    mkdirSync(project);
+    execFileSync('gcc', ['-x', 'c', '-o', join(project, 'program'), '-'], { input: MAPPED_LOG });
+    writeFileSync(join(project, 'log.test.mjs'), MAPPED_TEST);
+    const { code, out } = await momus(
+      'test',
+      join(project, 'log.test.mjs'),
+      '--store',
+      join(project, 'store'),
+    );
+    expect([code, out.replace(/\s+/g, ' ')]).toEqual([1, expect.stringContaining('a write to a mapping of')]);
+  },
+);

@@ -4,11 +4,11 @@ import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { FILE_SYSTEMS, type FileSystemKind } from '../../../src/core/faults/durability.ts';
 import type { VirtualKernel } from '../../../src/worlds/traced/kernel/machine.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { withMachine } from './run-program.ts';
 
 const PYTHON = '/usr/bin/python3';
-const can = (await virtualSupport()) === true && existsSync(PYTHON);
+const can = (await whyNoVirtualTime()) === undefined && existsSync(PYTHON);
 
 interface Tools {
   readonly disk: VirtualKernel['disk'];

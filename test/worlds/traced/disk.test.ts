@@ -1,10 +1,10 @@
 // @module-tag slow
 // @module-tag serial
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { withMachine } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 test.runIf(can)('a power loss takes what was not synced, names and bytes, and a kill takes nothing', () => {
   withMachine(1, (machine, run) => {

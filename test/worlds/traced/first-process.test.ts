@@ -4,12 +4,12 @@ import { chmodSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Job } from '../../../src/worlds/traced/kernel/job.ts';
 import { limitsBy } from '../../../src/worlds/traced/kernel/resource-limits.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { project } from '../node/project.ts';
 import { withMachine } from './run-program.ts';
 import { smallRoot } from './small-root.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 test.runIf(can)(
   'the program of a container is process 1, adopts orphans, and survives signals from inside',

@@ -3,15 +3,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { momus } from '../../cli/momus.ts';
 import { DATABASE, TESTS } from '../../cli/mutate-project.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 const temporary = temporaryFolder();
 
-test.runIf(support === true).each(['ignore-fsync', 'old-data', 'empty-data'])(
+test.runIf(unsupported === undefined).each(['ignore-fsync', 'old-data', 'empty-data'])(
   'the sabotage %s loses the data of a traced program',
   async (kind) => {
     const project = temporary(kind);

@@ -11,11 +11,11 @@ import { registry } from '../../../src/run/registry.ts';
 import { Simulation } from '../../../src/worlds/sim/simulation.ts';
 import { Priorities } from '../../../src/worlds/traced/schedule/priorities.ts';
 import type { Scheduling } from '../../../src/worlds/traced/schedule/scheduling.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { build, canBuild } from './behaviours/build.ts';
 import { withMachine } from './run-program.ts';
 
-const can = canBuild && (await virtualSupport()) === true;
+const can = canBuild && (await whyNoVirtualTime()) === undefined;
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 

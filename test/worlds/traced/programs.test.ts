@@ -2,10 +2,10 @@
 // @module-tag serial
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { runProgram, withMachine } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 const NODE = `
   const { createServer } = require('http');

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { refusalTable } from '../../../catalogue/refusals.ts';
 import { tablesOn } from '../../../catalogue/table-places.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { CALL } from '../../../src/worlds/traced/trace/calls.ts';
 import { ROOT } from '../../source-files.ts';
 import { runProgram, withMachine } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 /** Makes system calls by their numbers and prints with which errors they fail. */
 const CALLS = `

@@ -2,11 +2,11 @@
 // @module-tag serial
 import { readdirSync, rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { runCode } from './code/run-code.ts';
 import { runProgram, withMachine } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 test.runIf(can)('a relative path leads where it does on a machine of its own', () => {
   const script = [

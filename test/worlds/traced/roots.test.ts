@@ -4,12 +4,12 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, w
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { RootMount } from '../../../src/worlds/traced/kernel/files/machine-root.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { project } from '../node/project.ts';
 import { withMachine } from './run-program.ts';
 import { smallRoot } from './small-root.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 test.runIf(can)('an image is the whole world of its programs, and stays as it is', () => {
   const folder = project({ 'usr/local/bin/tool': '#!/bin/sh -e\necho $0 $@\n' });

@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { type Program, runCode, writeCode } from './code/run-code.ts';
 import { runProgram, withMachine } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 test.runIf(can)(
   'switches between instructions lose updates that no other switch loses, the same ones for a seed',

@@ -1,10 +1,10 @@
 // @module-tag slow
 // @module-tag serial
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { runProgram } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 const shell = (script: string) => runProgram(1, '/bin/sh', '-c', `cd /node; ${script}`);
 
 test.runIf(can)(

@@ -5,11 +5,11 @@ import type { Thread } from '../../../src/worlds/traced/kernel/kernel.ts';
 import { WAITS } from '../../../src/worlds/traced/kernel/kernel.ts';
 import { BusyTime } from '../../../src/worlds/traced/kernel/time/busy-time.ts';
 import { Repetition } from '../../../src/worlds/traced/kernel/time/repetition.ts';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { CALL } from '../../../src/worlds/traced/trace/calls.ts';
 import { runProgram } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 /** A timer (timer_create(2)) that rings after a second and then each two, first caught and then waited for; and one that runs by the processor's time. */
 const TIMERS = `

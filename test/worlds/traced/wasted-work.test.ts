@@ -4,12 +4,12 @@ import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { inShell } from '../../cli/in-shell.ts';
 import { projectWith } from '../hosts/project-with.ts';
 import { canBuild } from './behaviours/build.ts';
 
-const canTrace = (await virtualSupport()) === true;
+const canTrace = (await whyNoVirtualTime()) === undefined;
 
 /** A project with a system whose only server runs this shell script. */
 function projectOf(script: string, deployment = ''): string {

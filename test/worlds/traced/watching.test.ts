@@ -1,10 +1,10 @@
 // @module-tag slow
 // @module-tag serial
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { runProgram } from './run-program.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 test.runIf(can)('programs are told when files change that they watch', () => {
   const script = `

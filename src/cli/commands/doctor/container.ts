@@ -9,7 +9,7 @@ import type { Computer } from '../../container/computer.ts';
 import { type Note, nodeImage, nodeImageName } from '../../container/image.ts';
 import { prepareContainer, settingsFor } from '../../container/prepare.ts';
 import { findRunner, type Runner } from '../../container/runner.ts';
-import { tracingSupport } from '../../container/tracing.ts';
+import { whyContainerCannotTrace } from '../../container/tracing.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { DoctorFlags } from '../../flags/flags.ts';
@@ -65,7 +65,7 @@ async function examine(
   const { engine } = runner;
   const name = nodeImageName(settingsFor(computer));
   const node = install === undefined ? await engine.find(name) : await nodeImage(engine, name, install.note);
-  const engineFindings = [finding('engine', true, `${runner.name}, Linux on ${runner.arch}`)];
+  const engineFindings = [finding('engine', undefined, `${runner.name}, Linux on ${runner.arch}`)];
   if (node === undefined)
     return [
       ...engineFindings,
@@ -78,8 +78,12 @@ async function examine(
     ];
   return [
     ...engineFindings,
-    finding('Node.js image', true, name),
-    finding('virtual time', await tracingSupport(runner, computer, name), 'its CPU supports tracing'),
+    finding('Node.js image', undefined, name),
+    finding(
+      'virtual time',
+      await whyContainerCannotTrace(runner, computer, name),
+      'its CPU supports tracing',
+    ),
     ...(install === undefined
       ? []
       : await examineLinuxWorld(runner, computer, install.packages, install.note)),

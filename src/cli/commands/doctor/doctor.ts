@@ -19,7 +19,7 @@ import {
   npmInstall,
 } from '../../../worlds/local/npm-packages.ts';
 import { condaCommand, debianPackages, describePackage } from '../../../worlds/servers/packages.ts';
-import { virtualSupport } from '../../../worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../worlds/traced/support.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { DoctorFlags } from '../../flags/flags.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
@@ -64,7 +64,7 @@ export async function doctor(
     if (interrupted) return EXIT.interrupted;
     servers = await examine();
   }
-  const virtual = await virtualSupport();
+  const virtual = await whyNoVirtualTime();
   const machine = [
     ...(await examineMachine()),
     finding('virtual time', virtual, 'programs can be traced'),

@@ -4,7 +4,7 @@ import type { TestListeners, TestResult, TestTask } from '../../../core/function
 import { TestRun } from '../../../core/function-test/run/test-run.ts';
 import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import type { Happening } from '../../../core/world/happening.ts';
-import { requireTracingSupport, virtualSupport } from '../../traced/support.ts';
+import { requireTracingSupport, whyNoVirtualTime } from '../../traced/support.ts';
 import { MachineInputs } from './machine-inputs.ts';
 import type { SnapshotHooks } from './snapshot-hooks.ts';
 import { Tracing, type TracingOptions } from './tracing.ts';
@@ -20,11 +20,11 @@ let tracer: Pick<TracingOptions, 'launcher' | 'unsupported'> | undefined;
 
 async function loadTracer(): Promise<void> {
   if (tracer !== undefined) return;
-  const support = await virtualSupport();
+  const unsupported = await whyNoVirtualTime();
   tracer =
-    support === true
+    unsupported === undefined
       ? { launcher: (await import('./traced/traced-launcher.ts')).TracedLauncher }
-      : { unsupported: support };
+      : { unsupported };
 }
 
 /** Runs a test with one seed. The calling thread must have access to Node's internals. */

@@ -58,7 +58,7 @@ export class NodeDisk {
     this.ended = new Promise((resolve) => process.once('exit', () => resolve()));
   }
 
-  /** Starts the disk's process and mounts the disk. Throws with the reason on failure (see `diskSupport`). */
+  /** Starts the disk's process and mounts the disk. Throws with the reason on failure (see `whyNoFuseDisks`). */
   static async mount({ run, node, mountPoint, backing, seed, fileSystem }: DiskOptions): Promise<NodeDisk> {
     mkdirSync(mountPoint, { recursive: true });
     mkdirSync(backing, { recursive: true, mode: 0o700 });

@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 
-/** Returns true if this machine can mount FUSE disks, or else a message that explains why not. */
-export function diskSupport(): true | string {
+/** Returns the reason why this machine cannot mount FUSE disks, or undefined if it can. */
+export function whyNoFuseDisks(): string | undefined {
   if (process.platform !== 'linux') return 'disk faults need FUSE on Linux';
   if (process.getuid?.() !== 0) return 'to mount disks, run as root';
   if (!existsSync('/dev/fuse'))
@@ -13,5 +13,5 @@ export function diskSupport(): true | string {
   } catch {
     return '/dev/fuse cannot be opened: permission denied';
   }
-  return true;
+  return undefined;
 }

@@ -20,14 +20,14 @@ import { beginRun } from '../begin-run.ts';
 import type { NodeClock } from '../clock/clock.ts';
 import { clockSupport } from '../clock/support.ts';
 import type { NodeDisk } from '../disk/disk.ts';
-import { diskSupport } from '../disk/support.ts';
+import { whyNoFuseDisks } from '../disk/support.ts';
 import { type FaultTarget, healAll, inject } from '../faults/inject.ts';
 import { clientsAddress, folderOf, type Lease, marksOf, namespaceOf } from '../lease.ts';
 import { type Libc, loadLibc } from '../libc.ts';
 import { type Devices, makeNamespace, makeNamespaces } from '../network/namespaces.ts';
 import { groupOf } from '../process/node-group.ts';
 import { siteOf } from '../site.ts';
-import { linuxSupport } from '../support.ts';
+import { whyNoLinuxWorld } from '../support.ts';
 import { Testbed } from '../testbed.ts';
 import { LocalHost } from './host.ts';
 import { hostsFileOf } from './namespaces.ts';
@@ -48,8 +48,8 @@ const MAX_HOSTS = 64;
 export async function linuxProvider<ProgramSpec>(
   options: LinuxProviderOptions<ProgramSpec>,
 ): Promise<LinuxProvider<ProgramSpec>> {
-  const support = linuxSupport();
-  if (support !== true) throw new UsageError(`the linux world: ${support}`);
+  const unsupported = whyNoLinuxWorld();
+  if (unsupported !== undefined) throw new UsageError(`the linux world: ${unsupported}`);
   const [lease, libc, clocks] = [await beginRun(), await loadLibc(), await clockSupport()];
   const devices = await makeNamespaces(lease, 0, libc, MAX_HOSTS);
   return new LinuxProvider(lease, { libc, clocks, devices }, options);
@@ -75,7 +75,7 @@ export class LinuxProvider<ProgramSpec> implements FaultTarget {
   };
   private readonly lease: Lease;
   private readonly options: LinuxProviderOptions<ProgramSpec>;
-  private readonly clocks: true | string;
+  private readonly whyNoClocks: string | undefined;
   private readonly hosts = new Map<NodeId, LocalHost>();
   private readonly logs: string;
   private readonly began = process.hrtime.bigint();
@@ -89,7 +89,7 @@ export class LinuxProvider<ProgramSpec> implements FaultTarget {
   ) {
     this.lease = lease;
     this.options = options;
-    this.clocks = typeof clocks === 'string' ? clocks : true;
+    this.whyNoClocks = typeof clocks === 'string' ? clocks : undefined;
     this.logs = resolve(options.folder ?? folderOf(lease), 'logs');
     this.programs = new ProgramMessages({
       folder: folderOf(lease),
@@ -139,8 +139,9 @@ export class LinuxProvider<ProgramSpec> implements FaultTarget {
     return new LocalHost({
       site: { ...siteOf(lease, slot, number), id: name },
       network: networkAt(`/run/netns/${namespaceOf(lease, number)}`),
-      mountDisk: diskSupport() === true ? () => testbed.mountDisk(name, slot) : null,
-      openClock: this.clocks === true ? (pids, frozen) => testbed.openClock(name, pids, frozen) : null,
+      mountDisk: whyNoFuseDisks() === undefined ? () => testbed.mountDisk(name, slot) : null,
+      openClock:
+        this.whyNoClocks === undefined ? (pids, frozen) => testbed.openClock(name, pids, frozen) : null,
     });
   }
 
@@ -258,8 +259,8 @@ export class LinuxProvider<ProgramSpec> implements FaultTarget {
     if (fault === 'process/lie' || fault === 'process/honest') return NO_BYZANTINE_REASON;
     if (fault.startsWith('members/')) return FIXED_MEMBERS;
     if (fault.startsWith('maintenance/')) return NO_MAINTENANCE;
-    if (fault.startsWith('clock/')) return this.clocks;
-    return fault.startsWith('disk/') ? diskSupport() : checkFaultSupport('linux', fault);
+    if (fault.startsWith('clock/')) return this.whyNoClocks ?? true;
+    return fault.startsWith('disk/') ? (whyNoFuseDisks() ?? true) : checkFaultSupport('linux', fault);
   }
 
   async inject(fault: Fault): Promise<unknown> {

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { filesOf } from '../../../docs/page.ts';
 import { projectWith } from '../project-with.ts';
 
@@ -18,11 +18,14 @@ const CLIENTS = [
   ['Client.java', 'javac --version', 'javac Client.java', ['java', 'Client']],
 ] as const;
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 const runs = (command: string, cwd?: string) => spawnSync('sh', ['-c', command], { cwd }).status === 0;
 
 test.for(CLIENTS)('%s of the docs takes part in a test', async ([name, needs, build, command], { skip }) => {
-  skip(support !== true || !runs(needs), `${needs} fails here, or the virtual world: ${support}`);
+  skip(
+    unsupported !== undefined || !runs(needs),
+    `${needs} fails here, or the virtual world: ${unsupported}`,
+  );
   const file = 'it.test.mjs';
   const folder = projectWith([], {
     ...PROGRAMS,

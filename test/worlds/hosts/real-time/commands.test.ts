@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInRealTime } from '../../../../src/worlds/hosts/real-time/run-in-real-time.ts';
 import { runInWorker } from '../../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { linuxSupport } from '../../../../src/worlds/local/support.ts';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { projectWith } from '../project-with.ts';
 
 const FILES = {
@@ -35,12 +35,12 @@ const run = {
   virtual: () => runInWorker({ file: folder(), test: 'it', seed: 1, traced: 'as needed' }),
   linux: () => runInRealTime({ file: folder(), test: 'it', seed: 1 }, 'linux'),
 };
-const support = { virtual: await virtualSupport(), linux: linuxSupport() };
+const unsupported = { virtual: await whyNoVirtualTime(), linux: whyNoLinuxWorld() };
 
 test.for(['virtual', 'linux'] as const)(
   'in the %s world a command gives what it printed, and is killed with its host for good',
   async (world, { skip }) => {
-    skip(support[world] !== true, `needs the ${world} world: ${support[world]}`);
+    skip(unsupported[world] !== undefined, `needs the ${world} world: ${unsupported[world]}`);
     expect((await run[world]()).thrown).toBeUndefined();
   },
 );

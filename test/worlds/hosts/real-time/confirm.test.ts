@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { linuxSupport } from '../../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
 import { momus } from '../../../cli/momus.ts';
 import { projectWith } from '../project-with.ts';
 
@@ -36,8 +36,8 @@ test('deposits survive', async ({ host, faults, record, check, sleep }) => {
 };
 
 test('a power loss of virtual time takes deposits in real time, too', async ({ skip }) => {
-  const support = linuxSupport();
-  skip(support !== true, `the linux world: ${support}`);
+  const unsupported = whyNoLinuxWorld();
+  skip(unsupported !== undefined, `the linux world: ${unsupported}`);
   const folder = projectWith([], FILES);
   const store = join(folder, 'store');
   await momus('test', join(folder, 'bank.test.mjs'), '--seed', '1', '--store', store);

@@ -5,8 +5,8 @@ import { expect, test } from 'vitest';
 import { counter } from '../../../../checkers/index.ts';
 import { runInRealTime } from '../../../../src/worlds/hosts/real-time/run-in-real-time.ts';
 import { runInWorker } from '../../../../src/worlds/hosts/worker-process/run-in-worker.ts';
-import { linuxSupport } from '../../../../src/worlds/local/support.ts';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { check } from '../../../checkers/story.ts';
 import { hasPython } from '../../stdio/has-python.ts';
 import { projectWith } from '../project-with.ts';
@@ -51,12 +51,15 @@ const run = {
   virtual: () => runInWorker({ file: folder(), test: 'it', seed: 1, traced: 'as needed' }),
   linux: () => runInRealTime({ file: folder(), test: 'it', seed: 1 }, 'linux'),
 };
-const support = { virtual: await virtualSupport(), linux: linuxSupport() };
+const unsupported = { virtual: await whyNoVirtualTime(), linux: whyNoLinuxWorld() };
 
 test.for(['virtual', 'linux'] as const)(
   'in the %s world programs in any language write what momus/test would have said',
   async (world, { skip }) => {
-    skip(support[world] !== true || !hasPython, `needs Python and the ${world} world: ${support[world]}`);
+    skip(
+      unsupported[world] !== undefined || !hasPython,
+      `needs Python and the ${world} world: ${unsupported[world]}`,
+    );
     const { history, thrown } = await run[world]();
     expect(thrown).toBeUndefined();
     const said = Array.from({ length: history.length }, (_, i) => i)

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { linearizable, type Model } from '../../../../checkers/index.ts';
 import { historyOf } from '../../../../histories/builder.ts';
 import { runInRealTime } from '../../../../src/worlds/hosts/real-time/run-in-real-time.ts';
-import { linuxSupport } from '../../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
 import { check } from '../../../checkers/story.ts';
 import { project } from '../../node/project.ts';
 
@@ -61,8 +61,10 @@ test('it', async ({ host, network, faults, record, check, sleep, random }) => {$
   return runInRealTime({ file, test: 'it', seed: 1 }, 'linux');
 };
 
-test.skipIf(linuxSupport() !== true)('hosts have networks, disks and names of their own', async () => {
-  const { thrown } = await run(`
+test.skipIf(whyNoLinuxWorld() !== undefined)(
+  'hosts have networks, disks and names of their own',
+  async () => {
+    const { thrown } = await run(`
   await host('bank').start('bank.mjs');
   assert.deepEqual(await ask('GET'), ['bank', '::ffff:' + host('test').address, '']);
   assert.deepEqual(await host('ann').run(ask, 'POST'), ['bank', '::ffff:' + host('ann').address, '1']);
@@ -78,10 +80,11 @@ test.skipIf(linuxSupport() !== true)('hosts have networks, disks and names of th
   assert.equal((await ask('GET'))[2], '');
   assert.equal(existsSync(new URL('balance', import.meta.url)), false);
   assert.match(host('bank').output, /open/);`);
-  expect(thrown).toBeUndefined();
-});
+    expect(thrown).toBeUndefined();
+  },
+);
 
-test.skipIf(linuxSupport() !== true)(
+test.skipIf(whyNoLinuxWorld() !== undefined)(
   'programs are any of this machine, and what they promise is heard',
   async () => {
     const { thrown, history, output } = await run(`
@@ -104,7 +107,7 @@ test.skipIf(linuxSupport() !== true)(
   },
 );
 
-test.skipIf(linuxSupport() !== true)(
+test.skipIf(whyNoLinuxWorld() !== undefined)(
   'what programs record stands in the order in which it happened, whatever ends them',
   async () => {
     const { thrown, history } = await run(`

@@ -2,11 +2,11 @@
 // @module-tag serial
 // The rows of test/core/verdicts/matrix.ts that run in real time.
 import { test } from 'vitest';
-import { linuxSupport } from '../../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
 import { expectAllReported, expectSystemReports, RUNNERS, SPEC_ROWS } from '../../../core/verdicts/matrix.ts';
 
 const runners = Object.keys(RUNNERS) as (keyof typeof RUNNERS)[];
-const lacksLinux = linuxSupport() !== true;
+const lacksLinux = whyNoLinuxWorld() !== undefined;
 
 for (const world of ['linux', 'running'] as const)
   test.skipIf(world === 'linux' && lacksLinux).for(runners)(

@@ -9,9 +9,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { UnsyncedFate } from '../../../../src/core/faults/fault.ts';
 import { NodeDisk } from '../../../../src/worlds/local/disk/disk.ts';
-import { diskSupport } from '../../../../src/worlds/local/disk/support.ts';
+import { whyNoFuseDisks } from '../../../../src/worlds/local/disk/support.ts';
 
-const support = diskSupport();
+const unsupported = whyNoFuseDisks();
 const hasEtcd = spawnSync('etcd', ['--version']).status === 0;
 const POSTGRES = [
   '/usr/lib/postgresql/15/bin',
@@ -20,7 +20,7 @@ const POSTGRES = [
 ].find((folder) => existsSync(join(folder, 'postgres')));
 
 /** Real databases keep their promises on our disk, and lose what they did not sync. */
-describe.skipIf(support !== true)(`databases on a disk (${support === true ? 'as root' : support})`, () => {
+describe.skipIf(unsupported !== undefined)(`databases on a disk (${unsupported ?? 'as root'})`, () => {
   let folder: string;
   let disk: NodeDisk;
 

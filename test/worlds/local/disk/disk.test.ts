@@ -35,12 +35,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NodeDisk } from '../../../../src/worlds/local/disk/disk.ts';
 import { mountedDisks, removeDisk } from '../../../../src/worlds/local/disk/leftovers.ts';
-import { diskSupport } from '../../../../src/worlds/local/disk/support.ts';
+import { whyNoFuseDisks } from '../../../../src/worlds/local/disk/support.ts';
 
-const support = diskSupport();
+const unsupported = whyNoFuseDisks();
 const RUN = `test-${process.pid}`;
 
-describe.skipIf(support !== true)(`disks (${support === true ? 'as root' : support})`, () => {
+describe.skipIf(unsupported !== undefined)(`disks (${unsupported ?? 'as root'})`, () => {
   let folder: string;
   let disk: NodeDisk;
   let at: (name: string) => string;

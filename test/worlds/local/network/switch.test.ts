@@ -4,17 +4,17 @@ import { readFileSync } from 'node:fs';
 import { createConnection, type Socket } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { LinkPolicy } from '../../../../src/core/faults/link.ts';
-import { linuxSupport } from '../../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
 import { makeRig, type Rig } from './rig.ts';
 
 const temporary = temporaryFolder();
-const support = linuxSupport();
+const unsupported = whyNoLinuxWorld();
 
 const THERE = [['n1', 'n2']] as const;
 
-describe.skipIf(support !== true)(
-  `a switch between namespaces (${support === true ? 'as root' : support})`,
+describe.skipIf(unsupported !== undefined)(
+  `a switch between namespaces (${unsupported ?? 'as root'})`,
   () => {
     let rig: Rig;
     beforeAll(async () => {

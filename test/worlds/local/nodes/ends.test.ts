@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Op } from '../../../../histories/op.ts';
-import { linuxSupport } from '../../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
 import { ROOT } from '../../../source-files.ts';
 import { REAL, realRun } from '../real-run.ts';
 
-const support = linuxSupport();
+const unsupported = whyNoLinuxWorld();
 
 const folder = mkdtempSync(join(ROOT, 'node_modules/.momus-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -57,38 +57,35 @@ async function endsOf(file: string, nodes: number, world: 'sim' | 'linux') {
   return ends.sort((a, b) => String(a.node).localeCompare(String(b.node)));
 }
 
-describe.skipIf(support !== true)(
-  `node programs that end (${support === true ? 'as root' : support})`,
-  () => {
-    test('are reported by their process as by the simulator', REAL, async () => {
-      const file = ending('both', [
-        'context.nothing.here',
-        '(async () => { await null; throw new RangeError("late"); })()',
-        'context.stop("the log is damaged")',
-      ]);
-      const simulated = await endsOf(file, 3, 'sim');
-      expect(simulated).toMatchObject([
-        { f: 'process/crash', error: expect.stringContaining("reading 'here'") },
-        { f: 'process/crash', error: 'RangeError: late' },
-        { f: 'process/stop', value: 'the log is damaged' },
-      ]);
-      const plain = ({ f, node, error }: (typeof simulated)[number]) => ({ f, node, error });
-      expect((await endsOf(file, 3, 'linux')).map(plain)).toEqual(simulated.map(plain));
-    });
+describe.skipIf(unsupported !== undefined)(`node programs that end (${unsupported ?? 'as root'})`, () => {
+  test('are reported by their process as by the simulator', REAL, async () => {
+    const file = ending('both', [
+      'context.nothing.here',
+      '(async () => { await null; throw new RangeError("late"); })()',
+      'context.stop("the log is damaged")',
+    ]);
+    const simulated = await endsOf(file, 3, 'sim');
+    expect(simulated).toMatchObject([
+      { f: 'process/crash', error: expect.stringContaining("reading 'here'") },
+      { f: 'process/crash', error: 'RangeError: late' },
+      { f: 'process/stop', value: 'the log is damaged' },
+    ]);
+    const plain = ({ f, node, error }: (typeof simulated)[number]) => ({ f, node, error });
+    expect((await endsOf(file, 3, 'linux')).map(plain)).toEqual(simulated.map(plain));
+  });
 
-    test('are reported where no handler saw it, too', REAL, async () => {
-      const file = ending('own', [
-        'setTimeout(() => { throw new Error("in a timer of its own"); }, 1)',
-        'void Promise.reject(new Error("nobody waits"))',
-        'process.exit(3)',
-        'process.kill(process.pid, "SIGKILL")',
-      ]);
-      expect(await endsOf(file, 4, 'linux')).toMatchObject([
-        { f: 'process/crash', error: 'Error: in a timer of its own' },
-        { f: 'process/crash', error: 'Error: nobody waits' },
-        { f: 'process/crash', error: 'Error: the program called process.exit(3)' },
-        { f: 'process/exit', error: 'it printed nothing', value: { process: 'node', signal: 'SIGKILL' } },
-      ]);
-    });
-  },
-);
+  test('are reported where no handler saw it, too', REAL, async () => {
+    const file = ending('own', [
+      'setTimeout(() => { throw new Error("in a timer of its own"); }, 1)',
+      'void Promise.reject(new Error("nobody waits"))',
+      'process.exit(3)',
+      'process.kill(process.pid, "SIGKILL")',
+    ]);
+    expect(await endsOf(file, 4, 'linux')).toMatchObject([
+      { f: 'process/crash', error: 'Error: in a timer of its own' },
+      { f: 'process/crash', error: 'Error: nobody waits' },
+      { f: 'process/crash', error: 'Error: the program called process.exit(3)' },
+      { f: 'process/exit', error: 'it printed nothing', value: { process: 'node', signal: 'SIGKILL' } },
+    ]);
+  });
+});

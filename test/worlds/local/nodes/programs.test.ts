@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { leases } from '../../../../src/worlds/local/lease.ts';
-import { linuxSupport } from '../../../../src/worlds/local/support.ts';
+import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
 import { ROOT } from '../../../source-files.ts';
 import { count, REAL, realRun } from '../real-run.ts';
 
-const support = linuxSupport();
-const why = support === true ? 'as root' : support;
+const unsupported = whyNoLinuxWorld();
+const why = unsupported ?? 'as root';
 
 const folder = mkdtempSync(join(ROOT, 'node_modules/.momus-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -68,7 +68,7 @@ test('a system of node programs in a file lives in the simulator unless it is to
   expect(outcome.counts.ok).toBeGreaterThan(50);
 });
 
-describe.skipIf(support !== true)(`node programs as processes (${why})`, () => {
+describe.skipIf(unsupported !== undefined)(`node programs as processes (${why})`, () => {
   test('raft keeps its promise under partition and kill, and tells of its leaders', REAL, async () => {
     // Each start of a node compiles it.
     const pace = 'interval=1s,duration=500ms';

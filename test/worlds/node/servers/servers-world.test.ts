@@ -3,13 +3,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Happening } from '../../../../src/core/world/happening.ts';
 import { SECOND } from '../../../../src/core/world/nanos.ts';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { keyValueSystem } from './key-value.ts';
 import { runServers } from './run-servers.ts';
 
 const POWER_LOSS = 'disk:kinds=lose-unsynced,interval=1s,duration=500ms';
 
-const canTrace = (await virtualSupport()) === true;
+const canTrace = (await whyNoVirtualTime()) === undefined;
 
 describe('a server of one’s own in virtual time', () => {
   test('loses acknowledged writes with the power if it does not sync them, and none if it does', async () => {

@@ -5,11 +5,11 @@ import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'no
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { withMachine } from '../run-program.ts';
 import { build, canBuild } from './build.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 const folder = mkdtempSync(join(tmpdir(), 'momus-behaviours-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -41,7 +41,7 @@ test.each(PROGRAMS)('all behaviours of %s are in its table', (name) => {
   expect(functions.filter((one) => source.match(new RegExp(`\\b${one}\\b`, 'g'))!.length < 2)).toEqual([]);
 });
 
-describe.runIf(support === true && canBuild)('the virtual world does what Linux does', () => {
+describe.runIf(unsupported === undefined && canBuild)('the virtual world does what Linux does', () => {
   test.each(PROGRAMS)('%s', async (name) => {
     const program = build(name, folder);
     const natively = (...behaviour: string[]) =>

@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { randomOf } from '../../../../src/core/world/random.ts';
 import { PASS_THROUGH } from '../../../../src/worlds/traced/kernel/kernel.ts';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { CALL_NAMES } from '../../../../src/worlds/traced/trace/calls.ts';
 import type { NondeterminismSource } from '../../../../src/worlds/traced/trace/launch.ts';
 import { build, canBuild } from '../behaviours/build.ts';
 import { type Finished, withMachine } from '../run-program.ts';
 import { type Opened, SOURCES } from './sources.ts';
 
-const can = (await virtualSupport()) === true && canBuild;
+const can = (await whyNoVirtualTime()) === undefined && canBuild;
 const folder = mkdtempSync(join(tmpdir(), 'momus-chance-'));
 afterEach(() => vi.unstubAllEnvs());
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

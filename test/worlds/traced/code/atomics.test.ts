@@ -2,11 +2,11 @@
 // @module-tag serial
 // @module-tag arm64
 import { describe, expect, test } from 'vitest';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { adding, listed, waiting } from './arm64.ts';
 import { runCode } from './run-code.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 /** Adds 1 to the word at a register, and begins anew where anything has come between the load and the store. */
 const increment = (at: string) => `

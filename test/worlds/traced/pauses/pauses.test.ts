@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { MILLISECOND } from '../../../../src/core/world/nanos.ts';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { build, canBuild } from '../behaviours/build.ts';
 import { withMachine } from '../run-program.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 const folder = mkdtempSync(join(tmpdir(), 'momus-pauses-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -18,7 +18,7 @@ const CALLS = ['select', 'pselect', 'poll', 'ppoll', 'epoll_wait', 'epoll_pwait'
 /** When the timeout expires, the descriptor gets ready, and the signal comes (ms): every order, all within the pause. */
 const ORDERS = ['100 200 300', '100 300 200', '200 100 300', '200 300 100', '300 100 200', '300 200 100'];
 
-describe.runIf(support === true && canBuild)('blocking system calls', () => {
+describe.runIf(unsupported === undefined && canBuild)('blocking system calls', () => {
   let program = '';
   beforeAll(() => {
     program = build('pauses', folder, import.meta.dirname);

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { MILLISECOND } from '../../../../src/core/world/nanos.ts';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { CALL } from '../../../../src/worlds/traced/trace/calls.ts';
 import { build, canBuild } from '../behaviours/build.ts';
 import { withMachine } from '../run-program.ts';
 
-const can = canBuild && (await virtualSupport()) === true;
+const can = canBuild && (await whyNoVirtualTime()) === undefined;
 const folder = mkdtempSync(join(tmpdir(), 'momus-spins-'));
 const program = can ? build('spins', folder, import.meta.dirname) : '';
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -4,12 +4,12 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { RunRecord } from '../../../../src/report/record/record.ts';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { ROOT } from '../../../source-files.ts';
 import { projectWith } from '../../hosts/project-with.ts';
 import { build, canBuild } from '../behaviours/build.ts';
 
-const canRun = (await virtualSupport()) === true && canBuild;
+const canRun = (await whyNoVirtualTime()) === undefined && canBuild;
 
 const run = (steps: string) =>
   `await host('a').run('./features', { args: ${JSON.stringify(steps.split(' '))} });`;

@@ -3,12 +3,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { project } from '../../node/project.ts';
 import { withMachine } from '../run-program.ts';
 import { smallRoot } from '../small-root.ts';
 
-const can = (await virtualSupport()) === true;
+const can = (await whyNoVirtualTime()) === undefined;
 
 test.runIf(can)(
   'files have the owners of their image until they are given to others and that is synced',

@@ -5,12 +5,12 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { build, canBuild } from '../behaviours/build.ts';
 import { withMachine } from '../run-program.ts';
 import { smallRoot } from '../small-root.ts';
 
-const support = await virtualSupport();
+const unsupported = await whyNoVirtualTime();
 const folder = mkdtempSync(join(tmpdir(), 'momus-users-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -30,7 +30,7 @@ function behavioursIn(output: string): Record<string, string> {
   );
 }
 
-test.runIf(support === true && canBuild && process.getuid!() === 0)(
+test.runIf(unsupported === undefined && canBuild && process.getuid!() === 0)(
   'users may do on a machine with a root of its own what they may do in a container',
   () => {
     const program = build('users', folder, import.meta.dirname);

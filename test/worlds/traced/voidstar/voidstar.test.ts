@@ -2,12 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { momus } from '../../../cli/momus.ts';
 import { GCC } from '../../../suite/requirements.ts';
 import { project } from '../../node/project.ts';
 
-const can = GCC.isMet() && (await virtualSupport()) === true;
+const can = GCC.isMet() && (await whyNoVirtualTime()) === undefined;
 const source = (name: string) => join(import.meta.dirname, name);
 
 test.runIf(can).each([
