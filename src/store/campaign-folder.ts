@@ -138,12 +138,12 @@ export class CampaignFolder {
   }
 
   /** The time at which the last run was added, in ms since 1970. Undefined if there is no run yet. */
-  touched(): number | undefined {
+  lastRunAt(): number | undefined {
     return statSync(join(this.path, RUNS_FILE), { throwIfNoEntry: false })?.mtimeMs;
   }
 
   /** When the record was written, ms since 1970. */
-  begun(): number | undefined {
+  recordWrittenAt(): number | undefined {
     return statSync(join(this.path, CAMPAIGN_FILE), { throwIfNoEntry: false })?.mtimeMs;
   }
 

@@ -69,7 +69,7 @@ test('a campaign fails only on findings that are new, also in a copy of the proj
   expect(readFileSync(join(copy, 'out.xml'), 'utf8')).toContain(
     'tests="3" failures="1" errors="0" skipped="1"',
   );
-  const { tally } = new WatchedCampaign(join(copy, '.momus'), 'nightly').look();
+  const { tally } = new WatchedCampaign(join(copy, '.momus'), 'nightly').poll();
   expect(tally.findings.all.map(({ status }) => status).sort()).toEqual(['known', 'new']);
 
   writeFileSync(join(copy, 'store.test.mjs'), source('', true));

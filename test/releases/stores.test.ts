@@ -85,7 +85,7 @@ describe.each(readdirSync(STORES))('what %s has stored', (release) => {
   });
 
   test('has its campaign and its index', () => {
-    const { record, tally } = new WatchedCampaign(join(from, 'store'), 'small.campaign').look();
+    const { record, tally } = new WatchedCampaign(join(from, 'store'), 'small.campaign').poll();
     expect(record.ended).toBe(true);
     expect(tally.total.runs).toBe(8);
     expect(tally.findings.all).toHaveLength(1);

@@ -13,8 +13,8 @@ test.each([
   ['loop', 'never yields'],
 ])('a thread that ends before it has sent all messages (%s) is no pass and no hang', async (task, why) => {
   // A thread may need more than a second to start on a busy machine.
-  const patience = task === 'loop' ? 5_000 : 60_000;
-  const { messages, end } = await runInThread(THREAD, task, isAll, { patience });
+  const cpuTimeLimit = task === 'loop' ? 5_000 : 60_000;
+  const { messages, end } = await runInThread(THREAD, task, isAll, { cpuTimeLimit });
   expect(messages).toEqual(['begun']);
   expect(end).toMatchObject({ how: 'died', error: { message: expect.stringContaining(why) } });
   expect(withoutVerdict('mine', 4, end)).toMatchObject({

@@ -56,13 +56,13 @@ test('a run that is brought down while it is judged gets a thread in which it is
 });
 
 test('a run that hangs is ended, and only it', async () => {
-  const results = await run(poolOf({ ...BAD, patience: 300 }), [1, 'loop', 2], true);
+  const results = await run(poolOf({ ...BAD, cpuTimeLimit: 300 }), [1, 'loop', 2], true);
   expect(ends(results)).toEqual(['1 stopped', 'loop crashed', '2 stopped']);
   expect(results[1]).toMatchObject({ error: expect.stringContaining('is there an infinite loop?') });
 });
 
 test('a run that waits in real time, longer than it may compute, has not hung', async () => {
-  expect(ends(await run(poolOf({ ...BAD, patience: 100 }), ['rest']))).toEqual(['rest stopped']);
+  expect(ends(await run(poolOf({ ...BAD, cpuTimeLimit: 100 }), ['rest']))).toEqual(['rest stopped']);
 });
 
 test('stopping lets runs under way end by themselves', async () => {

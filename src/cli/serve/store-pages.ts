@@ -53,7 +53,7 @@ export class StorePages {
     const runs = ids.slice((page - 1) * RUNS_ON_A_PAGE, page * RUNS_ON_A_PAGE);
     const campaigns = page > 1 ? [] : this.campaignNames().map((name) => this.stateOrError(name));
     const lastRunTime = (campaign: CampaignState | UnreadableCampaign) =>
-      'last' in campaign ? (campaign.last ?? 0) : 0;
+      'lastRunAt' in campaign ? (campaign.lastRunAt ?? 0) : 0;
     return overviewPage(
       this.store.folder,
       campaigns.sort((a, b) => lastRunTime(b) - lastRunTime(a)),
@@ -106,7 +106,7 @@ export class StorePages {
       ensureInside(this.store.folder, join(this.store.folder, 'campaigns', name));
       this.watchers.set(name, (watcher = new WatchedCampaign(this.store.folder, name)));
     }
-    return watcher.look();
+    return watcher.poll();
   }
 }
 

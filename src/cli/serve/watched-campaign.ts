@@ -15,9 +15,9 @@ export interface CampaignState {
   /** The aggregated results of the runs so far. */
   readonly tally: Tally;
   /** The elapsed real time in ms, excluding interruptions. */
-  readonly took: number;
+  readonly elapsedMs: number;
   /** When the last run finished, in ms since the epoch; undefined before the first run. */
-  readonly last: number | undefined;
+  readonly lastRunAt: number | undefined;
   /** Whether a process is running the campaign, or was killed while running it. */
   readonly isOpen: boolean;
 }
@@ -36,8 +36,8 @@ export class WatchedCampaign {
   }
 
   /** Returns the current state. It reads only the lines that were appended to `runs.jsonl` since the previous call. */
-  look(): CampaignState {
-    const recordWrittenAt = this.folder.begun();
+  poll(): CampaignState {
+    const recordWrittenAt = this.folder.recordWrittenAt();
     const record = this.folder.record();
     if (record === undefined) throw new UsageError(`${this.folder.path} holds no campaign`);
     // Start over if the record was rewritten. That happens when a campaign begins, resumes, has shrunk a failing run, or ends.
@@ -59,8 +59,15 @@ export class WatchedCampaign {
     this.readOffset = this.folder.follow(this.readOffset, (line) =>
       this.addRun(line as RunSummary & { readonly at: number }),
     );
-    const { specs, tally, elapsedMs: took } = this;
-    return { record, specs, tally, took, last: this.folder.touched(), isOpen: this.folder.isOpen() };
+    const { specs, tally, elapsedMs } = this;
+    return {
+      record,
+      specs,
+      tally,
+      elapsedMs,
+      lastRunAt: this.folder.lastRunAt(),
+      isOpen: this.folder.isOpen(),
+    };
   }
 
   private addRun({

@@ -15,7 +15,7 @@ export function branching(branch: BranchPoints | null, faults: Generator): Gener
   if (branch === null) return faults;
   const isDropped = (time: Nanos, { f }: Planned) => {
     // Read on every call: a run restored from a snapshot may have a different branch point.
-    const at = branch.future;
+    const at = branch.divergenceTime;
     return at !== undefined && time >= at && time < at + QUIET && REPAIRS[f as FaultKind] === undefined;
   };
   return {

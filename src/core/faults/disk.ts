@@ -1,6 +1,6 @@
 import type { UnsyncedFate } from './fault.ts';
 import { drawLatency, type Latency } from './latency.ts';
-import type { Dice } from './random.ts';
+import type { Rng } from './random.ts';
 import type { DiskSabotage } from './sabotage/disk-sabotage.ts';
 
 /** Errors and delays of a node's disk. */
@@ -30,28 +30,28 @@ export const HEALTHY_DISK: DiskPolicy = {
 };
 
 /** How long a sync takes, ns. */
-export function syncDuration(policy: DiskPolicy, dice: Dice): number {
-  return drawLatency(policy.sync, dice) + policy.slow;
+export function syncDuration(policy: DiskPolicy, rng: Rng): number {
+  return drawLatency(policy.sync, rng) + policy.slow;
 }
 
 /**
  * Draws the outcome of a power loss for `count` unsynced changes. The first `whole` changes survive intact, and if `torn`
  * is set, the next one survives in part.
  */
-export function survivors(fate: UnsyncedFate, count: number, dice: Dice): { whole: number; torn: boolean } {
+export function survivors(fate: UnsyncedFate, count: number, rng: Rng): { whole: number; torn: boolean } {
   if (fate === 'lost' || count === 0) return { whole: 0, torn: false };
-  const whole = dice.int(count + 1);
+  const whole = rng.int(count + 1);
   return { whole, torn: fate === 'torn' && whole < count };
 }
 
 /** Draws the part of a torn text write that reached the disk. It can be any prefix, since records are shorter than a sector. */
-export function tornPart(data: string, dice: Dice): string {
-  return data.slice(0, dice.int(data.length + 1));
+export function tornPart(data: string, rng: Rng): string {
+  return data.slice(0, rng.int(data.length + 1));
 }
 
 /** Flips a random bit of the character at index `at`. It never flips the highest bit, so ASCII stays ASCII. */
-export function flipBit(text: string, at: number, dice: Dice): string {
-  const flipped = String.fromCharCode(text.charCodeAt(at) ^ (1 << dice.int(7)));
+export function flipBit(text: string, at: number, rng: Rng): string {
+  const flipped = String.fromCharCode(text.charCodeAt(at) ^ (1 << rng.int(7)));
   return text.slice(0, at) + flipped + text.slice(at + 1);
 }
 
@@ -59,11 +59,11 @@ export function flipBit(text: string, at: number, dice: Dice): string {
  * Draws how many leading bytes of a torn write (`length` bytes at offset `at`) reached the disk. Sectors are written
  * atomically, so the result ends on a 512-byte or 4 KiB boundary.
  */
-export function tornBytes(at: number, length: number, dice: Dice): number {
-  const sector = dice.int(2) === 0 ? 512 : 4096;
+export function tornBytes(at: number, length: number, rng: Rng): number {
+  const sector = rng.int(2) === 0 ? 512 : 4096;
   const first = Math.ceil((at + 1) / sector) * sector;
   const boundaries = first >= at + length ? 0 : Math.ceil((at + length - first) / sector);
-  const boundary = dice.int(boundaries + 1);
+  const boundary = rng.int(boundaries + 1);
   return boundary === 0 ? 0 : first + (boundary - 1) * sector - at;
 }
 

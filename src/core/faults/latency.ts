@@ -1,4 +1,4 @@
-import type { Dice } from './random.ts';
+import type { Rng } from './random.ts';
 
 /**
  * The duration of a packet's trip or an fsync, in ns: `base` plus an exponentially distributed delay with mean `tail`.
@@ -9,9 +9,9 @@ export interface Latency {
   readonly tail: number;
 }
 
-export function drawLatency(latency: Latency, dice: Dice): number {
+export function drawLatency(latency: Latency, rng: Rng): number {
   if (latency.tail === 0) return latency.base;
-  return Math.round(latency.base + latency.tail * exponential(dice));
+  return Math.round(latency.base + latency.tail * exponential(rng));
 }
 
 /**
@@ -19,13 +19,13 @@ export function drawLatency(latency: Latency, dice: Dice): number {
  * algorithm S descends from it). It only compares and adds, so every machine and engine gives the same bits, which
  * `Math.log` does not guarantee.
  */
-export function exponential(dice: Dice): number {
+export function exponential(rng: Rng): number {
   for (let whole = 0; ; whole++) {
-    const first = dice.float();
+    const first = rng.float();
     let previous = first;
     let runs = 1;
     for (;;) {
-      const next = dice.float();
+      const next = rng.float();
       if (next >= previous) break;
       previous = next;
       runs++;

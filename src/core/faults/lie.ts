@@ -1,4 +1,4 @@
-import type { Dice } from './random.ts';
+import type { Rng } from './random.ts';
 
 /**
  * The kinds of Byzantine behaviour (Lamport, Shostak and Pease 1982):
@@ -64,11 +64,11 @@ export function noteValues({ seen }: LiarState, message: unknown): void {
  * Returns what one receiver gets instead of `message`: the message itself, a false message, or nothing. The
  * false message is the same for all receivers. Does not modify `message`.
  */
-export function lie(policy: LiePolicy, state: LiarState, message: unknown, dice: Dice): readonly unknown[] {
+export function lie(policy: LiePolicy, state: LiarState, message: unknown, rng: Rng): readonly unknown[] {
   const text = message instanceof Uint8Array ? message.join() : JSON.stringify(message);
   if (text !== state.about) {
     noteValues(state, message);
-    state.plan = planOf(policy, state, message, dice);
+    state.plan = planOf(policy, state, message, rng);
     state.about = text;
     state.said.push(message);
     if (state.said.length > REMEMBERED_MESSAGES) state.said.shift();
@@ -80,50 +80,50 @@ export function lie(policy: LiePolicy, state: LiarState, message: unknown, dice:
     case 'silence-to-all':
       return [];
     case 'silence-to-some':
-      return dice.int(2) === 0 ? [] : [message];
+      return rng.int(2) === 0 ? [] : [message];
     case 'to-all':
       return [plan.instead];
     case 'to-some':
-      return dice.int(2) === 0 ? [plan.instead] : [message];
+      return rng.int(2) === 0 ? [plan.instead] : [message];
   }
 }
 
-function planOf(policy: LiePolicy, state: LiarState, message: unknown, dice: Dice): Plan {
-  if (dice.float() >= policy.share) return { lie: 'none' };
-  switch (policy.lies[dice.int(policy.lies.length)]) {
+function planOf(policy: LiePolicy, state: LiarState, message: unknown, rng: Rng): Plan {
+  if (rng.float() >= policy.share) return { lie: 'none' };
+  switch (policy.lies[rng.int(policy.lies.length)]) {
     case 'silence':
-      return { lie: dice.int(2) === 0 ? 'silence-to-all' : 'silence-to-some' };
+      return { lie: rng.int(2) === 0 ? 'silence-to-all' : 'silence-to-some' };
     case 'forge':
-      return { lie: 'to-all', instead: forged(state, message, dice) };
+      return { lie: 'to-all', instead: forged(state, message, rng) };
     case 'equivocate':
-      return { lie: 'to-some', instead: forged(state, message, dice) };
+      return { lie: 'to-some', instead: forged(state, message, rng) };
     case 'replay':
       if (state.said.length === 0) return { lie: 'none' };
-      return { lie: 'to-some', instead: state.said[dice.int(state.said.length)] };
+      return { lie: 'to-some', instead: state.said[rng.int(state.said.length)] };
     default:
       return { lie: 'none' };
   }
 }
 
 /** Returns the message with one value replaced, by another value seen at the same path or else by a nearby value. */
-export function forged({ seen }: LiarState, message: unknown, dice: Dice): unknown {
-  if (message instanceof Uint8Array) return flippedBit(message, dice);
+export function forged({ seen }: LiarState, message: unknown, rng: Rng): unknown {
+  if (message instanceof Uint8Array) return flippedBit(message, rng);
   const candidates = [...pathsOf(message)];
   while (candidates.length > 0) {
-    const [path] = candidates.splice(dice.int(candidates.length), 1);
+    const [path] = candidates.splice(rng.int(candidates.length), 1);
     const value = valueAt(message, path!);
     const alternatives = (seen.get(formatPath(path!)) ?? []).filter((other) => other !== value);
     if (alternatives.length > 0)
-      return withValueAt(message, path!, alternatives[dice.int(alternatives.length)]);
-    if (typeof value === 'number') return withValueAt(message, path!, value + (dice.int(2) === 0 ? 1 : -1));
+      return withValueAt(message, path!, alternatives[rng.int(alternatives.length)]);
+    if (typeof value === 'number') return withValueAt(message, path!, value + (rng.int(2) === 0 ? 1 : -1));
     if (typeof value === 'boolean') return withValueAt(message, path!, !value);
   }
   return message;
 }
 
-function flippedBit(bytes: Uint8Array, dice: Dice): Uint8Array {
+function flippedBit(bytes: Uint8Array, rng: Rng): Uint8Array {
   const copy = bytes.slice();
-  if (copy.length > 0) copy[dice.int(copy.length)]! ^= 1 << dice.int(8);
+  if (copy.length > 0) copy[rng.int(copy.length)]! ^= 1 << rng.int(8);
   return copy;
 }
 

@@ -1,5 +1,5 @@
 import { drawLatency, type Latency } from './latency.ts';
-import type { Dice } from './random.ts';
+import type { Rng } from './random.ts';
 
 /** How a cut link treats a packet: it drops the packet silently, or sends a reset so that both ends notice. */
 export type CutMode = 'drop' | 'reset';
@@ -52,22 +52,16 @@ export const LOST = -1;
  * Returns the arrival time (ns) of a packet sent at `now`, or `LOST`. Packets stay in order, as in TCP and most LANs,
  * except for those chosen for reordering. `bytes` matters only under a bandwidth limit.
  */
-export function arrival(
-  policy: LinkPolicy,
-  state: LinkState,
-  now: number,
-  bytes: number,
-  dice: Dice,
-): number {
+export function arrival(policy: LinkPolicy, state: LinkState, now: number, bytes: number, rng: Rng): number {
   if (policy.cut !== 'none') return LOST;
-  if (policy.loss > 0 && dice.float() < policy.loss) return LOST;
+  if (policy.loss > 0 && rng.float() < policy.loss) return LOST;
   let departure = now;
   if (policy.bandwidth > 0) {
     departure = Math.max(now, state.busyUntil) + Math.round((bytes * 1e9) / policy.bandwidth);
     state.busyUntil = departure;
   }
-  const at = departure + drawLatency(policy.latency, dice);
-  if (policy.reorder > 0 && dice.float() < policy.reorder) return at + drawLatency(REORDER_TAIL, dice);
+  const at = departure + drawLatency(policy.latency, rng);
+  if (policy.reorder > 0 && rng.float() < policy.reorder) return at + drawLatency(REORDER_TAIL, rng);
   state.lastArrival = Math.max(at, state.lastArrival);
   return state.lastArrival;
 }
@@ -81,15 +75,15 @@ export function release(policy: LinkPolicy, state: LinkState, now: number): numb
 }
 
 /** Returns the arrival time (ns) of a duplicate of a packet sent at `now`, or `LOST` if there is no duplicate. */
-export function secondArrival(policy: LinkPolicy, now: number, dice: Dice): number {
-  if (policy.cut !== 'none' || policy.duplicate === 0 || dice.float() >= policy.duplicate) return LOST;
-  return now + drawLatency(policy.latency, dice) + drawLatency(REORDER_TAIL, dice);
+export function secondArrival(policy: LinkPolicy, now: number, rng: Rng): number {
+  if (policy.cut !== 'none' || policy.duplicate === 0 || rng.float() >= policy.duplicate) return LOST;
+  return now + drawLatency(policy.latency, rng) + drawLatency(REORDER_TAIL, rng);
 }
 
 /** With probability `policy.corrupt`, returns a copy of the packet with one bit flipped. Otherwise returns the packet. */
-export function corrupted(policy: LinkPolicy, bytes: Uint8Array, dice: Dice): Uint8Array {
-  if (policy.corrupt === 0 || bytes.length === 0 || dice.float() >= policy.corrupt) return bytes;
-  const bit = dice.int(bytes.length * 8);
+export function corrupted(policy: LinkPolicy, bytes: Uint8Array, rng: Rng): Uint8Array {
+  if (policy.corrupt === 0 || bytes.length === 0 || rng.float() >= policy.corrupt) return bytes;
+  const bit = rng.int(bytes.length * 8);
   const copy = bytes.slice();
   copy[bit >> 3]! ^= 1 << (bit & 7);
   return copy;

@@ -1,5 +1,5 @@
 /** The random number generator that fault policies need. */
-export interface Dice {
+export interface Rng {
   /** Uniform in [0, 1). */
   float(): number;
   /** Uniform integer in [0, below). */

@@ -2,7 +2,7 @@ import { type Durability, FLUSHER_INTERVAL, lastTick, WRITE_BACK_TIME } from './
 import type { Corruption, UnsyncedFate } from './fault.ts';
 import { type DataChange, type FileBytes, writeBytes } from './file-bytes.ts';
 import { invariant } from './invariant.ts';
-import type { Dice } from './random.ts';
+import type { Rng } from './random.ts';
 import { type DiskSabotage, rollsBack } from './sabotage/disk-sabotage.ts';
 import { corrupt, type Damage, type DataFile, type Victim } from './storage/corruption.ts';
 import { type CrashPlan, planPrefix } from './storage/crash-plan.ts';
@@ -160,7 +160,7 @@ export class UnsyncedChanges<File> {
   }
 
   /** Damages one of these files. Its unsynced data is written back first, which the kernel may do at any time. */
-  corrupt(how: Corruption | 'bit-flip', files: readonly DataFile<File>[], dice: Dice): Damage | null {
+  corrupt(how: Corruption | 'bit-flip', files: readonly DataFile<File>[], rng: Rng): Damage | null {
     const victims = files.map(({ id, file, open }): Victim => {
       const writeBack = () => {
         const bytes = open();
@@ -174,7 +174,7 @@ export class UnsyncedChanges<File> {
         markUnreadable: (block) => this.dirtyFileOf(id, open()).unreadable.add(block),
       };
     });
-    const damage = corrupt(how, victims, dice);
+    const damage = corrupt(how, victims, rng);
     if (damage !== null) this.emit({ file: damage.file, ranges: damage.ranges });
     this.lastNumber++;
     return damage;
@@ -220,14 +220,14 @@ export class UnsyncedChanges<File> {
   }
 
   /** Completes a failed sync. Linux marks the pages clean, so a later sync succeeds without writing them. Returns the bytes that the disk lacks. */
-  failSync(id: File, { upTo, range }: SyncScope, dice: Dice): ByteRange[] {
+  failSync(id: File, { upTo, range }: SyncScope, rng: Rng): ByteRange[] {
     const file = this.files.get(id);
     if (file === undefined || this.options.isForgiving || this.sabotage() !== undefined) return [];
     const [from, to] = range ?? [0, Infinity];
     this.held -= file.held;
     const ranges = file.drop(upTo, (dirty) => {
       const blocks = dirty.filter((block) => block * BLOCK < to && (block + 1) * BLOCK > from);
-      return blocks.length < 2 || dice.int(2) === 0 ? blocks : [blocks[dice.int(blocks.length)]!];
+      return blocks.length < 2 || rng.int(2) === 0 ? blocks : [blocks[rng.int(blocks.length)]!];
     });
     this.held += file.held;
     // Count this as a change, so that the disk's crash states get new digests.
@@ -238,9 +238,9 @@ export class UnsyncedChanges<File> {
   }
 
   /** Half the time, evicts the pages that failed syncs marked clean, so that their old data reappears. */
-  maybeEvict(dice: Dice): FileRanges[] {
+  maybeEvict(rng: Rng): FileRanges[] {
     const files = [...this.files].filter(([, { dropped }]) => dropped.size > 0);
-    if (files.length === 0 || dice.int(2) === 0) return [];
+    if (files.length === 0 || rng.int(2) === 0) return [];
     const lost = files.map(([id, file]) => ({ file: this.options.nameOf(id), ranges: file.evict() }));
     for (const [id, { isClean }] of files) if (isClean) this.files.delete(id);
     return abridge(this.report(lost));
@@ -281,7 +281,7 @@ export class UnsyncedChanges<File> {
   /** Simulates a power loss. `state` selects one of `crashStates` instead of a random state. No program may have a file open. */
   losePower(
     fate: UnsyncedFate,
-    dice: Dice,
+    rng: Rng,
     { now = 0, state }: { now?: number; state?: number | undefined } = {},
   ): PowerLoss {
     this.writeBack(now);
@@ -290,7 +290,7 @@ export class UnsyncedChanges<File> {
     const numbers = this.unsyncedNumbers();
     const sabotage = this.sabotage();
     const crash = { fate, state, numbers, sabotage, latest: this.lastNumber, spared: this.spared };
-    const { plan, isTorn } = chooseCrashPlan(this, crash, dice);
+    const { plan, isTorn } = chooseCrashPlan(this, crash, rng);
     const losses = [...this.files].flatMap(([id, file]) =>
       lossesOf(file, plan.files.get(id)!).map((loss) => ({ id, ...loss })),
     );

@@ -21,7 +21,7 @@ const MAX_IDLE_POLLS = 600;
 
 export interface WatchedThread {
   /** The kernel's ID of the thread (TID). */
-  number(): number;
+  threadId(): number;
   /** A number that changes whenever the thread makes progress; null while it has nothing to do. */
   progress(): number | null;
   /** Whether the thread is running a checker, which may take long. */
@@ -29,13 +29,13 @@ export interface WatchedThread {
   /** Called once if the thread computes for `BUSY_WARNING_CPU_TIME` without progress, outside checkers. */
   onBusy?(): void;
   /** CPU time (ms) without progress that counts as a hang, outside checkers. Default: one minute. */
-  readonly patience?: number | undefined;
+  readonly cpuTimeLimit?: number | undefined;
 }
 
-/** Polls a thread of this process, and calls `onStandstill` if it hangs. Returns a function that stops the polling. */
+/** Polls a thread of this process, and calls `onHang` if it hangs. Returns a function that stops the polling. */
 export function watchThread(
-  { number: threadId, progress, isChecking, onBusy, patience: cpuTimeLimit = MAX_CPU_TIME }: WatchedThread,
-  onStandstill: (kind: HangKind) => void,
+  { threadId, progress, isChecking, onBusy, cpuTimeLimit = MAX_CPU_TIME }: WatchedThread,
+  onHang: (kind: HangKind) => void,
 ): () => void {
   let lastProgress: number | null = null;
   let cpuTimeAtProgress = 0;
@@ -65,7 +65,7 @@ export function watchThread(
       const kind = poll();
       if (kind === null) return;
       clearInterval(timer);
-      onStandstill(kind);
+      onHang(kind);
     },
     Math.min(POLL_INTERVAL, cpuTimeLimit),
   );

@@ -2,7 +2,7 @@
 // reseeded, so that it explores a different continuation of the same prefix.
 
 import seedrandom from 'seedrandom';
-import type { Dice } from '../faults/random.ts';
+import type { Rng } from '../faults/random.ts';
 import type { Nanos } from './nanos.ts';
 
 /** A seed as the user gives it: any string or number. */
@@ -18,12 +18,12 @@ export interface Branch {
 /** The branch points of a running test. The simulation calls `reach` at each of them, which reseeds all of the run's streams. */
 export class BranchPoints {
   /** The branch points, in chronological order. */
-  moments!: readonly Branch[];
+  points!: readonly Branch[];
   /**
    * The time at which this run diverges from its parent run, or undefined if it has no parent. From then on, the run
    * must not repeat the faults that the parent had scheduled.
    */
-  future: Nanos | undefined;
+  divergenceTime: Nanos | undefined;
   /** The number of branch points that the run has passed. */
   protected reached = 0;
   /** The seeds of the branch points passed so far, as in `#7#12`. */
@@ -31,30 +31,30 @@ export class BranchPoints {
   protected readonly listeners: (() => void)[] = [];
 
   constructor(parentBranch: Branch | undefined, searchBranches: readonly Branch[]) {
-    this.exchange(parentBranch, searchBranches);
+    this.replace(parentBranch, searchBranches);
   }
 
   /** Replaces the branch points. The points that the run has already passed must stay the same. */
-  exchange(parentBranch: Branch | undefined, searchBranches: readonly Branch[]): void {
-    this.future = parentBranch?.at;
-    this.moments = [...searchBranches, ...(parentBranch === undefined ? [] : [parentBranch])].sort(
+  replace(parentBranch: Branch | undefined, searchBranches: readonly Branch[]): void {
+    this.divergenceTime = parentBranch?.at;
+    this.points = [...searchBranches, ...(parentBranch === undefined ? [] : [parentBranch])].sort(
       (a, b) => a.at - b.at,
     );
   }
 
   /** Returns the string that seeds a stream now: its path, followed by the seeds of the branches reached so far. */
-  pathOf(path: string): string {
+  seedFor(path: string): string {
     return path + this.seedSuffix;
   }
 
   /** Calls `listener` at each remaining branch point. */
   onReached(listener: () => void): void {
-    if (this.reached < this.moments.length) this.listeners.push(listener);
+    if (this.reached < this.points.length) this.listeners.push(listener);
   }
 
   /** Advances to the next branch point, and reseeds all streams. */
   reach(): void {
-    this.seedSuffix += `#${this.moments[this.reached++]!.seed}`;
+    this.seedSuffix += `#${this.points[this.reached++]!.seed}`;
     for (const listener of this.listeners) listener();
   }
 }
@@ -64,7 +64,7 @@ export class BranchPoints {
  * one stream never changes the numbers of another. The generator is sfc32, from Chris Doty-Humphrey's PractRand,
  * seeded by `seedrandom`.
  */
-export class RandomStream implements Dice {
+export class RandomStream implements Rng {
   /** The points at which the run branches to other random numbers, or null. */
   readonly branch: BranchPoints | null;
   /** The run's seed, followed by the name given to each `fork`, as in `7/network/n1`. */
@@ -83,7 +83,7 @@ export class RandomStream implements Dice {
   }
 
   private reseed(): void {
-    const seeder = seedrandom(this.branch === null ? this.path : this.branch.pathOf(this.path));
+    const seeder = seedrandom(this.branch === null ? this.path : this.branch.seedFor(this.path));
     this.a = seeder.int32();
     this.b = seeder.int32();
     this.c = seeder.int32();

@@ -24,7 +24,7 @@ export async function judgeInThread(resolved: ResolvedSpec, performed: UnjudgedR
     const remaining = checkers.length - verdicts.length;
     const isComplete = (messages: readonly JudgeMessage[]) => messages.length > remaining;
     const { messages, end } = await runInThread<JudgeMessage>(THREAD, task, isComplete, {
-      patience: MAX_CHECKER_CPU_TIME,
+      cpuTimeLimit: MAX_CHECKER_CPU_TIME,
     });
     if (messages.length === 0 && end.how === 'died') throw end.error;
     verdicts.push(...messages.filter((message) => message !== 'begun'));

@@ -20,14 +20,14 @@ export interface ThreadResult<Message> {
 
 /**
  * Runs a task in a new worker thread. The thread gets the same heap limit as this process, and can exhaust it without ending
- * the process. A thread may exit early or never, so `isComplete` decides from its messages whether it is done. `patience` is
+ * the process. A thread may exit early or never, so `isComplete` decides from its messages whether it is done. `cpuTimeLimit` is
  * the CPU time in ms that it may use without sending a message (default: unlimited).
  */
 export async function runInThread<Message>(
   module: URL,
   task: unknown,
   isComplete: (messages: readonly Message[]) => boolean,
-  { patience = Number.POSITIVE_INFINITY }: { patience?: number } = {},
+  { cpuTimeLimit = Number.POSITIVE_INFINITY }: { cpuTimeLimit?: number } = {},
 ): Promise<ThreadResult<Message>> {
   const begun = new Int32Array(new SharedArrayBuffer(8));
   const thread = new Worker(module, {
@@ -43,9 +43,9 @@ export async function runInThread<Message>(
   const fail = (reason: string) => terminate({ how: 'died', error: new Error(reason) });
   const endWatch = watchThread(
     {
-      number: () => begun[1]!,
+      threadId: () => begun[1]!,
       progress: () => (begun[0] === 0 ? null : messages.length),
-      patience,
+      cpuTimeLimit,
     },
     (how) => fail(describeHang(how, null).error),
   );

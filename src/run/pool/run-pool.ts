@@ -49,7 +49,7 @@ export interface RunPoolOptions {
   /** Number of worker threads. Default: the number of cores. */
   readonly threads?: number;
   /** CPU time that a run may use without progress before it counts as hung, in ms. */
-  readonly patience?: number;
+  readonly cpuTimeLimit?: number;
   /** How long active runs get to finish after the pool is stopped, in ms. */
   readonly grace?: number;
   /** The module whose `runSeeds` performs the runs. Default: `run-seeds.ts`. */
@@ -66,7 +66,7 @@ export interface RunPoolOptions {
  */
 export class RunPool {
   readonly threads: number;
-  private readonly patience: number | undefined;
+  private readonly cpuTimeLimit: number | undefined;
   private readonly grace: number;
   private readonly worker: URL;
   private readonly usesOwnWorkers: boolean;
@@ -80,13 +80,13 @@ export class RunPool {
 
   constructor({
     threads = availableParallelism(),
-    patience,
+    cpuTimeLimit,
     grace = GRACE,
     worker = WORKER,
     usesOwnWorkers = false,
   }: RunPoolOptions = {}) {
     this.threads = threads;
-    this.patience = patience;
+    this.cpuTimeLimit = cpuTimeLimit;
     this.grace = grace;
     this.worker = worker;
     this.usesOwnWorkers = usesOwnWorkers;
@@ -221,12 +221,12 @@ export class RunPool {
     const watch: Watch = { signal: controller.signal, hang: undefined, end: () => {} };
     watch.end = watchThread(
       {
-        number: () => Atomics.load(signs, THREAD_NUMBER),
+        threadId: () => Atomics.load(signs, THREAD_NUMBER),
         progress: () => (progress() === 0 ? null : progress()),
         isChecking: () => Atomics.load(signs, JUDGING) !== 0,
         onBusy: async () =>
           printNotice(describeBusy(await locateWorkerThread(Atomics.load(signs, WORKER_ID)))),
-        patience: this.patience,
+        cpuTimeLimit: this.cpuTimeLimit,
       },
       async (how) => {
         watch.hang = describeHang(how, await locateWorkerThread(Atomics.load(signs, WORKER_ID)));

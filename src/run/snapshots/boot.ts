@@ -48,7 +48,7 @@ export class Boot extends BranchPoints {
   private readonly reseedListeners: (() => void)[] = [];
 
   constructor(bootSeed: string, seed: Seed, testBranches: BranchPoints | null) {
-    super(undefined, testBranches?.moments ?? []);
+    super(undefined, testBranches?.points ?? []);
     this.bootSeed = bootSeed;
     this.seed = seed;
     this.testBranches = testBranches;
@@ -72,7 +72,7 @@ export class Boot extends BranchPoints {
     this.testBranches = testBranches;
   }
 
-  override pathOf(path: string): string {
+  override seedFor(path: string): string {
     return path + this.suffix;
   }
 
@@ -81,7 +81,7 @@ export class Boot extends BranchPoints {
   }
 
   override reach(): void {
-    const { seed } = this.testBranches!.moments[this.passed++]!;
+    const { seed } = this.testBranches!.points[this.passed++]!;
     this.testBranches!.reach();
     this.reseed(`#${seed}`);
   }

@@ -140,7 +140,7 @@ export class ResumableRun implements Resumable {
           this.job = job;
           this.taken = [];
           if (keepsPlan)
-            this.log.current.plan.random.branch!.exchange(job.spec.branch, job.spec.steering!.branches);
+            this.log.current.plan.random.branch!.replace(job.spec.branch, job.spec.steering!.branches);
           else this.resume(job);
         },
       }),
@@ -163,7 +163,7 @@ export class ResumableRun implements Resumable {
     if (replayed.agreed < log.calls.length || parts.isStopped()) throw new Error('the runs differ');
     parts.boot.continueAs(seed, random.branch);
     sim.branches.clear();
-    for (const { at } of random.branch?.moments ?? []) sim.branches.add(at, () => parts.boot.reach());
+    for (const { at } of random.branch?.points ?? []) sim.branches.add(at, () => parts.boot.reach());
     sim.halts.clear();
     this.scheduleSnapshots();
   }

@@ -15,20 +15,20 @@ export interface DiskSync {
 export class DiskSyncs {
   /** The number of syncs started so far. */
   count = 0;
-  private readonly chance: RandomSource;
+  private readonly randomSource: RandomSource;
   private lastCompletion: Nanos = 0;
   private era = 0;
 
-  /** `chance` belongs to this disk alone, so the disk always uses line 0. */
-  constructor(chance: RandomSource) {
-    this.chance = chance;
+  /** `randomSource` belongs to this disk alone, so the disk always uses line 0. */
+  constructor(randomSource: RandomSource) {
+    this.randomSource = randomSource;
   }
 
   begin(policy: DiskPolicy, now: Nanos): DiskSync {
     this.count++;
-    const dice = this.chance.at(0, now);
-    const fails = policy.eio > 0 && dice.float() < policy.eio;
-    this.lastCompletion = Math.max(this.lastCompletion, now + syncDuration(policy, dice));
+    const rng = this.randomSource.at(0, now);
+    const fails = policy.eio > 0 && rng.float() < policy.eio;
+    this.lastCompletion = Math.max(this.lastCompletion, now + syncDuration(policy, rng));
     return { done: this.lastCompletion, fails, era: this.era };
   }
 

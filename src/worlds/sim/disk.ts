@@ -82,14 +82,14 @@ export class SimDisk implements MachineDisk {
   private readonly space: DiskSpace<string>;
   readonly options: SimDiskOptions;
 
-  /** `chance` supplies the random numbers for syncs. */
+  /** `randomSource` supplies the random numbers for syncs. */
   constructor(
     random: RandomStream,
-    chance: RandomSource = singleStreamSource(random),
+    randomSource: RandomSource = singleStreamSource(random),
     options: SimDiskOptions = {},
   ) {
     this.random = random;
-    this.syncQueue = new DiskSyncs(chance);
+    this.syncQueue = new DiskSyncs(randomSource);
     this.options = options;
     this.rules = durabilityOf(options.fileSystem ?? 'ext4', options.isCoarse);
     this.space = new DiskSpace(this.rules.space, random);

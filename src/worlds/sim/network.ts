@@ -23,11 +23,11 @@ export class Network extends LinkTable {
   lost = 0;
   /** Notified when links are reset or become healthy. */
   connections: Connections | null = null;
-  private readonly chance: RandomSource;
+  private readonly randomSource: RandomSource;
 
-  constructor(nodes: readonly NodeId[], chance: RandomSource) {
+  constructor(nodes: readonly NodeId[], randomSource: RandomSource) {
     super(nodes, HEALTHY_LINK);
-    this.chance = chance;
+    this.randomSource = randomSource;
   }
 
   /** The arrival time of a packet that is sent now, or `LOST`. */
@@ -40,7 +40,7 @@ export class Network extends LinkTable {
       this.states[link]!,
       now,
       policy.bandwidth > 0 ? sizeOf(packet) : 0,
-      this.chance.at(link, now),
+      this.randomSource.at(link, now),
     );
     invariant(at === LOST || policy.cut === 'none', 'no packet is sent across a partition');
     invariant(at === LOST || at >= now, 'no packet arrives before it is sent', at, now);
@@ -51,7 +51,7 @@ export class Network extends LinkTable {
   /** The arrival time of a duplicate of the packet, or `LOST` if it is not duplicated. */
   secondArrival(from: number, to: number, now: number): number {
     const link = from * this.size + to;
-    return secondArrival(this.policies[link]!, now, this.chance.at(link, now));
+    return secondArrival(this.policies[link]!, now, this.randomSource.at(link, now));
   }
 
   /** The packet as it arrives, possibly corrupted by the link. */
@@ -59,7 +59,7 @@ export class Network extends LinkTable {
     const link = from * this.size + to;
     const policy = this.policies[link]!;
     return policy.corrupt > 0 && packet instanceof Uint8Array
-      ? corrupted(policy, packet, this.chance.at(link, now))
+      ? corrupted(policy, packet, this.randomSource.at(link, now))
       : packet;
   }
 

@@ -1,11 +1,11 @@
-import type { Dice } from '../../core/faults/random.ts';
+import type { Rng } from '../../core/faults/random.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 
 /** Supplies the random numbers that decide message latency, message loss and the duration of disk syncs. */
 export interface RandomSource {
   /** Returns the RNG for an event that starts now on a line. A line is a numbered network link or disk. */
-  at(line: number, now: Nanos): Dice;
+  at(line: number, now: Nanos): Rng;
 }
 
 /** Uses one stream for all lines, so each draw shifts all later draws. */
@@ -17,7 +17,7 @@ export function singleStreamSource(random: RandomStream): RandomSource {
  * Derives random numbers from the line and the time alone, and not from earlier draws. When shrinking removes part of a schedule,
  * unrelated messages therefore keep their latencies and losses.
  */
-export class StatelessRandomSource implements RandomSource, Dice {
+export class StatelessRandomSource implements RandomSource, Rng {
   private seed: number;
   /** For each line, the time of the last draw and the number of earlier draws at that same time. */
   private lastDrawAt: Float64Array;
@@ -34,7 +34,7 @@ export class StatelessRandomSource implements RandomSource, Dice {
     this.repeats = new Int32Array(lines);
   }
 
-  at(line: number, now: Nanos): Dice {
+  at(line: number, now: Nanos): Rng {
     if (line >= this.lastDrawAt.length) this.grow(2 * line);
     // Simultaneous events on one line get independent random numbers.
     this.repeats[line] = this.lastDrawAt[line] === now ? this.repeats[line]! + 1 : 0;

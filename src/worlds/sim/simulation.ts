@@ -91,19 +91,19 @@ export class Simulation {
     this.semantics = options.semantics ?? NEWEST;
     this.queue.allowsPast = this.semantics.pastEvents;
     this.fileSystem = options.fileSystem;
-    for (const { at } of random.branch?.moments ?? []) this.branches.add(at, () => random.branch!.reach());
+    for (const { at } of random.branch?.points ?? []) this.branches.add(at, () => random.branch!.reach());
     this.nodeIds = nodes;
     this.indexOf = new Map(nodes.map((id, i) => [id, i]));
-    const chance = (random: RandomStream, lines: number): RandomSource =>
+    const randomSourceOf = (random: RandomStream, lines: number): RandomSource =>
       options.steady ? new StatelessRandomSource(random, lines) : singleStreamSource(random);
-    this.network = new Network(nodes, chance(this.random.fork('network'), nodes.length ** 2));
-    this.clientLinks = chance(this.random.fork('client-links'), 2 * nodes.length);
+    this.network = new Network(nodes, randomSourceOf(this.random.fork('network'), nodes.length ** 2));
+    this.clientLinks = randomSourceOf(this.random.fork('client-links'), 2 * nodes.length);
     this.clientCuts = new ClientCuts(this.indexOf);
     this.liars = this.random.fork('liars');
     const disks = diskOptions(this.fileSystem, this.semantics);
     this.nodes = nodes.map((id, i) => {
       const random = this.random.fork(`disk/${id}`);
-      return new SimNode(id, i, trueClock(EPOCH), new SimDisk(random, chance(random, 1), disks));
+      return new SimNode(id, i, trueClock(EPOCH), new SimDisk(random, randomSourceOf(random, 1), disks));
     });
     for (const node of this.nodes) this.machines.set(node.id, new ActorRunner(this, node));
     this.coverage = options.coverage ? new SimCoverage(options.coverage, this.nodes) : null;

@@ -41,16 +41,16 @@ export function fits(change: Change, files: Files, space: DiskSpace<string>): bo
   const { file } = change;
   const sizeOf = (name: string) => Buffer.byteLength(files.get(name) ?? '');
   if (change.do === 'rename') {
-    if (space.refuses(files.has(change.to) ? 'replace' : 'rename')) return false;
+    if (space.callFails(files.has(change.to) ? 'replace' : 'rename')) return false;
     if (change.to !== file) space.removed(change.to, sizeOf(change.to));
     return true;
   }
   if (change.do !== 'remove') {
     const isNew = change.do === 'write' || !files.has(file);
-    if (isNew && space.refuses('create')) return false;
+    if (isNew && space.callFails('create')) return false;
     const [size, length] = [isNew ? 0 : sizeOf(file), Buffer.byteLength(change.data)];
     const admitted = space.admit(file, size, size, length);
-    if (admitted < length || space.fails(length, admitted)) return false;
+    if (admitted < length || space.writeFails(length, admitted)) return false;
   }
   if (change.do !== 'append') space.removed(file, sizeOf(file));
   return true;

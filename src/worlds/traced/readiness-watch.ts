@@ -77,7 +77,7 @@ export class ReadinessWatch {
   }
 
   /** Checks readiness again. */
-  lookAgain(): void {
+  recheckReadiness(): void {
     this.since ??= this.listeners.machine.now;
     if (this.check !== null) this.begin();
   }

@@ -59,14 +59,14 @@ const MAX_FAULT_DELAY: Nanos = 20 * MILLISECOND;
 const CONTAINER_ENDED = 'the program of its container has ended';
 
 /** Matches the average pace of simulated programs. */
-const PACE: Pace = { look: 1_000, call: 2_000, jitter: 6_000 };
+const PACE: Pace = { clockRead: 1_000, call: 2_000, jitter: 6_000 };
 
 /**
  * The pace in containers. A clock read takes 1,003 ns instead of 1,000, because MySQL and MariaDB calibrate a timer by reading it
  * twice in a loop until it ticks between the two reads. With an even number of reads per millisecond that never happens in half of
  * their starts, which then take 20 million reads.
  */
-const CONTAINER_PACE: Pace = { ...PACE, look: 1_003 };
+const CONTAINER_PACE: Pace = { ...PACE, clockRead: 1_003 };
 
 type KernelOptions = Pick<
   MachineOptions,
@@ -256,9 +256,9 @@ export class TracedHost implements Machine {
   }
 
   /** Repeats a program's readiness check. Returns false if it has no custom check. */
-  lookAgain(running: Running): boolean {
+  recheckReadiness(running: Running): boolean {
     const watch = this.watches.get(running);
-    watch?.lookAgain();
+    watch?.recheckReadiness();
     return watch !== undefined;
   }
 

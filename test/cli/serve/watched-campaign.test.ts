@@ -20,7 +20,7 @@ test.each([
     folder.write({ name: 'etcd', build: '', ended: true, expect: 'valid', cells, ...more });
     const counts = { operations: 0, faults: 0, events: 0, nanos: 0, at: 1 };
     folder.append([{ cell: 'cell', seed: 1, valid: false, kinds: ['lost', 'stale-read'], ...counts }]);
-    const { tally } = new WatchedCampaign(store, 'etcd').look();
+    const { tally } = new WatchedCampaign(store, 'etcd').poll();
     expect(tally.findings.all.map((finding) => finding.kinds).sort()).toEqual(kinds);
   },
 );

@@ -31,8 +31,8 @@ export function campaignLine(state: CampaignState): Markup {
 
 /** Renders the page of a campaign: its progress and the failures found so far. */
 export function campaignPage(store: string, state: CampaignState): string {
-  const { record, specs, tally, took } = state;
-  const rate = took === 0 ? '' : `, ${rateText(tally.total.runs / (took / 1e3))}`;
+  const { record, specs, tally, elapsedMs } = state;
+  const rate = elapsedMs === 0 ? '' : `, ${rateText(tally.total.runs / (elapsedMs / 1e3))}`;
   const findings = tally.findings.all;
   const unseen = tally.findings.unseen(new Set(record.subjects));
   return frame(
@@ -88,7 +88,7 @@ function progressOf({ record, tally }: CampaignState): string {
     : `${grouped(runs)} of ${counted(record.runs, 'run')}`;
 }
 
-function stateOf({ record, last, isOpen }: CampaignState): string {
-  const when = last === undefined ? '' : `, last run ${ago(last)}`;
+function stateOf({ record, lastRunAt, isOpen }: CampaignState): string {
+  const when = lastRunAt === undefined ? '' : `, last run ${ago(lastRunAt)}`;
   return `${record.ended ? 'over' : isOpen ? 'under way' : 'interrupted'}${when}`;
 }

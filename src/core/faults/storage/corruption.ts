@@ -1,6 +1,6 @@
 import type { Corruption } from '../fault.ts';
 import { type DataChange, type FileBytes, flipBitOf } from '../file-bytes.ts';
-import type { Dice } from '../random.ts';
+import type { Rng } from '../random.ts';
 import { BLOCK, blocksOf, rangeIn, undoInBlock } from './dirty-file.ts';
 import type { ByteRange, FileRanges } from './disk-event.ts';
 
@@ -49,11 +49,11 @@ export function matchesFile(path: string, pattern: string): boolean {
  * Damages one of the files, as in Ganesan et al., Redundancy Does Not Imply Fault Tolerance, FAST 2017. Returns null if no file has
  * suitable data. It skips blocks of zeros, since servers preallocate far more space than a test fills.
  */
-export function corrupt(how: Corruption | 'bit-flip', victims: readonly Victim[], dice: Dice): Damage | null {
+export function corrupt(how: Corruption | 'bit-flip', victims: readonly Victim[], rng: Rng): Damage | null {
   for (const remaining = [...victims]; remaining.length > 0; ) {
-    const victim = remaining.splice(dice.int(remaining.length), 1)[0]!;
+    const victim = remaining.splice(rng.int(remaining.length), 1)[0]!;
     const bytes = victim.open();
-    const range = how === 'stale' ? staleBlock(victim, bytes, dice) : damageBlock(how, victim, bytes, dice);
+    const range = how === 'stale' ? staleBlock(victim, bytes, rng) : damageBlock(how, victim, bytes, rng);
     if (range !== null) return { file: victim.file, at: range[0], ranges: [range] };
   }
   return null;
@@ -63,18 +63,18 @@ function damageBlock(
   how: Exclude<Corruption, 'stale'> | 'bit-flip',
   victim: Victim,
   bytes: FileBytes,
-  dice: Dice,
+  rng: Rng,
 ): ByteRange | null {
   const blocks = usedBlocks(bytes);
   if (blocks.length === 0) return null;
-  const block = blocks.splice(dice.int(blocks.length), 1)[0]!;
+  const block = blocks.splice(rng.int(blocks.length), 1)[0]!;
   const start = block * BLOCK;
   const content = bytes.copy(start, BLOCK);
   const whole: ByteRange = [start, start + content.length];
-  const at = start + dice.int(content.findLastIndex((byte) => byte !== 0) + 1);
+  const at = start + rng.int(content.findLastIndex((byte) => byte !== 0) + 1);
   switch (how) {
     case 'bit-flip':
-      flipBitOf(bytes, at, dice.int(8));
+      flipBitOf(bytes, at, rng.int(8));
       return [at, at + 1];
     case 'truncate': {
       const { size } = bytes;
@@ -85,7 +85,7 @@ function damageBlock(
       // Overwrite the block with another block of the file. If there is no other block, use zeros, as if from free space.
       const replacement = new Uint8Array(content.length);
       if (blocks.length > 0)
-        replacement.set(bytes.copy(blocks[dice.int(blocks.length)]! * BLOCK, content.length));
+        replacement.set(bytes.copy(blocks[rng.int(blocks.length)]! * BLOCK, content.length));
       bytes.write(replacement, start);
       return whole;
     }
@@ -96,11 +96,11 @@ function damageBlock(
 }
 
 /** Reverts one block to an earlier content, as if the disk had acknowledged a write without performing it. */
-function staleBlock({ recentWrites }: Victim, bytes: FileBytes, dice: Dice): ByteRange | null {
+function staleBlock({ recentWrites }: Victim, bytes: FileBytes, rng: Rng): ByteRange | null {
   for (let writes = recentWrites(); writes.length > 0; ) {
-    const first = dice.int(writes.length);
+    const first = rng.int(writes.length);
     const blocks = blocksOf(writes[first]!);
-    const block = blocks[dice.int(blocks.length)]!;
+    const block = blocks[rng.int(blocks.length)]!;
     const current = bytes.copy(block * BLOCK, BLOCK);
     const missed = writes
       .slice(first)

@@ -1,5 +1,5 @@
 import type { Durability } from '../durability.ts';
-import type { Dice } from '../random.ts';
+import type { Rng } from '../random.ts';
 import type { DirtyFile } from './dirty-file.ts';
 import { type Chooser, type FilePlan, planFile, prefixPlan } from './file-plan.ts';
 import { type Journal, type NameChange, NameSet } from './journal.ts';
@@ -105,20 +105,20 @@ const TEAR_PROBABILITIES = [0, 0.1, 0.5];
  * Returns a chooser that makes random choices, with a bias that is itself random. One time in three it favours later
  * unsynced changes (`numbers`) over earlier changes, which is the order that programs expect least.
  */
-export function randomChooser(dice: Dice, numbers: readonly number[]): Chooser {
-  const survival = SURVIVAL_PROBABILITIES[dice.int(SURVIVAL_PROBABILITIES.length)]!;
-  const tearing = TEAR_PROBABILITIES[dice.int(TEAR_PROBABILITIES.length)]!;
-  const pivot = numbers.length > 1 && dice.int(3) === 0 ? numbers[1 + dice.int(numbers.length - 1)]! : null;
+export function randomChooser(rng: Rng, numbers: readonly number[]): Chooser {
+  const survival = SURVIVAL_PROBABILITIES[rng.int(SURVIVAL_PROBABILITIES.length)]!;
+  const tearing = TEAR_PROBABILITIES[rng.int(TEAR_PROBABILITIES.length)]!;
+  const pivot = numbers.length > 1 && rng.int(3) === 0 ? numbers[1 + rng.int(numbers.length - 1)]! : null;
   return {
     pick(versions) {
       const last = versions.length - 1;
       if (last === 0) return 0;
       // Names and sizes are ordered, so a later change often needs the earlier ones.
       const probability = pivot === null ? survival : versions[last]! >= pivot ? 1 : 0.3;
-      return dice.float() < probability ? last : dice.int(last);
+      return rng.float() < probability ? last : rng.int(last);
     },
     tear(written) {
-      const torn = dice.float() < tearing ? written & dice.int(256) : 0;
+      const torn = rng.float() < tearing ? written & rng.int(256) : 0;
       return torn === written ? 0 : torn;
     },
   };

@@ -1,6 +1,6 @@
 import type { SpaceCall, SpaceRules } from '../durability.ts';
 import type { DataChange } from '../file-bytes.ts';
-import type { Dice } from '../random.ts';
+import type { Rng } from '../random.ts';
 import { BlockSet } from './block-set.ts';
 import { BLOCK } from './dirty-file.ts';
 
@@ -42,12 +42,12 @@ export class DiskSpace<File> {
    * fails.
    */
   private readonly rules: SpaceRules | null;
-  private readonly random: Dice;
+  private readonly random: Rng;
   private readonly layouts = new Map<File, Layout>();
   private isFull = false;
   private currentPeriod: FullPeriod | null = null;
 
-  constructor(rules: SpaceRules | null, random: Dice) {
+  constructor(rules: SpaceRules | null, random: Rng) {
     this.rules = rules;
     this.random = random;
   }
@@ -73,12 +73,12 @@ export class DiskSpace<File> {
   }
 
   /** Whether a write of `length` bytes fails with ENOSPC. `admittedBytes` is the result of `admit`. */
-  fails(length: number, admittedBytes: number): boolean {
+  writeFails(length: number, admittedBytes: number): boolean {
     return this.isFull && admittedBytes === 0 && (length > 0 || this.rules === null);
   }
 
   /** Whether a call that needs room for metadata fails with ENOSPC. */
-  refuses(call: SpaceCall): boolean {
+  callFails(call: SpaceCall): boolean {
     if (!this.isFull || this.rules === null) return false;
     if (this.rules.mayFail.includes(call))
       return this.random.float() < this.fullPeriod.metadataFailureProbability;
@@ -96,7 +96,7 @@ export class DiskSpace<File> {
       holes.count(from, to) + to - firstBlockPastEnd - reserved.count(firstBlockPastEnd, to);
     if (
       this.isFull &&
-      (this.refuses('allocate') || (neededBlocks > 0 && !this.takeFreedBlocks(neededBlocks)))
+      (this.callFails('allocate') || (neededBlocks > 0 && !this.takeFreedBlocks(neededBlocks)))
     )
       return false;
     for (const [begin, end] of holes.within(from, to)) reserved.add(begin, end);

@@ -1,6 +1,6 @@
 import { survivors, tornBytes } from '../disk.ts';
 import type { UnsyncedFate } from '../fault.ts';
-import type { Dice } from '../random.ts';
+import type { Rng } from '../random.ts';
 import { type DiskSabotage, rollBack, rollsBack } from '../sabotage/disk-sabotage.ts';
 import { type CrashPlan, planCrash, planPrefix, randomChooser, type Unsynced } from './crash-plan.ts';
 import { listCrashStates } from './crash-states.ts';
@@ -25,7 +25,7 @@ export interface Crash {
 export function chooseCrashPlan<File>(
   disk: Unsynced<File>,
   { fate, state, numbers, latest, sabotage, spared }: Crash,
-  dice: Dice,
+  rng: Rng,
 ): { plan: CrashPlan<File>; isTorn?: boolean } {
   if (state !== undefined && !rollsBack(sabotage)) {
     // Wrap around, because a shrunk or edited run may have fewer states than the run that chose `state`.
@@ -33,17 +33,17 @@ export function chooseCrashPlan<File>(
     return { plan: plans[state % plans.length]! };
   }
   if (fate === 'subset' && !rollsBack(sabotage))
-    return { plan: planCrash(disk, randomChooser(dice, numbers)) };
+    return { plan: planCrash(disk, randomChooser(rng, numbers)) };
   const { whole: intactCount, torn } = rollsBack(sabotage)
     ? rollBack(sabotage, numbers.length, numbers.filter((number) => number <= spared).length)
-    : survivors(fate, numbers.length, dice);
+    : survivors(fate, numbers.length, rng);
   const lostFrom = numbers[intactCount] ?? Infinity;
   const plan = planPrefix(disk, lostFrom);
   for (const [id, filePlan] of torn ? plan.files : []) {
     const { at = 0, length = 0 } =
       disk.files.get(id)!.changes.find(({ number }) => number === lostFrom)?.change ?? {};
     if (length === 0 || filePlan.blocks !== null) continue;
-    const kept = tornBytes(at, length, dice);
+    const kept = tornBytes(at, length, rng);
     const aligned = disk.rules.tearsBlocks ? kept : Math.max(0, kept - ((at + kept) % BLOCK));
     plan.files.set(id, { ...filePlan, tornBytes: aligned });
     return { plan, isTorn: true };

@@ -1,4 +1,4 @@
-import type { Dice } from '../random.ts';
+import type { Rng } from '../random.ts';
 import type { DataEntry, DirtyFile } from './dirty-file.ts';
 
 /** Maximum number of random positions to try. */
@@ -11,16 +11,15 @@ const TRIES = 1000;
 export function drawDurableBit<File, Candidate extends { readonly id: File; readonly size: number }>(
   dirty: ReadonlyMap<File, DirtyFile>,
   files: readonly Candidate[],
-  dice: Dice,
+  rng: Rng,
 ): { readonly in: Candidate; readonly at: number; readonly bit: number } | null {
   for (let tries = files.length === 0 ? 0 : TRIES; tries > 0; tries--) {
-    const file = files[dice.int(files.length)]!;
-    const at = dice.int(file.size);
+    const file = files[rng.int(files.length)]!;
+    const at = rng.int(file.size);
     const leavesByteIntact = ({ change }: DataEntry) =>
       at < Math.min(change.sizeBefore, change.sizeAfter) &&
       (at < change.at || at >= change.at + change.length);
-    if ((dirty.get(file.id)?.changes ?? []).every(leavesByteIntact))
-      return { in: file, at, bit: dice.int(8) };
+    if ((dirty.get(file.id)?.changes ?? []).every(leavesByteIntact)) return { in: file, at, bit: rng.int(8) };
   }
   return null;
 }

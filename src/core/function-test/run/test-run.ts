@@ -141,7 +141,7 @@ export class TestRun {
   /** Turns a restored snapshot into a different run that has been identical so far. */
   continueAs({ branch, steering, script, crash }: Variant): void {
     this.task = { ...this.task, branch, steering, script, crash };
-    this.random.branch!.exchange(branch, steering?.branches ?? []);
+    this.random.branch!.replace(branch, steering?.branches ?? []);
     this.coverage?.continueAs(steering);
     if (this.crashRun !== undefined) this.crashRun.crash = crash!;
   }

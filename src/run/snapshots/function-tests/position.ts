@@ -29,7 +29,10 @@ export function keyOf({ branch, steering, script, crash, ...rest }: TestTask): s
 export function pastOf(variant: Variant, position: Position): string {
   const { branch, steering, script, crash } = variant;
   const { time } = position;
-  const { moments: branches, future: branchTime = time } = new BranchPoints(branch, steering?.branches ?? []);
+  const { points: branches, divergenceTime: branchTime = time } = new BranchPoints(
+    branch,
+    steering?.branches ?? [],
+  );
   return JSON.stringify([
     // The branch points that the run has passed.
     branches.filter(({ at }) => at < time).map(({ at, seed }) => [at, seed]),

@@ -74,7 +74,7 @@ export function performResumable(task: TestTask, previous: Profile): Promise<Cac
 /** Branch points that keep every random stream subscribed, even if no branch is left, because a copy may add branches. */
 class OpenBranchPoints extends BranchPoints {
   get remaining(): readonly Branch[] {
-    return this.moments.slice(this.reached);
+    return this.points.slice(this.reached);
   }
 
   override onReached(listener: () => void): void {

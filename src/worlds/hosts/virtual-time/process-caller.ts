@@ -49,7 +49,7 @@ export function processCaller(
     inject(fault, begin, done) {
       const strike = () => begin()(perform(sim, fault));
       if (fault.kind !== 'process/kill' && fault.kind !== 'disk/lose-unsynced') strike();
-      else hosts.add(fault.node).strikeAmid(() => process.wait(process.kernel.now), strike);
+      else hosts.add(fault.node).injectDuring(() => process.wait(process.kernel.now), strike);
       done(null);
     },
   };

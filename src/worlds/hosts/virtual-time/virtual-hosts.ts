@@ -221,7 +221,11 @@ export class VirtualHosts implements Hosts {
 
   stillReady(name: NodeId, done: Done): void {
     const host = this.add(name);
-    this.states.awaitStillReady(host, (running) => this.traced?.lookAgain(host, running) ?? false, done);
+    this.states.awaitStillReady(
+      host,
+      (running) => this.traced?.recheckReadiness(host, running) ?? false,
+      done,
+    );
   }
 
   servers(): Servers {

@@ -28,7 +28,7 @@ parent.resume().on('close', () => setTimeout(() => process.kill(process.pid, 'SI
 
 watchThread(
   {
-    number: () => thread,
+    threadId: () => thread,
     progress: () => (busy[0] === 0 ? null : signs[EVENTS]!),
     isChecking: () => signs[CHECKING] !== 0,
     onBusy: async () => printNotice(describeBusy(await locateMainThread(), TESTER)),

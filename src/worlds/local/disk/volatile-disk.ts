@@ -113,7 +113,7 @@ export class VolatileDisk {
   /** Adds and removes directory entries atomically: a power loss keeps all of these changes or none. */
   rename(changes: readonly EntryChange[]): void {
     const call = spaceCallOf(changes);
-    if (call !== null && this.space.refuses(call)) {
+    if (call !== null && this.space.callFails(call)) {
       for (const { inode } of changes) this.forgetUnreachable(inode);
       throw new FileSystemError('ENOSPC');
     }
@@ -154,7 +154,7 @@ export class VolatileDisk {
    */
   write(inode: Inode, bytes: Buffer, at: number): number {
     const fittingBytes = this.space.admit(inode, inode.data!.size, at, bytes.length);
-    if (this.space.fails(bytes.length, fittingBytes)) throw new FileSystemError('ENOSPC');
+    if (this.space.writeFails(bytes.length, fittingBytes)) throw new FileSystemError('ENOSPC');
     if (this.fails()) throw new FileSystemError('EIO');
     this.addData(inode, writeBytes(inode.data!, bytes.subarray(0, fittingBytes), at));
     return fittingBytes;

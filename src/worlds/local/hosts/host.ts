@@ -86,13 +86,13 @@ export class LocalHost {
       // Programs may run as different users.
       chmodSync(directory, 0o1777);
     }
-    await this.keep();
+    await this.syncDisk();
     const pids = () => this.instances.flatMap(({ processes }) => processes.pids());
     if (openClock !== null) this.clock = await openClock(pids, () => this.paused);
   }
 
   /** Makes the disk's current contents durable, for example after a test's setup. */
-  async keep(): Promise<void> {
+  async syncDisk(): Promise<void> {
     await this.disk?.sync();
   }
 
@@ -109,7 +109,7 @@ export class LocalHost {
   /** Copies the project. Its shared directories are not copied, but mounted into the copy. */
   private async copyAndListMounts(root: string, to: string): Promise<readonly Mount[]> {
     const sharedPaths = await copyProject(root, to);
-    await this.keep();
+    await this.syncDisk();
     return [
       ...sharedPaths.map((path) => ({ from: join(root, path), at: join(to, path) })),
       { from: to, at: root },
@@ -149,7 +149,7 @@ export class LocalHost {
 
   /** Like `ready`, but rejects if a server has already been killed or has exited with an error. */
   async stillReady(): Promise<void> {
-    for (const { whyOver: exitReason } of latestByName(this.instances.filter(({ isCommand }) => !isCommand)))
+    for (const { exitReason } of latestByName(this.instances.filter(({ isCommand }) => !isCommand)))
       if (exitReason !== null) throw new Error(`${this.id} is ${NOT_READY}: ${exitReason}`);
     await this.ready();
   }

@@ -87,7 +87,7 @@ export class ProcessInstance {
   }
 
   /** Describes why the program stopped abnormally. Null if it is running or exited with status 0. */
-  get whyOver(): string | null {
+  get exitReason(): string | null {
     if (this.isKilled) return `${this.name} was killed`;
     return this.exit === null || this.exit.code === 0 ? null : describeExit(this.exit);
   }

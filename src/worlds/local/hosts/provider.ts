@@ -215,7 +215,7 @@ export class LinuxProvider<ProgramSpec> implements FaultTarget {
     });
     if (program.prepare !== undefined) {
       await program.prepare(host.site, (command) => instance.processes.run(command));
-      await host.keep();
+      await host.syncDisk();
     }
     if (this.stopping !== null) throw new Error('the run has ended');
     host.instances.push(instance);
@@ -231,7 +231,7 @@ export class LinuxProvider<ProgramSpec> implements FaultTarget {
 
   /** Makes all writes so far on these hosts durable. */
   async keepSetUp(names: readonly NodeId[]): Promise<void> {
-    await Promise.all(names.map((name) => this.host(name).keep()));
+    await Promise.all(names.map((name) => this.host(name).syncDisk()));
   }
 
   /** Records a note for the user, which appears in the history and with a passing result. */

@@ -155,7 +155,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     for (const { directory } of namings) requirePermission(directory, WRITE);
     const before = namings.map(({ directory, name }) => namesIn(directory).get(name) ?? null);
     const call = spaceCallOf(namings, before);
-    if (call !== null && (this.outer ?? this.space).refuses(call)) throw new FileError('ENOSPC');
+    if (call !== null && (this.outer ?? this.space).callFails(call)) throw new FileError('ENOSPC');
     this.traceNames(namings);
     const stamp = this.stamp();
     if (this.outer === null) this.applyNamings(stamp, namings, call === 'create' || call === 'mkdir');
@@ -214,7 +214,8 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   }
 
   resize(inode: Inode, size: number): void {
-    if (size > inode.data!.size && (this.outer ?? this.space).refuses('grow')) throw new FileError('ENOSPC');
+    if (size > inode.data!.size && (this.outer ?? this.space).callFails('grow'))
+      throw new FileError('ENOSPC');
     if (this.outer !== null) inode.data!.resize(size);
     else if (size !== inode.data!.size) {
       this.unsynced.zeroTail(inode, inode.data!, size, this.options.now());

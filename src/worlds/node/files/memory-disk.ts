@@ -29,7 +29,7 @@ export interface MemoryDiskOptions {
   /** Selects the durability rules of older versions; see `Semantics.coarseDisk`. */
   readonly isCoarse?: boolean;
   /** Source of randomness for syncs. */
-  readonly chance?: RandomSource;
+  readonly randomSource?: RandomSource;
   /** Called with changes, syncs and losses, for the trace of the run. */
   readonly onEvent?: ((event: FileTraceEvent) => void) | undefined;
 }
@@ -74,7 +74,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
       isForgiving: options.isForgiving ?? false,
       observers: this.observers,
     });
-    this.pending = new DiskSyncs(options.chance ?? singleStreamSource(options.random));
+    this.pending = new DiskSyncs(options.randomSource ?? singleStreamSource(options.random));
   }
 
   get policy(): DiskPolicy {

@@ -11,7 +11,7 @@ export interface OuterFiles {
   rename(namings: readonly Naming[]): void;
   setAttributes(inode: Inode, change: Partial<Attributes>): void;
   /** Whether this call fails because the disk is full. */
-  refuses(call: SpaceCall): boolean;
+  callFails(call: SpaceCall): boolean;
   /** The number of leading bytes of a write that fit on the disk. */
   admit(inode: Inode, at: number, length: number): number;
   /** Returns the sequence number of the latest change that the sync covers. */

@@ -330,7 +330,7 @@ export class Host implements Machine, Kernel {
   }
 
   /** Injects a fault while `runDueEvents` runs the other events that are due now, so that it may strike inside one of them. */
-  strikeAmid(runDueEvents: () => void, inject: () => void): void {
+  injectDuring(runDueEvents: () => void, inject: () => void): void {
     const strike = this.scheduleFault(this.faultTiming.int(2 ** this.faultTiming.int(DOUBLINGS)), inject);
     runDueEvents();
     strike();

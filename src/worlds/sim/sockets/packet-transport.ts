@@ -44,14 +44,14 @@ export class PacketTransport {
   onRefused: RefusalListener = () => {};
   private readonly surroundings: NetworkContext;
   private readonly links: Links;
-  private readonly chance: StatelessRandomSource;
+  private readonly randomSource: StatelessRandomSource;
   /** The arrival time of each machine's last loopback datagram, by machine index. */
   private readonly lastLoopbackArrival = new Map<number, Nanos>();
 
   constructor(surroundings: NetworkContext) {
     this.surroundings = surroundings;
     this.links = surroundings.network;
-    this.chance = new StatelessRandomSource(surroundings.random.fork('sockets'), 64);
+    this.randomSource = new StatelessRandomSource(surroundings.random.fork('sockets'), 64);
   }
 
   get now(): Nanos {
@@ -109,7 +109,7 @@ export class PacketTransport {
   /** The arrival time of a loopback packet that is sent now. */
   loopbackArrival(host: Peer): Nanos {
     const { now } = this.surroundings;
-    return now + LOOPBACK_LATENCY + this.chance.at(host.number, now).int(LOOPBACK_JITTER);
+    return now + LOOPBACK_LATENCY + this.randomSource.at(host.number, now).int(LOOPBACK_JITTER);
   }
 
   /** Whether the link currently delivers every packet, so that acknowledgements need not be simulated. */
@@ -141,11 +141,11 @@ export class PacketTransport {
     const segment = from === to ? LOOPBACK_MSS : ETHERNET_MSS;
     const packets = Math.ceil(length / segment);
     if (packets === 1) return length;
-    return Math.min(length, segment * (1 + this.chance.at(to.number, at).int(2 * packets)));
+    return Math.min(length, segment * (1 + this.randomSource.at(to.number, at).int(2 * packets)));
   }
 
   /** Draws the time between the arrivals of the two parts. */
   gap(to: Peer, at: Nanos): Nanos {
-    return 1 + this.chance.at(to.number, at).int(MAX_GAP);
+    return 1 + this.randomSource.at(to.number, at).int(MAX_GAP);
   }
 }

@@ -35,7 +35,7 @@ export const MACHINE_CALLS: HandlerTable = {
     )
       return ERRNO.EINVAL;
     const length = Math.min(thread.argument(1), 1 << 20);
-    thread.put(thread.argument(0), thread.process.machine.chance(length));
+    thread.put(thread.argument(0), thread.process.machine.randomBytes(length));
     return length;
   },
   uname(thread) {

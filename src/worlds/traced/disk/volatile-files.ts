@@ -42,11 +42,11 @@ export class VolatileFiles extends TrackedDisk {
   }
 
   /** Whether creating the entry `path` fails with ENOSPC. Calls that fail for another reason are left to the real kernel. */
-  refusesName(call: SpaceCall, path: string, source?: string): boolean {
+  nameCallFails(call: SpaceCall, path: string, source?: string): boolean {
     if (!this.policy.full || !this.holds(path) || !tryStat(dirname(path))?.isDirectory()) return false;
     if (source !== undefined && tryLstat(source) === null) return false;
-    if (tryLstat(path) === null) return this.space.refuses(call);
-    return call === 'rename' && this.space.refuses('replace');
+    if (tryLstat(path) === null) return this.space.callFails(call);
+    return call === 'rename' && this.space.callFails('replace');
   }
 
   /** The number of leading bytes of a write that fit on the disk. */
@@ -149,7 +149,7 @@ export class VolatileFiles extends TrackedDisk {
 
   /** Call this before a file or directory is removed. */
   removing(path: string): FinishChange {
-    const removed = this.keep(path);
+    const removed = this.preserve(path);
     return (succeeded) => {
       removed?.(succeeded ? this.stamp() : null);
       if (succeeded && removed !== null)
@@ -160,9 +160,9 @@ export class VolatileFiles extends TrackedDisk {
   /** Call this before a file or directory is renamed. If it replaces a file, that removal is part of the same change. */
   renaming(from: string, to: string): FinishChange {
     if (!this.holds(from) || !this.holds(to)) return IGNORE_RESULT;
-    const replaced = this.keep(to);
+    const replaced = this.preserve(to);
     const isSplit = this.unsynced.rules.splitsMoves && this.names.movesFile(from, to);
-    const source = isSplit ? this.names.keep(from) : null;
+    const source = isSplit ? this.names.preserve(from) : null;
     return (succeeded) => {
       if (!succeeded) source?.(null);
       if (succeeded && replaced !== null) this.collectMappedWrites(idOf(lstatSync(to)));
@@ -238,11 +238,11 @@ export class VolatileFiles extends TrackedDisk {
     }
   }
 
-  private keep(path: string): ((stamp: Stamp | null) => void) | null {
+  private preserve(path: string): ((stamp: Stamp | null) => void) | null {
     const stats = this.holds(path) ? tryLstat(path) : null;
     if (stats === null) return null;
     const isLastName = stats.isFile() && stats.nlink - this.removedNames(stats.dev, stats.ino) === 1;
-    const removed = this.names.keep(path);
+    const removed = this.names.preserve(path);
     return (stamp) => {
       removed?.(stamp);
       if (stamp !== null && isLastName) this.space.removed(idOf(stats), stats.size);

@@ -117,7 +117,7 @@ export class VolatileNames {
    * Keeps a hard link to a file that is about to be unlinked, so that a power loss can restore it. Call the returned function with
    * the change's stamp, or with null if the unlink failed. For `follows`, see `NameChange.follows`.
    */
-  keep(path: string): ((stamp: Stamp | null, follows?: number) => void) | null {
+  preserve(path: string): ((stamp: Stamp | null, follows?: number) => void) | null {
     const stats = tryLstat(path);
     if (stats === null) return null;
     const id = idOf(stats);

@@ -201,7 +201,7 @@ export interface Process {
   readonly instructions: ReadonlyMap<number, Instruction>;
   readonly page: SharedPage;
   /** Returns a seeded 32-bit random number. */
-  chance(): number;
+  randomNumber(): number;
   /** Registers a thread that the real kernel has created. It starts after a short delay. */
   newThread(tracee: Tracee): Thread;
   /** Registers a child process, which starts after a short delay. With `isSibling` (CLONE_PARENT), it gets this process's parent. */
@@ -315,7 +315,7 @@ export interface Kernel {
   /** Handles a free call, such as logging, which takes no virtual time and changes no state. Returns null for any other call. */
   answerFreeCall(thread: Thread): Outcome | null;
   /** Returns seeded random bytes for programs. */
-  chance(length: number): Uint8Array;
+  randomBytes(length: number): Uint8Array;
   /** Returns the data needed to set up a new program before its first instruction. */
   provision(credentials: Credentials): ProgramSetup;
   /** Translates a real PID or thread ID to the virtual ID. */

@@ -37,7 +37,7 @@ export function diskOf(
       return new Set(threads.flatMap(({ tracee }) => sharedMappings(tracee.tid).map(({ inode }) => inode)));
     },
     onPowerLoss: () => files.lostPower(),
-    onRemoval: (removed) => files.owners?.keep(removed) ?? (() => {}),
+    onRemoval: (removed) => files.owners?.save(removed) ?? (() => {}),
   });
 }
 

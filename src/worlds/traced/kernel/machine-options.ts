@@ -15,7 +15,7 @@ import type { MachineRoot } from './files/machine-root.ts';
 /** The virtual time that programs consume. */
 export interface Pace {
   /** Duration of a clock read. */
-  readonly look: Nanos;
+  readonly clockRead: Nanos;
   /** Minimum time between two system calls. */
   readonly call: Nanos;
   /** Maximum random time added to `call`. */

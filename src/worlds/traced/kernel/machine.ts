@@ -51,7 +51,7 @@ import type { Credentials } from './users/credentials.ts';
 /** Delay between starting a command and its first instruction. */
 const START_LATENCY: Latency = { base: 1_000_000, tail: 2_000_000 };
 
-const DEFAULT_PACE: Pace = { look: 100, call: 400, jitter: 800 };
+const DEFAULT_PACE: Pace = { clockRead: 100, call: 400, jitter: 800 };
 
 /** One time slice in `HICCUP_ODDS` takes up to `MAX_HICCUP` ns longer, as if the CPU had other work. */
 const HICCUP_ODDS = 64;
@@ -142,7 +142,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.network.unix.files = socketFiles(this.files);
     this.sharedMemory = new SharedSegments(join(folder, 'segments'), () => this.processes.values());
     this.files.sharedMemory = () => this.sharedMemory.table;
-    this.files.newUuid = () => uuidOf(Buffer.from(this.chance(16)));
+    this.files.newUuid = () => uuidOf(Buffer.from(this.randomBytes(16)));
     this.restart = restart;
     this.onKill = onKill ?? (() => {});
     this.schedule = random.fork('schedule');
@@ -204,7 +204,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return this.files.processes.init?.id ?? 0;
   }
 
-  chance(length: number): Uint8Array {
+  randomBytes(length: number): Uint8Array {
     return randomBytes(this.random, length);
   }
 
@@ -213,11 +213,11 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return {
       page: page.path,
       clock: {
-        look: pace.look,
+        clockRead: pace.clockRead,
         yields: !semantics.unbrokenClockLoops,
         countsTime: !semantics.incompleteTracing,
       },
-      random: this.chance(16),
+      random: this.randomBytes(16),
       seen: (path) => files.seen(path),
       credentials: files.owners === null && files.host === null ? null : credentials,
       faultsCpuid: this.cpuid !== null,
@@ -292,7 +292,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   }
 
   clockReadsSince(began: Nanos): number {
-    return (this.page.monotonic - began) / this.pace.look;
+    return (this.page.monotonic - began) / this.pace.clockRead;
   }
 
   ranFor(began: Nanos): Nanos {

@@ -182,7 +182,7 @@ export class LinuxProcess implements Process {
     return this.machine.page;
   }
 
-  chance(): number {
+  randomNumber(): number {
     return this.machine.random.uint32();
   }
 

@@ -68,12 +68,12 @@ export interface RegisterIndexes {
 }
 
 /**
- * An emulated instruction: a read of the timestamp counter (`ticks`), a hardware random number (`chance`), `cpuid` (`identity`), or
+ * An emulated instruction: a read of the timestamp counter (`ticks`), a hardware random number (`random`), `cpuid` (`identity`), or
  * a spin-wait hint (`pause`).
  */
 export type Instruction = { readonly length: number } & (
   | { readonly kind: 'ticks'; answer(registers: Registers, time: Nanos): void }
-  | { readonly kind: 'chance'; answer(registers: Registers, draw: () => number): void }
+  | { readonly kind: 'random'; answer(registers: Registers, draw: () => number): void }
   | { readonly kind: 'identity'; answer(registers: Registers): void }
   | { readonly kind: 'pause' }
 );

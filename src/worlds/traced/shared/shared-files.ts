@@ -157,8 +157,8 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     this.noteChange(path, IN_ATTRIB);
   }
 
-  refuses(call: SpaceCall): boolean {
-    return this.machine.disk.space.refuses(call);
+  callFails(call: SpaceCall): boolean {
+    return this.machine.disk.space.callFails(call);
   }
 
   admit(inode: Inode, at: number, length: number): number {

@@ -22,7 +22,7 @@ export interface InstructionContext {
   readonly instructions: ReadonlyMap<number, Instruction>;
   /** Whether the program has requested SIGSEGV for reads of the timestamp counter. */
   readonly isTscDisabled: boolean;
-  chance(): number;
+  randomNumber(): number;
 }
 
 /**
@@ -42,7 +42,7 @@ export function answerInstruction(tracee: Tracee, context: InstructionContext): 
     return false;
   }
   const registers = tracee.change();
-  if (instruction.kind === 'chance') instruction.answer(registers, () => context.chance());
+  if (instruction.kind === 'random') instruction.answer(registers, () => context.randomNumber());
   else if (instruction.kind === 'identity') instruction.answer(registers);
   else {
     context.page.monotonic += READ_NANOS;

@@ -14,7 +14,7 @@ export const FREE_READS_OFFSET = 2048;
 /** How the vDSO treats a thread that reads a clock repeatedly. */
 export interface ClockRules {
   /** The virtual time that each clock read takes once the free reads are used up, in ns. */
-  readonly look: number;
+  readonly clockRead: number;
   /** Whether the thread calls `sched_yield` after `READS_PER_YIELD` timed reads, so that a thread that it waits for can run. */
   readonly yields: boolean;
   /** Whether a call of `time()` counts toward `READS_PER_YIELD`. It takes no virtual time either way. */

@@ -99,7 +99,7 @@ export const tracedModel: MakeModel = (kind, seed) => {
   const calls: Calls<string> = {
     ...commonCalls(disk, clock),
     open(path, truncates) {
-      failIf(disk.refusesName('create', at(path)));
+      failIf(disk.nameCallFails('create', at(path)));
       change(disk.creating(at(path)), () => fs.appendFileSync(at(path), ''));
       if (truncates) disk.resize(at(path), 0);
       return at(path);
@@ -108,12 +108,12 @@ export const tracedModel: MakeModel = (kind, seed) => {
     size: (file) => fs.statSync(file).size,
     write(file, bytes, offset) {
       const fitting = disk.admit(fs.statSync(file), offset, bytes.length);
-      failIf(disk.space.fails(bytes.length, fitting));
+      failIf(disk.space.writeFails(bytes.length, fitting));
       disk.write(file, bytes.subarray(0, fitting), offset);
       return fitting;
     },
     truncate(file, size) {
-      failIf(size > fs.statSync(file).size && disk.space.refuses('grow'));
+      failIf(size > fs.statSync(file).size && disk.space.callFails('grow'));
       disk.resize(file, size);
     },
     allocate(file, size) {
@@ -127,16 +127,16 @@ export const tracedModel: MakeModel = (kind, seed) => {
     },
     syncAll: () => disk.syncAll(),
     rename(from, to) {
-      failIf(disk.refusesName('rename', at(to), at(from)));
+      failIf(disk.nameCallFails('rename', at(to), at(from)));
       change(disk.renaming(at(from), at(to)), () => fs.renameSync(at(from), at(to)));
     },
     link(from, to) {
-      failIf(disk.refusesName('link', at(to), at(from)));
+      failIf(disk.nameCallFails('link', at(to), at(from)));
       change(disk.creating(at(to)), () => fs.linkSync(at(from), at(to)));
     },
     remove: (path) => change(disk.removing(at(path)), () => fs.unlinkSync(at(path))),
     mkdir(path) {
-      failIf(disk.refusesName('mkdir', at(path)));
+      failIf(disk.nameCallFails('mkdir', at(path)));
       change(disk.creating(at(path)), () => fs.mkdirSync(at(path)));
     },
   };

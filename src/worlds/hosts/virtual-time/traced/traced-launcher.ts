@@ -121,8 +121,8 @@ export class TracedLauncher implements Launcher, TracedRun {
   }
 
   /** Repeats a program's readiness check. Returns false if it has none. */
-  lookAgain(host: Host, running: Running): boolean {
-    return this.tracedHosts.get(host)?.lookAgain(running) ?? false;
+  recheckReadiness(host: Host, running: Running): boolean {
+    return this.tracedHosts.get(host)?.recheckReadiness(running) ?? false;
   }
 
   /** Creates the suite through which these test commands control their hosts. */

@@ -75,8 +75,8 @@ function lacksSpace(thread: Thread, operation: EntryChange, paths: readonly stri
   const target = paths.at(-1)!;
   if (operation === remove) return false;
   if (createsInode(thread))
-    return disk.refusesName(MKDIR_CALLS.has(thread.call) ? 'mkdir' : 'create', target);
-  return disk.refusesName(operation === create ? 'link' : 'rename', target, paths[0]);
+    return disk.nameCallFails(MKDIR_CALLS.has(thread.call) ? 'mkdir' : 'create', target);
+  return disk.nameCallFails(operation === create ? 'link' : 'rename', target, paths[0]);
 }
 
 const create: EntryChange = (disk, ...paths) => disk.creating(paths.at(-1)!);
@@ -123,7 +123,7 @@ export const FILE_NAME_CALLS: HandlerTable = {
       if (!isWritable(path)) return ERRNO.EACCES;
       const size = thread.argument(1);
       if (size > stats.size && bytesBelowSizeLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
-      if (size > stats.size && disk.space.refuses('grow')) return ERRNO.ENOSPC;
+      if (size > stats.size && disk.space.callFails('grow')) return ERRNO.ENOSPC;
       disk.resize(path, size);
       files.times.modified(stats);
       return 0;

@@ -94,7 +94,7 @@ export function writeFile(thread: Thread, from: readonly IoBuffer[], options: Wr
   const begin = file.appends || options.appends ? file.size : (options.at ?? file.position);
   const requested = totalLength(from);
   const admitted = disk.admit(file.stats, begin, requested);
-  if (disk.space.fails(requested, admitted)) return ERRNO.ENOSPC;
+  if (disk.space.writeFails(requested, admitted)) return ERRNO.ENOSPC;
   if (policy.eioShare === undefined && drawIoError(thread, fd)) return ERRNO.EIO;
   if (options.at !== null && options.at < 0) return ERRNO.EINVAL;
   const total = requested === 0 ? 0 : Math.min(admitted, bytesBelowSizeLimit(thread, begin));
@@ -131,7 +131,7 @@ export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number)
   if (file === null) return outside(() => writeUnjournaled(thread, fd, bytes, at));
   const begin = file.appends ? file.size : at;
   const admitted = disk.admit(file.stats, begin, bytes.length);
-  if (disk.space.fails(bytes.length, admitted)) return ERRNO.ENOSPC;
+  if (disk.space.writeFails(bytes.length, admitted)) return ERRNO.ENOSPC;
   const room = Math.min(admitted, bytesBelowSizeLimit(thread, begin));
   if (room === 0 && bytes.length > 0) return ERRNO.EFBIG;
   outside(() =>
@@ -210,7 +210,7 @@ function resize(thread: Thread, size: number, isAllocated = false): Outcome {
   if (file === null) return PASS_THROUGH;
   const { disk, files } = thread.process.machine;
   if (size > file.size && bytesBelowSizeLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
-  if (size > file.size && !isAllocated && disk.space.refuses('grow')) return ERRNO.ENOSPC;
+  if (size > file.size && !isAllocated && disk.space.callFails('grow')) return ERRNO.ENOSPC;
   outside(() => disk.resize(file.path, size));
   files.times.modified(file.stats);
   return 0;

@@ -40,7 +40,7 @@ const open =
     }
     const path = (flags & (O_CREAT | O_TRUNC)) === 0 ? null : outside(() => pathOf(thread, pathArg));
     const isNew = path !== null && (flags & O_CREAT) !== 0 && outside(() => tryLstat(path)) === null;
-    if (isNew && outside(() => disk.refusesName('create', path))) return ERRNO.ENOSPC;
+    if (isNew && outside(() => disk.nameCallFails('create', path))) return ERRNO.ENOSPC;
     const finish = path === null || (flags & O_CREAT) === 0 ? null : outside(() => disk.creating(path));
     // The disk truncates the file itself, so that a power loss can undo the truncation.
     const truncates =

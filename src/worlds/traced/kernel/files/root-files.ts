@@ -88,7 +88,7 @@ export class RootFiles {
     this.copies = new Copies(disk, {
       of: (path) => this.originalOf(path),
       onCopy: (path, original, copy) => {
-        owners.keep(original, this.isOnBindMount(path))(copy);
+        owners.save(original, this.isOnBindMount(path))(copy);
         onCopy(original, copy);
       },
     });

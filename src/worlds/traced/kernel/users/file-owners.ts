@@ -99,7 +99,7 @@ export class FileOwners {
   }
 
   /** Saves a file's ownership, since its inode may be reused. The returned function applies it to a copy or restored version of the file. */
-  keep(file: RealFile, isBindMounted = false): (next: RealFile) => void {
+  save(file: RealFile, isBindMounted = false): (next: RealFile) => void {
     const entry = this.assigned.get(keyOf(file)) ?? { current: this.of(file, isBindMounted) };
     return (next) => {
       this.assigned.set(keyOf(next), entry);

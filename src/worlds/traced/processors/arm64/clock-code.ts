@@ -25,7 +25,7 @@ const YIELDING = `
   b look`;
 
 /** The assembly that replaces the vDSO's functions. CPU-time clocks fall back to a system call. */
-export const listing = ({ look, yields }: ClockRules) => `
+export const listing = ({ clockRead, yields }: ClockRules) => `
 clock_gettime:                      // int clock_gettime(clockid_t w0, struct timespec *x1)
   cmp w0, #11
   b.hi ask
@@ -40,7 +40,7 @@ look:
   str x4, [x2, #${FREE_READS_OFFSET}]
   movz x5, #0
   b.pl advance
-  ${load('x5', look)}
+  ${load('x5', clockRead)}
   ${yields ? YIELDING : ''}
 advance:                            // at once, since the thread may be switched away anywhere
   ldxr x3, [x2]

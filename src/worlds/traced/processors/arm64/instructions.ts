@@ -21,7 +21,7 @@ const counter =
   });
 
 const randomNumber = (target: number): Instruction => ({
-  kind: 'chance',
+  kind: 'random',
   length,
   answer(registers, draw) {
     if (target !== ZERO) registers.setHalves(target, draw(), draw());

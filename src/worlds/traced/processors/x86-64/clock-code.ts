@@ -21,7 +21,7 @@ const yielding = (read: string, again: string) => `
   jmp ${again}`;
 
 /** The assembly that replaces the vDSO's functions (System V AMD64 ABI). CPU-time clocks fall back to a system call. */
-export const listing = ({ look, yields, countsTime }: ClockRules) => `
+export const listing = ({ clockRead, yields, countsTime }: ClockRules) => `
 clock_gettime:                      # int clock_gettime(clockid_t edi, struct timespec *rsi)
   cmp edi, 11
   ja ask
@@ -32,7 +32,7 @@ clock_gettime:                      # int clock_gettime(clockid_t edi, struct ti
   xor ecx, ecx
   dec qword ptr [rax+${FREE_READS_OFFSET}]
   jns readClock
-  mov ecx, ${look}
+  mov ecx, ${clockRead}
   ${yields ? yielding('readClock', 'clock_gettime') : ''}
 readClock:
   lock xadd [rax], rcx
@@ -61,7 +61,7 @@ gettimeofday:                       # int gettimeofday(struct timeval *rdi, stru
   xor ecx, ecx
   dec qword ptr [rax+${FREE_READS_OFFSET}]
   jns readTime
-  mov ecx, ${look}
+  mov ecx, ${clockRead}
   ${yields ? yielding('readTime', 'gettimeofday') : ''}
 readTime:
   lock xadd [rax], rcx

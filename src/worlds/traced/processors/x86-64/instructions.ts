@@ -35,7 +35,7 @@ const RDTSCP = tscInstruction(3, true);
 
 /** Emulates `rdrand` or `rdseed`. `register` is the destination's number in the encoding. */
 const randomInstruction = (length: number, register: number, isWide: boolean): Instruction => ({
-  kind: 'chance',
+  kind: 'random',
   length,
   answer(registers, draw) {
     const CARRY = 1;
