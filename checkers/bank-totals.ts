@@ -4,7 +4,7 @@ import { groupBy, type Operation } from './history/operations.ts';
 export interface Statement {
   readonly read: Operation;
   readonly balances: readonly (readonly [account: string, balance: unknown])[];
-  /** NaN when some balance isn't a number. */
+  /** The sum of the balances, or NaN if a balance is not a number. */
   readonly total: number;
 }
 

@@ -40,7 +40,7 @@ export function bank(options: BankOptions = {}): Checker {
     about: 'transfers between accounts: every read shows all the money, and no overdrawn account',
     looksAt: FUNCTIONS,
     check: (history) => checkBanks(history, options),
-    // Without a given total, later reads may change which total counts as right.
+    // Without the `total` option, later reads may change the inferred total.
     ...(options.total === undefined ? {} : { online: rechecked }),
   };
 }

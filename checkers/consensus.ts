@@ -36,7 +36,7 @@ export function consensus(options: ConsensusOptions = {}): Checker {
     looksAt: FUNCTIONS,
     covers: ['*'],
     check: (history) => checkConsensus(history, termination),
-    // With a deadline, a node that has not answered yet may still do so.
+    // With a deadline, a node that has not responded yet may still do so.
     ...(termination === undefined ? { online: rechecked } : {}),
   };
 }

@@ -144,7 +144,7 @@ function sideUnder(grudges: readonly Grudge[], nodes: readonly string[], node: s
   return 2 * within.length > nodes.length ? 'majority' : 'minority';
 }
 
-/** Every node that clients talked to or that a cut names. */
+/** Every node that received a request or that a partition names. */
 function nodesOf(history: History, grudges: readonly Grudge[]): string[] {
   const nodes = new Set<string>();
   for (let i = 0; i < history.length; i++) {

@@ -20,7 +20,7 @@ export interface Ends {
    * support.
    */
   readonly why: 'mistake' | 'purpose' | 'fault' | 'unsupported';
-  /** The error of the first of these terminations, in the program's own words. */
+  /** The error message that the program gave at the first of these terminations. */
   readonly error: string;
   readonly at?: string | undefined;
   /** The error with its location and Momus's explanation. */

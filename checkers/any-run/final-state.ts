@@ -12,7 +12,7 @@ import { writes } from './reads.ts';
 export interface FinalStateOptions {
   /** Returns the indexes of the invocations of the final reads. */
   readonly finalReads: (history: History) => readonly number[];
-  /** If true, failed final reads are a blind spot instead of making the verdict `unknown`. */
+  /** If true, failed final reads are reported as a blind spot, and the verdict is not `unknown`. */
   readonly lenient?: boolean | undefined;
 }
 

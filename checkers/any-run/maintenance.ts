@@ -4,7 +4,7 @@ import { NEMESIS } from '../../histories/op.ts';
 
 const NO_RETRY = 'no maintenance operation succeeded after a disk error, so no retry was tested';
 
-/** The fields of a fault or an observation that matter here. */
+/** The fields that this module reads from the value of a fault or an observation. */
 interface Subject {
   readonly operation?: string;
   readonly node?: string;

@@ -12,9 +12,9 @@ const OUTCOMES: readonly Outcome[] = ['ok', 'fail', 'info'];
 
 /** Measurements of `performance`, as its verdict's `details`. Times and latencies in nanoseconds, rates per second. */
 export interface Performance {
-  /** From the first event to the last. */
+  /** The time from the first event to the last. */
   readonly duration: Nanos;
-  /** By function and outcome. Operations without a response have no latency. */
+  /** Latencies by function and outcome. Operations without a response have no latency. */
   readonly latency: Readonly<Record<string, Readonly<Record<Outcome, Quantiles | null>>>>;
   /** Operations per second, by function and outcome. */
   readonly rate: Readonly<Record<string, Readonly<Record<Outcome, number>>>>;
@@ -26,7 +26,7 @@ export interface Performance {
   readonly recoveries: readonly Recovery[];
 }
 
-/** Operations by the interval in which they began. */
+/** A time series of the operations, grouped by the interval in which they began. */
 export interface Timeline {
   readonly begin: Nanos;
   /** Width of an interval: one second, or more if the run would otherwise have over 10,000 intervals. */

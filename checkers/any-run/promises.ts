@@ -32,9 +32,9 @@ export interface InvariantRecord {
   /** For a `sometimes` that did not hold, how close it came to holding. */
   readonly closeness?: number;
   readonly details?: string;
-  /** Its source location. */
+  /** The invariant's source location. */
   readonly at?: string;
-  /** Time in ns since it last held, if known. */
+  /** Time in ns since the invariant last held, if known. */
   readonly heldBefore?: number;
 }
 

@@ -7,14 +7,17 @@ export interface Recovery {
   /** Kinds of the faults, sorted. */
   readonly faults: readonly string[];
   readonly begin: Nanos;
-  /** When the last of them was repaired. */
+  /** The time at which the last of these faults was repaired. */
   readonly end: Nanos;
   /**
    * Time from `end` to the first success of an operation invoked after it. Null if there was none before the
    * next fault or the end of the run.
    */
   readonly firstSuccess: Nanos | null;
-  /** Time from `end` until every node that ever responded had such a success, or null likewise. */
+  /**
+   * Time from `end` until every node that ever responded had completed an operation invoked after `end`. Null if some
+   * node had not.
+   */
   readonly everyNode: Nanos | null;
 }
 

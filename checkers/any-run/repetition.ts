@@ -17,7 +17,7 @@ const THREADS = 'threads: ';
 const UNSUPPORTED = 'unsupported: ';
 
 /**
- * Reports programs that may make a virtual-time run nondeterministic or unfaithful, as blind spots. Always
+ * Reports programs that may make a virtual-time run nondeterministic or unrealistic, as blind spots. Always
  * valid.
  */
 export function repetition(): Checker {

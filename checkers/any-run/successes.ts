@@ -101,7 +101,7 @@ function checkSuccesses(history: History, least: number): Verdict {
   return { ...verdict, valid: true, ...blindSpotVerdictFields(spots) };
 }
 
-/** Minimum number of successful reads, and of writes, before it is suspicious that no read saw a write. */
+/** Minimum number of successful reads, and of writes, from which a run in which no read saw a write is suspicious. */
 const MIN_SAMPLE = 20;
 
 /**

@@ -67,7 +67,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
   };
 }
 
-/** The event by which a world in real time reports that a host has Antithesis's stub library. Its value is the library's path. */
+/** The event with which a real-time world reports that a host has Antithesis's stub library. Its value is the library's path. */
 export const SDK_STUB = 'program/sdk-stub';
 
 function discardedAssertions(history: History): BlindSpot[] {
@@ -158,7 +158,7 @@ function hitNothing(history: History, { spans }: Faults): BlindSpot[] {
     const end = history.pair[from]!;
     hasHit.set(kind, hasHit.get(kind) === true || end < 0 || history.value(end) !== 'was dead');
   }
-  // A restart after a power loss begins with a kill, which finds nothing.
+  // A restart after a power loss begins with a kill, which finds no running process.
   if (hasHit.has('disk/lose-unsynced')) hasHit.delete('process/kill');
   return [...hasHit].flatMap(([kind, has]) =>
     has ? [] : [blindSpot(`ineffective-fault:${kind}`, `no ${kind} fault hit a running process`)],
@@ -173,7 +173,7 @@ function neverInjected({ spans, refused }: Faults): BlindSpot[] {
     );
 }
 
-/** Kinds of faults that took effect, but not each time. */
+/** Kinds of faults that took effect in only some of their injections. */
 function failedAtTimes({ spans, refused }: Faults): string[] {
   return [...refused]
     .filter(([kind]) => spans.some((span) => span.kind === kind))
@@ -195,7 +195,7 @@ function harmDone(history: History) {
   return reported;
 }
 
-/** The sum; NaN where no fault reported a count, so that no comparison with 0 holds. */
+/** Sums the counts. Returns NaN if no fault reported a count, so that every comparison with 0 is false. */
 function sumOf(numbers: readonly number[]): number {
   return numbers.length === 0 ? Number.NaN : numbers.reduce((sum, n) => sum + n, 0);
 }

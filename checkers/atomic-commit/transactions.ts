@@ -14,7 +14,7 @@ export interface Part {
   vote: 'yes' | 'no' | undefined;
   /** Whether the node committed before it had voted. */
   hasty: boolean;
-  /** Its distinct decisions, in order. */
+  /** The node's distinct decisions, in order. */
   readonly decisions: Decision[];
   /** Times of its yes vote and its first decision, in ns on its own clock, if logged. */
   votedAt: number | undefined;
@@ -28,7 +28,7 @@ export interface Transaction {
   request: Operation | undefined;
   /** The nodes that must vote. Empty if there is no request. */
   participants: readonly string[];
-  /** Each node's part, by node name. */
+  /** Each node's votes and decisions, by node name. */
   readonly parts: Map<string, Part>;
 }
 

@@ -33,7 +33,7 @@ function checkSent(
   for (const { message } of log.sent) {
     const { request, value } = message;
     const isRequested = request !== undefined && request.begin < read.end;
-    // After a restart a node may broadcast again what it had not finished.
+    // After a restart a node may repeat an unfinished broadcast.
     const isRepeated = seen.has(message) && keptState(node, 0, read.end);
     seen.add(message);
     if (isRequested && !isRepeated) continue;

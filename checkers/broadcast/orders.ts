@@ -51,7 +51,7 @@ export function checkCausal(run: Run, report: Report): void {
 interface Precedence {
   readonly first: Message;
   readonly second: Message;
-  /** The evidence for it: the sender's log, or two requests. */
+  /** The evidence for this order: the sender's log, or two requests. */
   readonly proof: NodeLog | readonly Operation[];
   readonly explain: () => Words;
 }

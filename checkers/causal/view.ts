@@ -13,7 +13,7 @@ export type ViewViolation =
   | { readonly kind: 'future'; readonly read: number; readonly write: number }
   /** A read returned the initial value, although a write to its key had to be applied before it. */
   | { readonly kind: 'initial'; readonly read: number; readonly write: number; readonly applied: Applied }
-  /** Each step's `to` is, or comes before, the next one's `from`. */
+  /** A cycle of steps. Each step's `to` equals or precedes the next step's `from`. */
   | { readonly kind: 'cycle'; readonly steps: readonly ViewStep[] };
 
 /** An edge from `from`, an element of `constraint.earlier`, to `constraint.write`. */

@@ -54,7 +54,7 @@ function isEntry(entry: unknown): entry is Entry {
   return what === 'local' || ((what === 'send' || what === 'receive') && typeof message === 'string');
 }
 
-/** `n1's event 3 (send of message "n1-2", timestamp 7)`. */
+/** Describes an event: `n1's event 3 (send of message "n1-2", timestamp 7)`. */
 export function describeEvent({ node, place, what, message, stamp }: LoggedEvent): string {
   const action =
     message === null ? what : `${what === 'receive' ? 'receipt' : what} of message ${formatValue(message)}`;

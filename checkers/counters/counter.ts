@@ -141,7 +141,10 @@ function checkReads(
   }
 }
 
-/** Says how much is lost if all final reads are below the sum of the acknowledged adds. With decrements, a low read may also mean a duplicate. */
+/**
+ * Describes the lost amount if all final reads are below the sum of the acknowledged adds. With decrements, a low read
+ * may also mean a duplicate.
+ */
 function lostIncrements(
   history: History,
   adds: readonly Operation[],

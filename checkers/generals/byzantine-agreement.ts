@@ -115,7 +115,7 @@ function reportDisobedience(
   }
 }
 
-/** `n2 decided "attack"`. */
+/** Describes a decision: `n2 decided "attack"`. */
 function decisionText(log: Decisions, id: unknown): string {
   const why = log.of.has(id) ? '' : ' by default (it received no message)';
   return `${log.node} decided ${formatValue(decisionOf(log, id))}${why}`;

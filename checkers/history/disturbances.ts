@@ -6,7 +6,7 @@ import { type FaultSpan, faultsOf } from './fault-spans.ts';
 /** The longest retransmission timeout of Linux's TCP. */
 const MAX_BACKOFF: Nanos = 120e9;
 
-/** A fault, with the time for which it can delay a server. */
+/** A fault, with the interval during which it can delay a server. */
 export interface Disturbance extends FaultSpan {
   /** The time at which its effect ends, which may be later than its repair. */
   readonly until: Nanos;

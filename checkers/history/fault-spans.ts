@@ -13,12 +13,12 @@ export interface FaultSpan {
   /** Index of the event that completes its repair, or the history's length if it was never repaired. */
   readonly to: number;
   readonly begin: Nanos;
-  /** Infinite if it was never repaired. */
+  /** The time of the repair, or infinity if the fault was never repaired. */
   readonly end: Nanos;
 }
 
 export interface Faults {
-  /** In the order of their injection. */
+  /** The faults, in injection order. */
   readonly spans: readonly FaultSpan[];
   /** The last error for each kind of fault that could not be injected. Failed attempts have no span. */
   readonly refused: ReadonlyMap<string, string>;

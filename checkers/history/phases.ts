@@ -4,7 +4,7 @@ import type { FaultSpan } from './fault-spans.ts';
 
 /** An interval during which the same kinds of faults were active. */
 export interface Phase {
-  /** Sorted. Empty if no fault was active. */
+  /** The active kinds of faults, sorted. Empty if no fault was active. */
   readonly faults: readonly string[];
   readonly begin: Nanos;
   readonly end: Nanos;

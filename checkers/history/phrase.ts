@@ -4,12 +4,12 @@
  */
 export interface Mention {
   readonly event: number;
-  /** Such as `process 3's`, or `process 3` before a verb. Absent, like `node` and `time`, if the operation is referred to only by name. */
+  /** The process, such as `process 3's`, or `process 3` before a verb. Absent, like `node` and `time`, if the operation is referred to only by name. */
   readonly by?: string;
-  /** Such as `write("x", 7)`, `wrote x = 7`, or a transaction's name such as `T14`. */
+  /** The call, such as `write("x", 7)`, `wrote x = 7`, or a transaction's name such as `T14`. */
   readonly text: string;
   readonly node?: string;
-  /** Such as `1.2 s to 1.3 s`. */
+  /** The interval, such as `1.2 s to 1.3 s`. */
   readonly time?: string;
 }
 

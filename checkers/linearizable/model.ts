@@ -51,5 +51,5 @@ export interface Model<S> {
 }
 
 /** A model of any state. */
-// biome-ignore lint/suspicious/noExplicitAny: each model has its own states, which only itself sees
+// biome-ignore lint/suspicious/noExplicitAny: each model has its own state type, which no other code inspects
 export type AnyModel = Model<any>;

@@ -31,7 +31,7 @@ export class LeaseFaults {
       .sort((a, b) => a.begin - b.begin);
   }
 
-  /** The most that a server's clock can have gained on true time from `from` to `to`. Infinite if a fault's size is unknown. */
+  /** The maximum time that a server's clock can have gained between `from` and `to`. Infinite if a fault's size is unknown. */
   clockGain(from: Nanos, to: Nanos): Nanos {
     let gain = 0;
     for (const fault of this.faults) {

@@ -9,7 +9,7 @@ import { LeaseFaults } from './lease-faults.ts';
 
 const FUNCTIONS = ['grant', 'renew', 'revoke', 'exists', 'lock'];
 
-/** Leaves time for an election, and for a second attempt to revoke the lease. */
+/** The default grace period. It leaves time for an election, and for a second attempt to revoke the lease. */
 export const EXPIRY_GRACE: Nanos = 10e9;
 
 /** Options of `lease`. */
@@ -107,7 +107,7 @@ function checkRevival(checks: Checks, { grant, later }: Lease, end: Operation, i
   const { history, findings, faults, grace, staleRenewals } = checks;
   const mayBeStale = (op: Operation): boolean =>
     op.f === 'renew' && isRevoked && op.startTime <= end.endTime + grace;
-  // A deposed leader answers renewals from its own state, until it learns that it was deposed.
+  // A deposed leader handles renewals from its local state, until it learns that it was deposed.
   const isExcused = (op: Operation): boolean =>
     (staleRenewals && mayBeStale(op)) ||
     (op.f === 'renew' && faults.mayHaveDeposed(op.startTime, op.endTime));
@@ -165,7 +165,7 @@ function checkEarlyExpiry(
   );
 }
 
-/** Follows the latest time at which the lease can expire. Renewals and faults postpone that time only if they begin before it. */
+/** Tracks the latest time at which the lease can expire. Renewals and faults postpone that time only if they begin before it. */
 function checkLateExpiry({ history, findings, faults, grace }: Checks, { grant, later }: Lease): void {
   const ttl = ttlOf(grant);
   let last = grant;

@@ -114,7 +114,7 @@ function reportLink(history: History, findings: Findings, before: Operation, op:
 
 interface Read {
   readonly read: Operation;
-  /** The write before it. */
+  /** The preceding write. */
   readonly write: Operation | undefined;
   readonly isWritten: boolean;
 }

@@ -68,11 +68,11 @@ function countUnseen(acknowledged: readonly Operation[], reads: readonly Operati
 
 interface Subject {
   readonly read: Operation;
-  /** In order of invocation. */
+  /** The writes, in invocation order. */
   readonly writes: readonly Operation[];
   /** Invocation index of the first write of each value, by the value's identity. */
   readonly begun: ReadonlyMap<unknown, number>;
-  /** In order of completion. */
+  /** The acknowledged writes, in completion order. */
   readonly acknowledged: readonly Operation[];
 }
 

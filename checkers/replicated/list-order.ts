@@ -104,7 +104,7 @@ function reportCycle({ history, findings }: Case, orders: Orders): void {
   );
 }
 
-/** The nodes of a shortest cycle, in order; undefined where there is none. */
+/** The nodes of a shortest cycle, in order, or undefined if there is no cycle. */
 function shortestCycle(successors: readonly (readonly number[])[]): number[] | undefined {
   let best: number[] | undefined;
   for (const root of onCycles(successors)) {

@@ -12,10 +12,10 @@ import { IMPOSSIBLE, NONE } from '../linearizable/search/problem.ts';
 interface Step {
   readonly object: number;
   readonly kind: number;
-  /** Its invocation, and the event that represents it in a counterexample. */
+  /** The operation's invocation, and the event that represents it in a counterexample. */
   readonly call: number;
   readonly event: number;
-  /** Whether it may have had no effect. */
+  /** Whether the operation may have had no effect. */
   readonly isOptional: boolean;
   isLast: boolean;
 }

@@ -15,13 +15,13 @@ export interface Element {
   ack: Operation | undefined;
   /** An add that definitely failed. */
   failed: Operation | undefined;
-  /** Among the reads that saw it, the first to complete. */
+  /** Among the reads that saw the element, the first to complete. */
   firstSeen: Operation | undefined;
-  /** Among the reads that saw it, the last to complete. */
+  /** Among the reads that saw the element, the last to complete. */
   lastSeen: Operation | undefined;
-  /** Among the reads that saw it, the last to be invoked. */
+  /** Among the reads that saw the element, the last to be invoked. */
   latestSeen: Operation | undefined;
-  /** Among the reads that missed it, the last to be invoked. */
+  /** Among the reads that missed the element, the last to be invoked. */
   lastMissed: Operation | undefined;
   /** The first read that contains it more than once, and the number of occurrences. */
   duplicated: { read: Operation; times: number } | undefined;

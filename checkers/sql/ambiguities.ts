@@ -4,7 +4,7 @@ import { counterexample, withoutGuarantee } from '../glossary/guarantees.ts';
 import { Phrase, phrase } from '../history/phrase.ts';
 import { type Ambiguity, type Assumptions, listOf } from './member-lists.ts';
 
-/** The search may check this many events in all, and at least `MIN_CHECKS` histories. */
+/** The search's budget, in events checked. It may always check at least `MIN_CHECKS` histories. */
 const MAX_EVENTS = 200_000;
 const MIN_CHECKS = 8;
 

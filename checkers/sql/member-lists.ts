@@ -11,7 +11,7 @@ export interface Ambiguity {
   readonly likelySawChange: boolean;
 }
 
-/** For some ambiguities, whether the select saw the change. */
+/** Assumes, for each of a subset of the ambiguities, whether the select saw the change. */
 export type Assumptions = ReadonlyMap<Ambiguity, boolean>;
 
 export interface MemberListOptions {
@@ -46,7 +46,7 @@ export class MemberLists {
       }
   }
 
-  /** Returns a function that translates the micro-operation at a place in its transaction. */
+  /** Returns a function that translates the micro-operation at a given index of its transaction. */
   translation({
     predicates,
     assumptions,

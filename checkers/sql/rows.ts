@@ -5,7 +5,7 @@ import { phrase } from '../history/phrase.ts';
 import { LATEST, type Range, type Row, rowsOf, type TransactionEvent } from './steps.ts';
 import type { Writes } from './writes.ts';
 
-/** The state that the checks of single results share. */
+/** The state shared by the checks of individual query results. */
 export interface RowChecks {
   readonly history: History;
   readonly writes: Writes;
@@ -20,7 +20,8 @@ export function checkRows(checks: RowChecks, { event, steps }: TransactionEvent)
   for (const step of steps) {
     if (step[0] === 'scan') {
       checkScan(checks, event, step[1], rowsOf(step));
-      // Once a transaction has read the latest state of a row, its scans must find that state too, or an index lacks it.
+      // Once a transaction has read the latest state of a row, its scans must return that state too. Otherwise an index
+      // is missing the row.
       const rows = new Map(rowsOf(step));
       for (const key of latest)
         if (key >= step[1][0] && key <= step[1][1])

@@ -131,7 +131,7 @@ function checkIsolation(
       check(translate({ predicates: true, assumptions })),
     );
     if (found === 'undecided') return { ...withPredicates, vacuous: [...withPredicates.vacuous, UNDECIDED] };
-    // Any other anomalies of the verdict would rest on assumptions.
+    // Omit the verdict's other anomalies, because they would depend on assumptions.
     if ('verdict' in found)
       return found.verdict.valid === true
         ? withPredicates

@@ -41,7 +41,7 @@ export function inferReadKinds(history: History): readonly [ReadKind, ReadKind?]
   if (written.size === 0 && areBalances(lists)) return ['balances', rowsOrSet(lists)];
   const asValue = lists.filter((result) => written.has(identity(result))).length;
   const asRows = lists.filter((result) => result.every((row: unknown) => written.has(identity(row)))).length;
-  // If neither fits, the reads are faulty, so go by the shape of the written values.
+  // If neither fits, the reads are faulty, so decide by the shape of the written values.
   if (asValue === 0 && asRows === 0) return [hasLists ? 'value' : rowsOrSet(lists)];
   if (asValue === 0) return [rowsOrSet(lists)];
   return asRows === 0 ? ['value'] : ['value', 'rows'];

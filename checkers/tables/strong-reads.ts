@@ -57,7 +57,7 @@ function checkStrongReads(history: History): Verdict {
 
 interface Found {
   readonly record: unknown;
-  /** The first operation that found or wrote it. */
+  /** The first operation that found or wrote the record. */
   readonly op: Operation;
 }
 

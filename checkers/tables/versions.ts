@@ -19,7 +19,7 @@ export function versions(): Checker {
   return {
     name: 'versions',
     about: 'each version of a row has one value',
-    // The check needs only reads, but it also counts as verifying the writes.
+    // The check needs only reads (`looksAt`). `covers` also lists `write`, so that writes are not reported as unchecked.
     looksAt: ['read'],
     covers: OPERATION_NAMES,
     check: checkVersions,

@@ -67,7 +67,7 @@ function reasonOf(model: ConsistencyModel, undecided: ReadonlyMap<AnomalyKind, s
     if (!refutedBy(kind).has(model)) continue;
     byReason.set(reason, [...(byReason.get(reason) ?? []), kind]);
   }
-  // Only the mildest kinds are named. A kind is worse than another if it refutes all of that kind's models, and more.
+  // Only the least severe kinds are named. A kind is more severe than another if it refutes all of that kind's models, and more.
   const isWorse = (kind: AnomalyKind, other: AnomalyKind): boolean =>
     refutedBy(kind).size > refutedBy(other).size &&
     [...refutedBy(other)].every((each) => refutedBy(kind).has(each));

@@ -11,12 +11,12 @@ import { idOf, revisionOf, writesMadeBy } from './writes.ts';
 export interface Change {
   readonly revision: number;
   readonly key: string;
-  /** Null for a deletion. */
+  /** The new value, or null for a deletion. */
   readonly value: unknown;
   readonly witness: Operation;
 }
 
-/** The changes that a history shows. Writes with an unknown outcome are among them only if a watch has reported them. */
+/** The changes that a history shows. A write with an unknown outcome is included only if a watch has reported it. */
 export class ChangeLog {
   /** Pairs of changes that have the same revision but not the same writer, one pair per revision. */
   readonly conflicts: (readonly [Change, Change])[] = [];
@@ -34,7 +34,7 @@ export class ChangeLog {
   private readonly writers = new Map<string, Operation[]>();
   /** The change that wrote each value, by `idOf`. */
   private readonly located = new Map<string, Change>();
-  /** The revisions of which every change is known, in ascending order. */
+  /** The revisions whose changes are all known, in ascending order. */
   private readonly complete: readonly number[];
 
   constructor(operations: readonly Operation[]) {

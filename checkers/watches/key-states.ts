@@ -6,7 +6,7 @@ import { type Phrase, phrase } from '../history/phrase.ts';
 import { type Change, type ChangeLog, changeEvidence, describeChange } from './change-log.ts';
 import { writesMadeBy } from './writes.ts';
 
-/** A statement that a response makes about the state of one key at one revision. Undefined fields are not part of it. */
+/** A statement that a response makes about the state of one key at one revision. Undefined fields make no claim. */
 export interface Claim {
   readonly key: string;
   readonly revision: number;
@@ -22,7 +22,7 @@ interface Unseen {
   readonly op: Operation;
   readonly key: string;
   readonly value: unknown;
-  /** Known if a watch has reported another write of its batch. */
+  /** The write's revision, which is known if a watch has reported another write of its batch. */
   readonly revision: number | undefined;
 }
 
@@ -106,7 +106,7 @@ export class KeyStates {
   }
 }
 
-/** `"k1" had the value 7 (modified at revision 5) at revision 9` */
+/** Describes a claim: `"k1" had the value 7 (modified at revision 5) at revision 9` */
 export function describeClaim({
   key,
   revision,

@@ -51,7 +51,7 @@ class RevisionCheck {
     const { findings, revised } = this;
     this.checkOrder();
     this.checkUniqueness();
-    // Once revisions were reused, they no longer say which value a key had.
+    // If revisions were reused, a revision no longer identifies a key's value.
     if (!findings.any) {
       this.checkResults();
       this.checkIncrements();

@@ -9,7 +9,7 @@ import { REVISED, revisionOf } from './writes.ts';
 /** The state of an open watch stream after its polls so far. */
 export interface Polled {
   readonly opened: Operation;
-  /** The time since which its client has read at full speed. Infinite while the client is slow. */
+  /** The time since which the stream's client has been reading at full speed. Infinite while the client is slow. */
   readingSince: Nanos;
   /** The start times of the polls that sent a progress request. */
   readonly probes: Nanos[];

@@ -51,12 +51,12 @@ interface Position {
   readonly name: string;
   readonly key: string | null;
   readonly opened: Operation;
-  /** No event may have this revision or an older one. */
+  /** Every later event must have a greater revision than this. */
   readonly start: Mark;
   lastEvent?: Mark;
   /** The last event or progress notification. */
   reached?: Mark;
-  /** Every change after this revision is still due. */
+  /** The watch must still deliver every change after this revision. */
   covered: number;
   /** Whether the watch was cancelled or had a violation, after which it is no longer checked. */
   isOver: boolean;
@@ -118,7 +118,7 @@ class WatchCheck {
       name: `watch ${i} of stream ${stream}`,
       key,
       opened,
-      // A watch from now begins at some moment before its creation is confirmed.
+      // A watch without a start revision begins at some moment before its creation is confirmed.
       start: { revision: from === null ? 0 : from - 1, by: opened },
       covered: from === null ? created[i]! : from - 1,
       isOver: false,
@@ -230,7 +230,7 @@ class WatchCheck {
       );
   }
 
-  /** Reports a delivery, and ends the checks of its watch. The last of `ops` is the poll. */
+  /** Reports an invalid delivery, and stops checking its watch. The last of `ops` is the poll. */
   private reject(
     named: Kind,
     position: Position,
@@ -252,13 +252,13 @@ class WatchCheck {
     );
   }
 
-  /** Checks the statements of an event about the state of its key before the change. */
+  /** Checks an event's claims about the state of its key before the change. */
   private checkPrevious(
     position: Position,
     [revision, key, value, isCreation, previous]: WatchEvent,
     op: Operation,
   ): void {
-    // Once revisions were reused, they no longer say which value a key had.
+    // If revisions were reused, a revision no longer identifies a key's value.
     if (this.log.conflicts.length > 0 || (isCreation === undefined && previous === undefined)) return;
     const { history, states } = this;
     const before = { key, revision: revision - 1 };

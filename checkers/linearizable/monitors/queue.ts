@@ -9,7 +9,7 @@ export interface WrongOrder {
   readonly late: number;
 }
 
-/** The monitor can't decide. */
+/** The result if the monitor cannot decide, so that a search is needed. */
 export interface Undecided {
   readonly kind: 'unsure';
 }

@@ -19,7 +19,7 @@ export interface Chains {
   firstLeftOut: number;
   /** Value of each cluster. */
   readonly value: Int32Array;
-  /** Operation that installed it; -1 for the initial value. */
+  /** The operation that wrote each cluster's value; -1 for the initial value. */
   readonly writer: Int32Array;
   /** Each cluster's first operation to complete and last operation to be invoked, or -1. */
   readonly first: Int32Array;
@@ -43,7 +43,7 @@ const INITIALLY = -2;
 /** Builds the chains of one register at a time, reusing its tables. */
 export class ChainBuilder {
   readonly chains: Chains;
-  /** Violations in the chains just built. */
+  /** The violations that the last build found. */
   violations: ClusterViolation[] = [];
   /** Writer of each value. */
   private readonly writerOf: Int32Array;

@@ -198,7 +198,7 @@ export function returnedValue({ ops, chains }: Evidence, violation: RegisterViol
   return { older: chains.value[old.lastCluster]!, newer: chains.value[young.firstCluster]! };
 }
 
-/** The old zone is the one with the later last invocation. That operation is the offending one. */
+/** The zone with the later last invocation is the old zone, and that invocation is the offending operation. */
 function oldAndYoung({ call }: RegisterOperations, x: Zone, y: Zone): [old: Zone, young: Zone] {
   return call[x.last]! > call[y.last]! ? [x, y] : [y, x];
 }

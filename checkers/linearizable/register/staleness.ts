@@ -19,7 +19,7 @@ export interface Staleness {
    * before it began. Undefined if no time is enough, or if it is too expensive to compute.
    */
   readonly delta: Nanos | undefined;
-  /** A lower bound on how many writes old the stalest read was. 1 means that it returned the latest write. */
+  /** A lower bound on the age of the stalest read, counted in writes. 1 means that the read returned the latest write. */
   readonly k: number;
 }
 
@@ -113,7 +113,7 @@ function leastK({ kind, value, next, call, ret }: RegisterOperations): number {
   return most + 1;
 }
 
-/** Counts numbers above a bound among those added so far (Fenwick 1994). */
+/** A Fenwick tree that counts how many of the added numbers exceed a bound (Fenwick 1994). */
 class FenwickTree {
   private readonly sorted: Int32Array;
   private readonly tree: Int32Array;

@@ -128,7 +128,7 @@ export class ConfigurationSet {
       if (a === b) continue;
       const isSuperset = (a & b) === b;
       if (!isSuperset && (a & b) !== a) return DIFFERENT;
-      // More observers are better, more operations used up are worse.
+      // A configuration is better if it has satisfied more observers, and worse if it has used up more operations.
       const better = isSuperset === w < used;
       if (order === SAME) order = better ? BETTER : WORSE;
       else if ((order === BETTER) !== better) return DIFFERENT;

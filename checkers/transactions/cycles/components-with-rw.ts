@@ -3,7 +3,7 @@ import { type Graph, RW, VIA } from '../graph/graph.ts';
 import type { Walk } from '../graph/path-search.ts';
 
 /**
- * Returns the strongly connected components ("tangles") that contain an anti-dependency. If `walk.blocks`
+ * Returns the strongly connected components that contain an anti-dependency. If `walk.blocks`
  * forbids an anti-dependency after some edge kinds, the components are computed on a product graph with two
  * copies of each node: one where an anti-dependency may follow, and one where it may not.
  */

@@ -162,7 +162,7 @@ type Frame = Pick<
   'size' | 'invoke' | 'complete' | 'status' | 'session' | 'sessionCount' | 'after'
 >;
 
-/** Reads when each transaction began and ended, its status, and its session. */
+/** Extracts each transaction's invocation, completion, status and session. */
 function readFrame(history: History): Frame {
   const txn = history.fCode('txn');
   const { f, type, process, pair } = history;

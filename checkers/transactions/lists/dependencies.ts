@@ -35,7 +35,7 @@ export function listDependencies(
   }
   return builder.build(sessionSuccessors(txns, committed), txns.after);
 
-  /** Anti-dependencies of a read of the first `length` elements, whose last one `source` appended. */
+  /** Adds the anti-dependencies of a read of the first `length` elements. `source` appended the last of these elements. */
   function addAntiDependencies(o: number, reader: number, source: number, length: number): void {
     const key = txns.opKey[o]!;
     const end = first[key + 1]!;
@@ -116,7 +116,7 @@ function versionOrder(
   return nextCommitted;
 }
 
-/** The committed transactions whose appends to a key no read shows. */
+/** A key's tail: the committed transactions whose appends to the key appear in no read. */
 interface Tail {
   readonly fan: Fan;
   readonly members: ReadonlySet<number>;

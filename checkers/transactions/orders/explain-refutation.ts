@@ -22,7 +22,7 @@ import type { Decision, OrderState } from './state.ts';
 /** One part of an explanation. */
 interface Argument {
   readonly sentences: readonly Words[];
-  /** Transactions by their number in the problem. */
+  /** The transactions involved, by their local numbers in the problem. */
   readonly members: readonly number[];
   /** The assumed decisions that it depends on. */
   readonly assumes: ReadonlySet<string>;
@@ -205,7 +205,7 @@ function lemmaFor(
   };
 }
 
-/** `T3's write of 1 to x is older than T5's write of 2`. */
+/** Describes a version order: `T3's write of 1 to x is older than T5's write of 2`. */
 function olderText(
   { txns, nodes, keys }: OrderProblem,
   { key, before, after }: Decision,

@@ -19,7 +19,7 @@ const MAX_STATES = 1 << 16;
 /** Base-2 logarithm of the number of state comparisons that count as one step. */
 const LOG2_COMPARISONS_PER_STEP = 3;
 
-/** Stands for any version that has no remaining readers. */
+/** Represents any version that has no remaining readers. */
 const UNREAD = -3;
 
 /**

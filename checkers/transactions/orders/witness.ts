@@ -32,7 +32,7 @@ interface Ordering {
   readonly causes: readonly number[];
 }
 
-/** Means that no version has to be kept, or that the version is the initial version. */
+/** Sentinel: no version has to be preserved, or the version is the initial version. */
 const NO_WRITER = -1;
 
 /** Maximum number of predecessors that `mustFollow` visits. */

@@ -63,7 +63,7 @@ interface Requirement {
 
 /** The elements of one list that a session has seen. */
 interface ListState {
-  /** The last read; -1 before the first. */
+  /** The session's last read of the list, or -1 if there is none yet. */
   read: number;
   /** Position of each append in the last read. */
   readonly positions: Map<number, number>;

@@ -138,7 +138,7 @@ export class DiskSpace<File> {
     this.layoutOf(file).holes.add(from, Math.min(to, blocksIn(fileSize)));
   }
 
-  /** Records that a file was unlinked. Programs that have it open can still write to its blocks. */
+  /** Records that a file was unlinked. Its blocks count as freed, but a program that has it open can still overwrite them. */
   removed(file: File, fileSize: number): void {
     this.countFreedBlocks(file, 0, blocksIn(fileSize));
     this.forget(file);

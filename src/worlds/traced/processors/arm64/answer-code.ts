@@ -69,7 +69,7 @@ question:
   ldr w9, ${query('flags')}
   cmp w3, w9
   b.ne stop
-  cmp x1, #1, lsl #12               // no address of a text
+  cmp x1, #1, lsl #12               // a null or invalid path pointer needs a ptrace stop
   b.lo stop
   ldr w9, ${query('times')}
   subs w9, w9, #1
@@ -112,7 +112,7 @@ answer:
   b.eq poll
   cmp w8, #${CALL.gettid}
   b.eq thread
-  orr x9, x3, x4                    // without flags and an address these two are a read and a write
+  orr x9, x3, x4                    // without flags or an address, sendto is write and recvfrom is read
   cbnz x9, other
   cmp w8, #${CALL.sendto}
   b.eq write
@@ -142,7 +142,7 @@ take:
   bl copy
   b spend
 nothing:
-  cmp x2, #8                        // for less, counters have another error
+  cmp x2, #8                        // an eventfd or timerfd fails shorter reads with EINVAL
   b.lo stop
   str w13, ${word('idleRead')}
   movn x0, #${EAGAIN - 1}
@@ -186,7 +186,7 @@ poll:
   b spend
 thread:
   ldr w0, ${word('thread')}
-spend:                              // at once, since the thread may be switched away anywhere
+spend:                              // add atomically: the thread may be preempted anywhere
   ldxr x9, [x16]
   add x9, x9, #${FAST_CALL_NANOS}
   stxr w10, x9, [x16]
@@ -204,7 +204,7 @@ end:
   ldp x9, x10, [sp], #64
   ret
 
-copy:                               // x9 bytes from x10 to x11, eight at a time while there are so many
+copy:                               // copies x9 bytes from x10 to x11, eight at a time while possible
   cmp x9, #8
   b.lo rest
   sub x9, x9, #8

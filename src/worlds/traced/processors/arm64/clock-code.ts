@@ -42,7 +42,7 @@ look:
   b.pl advance
   ${load('x5', clockRead)}
   ${yields ? YIELDING : ''}
-advance:                            // at once, since the thread may be switched away anywhere
+advance:                            // add atomically: the thread may be preempted anywhere
   ldxr x3, [x2]
   add x4, x3, x5
   stxr w6, x4, [x2]
@@ -63,7 +63,7 @@ done:
   ret
 ask:
   movz x8, #${CALL.clock_gettime}
-gadget:                             // also for calls of ours
+gadget:                             // the tracer also uses this to inject system calls
   svc #0
   ret
 
@@ -74,7 +74,7 @@ gettimeofday:                       // int gettimeofday(struct timeval *x0, stru
   movz x7, #1000
   b look
 
-getrandom:                          // refused, so that the system call is made
+getrandom:                          // returns ENOSYS, so that the caller falls back to the system call
   movn x0, #${ENOSYS - 1}
   ret
 `;

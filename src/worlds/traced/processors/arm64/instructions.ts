@@ -31,7 +31,7 @@ const randomNumber = (target: number): Instruction => ({
 
 /** The emulated `mrs` instructions, keyed by encoding without the destination. The counter ticks once per nanosecond. */
 const MRS_INSTRUCTIONS: ReadonlyMap<number, (target: number) => Instruction> = new Map([
-  [0xd53be000, counter(() => SECOND)], // CNTFRQ_EL0, its frequency
+  [0xd53be000, counter(() => SECOND)], // CNTFRQ_EL0, the counter's frequency
   [0xd53be040, counter((time) => time)], // CNTVCT_EL0
   [0xd53be0c0, counter((time) => time)], // CNTVCTSS_EL0
   [0xd53b2400, randomNumber], // RNDR

@@ -96,7 +96,7 @@ readSeconds:
 nowhere:
   ret
 
-getcpu:                             # int getcpu(unsigned *rdi, unsigned *rsi): there is one
+getcpu:                             # int getcpu(unsigned *rdi, unsigned *rsi): always reports CPU 0
   xor eax, eax
   test rdi, rdi
   jz noCpu
@@ -108,11 +108,11 @@ noCpu:
 noNode:
   ret
 
-getrandom:                          # refused, so that the system call is made
+getrandom:                          # returns ENOSYS, so that the caller falls back to the system call
   mov rax, -38                      # -ENOSYS
   ret
 
-gadget:                             # for calls of ours
+gadget:                             # the tracer uses this to inject system calls
   syscall
   ret
 `;

@@ -52,11 +52,11 @@ const listing =
   {disp32} jne call
   mov eax, [r11+${word('thread')}]
   {disp32} jmp spend
-send:                               # without flags and an address it is a write
+send:                               # without flags or an address, sendto is write
   test rcx, rcx
   {disp32} jz write
   {disp32} jmp call
-receive:                            # and this one a read
+receive:                            # likewise, recvfrom is read
   test rcx, rcx
   {disp32} jnz call
 read:
@@ -85,7 +85,7 @@ restore:
   mov rdi, [r11+${SAVED + 8}]
   {disp32} jmp spend
 nothing:
-  cmp rdx, 8                        # for less, counters have another error
+  cmp rdx, 8                        # an eventfd or timerfd fails shorter reads with EINVAL
   {disp32} jb call
   mov dword ptr [r11+${word('idleRead')}], ${NONE}
   mov rax, -11                      # -EAGAIN
@@ -127,7 +127,7 @@ poll:
   mov dword ptr [r11+${word('idlePoll')}], ${NONE}
   xor eax, eax
 spend:
-  add qword ptr [r11-${FAST_PATH_OFFSET}], ${FAST_CALL_NANOS} # the monotonic clock
+  add qword ptr [r11-${FAST_PATH_OFFSET}], ${FAST_CALL_NANOS} # advance the monotonic clock
   jmp end
 call:
   ${beforeCall}

@@ -27,7 +27,7 @@ const listing =
   jne call
   ${flags}
   jne call
-  cmp rsi, 4096                     # no address of a text
+  cmp rsi, 4096                     # a null or invalid path pointer needs a ptrace stop
   jb call
   dec dword ptr [r11+${PARTS.times}]
   js call
@@ -41,7 +41,7 @@ const listing =
   mov rsi, [r11+${SAVED + 8}]
   mov rdi, [r11+${SAVED}]
   movsxd rax, dword ptr [r11+${PARTS.result}]
-  add qword ptr [r11-${QUERY_AT}], ${FAST_CALL_NANOS} # the monotonic clock
+  add qword ptr [r11-${QUERY_AT}], ${FAST_CALL_NANOS} # advance the monotonic clock
   jmp end
 other:
   mov rsi, [r11+${SAVED + 8}]
@@ -58,7 +58,7 @@ export const OPEN = listing(CALL.openat, {
   flags: `cmp [r11+${PARTS.flags}], edx`,
   answer: '',
   ask: `
-  lea rsp, [rsp-128]                # the red zone
+  lea rsp, [rsp-128]                # skip the red zone
   push rsi
   movabs r11, ${SHARED_PAGE_ADDRESS + PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.code} # syscall; ret
   call r11
