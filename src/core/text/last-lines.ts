@@ -7,8 +7,10 @@ const MAX_SEARCH_LINES = 100;
 /** Stack frames inside Node, which are not shown. */
 const LIBRARY_FRAME = /^\s+at .*\(?\bnode:/;
 const LOCATION = /^(\/|file:|node:).*:\d+$/;
-const CARET = /^\s*\^+$/;
-const FRAME = /^\s+at /;
+/** The carets under a source line in an error report. */
+export const CARET_LINE = /^\s*\^+$/;
+/** A stack frame of JavaScript, Java or .NET. */
+export const STACK_FRAME = /^\s+at /;
 const MESSAGE = /^\[?(Uncaught )?[\w.$]*(Error|Exception|Rejection)\b/;
 const CONTINUATION = /^(\s|[}\])]|Caused by: |Emitted 'error' event|$)/;
 
@@ -33,7 +35,7 @@ export function lastToShow(lines: readonly string[], count: number): number[] {
  * false for a syntax error, whose excerpt is worth showing.
  */
 function isSourceLine(lines: readonly string[], i: number): boolean {
-  const caret = [i, i + 1, i + 2].find((at) => CARET.test(lines[at] ?? ''));
+  const caret = [i, i + 1, i + 2].find((at) => CARET_LINE.test(lines[at] ?? ''));
   if (caret === undefined || !LOCATION.test(lines[caret - 2] ?? '')) return false;
   return !lines.slice(caret + 1, caret + 3).some((line) => line.startsWith('SyntaxError'));
 }
@@ -46,7 +48,7 @@ function messageAbove(lines: readonly string[], from: number): number | null {
   for (let i = from; i >= Math.max(0, from - MAX_SEARCH_LINES); i--) {
     const line = lines[i] ?? '';
     if (MESSAGE.test(line)) return i === from ? null : i;
-    if (FRAME.test(line)) {
+    if (STACK_FRAME.test(line)) {
       // These frames belong to an earlier error.
       if (nearest !== null) return nearest;
       hasFrames = true;
@@ -59,7 +61,7 @@ function messageAbove(lines: readonly string[], from: number): number | null {
 }
 
 function endOfError(lines: readonly string[], message: number): number {
-  const firstFrame = lines.findIndex((line, i) => i > message && FRAME.test(line));
+  const firstFrame = lines.findIndex((line, i) => i > message && STACK_FRAME.test(line));
   const next = lines.findIndex((line, i) => i > Math.max(message, firstFrame) && !CONTINUATION.test(line));
   return next < 0 ? lines.length - 1 : next - 1;
 }

@@ -1,6 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
-import { lastToShow } from '../../core/text/last-lines.ts';
+import { CARET_LINE, lastToShow, STACK_FRAME } from '../../core/text/last-lines.ts';
 import { beginsTraceback, cppWhatIn, rustPanicIn, type StackTrace, stackTracesIn } from './stack-traces.ts';
+
+// Three modules read crash output. This module picks the error that ended a server, and `stack-traces.ts` extracts
+// stack traces for it. `lastLoggedError` ignores those traces, because stored runs of older semantics must keep their
+// messages. `ledger/crash-reports.ts` has stricter patterns, because its matches affect the verdict of a function test.
 
 /** The cause of a process's exit, as found in its log. */
 export interface CrashCause {
@@ -146,7 +150,7 @@ function traceback(lines: readonly string[], i: number): LoggedError | undefined
 
 /** Node.js, and syntax errors in other languages: the position, the source line, carets, the message and the stack. */
 function carets(lines: readonly string[], i: number): LoggedError | undefined {
-  if (i < 2 || !/^\s*\^+$/.test(lines[i]!)) return undefined;
+  if (i < 2 || !CARET_LINE.test(lines[i]!)) return undefined;
   const at = findNext(lines, i, (line) => line !== '');
   if (at < 0 || /^\s/.test(lines[at]!)) return undefined;
   // A failed assertion gives its details on the next line.
@@ -179,7 +183,7 @@ const EXCEPTION = /^(Exception in thread ".*" |Unhandled exception\W+|Uncaught )
  * informative.
  */
 function exception(lines: readonly string[], i: number): LoggedError | undefined {
-  if (!EXCEPTION.test(lines[i]!) || !/^\s+at /.test(lines[i + 1] ?? '')) return undefined;
+  if (!EXCEPTION.test(lines[i]!) || !STACK_FRAME.test(lines[i + 1] ?? '')) return undefined;
   const to = endOfStack(lines, i);
   const message = withCause(lines[i]!, lines.slice(i, to + 1));
   // Without such a prefix, the program caught and printed the exception itself.
@@ -238,7 +242,7 @@ function findNext(lines: readonly string[], i: number, predicate: (line: string)
 
 /** Returns the last line of the stack after the message at `at`. The message may span several lines. */
 function endOfStack(lines: readonly string[], at: number): number {
-  const stack = lines.slice(at + 1, at + 1 + LINES_BEFORE).findIndex((line) => /^\s+at /.test(line));
+  const stack = lines.slice(at + 1, at + 1 + LINES_BEFORE).findIndex((line) => STACK_FRAME.test(line));
   const end = findNext(
     lines,
     at + 1 + Math.max(stack, -1),
