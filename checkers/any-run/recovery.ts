@@ -15,8 +15,8 @@ export interface Recovery {
    */
   readonly firstSuccess: Nanos | null;
   /**
-   * Time from `end` until every node that ever responded had completed an operation invoked after `end`. Null if some
-   * node had not.
+   * Time from `end` until every node that ever responded had a successful operation invoked after `end`. Null if some
+   * node had none.
    */
   readonly everyNode: Nanos | null;
 }
