@@ -158,5 +158,5 @@ function recoveryNote(attempts: readonly Attempt[], recoveryTime: Nanos, faultCo
   const unansweredCount = attempts.filter(({ outcome }) => outcome === 'unanswered').length;
   if (unansweredCount === 0)
     return `${totalText} started after the last fault and got an answer${noFaultSuffix}`;
-  return `${unansweredCount} of ${totalText} got no answer although all faults had ended (the last started ${formatTime(recoveryTime)} later)${noFaultSuffix}`;
+  return `${unansweredCount} of ${totalText} got no answer although all faults had ended (the latest such operation began ${formatTime(recoveryTime)} after the faults ended)${noFaultSuffix}`;
 }

@@ -138,7 +138,7 @@ function anomalyOf(
 ): Anomaly {
   const when = formatTime(time);
   const violation = VIOLATION_TEXT[promise as keyof typeof VIOLATION_TEXT];
-  const where = `${node === undefined ? '' : ` on ${node}`}${at === undefined ? '' : `, ${at}`}`;
+  const where = `${node === undefined ? '' : ` on host ${node}`}${at === undefined ? '' : ` (${at})`}`;
   const message = `"${name}" ${violation} at ${when}${where}`;
   if (details === undefined) return { kind: name, message, ops: [index] };
   const values = valuesIn(details);

@@ -41,7 +41,12 @@ export function uncheckedOperations(history: History, scopes: readonly CheckScop
       : [blindSpot('unchecked-operations', `no checker examined ${describeOperations(ignored)}`)]),
     ...(late.length === 0
       ? []
-      : [blindSpot('late-operations', `${describeOperations(late)} ended after the last check(...)`)]),
+      : [
+          blindSpot(
+            'late-operations',
+            `${describeOperations(late)} ended after the test's last call to check(...) and went unchecked`,
+          ),
+        ]),
   ];
 }
 

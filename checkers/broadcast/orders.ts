@@ -75,7 +75,9 @@ function checkPrecedence(
       const where = seeLogs(history, ...(source === undefined ? [log] : [source, log]));
       // Within one log, the only way to break causal order is to deliver a message before broadcasting it.
       const early =
-        kind === 'causal-order' && source === log ? `, and so before it broadcast message ${b}` : '';
+        kind === 'causal-order' && source === log
+          ? `, which means that ${node} delivered message ${b} before broadcasting it`
+          : '';
       return phrase`${explain()}. But ${node} ${fault}${early}: ${where}.`;
     });
   }

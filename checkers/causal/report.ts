@@ -135,9 +135,10 @@ export function reportSessionWithoutView(
     const leads =
       first.from === write
         ? ''
-        : phrase`${describe(sessions, write)} causally precedes ${writeName(sessions, first.from)}, and `;
-    return phrase`${stepsText(sessions, applied.because)} Moreover, ${leads}${writeName(sessions, last.to)} causally precedes
-      ${describe(sessions, read)}. So that read must see ${writeName(sessions, write)}, but it returned the initial value.`;
+        : phrase`First, that write causally precedes ${describe(sessions, first.from)}. `;
+    return phrase`${describe(sessions, read)} returned the initial value, but it had to see ${describe(sessions, write)},
+      because the following chain orders that write before the read. ${leads}${stepsText(sessions, applied.because)}
+      Finally, ${describe(sessions, last.to)} causally precedes ${describe(sessions, read)}.`;
   };
   const others = [...shownOps(applied), ...opsOfSteps(applied.because)];
   const evidence = () => {
@@ -180,7 +181,7 @@ function seenText(sessions: Sessions, write: number, { shownBy }: Applied): Word
   if (shownBy === undefined || session[shownBy] === session[write]) return describe(sessions, write);
   return writer[shownBy] === write
     ? phrase`${writeName(sessions, write)}, in ${describe(sessions, shownBy)}`
-    : phrase`${describe(sessions, write)}, which causally precedes the write that ${describe(sessions, shownBy)} returned`;
+    : phrase`${describe(sessions, write)}, a causal predecessor of the value that ${describe(sessions, shownBy)} returned`;
 }
 
 /** Sentences for the parts of a cycle that follow from the order in which the writes were issued. */

@@ -56,9 +56,9 @@ function eitherWay(history: History, { event, member }: Ambiguity, early: Anomal
   const { key, writes } = member;
   const change = writes[1]!;
   const name = new Phrase([{ event: history.origin(event), text: `T${history.number(event)}` }]);
-  const words = phrase`A select of ${name} did not return row ${key}, so it either missed the row's insert or saw its ${change.f}.
-    Both are impossible. First, suppose that it missed the insert. ${wordsOf(withoutGuarantee(early))} Second, suppose that it saw the
-    ${change.f}. ${wordsOf(withoutGuarantee(late))}`;
+  const words = phrase`A select in ${name} did not return row ${key}, so ${name} either missed the row's insert or saw its ${change.f}.
+    Each case leads to a contradiction. Suppose that ${name} missed the insert of row ${key}. ${wordsOf(withoutGuarantee(early))}
+    Now suppose instead that ${name} saw the ${change.f} of row ${key}. ${wordsOf(withoutGuarantee(late))}`;
   return {
     kind: 'phantom',
     ...counterexample('phantom', words),

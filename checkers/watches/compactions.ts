@@ -14,7 +14,7 @@ interface Compaction {
 
 /** Hint for users whose store compacts automatically. */
 export const UNRECORDED =
-  'If the store compacts on its own, the client must set `autoCompaction` in the result of `watch`.';
+  "If the store compacts automatically, declare that by returning `autoCompaction: true` from your client's `watch` operation.";
 
 /** The compactions in a history, by clients and by the nemesis. The revision of a nemesis's compaction is not recorded. */
 export class Compactions {

@@ -4,7 +4,7 @@ import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { count, nameOp } from '../history/describe.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
-import { phrase } from '../history/phrase.ts';
+import { type Phrase, phrase } from '../history/phrase.ts';
 import { ChangeLog, describeChange, eventsOf } from './change-log.ts';
 import { claimsOf, requestedRevision } from './claims.ts';
 import { Compactions, UNRECORDED } from './compactions.ts';
@@ -130,7 +130,7 @@ class RevisionCheck {
       if (claim !== undefined) {
         const { events, words } = states.refutation(history, claim);
         const message = () =>
-          phrase`${sourceOfClaim(op, claim)} ${nameOp(history, op.event)} implies that ${describeClaim(claim)}. But ${words}`;
+          phrase`${sourceOfClaim(history, op, claim)} implies that ${describeClaim(claim)}. But ${words}`;
         findings.add('wrong-version', [...events, op.event], message, claim.key);
       } else if (op.f === 'scan') this.checkScan(op, states);
     }
@@ -230,7 +230,11 @@ function reachedBy(by: Operation): Reached[] {
 }
 
 /** The part of an operation that makes a claim, as the start of a sentence. */
-function sourceOfClaim({ f }: Operation, { modified, notModified }: Claim): string {
-  if (notModified !== undefined) return 'The failed guard of';
-  return f === 'batch' && modified !== undefined ? 'The successful guard of' : 'The result of';
+function sourceOfClaim(history: History, { f, event }: Operation, { modified, notModified }: Claim): Phrase {
+  const name = nameOp(history, event);
+  if (notModified !== undefined)
+    return phrase`${name} was a conditional write whose condition was false. That`;
+  return f === 'batch' && modified !== undefined
+    ? phrase`${name} was a conditional write whose condition was true. That`
+    : phrase`The result of ${name}`;
 }

@@ -44,11 +44,11 @@ export function explainSearch(
       phrase`No order of the operations${keySuffix(key)} explains ${describeRow(stuck)}.`,
       ...(source === undefined
         ? []
-        : [phrase`Only ${describeOp(history, source)} wrote the value that it saw.`]),
-      `At any point at which that ${history.fName(problem.call[stuck]!)} could take effect, the state can only be ${possible(states, describe)}.`,
+        : [phrase`Its result can only have come from ${describeOp(history, source)}.`]),
+      `The ${history.fName(problem.call[stuck]!)} must take effect between its start and its end, but in that interval the state can only be ${possible(states, describe)}.`,
       named.length === 0
         ? 'No other operation can have produced a different state.'
-        : phrase`This follows from ${listed([...(omitted > 0 ? [count(omitted, 'earlier operation')] : []), ...named])}.`,
+        : phrase`Other states are ruled out by ${listed([...(omitted > 0 ? [count(omitted, 'earlier operation')] : []), ...named])}.`,
     ],
     ' ',
   );

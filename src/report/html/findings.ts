@@ -17,21 +17,29 @@ import { partsIn } from './stored-message.ts';
 /** The maximum number of violations per checker that a page shows. Further violations tend to be alike. */
 const MAX_PER_CHECKER = 20;
 
-/** Converts the violations for the page, in the same order as in the terminal. */
+/**
+ * Converts the violations for the page, in the same order as in the terminal.
+ *
+ * @param clientsRunOnNodes Whether an operation's node is the host that its client ran on, as in function tests, and not the
+ *   server that it contacted. Messages then name a client by its host instead of its process number.
+ * @param logGrowth When each node's log grew. It gives the times of the log entries that a counterexample cites.
+ */
 export function findingsOf(
   verdicts: readonly Verdict[],
   history: History,
   operations: Operations,
   nodes: Names,
-  atHome: boolean,
-  growth: LogGrowth,
+  clientsRunOnNodes: boolean,
+  logGrowth: LogGrowth,
 ): Finding[] {
   return verdicts
     .toSorted(crashesFirst)
     .flatMap(({ checker, anomalies }) =>
       anomalies
         .slice(0, MAX_PER_CHECKER)
-        .map((anomaly) => findingOf(checker, anomaly, history, operations, nodes, atHome, growth)),
+        .map((anomaly) =>
+          findingOf(checker, anomaly, history, operations, nodes, clientsRunOnNodes, logGrowth),
+        ),
     );
 }
 
@@ -41,8 +49,8 @@ function findingOf(
   history: History,
   { ofEvent }: Operations,
   nodes: Names,
-  atHome: boolean,
-  growth: LogGrowth,
+  clientsRunOnNodes: boolean,
+  logGrowth: LogGrowth,
 ): Finding {
   const { kind, key, keys, message, parts, stack = [], edges = [], witnesses = [], entries } = anomaly;
   const named = namedOperations(anomaly, history, ofEvent);
@@ -53,12 +61,18 @@ function findingOf(
     kind: why,
     text,
   });
-  const logged = entries === undefined ? [] : loggedOf(entries, named, history, nodes, growth);
+  const logged = entries === undefined ? [] : loggedOf(entries, named, history, nodes, logGrowth);
   // If log entries have their own times, the time at which the log was read is irrelevant.
   const logReads = logged.some(({ time }) => time !== null) ? logged.map(({ op }) => op) : [];
-  const { since, values } = anomaly;
+  // Only a violated `always` invariant has `lastHeldAt`, the last time at which it was known to hold.
+  const { since: lastHeldAt, loss: dataLossSentence, values } = anomaly;
+  const isInvariant = lastHeldAt !== undefined;
+  // The event of a crash, a failed assertion or a failed invariant. Undefined if only operations show the violation.
   const violationEvent = eventOf(anomaly, history);
-  const locatingEvent = violationEvent ?? (since === undefined ? anomaly.ops[0] : anomaly.ops.at(-1));
+  // The event that gives the violation its node and time. An invariant's events end with the one at which it failed.
+  const locatingEvent = violationEvent ?? (isInvariant ? anomaly.ops.at(-1) : anomaly.ops[0]);
+  // A violation that only operations show has no single node and time, so its `event` is null.
+  const isShownOnlyByOperations = ops.length > 0 && !isInvariant && violationEvent === undefined;
   const { spans, title } = relevantFaults(anomaly, history, faultsOf(history).spans);
   const node = locatingEvent === undefined ? undefined : history.node(locatingEvent);
   return {
@@ -67,11 +81,11 @@ function findingOf(
     meaning: own<string>(ANOMALIES, kind) ?? '',
     [MESSAGE]: linkedMessage(
       [
-        ...(anomaly.loss === undefined ? [] : [`${anomaly.loss} `]),
+        ...(dataLossSentence === undefined ? [] : [`${dataLossSentence} `]),
         ...(parts ?? partsIn(message, named, history)),
       ],
       (event) => (ops.includes(ofEvent[event]!) ? ofEvent[event] : undefined),
-      atHome,
+      clientsRunOnNodes,
     ),
     ops,
     names: named.map(({ name }) => name),
@@ -82,13 +96,13 @@ function findingOf(
     edges: edges.map(toPageEdge).filter(({ from, to }) => ops.includes(from) && ops.includes(to)),
     logged,
     stack,
-    ...(since !== undefined && { since }),
+    ...(isInvariant && { since: lastHeldAt }),
     ...(values && { values }),
     ...(title !== undefined && {
       suspects: { title, faults: spans.map((span) => faultsOf(history).spans.indexOf(span)) },
     }),
     event:
-      (ops.length > 0 && since === undefined && violationEvent === undefined) || locatingEvent === undefined
+      isShownOnlyByOperations || locatingEvent === undefined
         ? null
         : { node: node === undefined ? -1 : nodes.number(node), time: history.time[locatingEvent]! },
   };

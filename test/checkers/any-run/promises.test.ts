@@ -11,13 +11,13 @@ function broken(details: string) {
 
 test('short details of a broken promise stand in its sentence', () => {
   const { message, stack } = broken('{ seat: 1 }');
-  expect(message).toBe('"the page is right" did not hold at 1 s, a.mjs:1:2: { seat: 1 }');
+  expect(message).toBe('"the page is right" did not hold at 1 s (a.mjs:1:2): { seat: 1 }');
   expect(stack).toBeUndefined();
 });
 
 test('details of several lines have lines of their own', () => {
   const { message, stack } = broken('Expected:\n\n1 !== 2\n');
-  expect(message).toBe('"the page is right" did not hold at 1 s, a.mjs:1:2');
+  expect(message).toBe('"the page is right" did not hold at 1 s (a.mjs:1:2)');
   expect(stack).toEqual(['Expected:', '', '1 !== 2']);
 });
 

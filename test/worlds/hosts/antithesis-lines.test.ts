@@ -46,8 +46,8 @@ test('assertions of Antithesis’ SDKs are promises, also those to which no run 
     historyOf(said.map(({ f, value }, time) => ({ process: 'nemesis', type: 'info', f, value, time }))),
   );
   expect(verdict.anomalies.map(({ message }) => message)).toEqual([
-    expect.stringMatching(/^"stock" did not hold at .*, shop.py:12: \{ left: -1, right: 0 \}$/),
-    expect.stringMatching(/^"paid twice" was reached at .*, shop.py:12$/),
+    expect.stringMatching(/^"stock" did not hold at .* \(shop.py:12\): \{ left: -1, right: 0 \}$/),
+    expect.stringMatching(/^"paid twice" was reached at .* \(shop.py:12\)$/),
   ]);
   expect(verdict.reached).toEqual({
     '"stock" was never checked': true,

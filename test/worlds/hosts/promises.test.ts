@@ -121,7 +121,7 @@ test('promises that are broken fail the run by their names, and what never came 
     'a free seat can be had',
   ]);
   expect(verdict.anomalies[0]!.message).toMatch(
-    /^"seats have numbers" did not hold at .* on shop, shop\.mjs:9:3: A1$/,
+    /^"seats have numbers" did not hold at .* on host shop \(shop\.mjs:9:3\): A1$/,
   );
   expect(verdict.reached).toEqual({
     '"a free seat can be had" was never checked': true,
