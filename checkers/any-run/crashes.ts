@@ -1,6 +1,11 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
-import { lastLineText, programWordsIn, TOLERATED_CALLS } from '../../histories/recorded-texts.ts';
+import {
+  isDiskErrorExcuse,
+  lastLineText,
+  programWordsIn,
+  TOLERATED_CALLS,
+} from '../../histories/recorded-texts.ts';
 import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { type Explanation, explained } from './explained.ts';
 import { firstUnsupportedEnd, isUnsupportedEnd, UNSUPPORTED } from './unsupported.ts';
@@ -55,6 +60,10 @@ export interface CrashesOptions {
 
 /** Errors that the JavaScript engine throws, which are never deliberate. */
 const ENGINE_ERROR = /^(Type|Range|Reference|Syntax)Error\b/;
+
+/** Panics of Go's runtime. A server may stop after a disk error, but these show that it has not handled the error. */
+const GO_RUNTIME_ERROR =
+  /runtime error: (?:invalid memory address|index out of range|slice bounds out of range)/;
 
 function checkCrashes(history: History, stop: string | undefined): Verdict {
   const ends = programEnds(history);
@@ -146,7 +155,8 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
   if (f !== CRASH && f !== EXIT && f !== CLIENT) return undefined;
   const end = (value ?? {}) as TerminationValue;
   const { at, stack = [], expected, log = [], process = 'a server' } = end;
-  const why = isUnsupportedEnd(f, error) ? 'unsupported' : expected === undefined ? 'mistake' : 'fault';
+  const isExcused = expected !== undefined && !(isDiskErrorExcuse(expected) && GO_RUNTIME_ERROR.test(error));
+  const why = isUnsupportedEnd(f, error) ? 'unsupported' : isExcused ? 'fault' : 'mistake';
   const programError = withoutTolerated(error, log);
   const description = explained(programError, end);
   if (f === EXIT)

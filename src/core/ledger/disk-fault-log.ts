@@ -12,7 +12,7 @@ export class DiskFaultLog {
   private readonly exposures = new Map<NodeId, Exposure>();
   private readonly damaged = new Map<NodeId, string>();
 
-  /** Records a fault or a repair. */
+  /** Records a fault or a repair. Histories store the descriptions, and `isDiskErrorExcuse` reads their last word. */
   inject(fault: Fault): void {
     if (fault.kind === 'disk/eio') this.begin(fault.node, 'its disk was failing (disk/eio)');
     else if (fault.kind === 'disk/enospc') this.begin(fault.node, 'its disk was full (disk/enospc)');

@@ -3,6 +3,8 @@ import { crashes, watchCrashLoops } from '../../../checkers/any-run/crashes.ts';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { Op, OpEvent } from '../../../histories/op.ts';
+import type { Fault } from '../../../src/core/faults/fault.ts';
+import { DiskFaultLog } from '../../../src/core/ledger/disk-fault-log.ts';
 
 const noticed = (f: string, node: string, value: unknown, error?: string): OpEvent => ({
   time: 0,
@@ -94,4 +96,19 @@ test('three quick crashes of one node with one cause are a crash loop', () => {
   expect(loopAt(same('n1', 1), same('n1', 2), { ...same('n1', 3), time: 60e9 })).toBe(-1);
   const expected = crash('n1', 'EIO', 'shop.ts:3:7', { expected: 'a disk fault' });
   expect(loopAt(expected, expected, expected)).toBe(-1);
+});
+
+test("a disk error excuses a deliberate panic, but not one of Go's runtime", () => {
+  const isValid = (fault: Fault, error: string) => {
+    const log = new DiskFaultLog();
+    log.inject(fault);
+    return check(noticed('process/exit', 'n1', { process: 'db', code: 2, expected: log.of('n1') }, error))
+      .valid;
+  };
+  const nilPointer = 'panic: runtime error: invalid memory address or nil pointer dereference';
+  const eio = { kind: 'disk/eio', node: 'n1', probability: 1 } as const;
+  expect(isValid(eio, 'panic: failed to commit: input/output error')).toBe(true);
+  expect(isValid(eio, nilPointer)).toBe(false);
+  expect(isValid({ kind: 'disk/enospc', node: 'n1' }, nilPointer)).toBe(false);
+  expect(isValid({ kind: 'disk/bit-flip', node: 'n1' } as Fault, nilPointer)).toBe(true);
 });
