@@ -1,18 +1,21 @@
-import { DEFAULT_TRIGGER_WAIT } from '../src/core/faults/aim.ts';
 import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
-import type { Generator, GeneratorContext, Step } from '../src/core/generator/generator.ts';
-import { logScale } from '../src/core/world/log-scale.ts';
+import type { Generator } from '../src/core/generator/generator.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
-import { SITES_NEMESIS, type Site, type SiteFault, type SiteWatcher } from '../src/core/world/sites.ts';
+import {
+  describeSite,
+  SITES_NEMESIS,
+  type Site,
+  type SiteFault,
+  type SiteWatcher,
+} from '../src/core/world/sites.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
 import type { Nemesis, NemesisOptions } from './nemesis.ts';
 import { aimed } from './shared/aim.ts';
-import { isolate } from './shared/grudges.ts';
 import { trackProcesses } from './shared/processes.ts';
-import { untilAcknowledged } from './shared/progress.ts';
-import { type Script, scripted } from './shared/script.ts';
-import { SiteChooser, type Trial } from './shared/site-chooser.ts';
+import { scripted } from './shared/script.ts';
+import { type Opportunity, SiteChooser } from './shared/site-chooser.ts';
+import { trialScripts } from './shared/site-trials.ts';
 
 /** Each kind of trial: its fault at the site, and the repair. */
 const KINDS = {
@@ -26,7 +29,7 @@ const KINDS = {
 
 type Kind = keyof typeof KINDS;
 
-export const SITE_KINDS = Object.keys(KINDS);
+const SITE_KINDS = Object.keys(KINDS);
 
 const parameters = {
   kinds: {
@@ -38,7 +41,7 @@ const parameters = {
   interval: {
     type: 'duration',
     default: SECOND,
-    about: 'how long to wait for a rare site before using a frequent one',
+    about: 'how long to wait for a less tried site before repeating one',
   },
   longest: {
     type: 'duration',
@@ -49,15 +52,17 @@ const parameters = {
 
 type Values = ParameterValues<typeof parameters>;
 
-/** The shortest stall or partition. Shorter stalls come from the `stalls` schedule. */
-const SHORTEST: Nanos = MILLISECOND / 2;
+/** After this many trials without progress, only rare sites are tried. */
+const MAX_IN_A_ROW = 3;
 
-/** The share of searches that take a frequent site at once. Only they reach the first sites after a restart. */
-const IMPATIENT = 1 / 4;
+/** The limit for rare sites. It is higher in a cluster, because each trial takes down only one node. */
+const MAX_RARE_IN_A_ROW = { single: 5, cluster: 12 };
 
-/** After this many trials without an acknowledged change, the system gets time to recover. */
-const MAX_IN_A_ROW = 2;
-const PROGRESS_CHANGES = 5;
+/** The number of acknowledged changes that counts as progress. */
+const PROGRESS_CHANGES = 20;
+
+/** The first trial waits for this many changes, so that there is something to lose. */
+const FIRST_CHANGES = 5;
 
 /**
  * Injects faults at the sites that a program reaches: its file operations, sends and receives. Rare sites come first, including those of
@@ -82,150 +87,110 @@ export const sites: Nemesis = {
 };
 
 function trials(options: NemesisOptions, { kinds, interval, longest }: Values): Generator {
-  const { nodes, mayFail, random, acknowledged } = options;
-  const faults = kinds.map((kind) => KINDS[kind as Kind][0]);
-  const faultsAt = ({ isFile }: Site) =>
-    faults.filter((kind) =>
-      kind === 'network/cut' ? nodes.length > 1 : isFile || (kind !== 'disk/eio' && kind !== 'disk/enospc'),
-    );
-  const chooser = new SiteChooser(options.sites?.tried ?? {}, faultsAt, random.fork('sites'));
+  const { nodes, mayFail, primaries, random, acknowledged } = options;
+  const faults: SiteFault[] = kinds.map((kind) => KINDS[kind as Kind][0]);
+  const possible = faults.filter((kind) => kind !== 'network/cut' || nodes.length > 1);
+  const withoutDiskErrors = possible.filter((kind) => kind !== 'disk/eio' && kind !== 'disk/enospc');
+  const chooser = new SiteChooser(options.sites?.tried ?? {}, random.fork('sites'));
   const processes = trackProcesses();
-  const duration = (): Nanos => logScale(random, SHORTEST, longest);
-  let isBusy = false;
-  let trial: Trial | undefined;
+  const period = Math.max(MILLISECOND, interval);
 
-  /** Crashes nodes that are up, and restarts them together with `down`. */
-  function* crash(
-    kind: 'process/kill' | 'disk/lose-unsynced',
-    targets: readonly NodeId[],
-    down: NodeId[] = [],
-  ): Script {
-    for (const node of targets) {
-      if (!processes.isUp(node)) continue;
-      down.push(node);
-      yield kind === 'process/kill' ? { kind, node } : { kind, node, fate: drawFate() };
-    }
-    yield { wait: logScale(random, MILLISECOND, Math.ceil(longest / 4)) };
-    for (const node of down) yield { kind: 'process/start', node };
-  }
+  /** The trials since the system last made progress, and the number of acknowledged changes that ends the streak. */
+  let streak = { trials: acknowledged === undefined ? 0 : Number.POSITIVE_INFINITY, goal: FIRST_CHANGES };
 
-  const drawFate = () => random.pick(['lost', 'lost', 'torn', 'subset'] as const);
+  // A cluster takes long to recover from a crash of all nodes, so only the first trial of a streak may cause one.
+  const mayCrashAll = (): boolean => streak.trials < 2;
+  const scripts = trialScripts({ nodes, mayFail, random, kinds: faults, longest, processes, mayCrashAll });
 
-  /** Replicas hide what one node has lost, unless they all fail at once. */
-  const aloneOrAll = (node: NodeId) => (random.chance(1 / 2) ? [node] : mayFail);
-
-  /** A delay or an error often does its harm only together with a crash. */
-  function* maybeCrash(node: NodeId): Script {
-    const crashes = faults.filter((kind) => kind === 'process/kill' || kind === 'disk/lose-unsynced');
-    if (crashes.length > 0 && random.chance(1 / 2)) yield* crash(random.pick(crashes), aloneOrAll(node));
-  }
-
-  function* perform({ site, node, kind, lead }: Trial): Script {
-    const aim = { site: site.name, within: 2 * lead + DEFAULT_TRIGGER_WAIT };
-    switch (kind) {
-      case 'process/kill':
-      case 'disk/lose-unsynced':
-        yield kind === 'process/kill' ? { kind, node, ...aim } : { kind, node, fate: drawFate(), ...aim };
-        return yield* crash(kind, aloneOrAll(node), [node]);
-      case 'process/pause':
-        yield { kind, node, ...aim };
-        yield { wait: duration() };
-        yield* maybeCrash(node);
-        yield { kind: 'process/resume', node };
-        return;
-      case 'network/cut': {
-        const grudge = isolate(nodes, node);
-        yield { kind, grudge, mode: random.pick(['drop', 'reset'] as const), ...aim };
-        yield { wait: duration() };
-        yield { kind: 'network/heal', grudge };
-        return;
-      }
-      default:
-        // A simulated program has made its call already, so its next calls fail.
-        yield kind === 'disk/eio'
-          ? { kind, node, probability: site.isTraced ? 0 : 1, ...aim }
-          : { kind, node, ...aim };
-        yield { wait: logScale(random, SHORTEST, Math.ceil(longest / 4)) };
-        yield { kind: 'disk/heal', node };
-        yield { wait: logScale(random, SHORTEST, Math.ceil(longest / 2)) };
-        yield* maybeCrash(node);
-    }
-  }
-
-  /** Searched and urgent trials each count how many have followed each other without progress. */
-  const streaks = { searched: { inARow: 0, changes: 0 }, urgent: { inARow: 0, changes: 0 } };
-  function* recover(streak = streaks.searched): Script {
-    if (acknowledged === undefined) {
-      yield { wait: random.chance(1 / 2) ? 0 : interval };
-      return;
-    }
-    streak.inARow = acknowledged() >= streak.changes + PROGRESS_CHANGES ? 1 : streak.inARow + 1;
-    if (streak.inARow >= MAX_IN_A_ROW) yield* untilAcknowledged(acknowledged, PROGRESS_CHANGES, longest);
-    streak.changes = acknowledged();
-  }
-
-  const observe: Generator['observe'] = (event) => {
-    processes.observe(event);
-    if (event.process === 'nemesis') isBusy = event.type === 'invoke';
-  };
-  const onSite: SiteWatcher = (site, node, now) => {
-    // The run stops polling this generator when its faults end.
-    const mayStrike =
-      now <= nextPoll && !isBusy && trial === undefined && mayFail.includes(node) && processes.isUp(node);
-    const chosen = chooser.visit(site, node, now, {
-      searched: mayStrike && search !== undefined,
-      urgent: mayStrike && urgent === undefined,
-    });
-    trial ??= chosen;
-    return chosen !== undefined;
-  };
-  let isWatching = false;
-  let current: Generator = scripted(recover());
-  let search: { readonly round: number; readonly until: Nanos } | undefined;
-  /** A trial at a rare site, which overlaps the current one. */
-  let urgent: Generator | undefined;
+  /** The trials under way, newest first. A node has at most one. */
+  let active: { readonly node: NodeId; readonly script: Generator }[] = [];
+  /** When a trial was last under way, and when the newest one began. */
+  let lastActive: Nanos | undefined;
+  let lastStart: Nanos = 0;
+  /**
+   * The chooser's threshold doubles with each period without a trial. It sometimes starts this many doublings ahead, because recovery
+   * code runs only just after a trial.
+   */
+  let headStart = 0;
+  let isNemesisBusy = false;
   let nextPoll: Nanos = -1;
 
-  function nextOfSearches(context: GeneratorContext): Exclude<Step, 'done'> {
-    const { time } = context;
-    const step = search === undefined ? current.next(context) : 'done';
-    if (step !== 'done') return step;
-    if (search === undefined || time >= search.until) {
-      const round = search === undefined ? 0 : search.round + 1;
-      const wait = Math.max(MILLISECOND, interval);
-      const patience = random.chance(IMPATIENT) ? 0 : Math.floor(random.float() * wait);
-      chooser.arm({ round, frequentFrom: time + patience });
-      search = { round, until: time + wait };
-    }
-    return { pending: { until: search.until } };
+  function trialsInARow(idle: Nanos): number {
+    const changes = acknowledged?.() ?? 0;
+    if (acknowledged === undefined ? idle >= period : changes >= streak.goal)
+      streak = { trials: 0, goal: changes + PROGRESS_CHANGES };
+    // A system that makes no progress by itself still gets a trial now and then.
+    else if (idle >= longest / 2) streak.trials = Math.min(streak.trials, MAX_IN_A_ROW - 1);
+    return streak.trials;
   }
 
+  function opportunityAt(site: Site, node: NodeId, now: Nanos): Opportunity {
+    const idle = active.length > 0 ? 0 : now - lastActive!;
+    const inARow = trialsInARow(idle);
+    // A delay of a follower seldom matters, and it would use up the trials of the sites that the leader shares.
+    const leaders = primaries();
+    const isFollower = leaders.length > 0 && !leaders.includes(node);
+    const kinds = (site.isFile ? possible : withoutDiskErrors).filter(
+      (kind) => !isFollower || (kind !== 'process/pause' && kind !== 'network/cut') || random.chance(1 / 4),
+    );
+    const isExhausted = inARow >= MAX_RARE_IN_A_ROW[nodes.length > 1 ? 'cluster' : 'single'];
+    return {
+      // Only a rare file operation may interrupt another trial.
+      kinds: !isExhausted && (site.isFile || active.length === 0) ? kinds : [],
+      threshold: 2 ** (headStart + idle / period) - 1,
+      rareOnly: inARow >= MAX_IN_A_ROW || active.length > 0,
+    };
+  }
+
+  const onSite: SiteWatcher = (site, node, now) => {
+    // The run stops polling this generator when its faults end.
+    const isAvailable =
+      now <= nextPoll &&
+      !isNemesisBusy &&
+      mayFail.includes(node) &&
+      processes.isUp(node) &&
+      !active.some((trial) => trial.node === node);
+    const awaited = scripts.awaited();
+    if (!isAvailable || awaited !== undefined) {
+      const joins = isAvailable && describeSite(site.name) === describeSite(awaited!.site.name);
+      const trial = chooser.record(site, node, now, joins ? awaited!.kind : undefined);
+      if (trial === undefined) return false;
+      active.unshift({ node, script: scripted(scripts.join(trial)) });
+      return true;
+    }
+    const trial = chooser.visit(site, node, now, opportunityAt(site, node, now));
+    if (trial === undefined) return false;
+    streak.trials++;
+    lastStart = now;
+    headStart = random.chance(1 / 4) ? random.between(1, 4) : 0;
+    active.unshift({ node, script: scripted(scripts.perform(trial)) });
+    return true;
+  };
+
   return {
-    observe,
+    observe(event) {
+      processes.observe(event);
+      if (event.process === 'nemesis') isNemesisBusy = event.type === 'invoke';
+    },
     next(context) {
-      if (!isWatching) options.sites?.watch(onSite);
-      isWatching = true;
-      const chosen = trial;
-      trial = undefined;
-      if (chosen?.isUrgent) urgent = scripted(concat(perform(chosen), recover(streaks.urgent)));
-      else if (chosen !== undefined) {
-        [current, search] = [scripted(concat(perform(chosen), recover())), undefined];
-        // The thread is held only until this call returns.
-        return current.next(context);
+      const { time } = context;
+      if (lastActive === undefined) options.sites?.watch(onSite);
+      lastActive ??= time;
+      if (active.length > 0) {
+        // A long trial counts as several.
+        streak.trials += (time - Math.max(lastActive, lastStart)) / Math.max(period, longest / 4);
+        lastActive = time;
       }
-      const first = urgent?.next(context) ?? 'done';
-      if (first === 'done') urgent = undefined;
-      else if ('op' in first) return first;
-      const second = nextOfSearches(context);
-      if ('op' in second) return second;
-      const times = [second, first].flatMap((step) => (step === 'done' ? [] : (step.pending.until ?? [])));
-      if (times.length === 0) return second;
-      nextPoll = Math.min(...times);
-      return { pending: { until: nextPoll } };
+      if (nextPoll <= time) nextPoll = time + period;
+      let until = nextPoll;
+      // The newest trial comes first, because its thread is held only until this call returns.
+      for (const trial of active) {
+        const step = trial.script.next(context);
+        if (step === 'done') active = active.filter((other) => other !== trial);
+        else if ('op' in step) return step;
+        else until = Math.min(until, step.pending.until ?? until);
+      }
+      return { pending: { until } };
     },
   };
-}
-
-function* concat(...scripts: readonly Script[]): Script {
-  for (const script of scripts) yield* script;
 }

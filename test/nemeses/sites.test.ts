@@ -2,57 +2,76 @@ import { expect, test } from 'vitest';
 import { SiteChooser } from '../../nemeses/shared/site-chooser.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { randomOf } from '../../src/core/world/random.ts';
-import { newSite, type Site } from '../../src/core/world/sites.ts';
+import { groupKeysOf, newSite, type Site } from '../../src/core/world/sites.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
 
 const nemeses = [{ name: 'sites', parameters: {} }];
-const SEQUENCE = Array.from({ length: 12 }, (_, i) =>
-  newSite(`step ${i}`, i, { isFile: true, isTraced: true }),
-);
+const siteOf = (description: string, hash: number) =>
+  newSite(description, hash, { isFile: true, isTraced: true });
+const SEQUENCE = Array.from({ length: 12 }, (_, i) => siteOf(`step ${'abcdefghijkl'[i]}`, i));
+const KILL = { kinds: ['process/kill'], threshold: 0, rareOnly: false } as const;
 
-/** The sites at which trials strike when a sequence starts over after each. */
-function struck(tried: Record<string, string>, trials: number) {
-  const chooser = new SiteChooser(tried, () => ['process/kill'], randomOf(1));
-  const names: string[] = [];
-  for (let now = 0; names.length < trials; now++) {
-    chooser.arm({ round: 0, frequentFrom: 0 });
-    const site = SEQUENCE.find(
-      (one) => chooser.visit(one, 'n1', now, { searched: true, urgent: false }) !== undefined,
-    );
-    if (site !== undefined) names.push(site.id);
+/** The table of earlier runs in which each of these sites has this many kills. */
+const tableOf = (sites: readonly Site[], digits: string) =>
+  Object.fromEntries(sites.flatMap(({ id, name }) => [id, ...groupKeysOf(name)].map((key) => [key, digits])));
+
+/** The sites at which trials strike when a program starts over after each, until it reaches its end. */
+function struck(sequence: readonly Site[], tried: Record<string, string>) {
+  const chooser = new SiteChooser(tried, randomOf(1));
+  const sites: Site[] = [];
+  for (;;) {
+    const site = sequence.find((one) => chooser.visit(one, 'n1', 0, KILL) !== undefined);
+    if (site === undefined) return sites;
+    sites.push(site);
   }
-  return names;
 }
 
-test('the first sites of a sequence do not starve the last', () => {
-  expect(new Set(struck({}, 80)).size).toBe(SEQUENCE.length);
+test('one restart per site covers a sequence', () => {
+  expect(struck(SEQUENCE, tableOf(SEQUENCE, '0'))).toEqual(SEQUENCE);
 });
 
-test('a site that earlier runs have not tried comes first', () => {
-  const tried = Object.fromEntries(SEQUENCE.map(({ id }, i) => [id, i < 8 ? '9' : '0']));
-  const untried = struck(tried, 6).filter((id) => tried[id] === '0');
-  expect(untried.length).toBeGreaterThanOrEqual(4);
+test('only the sites that earlier runs have not tried are tried at once', () => {
+  const tried = { ...tableOf(SEQUENCE.slice(0, 8), '1'), ...tableOf(SEQUENCE.slice(8), '0') };
+  expect(struck(SEQUENCE, tried)).toEqual(SEQUENCE.slice(8));
 });
 
-test('a site that few runs reach needs no search, until it has had its share of trials', () => {
-  const [common, rare, tried, unknown] = SEQUENCE as [Site, Site, Site, Site];
-  const table = { [common.id]: '000000', [rare.id]: '000000r', [tried.id]: '999999r' };
-  const isStruck = (earlier: Record<string, string>) => (site: Site) =>
-    new SiteChooser(earlier, () => ['process/kill'], randomOf(1)).visit(site, 'n1', 0, {
-      searched: false,
-      urgent: true,
-    })?.isUrgent;
-  expect([common, rare, tried, unknown].map(isStruck(table))).toEqual([undefined, true, undefined, true]);
-  expect(isStruck({})(unknown)).toBeUndefined();
+test('many callers of one function do not use up the trials', () => {
+  const commits = Array.from({ length: 40 }, (_, i) => siteOf(`fsync dir${i}/db in commit < caller${i}`, i));
+  const install = siteOf('rename snap/db in install', 40);
+  const sites = struck([...commits, install], {});
+  expect(sites).toContain(install);
+  expect(sites.length).toBeLessThan(8);
 });
 
-test('urgent trials overlap the others, and a correct system passes them', async () => {
-  const run = (triedSites: Record<string, string>) =>
-    runSpec(resolveSpec({ system: 'raft', nemeses, seed: 1, triedSites }, registry));
-  const { outcome } = await run({ other: '000000' });
+test('a rare site is tried although a similar site was, and even during another trial', () => {
+  const [site] = SEQUENCE as [Site];
+  const isChosen = (mark: string, change: object) => {
+    const chooser = new SiteChooser({ ...tableOf(SEQUENCE, '1'), [site.id]: `0${mark}` }, randomOf(1));
+    return chooser.visit(site, 'n1', 0, { ...KILL, ...change }) !== undefined;
+  };
+  expect([isChosen('', {}), isChosen('r', {})]).toEqual([false, true]);
+  expect(isChosen('', { threshold: 2 })).toBe(true);
+  const during = { threshold: 2, rareOnly: true };
+  expect([isChosen('', during), isChosen('r', during)]).toEqual([false, true]);
+});
+
+test('some crashes strike several nodes at the same site, and a correct system passes', async () => {
+  const kills = [{ name: 'sites', parameters: { kinds: ['kill'] } }];
+  const down = new Map<string, string | undefined>();
+  let sharedCrashes = 0;
+  const { outcome } = await runSpec(resolveSpec({ system: 'raft', nemeses: kills, seed: 1 }, registry), {
+    onEvent({ process, type, f, value }) {
+      if (process !== 'nemesis' || type !== 'invoke' || value === null) return;
+      const { node, site } = value as { node: string; site?: string };
+      if (f === 'process/start') down.delete(node);
+      if (f !== 'process/kill') return;
+      if (site !== undefined && [...down.values()].includes(site)) sharedCrashes++;
+      down.set(node, site);
+    },
+  });
   expect(outcome.valid).toBe(true);
-  expect(outcome.counts.faults).toBeGreaterThan((await run({})).outcome.counts.faults!);
+  expect(sharedCrashes).toBeGreaterThan(0);
 });
 
 test('simulated nodes have sites, and a correct system passes', async () => {

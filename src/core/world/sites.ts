@@ -1,3 +1,4 @@
+import { nameHash } from '../coverage/feature-hash.ts';
 import type { FaultKind, NodeId } from '../faults/fault.ts';
 import type { Nanos } from './nanos.ts';
 
@@ -38,8 +39,8 @@ export interface Sites {
 }
 
 /**
- * How often earlier runs have tried each fault at each site. The key is the site's ID. The value has one digit for each of `SITE_FAULTS`,
- * and ends with `r` if few runs reach the site.
+ * The trials of earlier runs. Each value has one digit for each of `SITE_FAULTS`. For the ID of a site, the digit is the number of
+ * trials, and `r` follows if the site is rare. For a key from `groupKeysOf`, it is the number of sites with a trial.
  */
 export type TriedSites = Readonly<Record<string, string>>;
 
@@ -63,6 +64,16 @@ export function describeSite(name: string): string {
 
 export function siteIdOf(name: string): string {
   return name.slice(name.lastIndexOf('[') + 1, -1);
+}
+
+/**
+ * Returns the keys of the two groups of sites that are similar to this one. For `fsync wal/#.wal in sync < save [1k3x9z]`, the groups are
+ * all sites named `fsync wal/#.wal in sync < save`, and all sites of `fsync #.wal in sync`.
+ */
+export function groupKeysOf(name: string): readonly string[] {
+  const description = describeSite(name);
+  const operation = description.replace(/ < .*/, '').replace(/ \S*\//, ' ');
+  return [description, operation].map((text, i) => `${i}-${(nameHash(text) >>> 0).toString(36)}`);
 }
 
 /**

@@ -14,7 +14,10 @@ const FIRST_RUNS = 4;
 /** Runs of a chunk whose cell ends at a failure: few, because the runs after the failure are wasted. */
 const RUNS_TO_A_FAILURE = 10;
 
-/** A run that only repeats a finding is charged to its cell this many more times. */
+/** The share of the work that may go to runs that only repeat a finding. Some must, because a workload with one bug often has more. */
+const REPEAT_SHARE = 1 / 8;
+
+/** Beyond that share, each such run is charged to its cell this many more times. */
 const REPEAT_PENALTY = 8;
 
 /** Of the seeds whose nemeses mostly repeat a finding, one in this many runs. */
@@ -53,6 +56,8 @@ export class Planner {
   private readonly cells: CellState[];
   private readonly byId = new Map<string, CellState>();
 
+  /** The simulator events of all runs, and of those that only repeated a finding. */
+  private readonly events = { all: 0, repeats: 0 };
   private readonly inform: (spec: TestSpec) => TestSpec;
 
   /** `inform` adds what earlier runs have learned to the spec of a chunk. */
@@ -87,7 +92,11 @@ export class Planner {
     state.runs++;
     state.events += line.events;
     if (line.valid === false) state.failures++;
-    if (isRepeat) state.repeats++;
+    this.events.all += line.events;
+    if (isRepeat) {
+      state.repeats++;
+      this.events.repeats += line.events;
+    }
     const alike = runsLike(state, line.seed);
     if (alike !== undefined)
       Object.assign(alike, { runs: alike.runs + 1, repeats: alike.repeats + Number(isRepeat) });
@@ -126,8 +135,9 @@ export class Planner {
   next(most: number, threads: number): Chunk | undefined {
     let state: CellState | undefined;
     let least = Number.POSITIVE_INFINITY;
+    const repeatsTooOften = this.events.repeats > REPEAT_SHARE * this.events.all;
     for (const other of this.cells) {
-      const begun = shareUsedBy(other);
+      const begun = shareUsedBy(other, repeatsTooOften);
       if (begun < least && mayBegin(other)) {
         state = other;
         least = begun;
@@ -181,8 +191,11 @@ export class Planner {
  * The cell that has used least runs next. The cells of a general campaign differ in their cost, so they share the work and not the runs.
  * If the seeds have no end, time goes to what is unknown: a cell that keeps repeating its findings gets a smaller share.
  */
-function shareUsedBy({ cell, count, runs, repeats, underWay, events }: CellState): number {
-  const penalty = Number.isFinite(count) ? 0 : REPEAT_PENALTY * repeats;
+function shareUsedBy(
+  { cell, count, runs, repeats, underWay, events }: CellState,
+  repeatsTooOften: boolean,
+): number {
+  const penalty = repeatsTooOften && !Number.isFinite(count) ? REPEAT_PENALTY * repeats : 0;
   const begun = (runs + underWay.size + penalty) / (cell.weight ?? 1);
   return cell.draw === undefined ? begun : (begun * (USUAL_EVENTS + events)) / (1 + runs);
 }

@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import {
+  groupKeysOf,
   SITE_FAULTS,
   SITES_NEMESIS,
   type SiteVisits,
   siteIdOf,
-  type TriedSites,
 } from '../../core/world/sites.ts';
 import { SiteFile } from '../../store/site-file.ts';
 
@@ -17,7 +17,7 @@ const MAX_IDLE = 10;
 const MAX_SITES = 5_000;
 
 /** A site is rare if at most this share of the runs reach it. */
-const RARE_SHARE = 1 / 3;
+const RARE_SHARE = 2 / 3;
 
 /** How often tables are written while a campaign runs, ms. */
 const SAVE_INTERVAL = 10_000;
@@ -56,19 +56,27 @@ export class SiteTables {
   /** Adds the trial counts to a spec as `triedSites`, if its run may inject faults at sites. */
   inform(spec: TestSpec): TestSpec {
     if (!isFunctionTest(spec) && !spec.nemeses.some(({ name }) => name === SITES_NEMESIS)) return spec;
-    const tried = [...this.tableOf(spec).sites];
-    const mostRuns = Math.max(...tried.map(([, { runs }]) => runs));
-    // Scale each count down to one digit, since only relative sizes matter. A site is encoded as one digit per fault kind,
-    // followed by `r` if it is rare.
-    const scale = Math.max(1, median(tried.map(([, { trials }]) => Math.max(...trials))) / 4);
-    const digitOf = (count: number) => Math.min(9, Math.ceil(count / scale));
-    const triedSites: TriedSites = Object.fromEntries(
-      tried.map(([name, { trials, runs }]) => [
-        siteIdOf(name),
-        trials.map(digitOf).join('') + (runs <= RARE_SHARE * mostRuns ? 'r' : ''),
-      ]),
-    );
-    return tried.length === 0 ? spec : { ...spec, triedSites };
+    const { sites } = this.tableOf(spec);
+    if (sites.size === 0) return spec;
+    const mostRuns = Math.max(...[...sites.values()].map(({ runs }) => runs));
+    // Each count becomes one digit. Long campaigns scale the trials down, since only their relative sizes matter.
+    const mostTrials = [...sites.values()].map(({ trials }) => Math.max(...trials));
+    const scale = Math.max(1, median(mostTrials.filter((count) => count > 0)) / 2);
+    const digitsOf = (counts: readonly number[], divisor = 1) =>
+      counts.map((count) => Math.min(9, Math.ceil(count / divisor))).join('');
+    const triedSites: Record<string, string> = {};
+    const groups = new Map<string, readonly number[]>();
+    for (const [name, { trials, runs }] of sites) {
+      triedSites[siteIdOf(name)] = digitsOf(trials, scale) + (runs <= RARE_SHARE * mostRuns ? 'r' : '');
+      for (const key of groupKeysOf(name))
+        groups.set(
+          key,
+          trials.map((count, i) => Math.sign(count) + (groups.get(key)?.[i] ?? 0)),
+        );
+    }
+    for (const [key, counts] of groups)
+      if (counts.some((count) => count > 0)) triedSites[key] = digitsOf(counts);
+    return { ...spec, triedSites };
   }
 
   /** Records the sites that a run visited. `at` is when the run ended, in ms since the campaign began. */

@@ -68,8 +68,8 @@ test('each array of a workload has every kind of fault, trials at sites and a ru
 test('16 seeds of a slow system can share the snapshot of one boot, although their faults and rates differ', () => {
   const { draw } = campaignOf('zookeeper', {}, ['register']).cells[0]!;
   const tests = Array.from({ length: 96 }, (_, i) => draw!(i + 1) as SystemTest);
-  // Only a run with nemeses polls for leaders, so a run without them has another world.
-  const boots = tests.map(({ spec }, i) => `${Math.floor(i / 16)} ${spec.nemeses.length > 0}`);
+  // Only a run with nemeses polls for leaders, so a run without them has another world. So has a single node.
+  const boots = tests.map(({ spec }, i) => `${Math.floor(i / 16)} ${spec.nodes} ${spec.nemeses.length > 0}`);
   const firstAlike = (all: string[]) => all.map((one) => all.indexOf(one));
   expect(firstAlike(tests.map(worldKeyOf))).toEqual(firstAlike(boots));
   expect(boots.some((boot) => boot.endsWith('false'))).toBe(true);
@@ -114,6 +114,8 @@ test('cells share the simulator events, and a cell that repeats its findings get
   expect(runs.set! / runs.register!).toBeCloseTo(1 / 4, 1);
   expect(runs.lock! / runs.register!).toBeLessThan(1 / 2);
   expect(runs.lease!).toBeLessThan(runs.lock!);
+  const repeats = runs.lease! + runs.lock! / 2;
+  expect(repeats / (runs.register! + 4 * runs.set! + runs.lock! + runs.lease!)).toBeCloseTo(1 / 8, 1);
 });
 
 test('seeds whose nemeses only repeat a finding are mostly skipped, unless the seeds have an end', () => {

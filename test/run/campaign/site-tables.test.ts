@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
-import { filePattern } from '../../../src/core/world/sites.ts';
+import { filePattern, groupKeysOf } from '../../../src/core/world/sites.ts';
 import { SiteTables } from '../../../src/run/campaign/site-tables.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
@@ -32,17 +32,33 @@ test('the next campaign continues with the trials of this one', () => {
   });
 
   const second = new SiteTables(store);
-  expect(second.inform(spec).triedSites).toEqual({ a: '020010', b: '001000', c: '000000' });
+  expect(second.inform(spec).triedSites).toMatchObject({ a: '020010', b: '001000', c: '000000' });
   expect(second.inform(specWith('kill')).triedSites).toBeUndefined();
   second.add(spec, { 'rename log [b]': [1, 0, 0, 0, 0, 0] }, 100);
   expect(second.coverageOf(spec)).toMatchObject({ reached: 1, crashed: 1, trials: 2, lastNew: 0 });
 });
 
-test('a site that at most a third of the runs reach is marked as rare', () => {
+test('a site that at most two thirds of the runs reach is marked as rare', () => {
   const tables = new SiteTables(temporary('rare'));
   const { 'send [c]': _, ...common } = VISITS;
-  for (const visits of [VISITS, common, common]) tables.add(spec, visits, 0);
-  expect(tables.inform(spec).triedSites).toEqual({ a: '060030', b: '003000', c: '000000r' });
+  for (const visits of [VISITS, VISITS, common]) tables.add(spec, visits, 0);
+  expect(tables.inform(spec).triedSites).toMatchObject({ a: '020010', b: '001000', c: '000000r' });
+});
+
+test('a group counts its sites with a trial', () => {
+  const tables = new SiteTables(temporary('groups'));
+  const names = [
+    'fsync a/db in commit < put [x]',
+    'fsync a/db in commit < put [y]',
+    'fsync b/db in commit < trim [z]',
+  ];
+  tables.add(spec, Object.fromEntries(names.map((name) => [name, [2, 0, 0, 0, 0, 0]])), 0);
+  const { triedSites } = tables.inform(spec);
+  expect(['x', ...groupKeysOf(names[0]!)].map((key) => triedSites![key])).toEqual([
+    '200000',
+    '200000',
+    '300000',
+  ]);
 });
 
 test('a damaged table is an error that names the file', () => {

@@ -1,7 +1,7 @@
 import { lag } from '../../../../nemeses/lag.ts';
 import { maintenance } from '../../../../nemeses/maintenance.ts';
 import { TARGETS } from '../../../../nemeses/shared/targets.ts';
-import { SITE_KINDS, sites } from '../../../../nemeses/sites.ts';
+import { sites } from '../../../../nemeses/sites.ts';
 import { drawSwarm } from '../../../../nemeses/swarm-draw.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import {
@@ -17,6 +17,7 @@ import type { FaultFamily } from './factors.ts';
 export interface FaultSetting {
   readonly random: RandomStream;
   readonly troubles: readonly FaultFamily[];
+  readonly siteKinds: readonly string[];
   readonly nodes: number;
   readonly model: SystemModel;
   /** The names of the system's maintenance operations. */
@@ -64,6 +65,16 @@ const NEMESES: Readonly<
   'slow disk': ({ random }) => [
     'disk',
     { kinds: ['slow'], slow: milliseconds(logScale(random, SHORTEST, LONGEST / 2)) },
+  ],
+  // The node still responds to whatever needs no sync, so its peers may disagree with it about who leads.
+  'hung disk': ({ random, slowness }) => [
+    'disk',
+    {
+      kinds: ['slow'],
+      slow: milliseconds(slowness * logScale(random, Math.round(LONGEST / 3), LONGEST)),
+      targets: ['leader'],
+      interval: milliseconds((slowness * LONGEST) / 4),
+    },
   ],
   // With all targets, the nemesis keeps to one minority.
   corruption: ({ files = '' }) => ['disk', { kinds: ['bit-flip', 'truncate'], targets: [...TARGETS], files }],
@@ -126,8 +137,8 @@ function drawSequence(sequence: 'lag' | 'retry', setting: FaultSetting): Nemesis
 }
 
 /** The `sites` nemesis, with the faults that the model permits. */
-function drawSites({ model, slowness }: FaultSetting): NemesisSpec[] {
-  const kinds = SITE_KINDS.filter((kind) => beyond(model, sites.permits({ kinds: [kind] })).length === 0);
+function drawSites({ siteKinds, troubles, model, slowness }: FaultSetting): NemesisSpec[] {
+  const kinds = siteKinds.filter((kind) => beyond(model, sites.permits({ kinds: [kind] })).length === 0);
   return kinds.length === 0
     ? []
     : [
@@ -135,7 +146,8 @@ function drawSites({ model, slowness }: FaultSetting): NemesisSpec[] {
           name: sites.name,
           parameters: {
             kinds,
-            interval: milliseconds(slowness * 500),
+            // Another kind of fault needs a working cluster, so its run seldom repeats a trial.
+            interval: milliseconds(slowness * (troubles.length > 1 ? 4_000 : 500)),
             longest: milliseconds(slowness * LONGEST),
           },
         },
@@ -163,8 +175,11 @@ function paceOf(trouble: FaultFamily, { random, nodes, slowness }: FaultSetting)
 function drawMaintenance({ random, troubles, operations, model, slowness }: FaultSetting): NemesisSpec[] {
   // A sequence runs operations itself, and others would often undo the damage that it has done.
   const isSequence = !troubles.includes('sites') && (troubles.includes('lag') || troubles.includes('retry'));
+  const usual = Math.min(2 / 3, OPERATIONS / operations.length);
+  // Most rare sites are in maintenance operations, so a run with trials at sites omits half as many.
+  const share = isSequence ? usual / 3 : troubles.includes('sites') ? (1 + usual) / 2 : usual;
   const running = operations
-    .filter(() => random.chance(Math.min(2 / 3, OPERATIONS / operations.length) / (isSequence ? 3 : 1)))
+    .filter(() => random.chance(share))
     .map((name) => ({
       kinds: ['operation'],
       operations: name,

@@ -20,7 +20,7 @@ const FEW_CLIENTS = [3, 3, 3, 6, 12, 24];
 const BURSTS = [2, 4, 8];
 const SHORT_BURSTS = [1, 1, 1, 8];
 
-/** With a lagging node. Each node then has clients in every role of the workload. */
+/** With a node that is held back. Each node then has clients in every role of the workload. */
 const CLIENTS_PER_NODE = 6;
 
 /** For a system with `slowStart`. Its clients are drawn before the rate, so they must suit every rate. */
@@ -49,17 +49,17 @@ export function drawLoad(cell: SystemTest, shape: Shape, random: RandomStream, b
   );
   const rate = Math.ceil(drawOperations(cell, shape, random) / seconds);
   const perBurst = MAX_PERIOD * slowness * rate;
-  // Only the clients of a lagging node can observe it, and that nemesis does not wait for bursts.
   const [counts, bursts] = usual.concurrency < FEW ? [FEW_CLIENTS, SHORT_BURSTS] : [CLIENTS, BURSTS];
-  const suitable = troubles.includes('lag')
+  // While one node is held back, each node needs clients of its own, which soon give up on a request that involves that node.
+  const holdsNodeBack = troubles.includes('lag') || troubles.includes('hung disk');
+  const suitable = holdsNodeBack
     ? [CLIENTS_PER_NODE * shape.nodes]
     : counts.filter((count, i) => i === 0 || count <= perBurst);
   const concurrency = system.slowStart ? boot.pick(SHARED_CLIENTS) : random.pick(suitable);
   const burst = troubles.includes('retry')
     ? Math.ceil((RETRY_PERIOD * slowness * rate) / concurrency)
     : Math.min(Math.max(1, Math.floor(perBurst / concurrency)), random.pick(bursts));
-  // A lagging node falls behind only once the clients of the other nodes have given up on it.
-  const timeouts = troubles.includes('lag') && !system.slowStart ? [1] : [1, 2, 5];
+  const timeouts = holdsNodeBack && !system.slowStart ? [1] : [1, 2, 5];
   const patience = (system.slowStart ? boot : random).pick(timeouts) * slowness * SECOND;
   return {
     concurrency,
@@ -77,6 +77,8 @@ function drawOperations(cell: SystemTest, { troubles, nodes }: Shape, random: Ra
   // A low default rate means costly operations. The servers of a slow system cost more than that even while they are idle.
   const economy = system.slowStart ? 1 : Math.min(1, spec.rate / SPEC_DEFAULTS.rate);
   if (troubles.includes('retry')) return (operations * economy) / DENSITY;
+  // A cluster has few operations, and in these longer runs it is often unavailable.
+  if (troubles.includes('sites') && nodes > 1) return operations * economy * LONGER.sites!;
   return operations * economy * (troubles.length === 0 && isTransactional(cell) ? DENSITY : 1);
 }
 

@@ -65,7 +65,7 @@ interface Subject extends Choices {
 
 /** `boot` draws what must be known before the servers start. */
 function drawInput(
-  { cell, deployment, troubles, isCluster, shape }: Subject,
+  { cell, deployment, troubles, siteKinds, isCluster, shape }: Subject,
   random: RandomStream,
   boot: RandomStream,
 ) {
@@ -84,6 +84,7 @@ function drawInput(
     nemeses: drawFaults({
       random: random.fork('faults'),
       troubles,
+      siteKinds,
       nodes,
       model: spec.model,
       operations: cell.operations ?? [],

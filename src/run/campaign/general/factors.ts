@@ -4,7 +4,11 @@ import { randomOf, type Seed } from '../../../core/world/random.ts';
 import { coveringRow } from './covering-array.ts';
 
 /** The kinds of fault from which a run is composed. */
-export type FaultFamily = 'sites' | (typeof OF_CLUSTERS)[number] | (typeof OF_SINGLE_SERVERS)[number];
+export type FaultFamily =
+  | 'sites'
+  | 'hung disk'
+  | (typeof OF_CLUSTERS)[number]
+  | (typeof OF_SINGLE_SERVERS)[number];
 
 const OF_ALL = ['power loss', 'kill', 'slow disk', 'disk errors'] as const;
 const OF_CLUSTERS = [...OF_ALL, 'pause', 'partition', 'lag', 'corruption'] as const;
@@ -14,15 +18,25 @@ const OF_SINGLE_SERVERS = [...OF_ALL, 'retry'] as const;
 const INTERRUPTIONS = ['power loss', 'kill', 'pause', 'partition'] as const;
 
 /**
- * Two runs in five try faults at sites, one of them while a node lags, because only that reaches the code for catching up. Two are plain
- * random runs. One has no faults, and so the most concurrency.
+ * A third of the runs crash nodes at sites. In some a node lags meanwhile, because only that reaches the code for catching up. Other runs
+ * only delay threads, messages and syncs, because a crash would clear the state that a delay leaves. A run without faults has the most
+ * concurrency.
  */
-const MODES = ['sites', 'sites with lag', 'one fault', 'two faults', 'no faults'] as const;
+const MODES = ['sites', 'sites with lag', 'delays', 'one fault', 'two faults', 'no faults'] as const;
+
+/**
+ * The faults that one run tries at sites. They get separate runs because they mask each other: a disk error excuses an exit, and a power loss
+ * may cause a documented loss that hides every later one.
+ */
+const SITE_KINDS = [['kill'], ['kill', 'stall'], ['power-loss'], ['eio', 'enospc', 'power-loss']] as const;
+const DELAY_KINDS = ['stall', 'partition'] as const;
 
 /** The choices of one run. */
 export interface Choices {
   /** The kinds of fault, which overlap. */
   readonly troubles: readonly FaultFamily[];
+  /** The kinds of the `sites` nemesis, if the run has it. */
+  readonly siteKinds: readonly string[];
   /** Whether the run has three or more nodes. */
   readonly isCluster: boolean;
   readonly tunables: PlainParameters;
@@ -52,6 +66,7 @@ export function choicesOf(
       (trouble) => trouble !== 'corruption' || system.checksummedFiles !== undefined,
     ),
     second: isCluster ? INTERRUPTIONS : INTERRUPTIONS.slice(0, 2),
+    siteKinds: SITE_KINDS,
     // A tunable also keeps its default.
     ...prefixed('tunable ', system.tunables, [undefined]),
     ...prefixed('shape ', workload.shapes),
@@ -61,8 +76,11 @@ export function choicesOf(
   const row = rowOf(seed);
   const { first, second } = row;
   const troubles: Record<(typeof MODES)[number], readonly FaultFamily[]> = {
-    sites: ['sites'],
+    // If the system also runs on a single node, those runs cover the common sites at a fraction of the cost.
+    sites: isCluster && alternates ? ['lag', 'sites'] : ['sites'],
     'sites with lag': isCluster ? ['lag', 'sites'] : ['sites'],
+    // A delay does most harm when other nodes carry on, so a single node gets delays only if the system has no clusters.
+    delays: isCluster ? ['hung disk', 'sites'] : alternates ? [first] : ['slow disk', 'sites'],
     'one fault': [first],
     // The majority must carry on while a minority is corrupt.
     'two faults': first === second || first === 'corruption' ? [first] : [first, second],
@@ -70,6 +88,7 @@ export function choicesOf(
   };
   return {
     troubles: troubles[row.mode],
+    siteKinds: row.mode === 'delays' ? DELAY_KINDS : row.siteKinds,
     isCluster,
     tunables: unprefixed('tunable ', rowOf(bootSeed)),
     shape: unprefixed('shape ', row),

@@ -39,7 +39,7 @@ export function natsDeployment({ workload, parameters }: DeployOptions): Process
       },
     ],
     npm: [NATS],
-    nodes: { default: 3, min: 3, max: MAX_REPLICAS },
+    nodes: { default: 3, min: 1, max: MAX_REPLICAS },
     // A leader without a majority steps down after ten seconds, and the other servers must then elect a new stream leader.
     defaults: { settle: 30 * SECOND },
     startsWithin: STARTS_WITHIN,
@@ -78,7 +78,7 @@ function configuration(
     port: CLIENT_PORT,
     http: `${node.address}:${MONITOR_PORT}`,
     jetstream: { store_dir: join(node.data, 'nats'), max_mem: 64 << 20, max_file: 256 << 20 },
-    cluster: { name: 'momus', host: node.address, port: PEER_PORT, routes },
+    ...(routes.length > 0 && { cluster: { name: 'momus', host: node.address, port: PEER_PORT, routes } }),
   };
   // A dotted name is a path: `jetstream.sync_interval` is the setting `sync_interval` in the block `jetstream`.
   for (const [path, text] of userSettings) {

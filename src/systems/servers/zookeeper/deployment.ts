@@ -56,7 +56,7 @@ export function zookeeperDeployment({ parameters, changesMembers }: DeployOption
       { binary: 'zkServer.sh', beside: ['zkCli.sh'], package: 'zookeeper' },
       { binary: 'java', package: 'default-jre-headless', version: ['java', '-version'] },
     ],
-    nodes: { default: 3, min: 3, max: 9 },
+    nodes: { default: 3, min: 1, max: 9 },
     // A partitioned server notices the partition after five ticks, and then needs time to rejoin.
     defaults: { settle: 15 * SECOND },
     startsWithin: 60 * SECOND,
