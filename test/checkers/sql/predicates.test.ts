@@ -53,7 +53,7 @@ test('a row that is missing after its insert and before its delete is a phantom,
   const { anomalies } = verdictOf('serializable', story);
   expect(anomalies).toMatchObject([{ kind: 'phantom', ops: [3, 4, 5] }]);
   expect(anomalies[0]!.message).toMatch(
-    /did not return row 0.* missed the insert\. .*T3.* saw the delete\. .*T5/,
+    /did not return row 0.* missed the insert of row 0\. .*T3.* saw the delete of row 0\. .*T5/,
   );
   expect(verdictOf('read-committed', story).valid).toBe(true);
 });
