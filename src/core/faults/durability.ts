@@ -68,6 +68,8 @@ export interface SpaceRules {
   readonly copiesOnWrite: boolean;
   /** The calls that may fail although they need no data block. */
   readonly mayFail: readonly SpaceCall[];
+  /** Whether a failed `fallocate` still grows the file to the end of its last block. */
+  readonly growsOnFailedAllocate?: boolean;
 }
 
 /** A journal without timers or heuristics: data is durable only when synced. Used to replay runs of older versions. */
@@ -118,7 +120,7 @@ export const DURABILITY = {
     flushOnReplace: true,
     flushOnRewrite: true,
     flushOrders: 'size',
-    space: { copiesOnWrite: false, mayFail: ['create'] },
+    space: { copiesOnWrite: false, mayFail: ['create'], growsOnFailedAllocate: true },
   },
   xfs: {
     ...POSIX,

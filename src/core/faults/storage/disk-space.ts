@@ -105,6 +105,13 @@ export class DiskSpace<File> {
     return true;
   }
 
+  /** Returns the size of a file after `allocate` has failed for a range that begins at offset `at`. */
+  sizeAfterFailedAllocate(fileSize: number, at: number, length: number): number {
+    const endOfBlocks = blocksIn(fileSize) * BLOCK;
+    if (this.rules?.growsOnFailedAllocate !== true || at >= endOfBlocks) return fileSize;
+    return Math.max(fileSize, Math.min(endOfBlocks, at + length));
+  }
+
   /** Records a write or a change of size. */
   changed(
     file: File,

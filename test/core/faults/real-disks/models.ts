@@ -118,8 +118,10 @@ export const tracedModel: MakeModel = (kind, seed) => {
     },
     allocate(file, size) {
       const about = fs.statSync(file);
-      failIf(!disk.space.allocate(idOf(about), about.size, 0, size));
-      disk.resize(file, Math.max(size, about.size));
+      const fits = disk.space.allocate(idOf(about), about.size, 0, size);
+      const end = fits ? size : disk.space.sizeAfterFailedAllocate(about.size, 0, size);
+      if (fits || end > about.size) disk.resize(file, Math.max(end, about.size));
+      failIf(!fits);
     },
     sync(path, dataOnly) {
       const about = fs.statSync(at(path));

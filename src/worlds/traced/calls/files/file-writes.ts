@@ -199,9 +199,10 @@ export const FILE_WRITE_CALLS: HandlerTable = {
       disk.space.punched(idOf(file.stats), file.size, begin, length);
       return 0;
     }
-    if (!disk.space.allocate(idOf(file.stats), file.size, begin, length)) return ERRNO.ENOSPC;
-    const end = begin + length;
-    return (mode & FALLOC_FL_KEEP_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end, true);
+    const fits = disk.space.allocate(idOf(file.stats), file.size, begin, length);
+    const end = fits ? begin + length : disk.space.sizeAfterFailedAllocate(file.size, begin, length);
+    const outcome = (mode & FALLOC_FL_KEEP_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end, true);
+    return fits ? outcome : ERRNO.ENOSPC;
   },
 };
 
