@@ -79,7 +79,8 @@ onMachines('packets are held back and doubled, but not those of ssh', async () =
     policy: { latency: { base: 250e9, tail: 0 } },
   });
   expect([await arriving('n1', 'n2', 20, 'node'), await arriving('n1', 'n3', 20, 'node')]).toEqual([0, 1]);
-  expect(on('n1', 'tc -s qdisc')).toMatch(/backlog \d+b 20p/);
+  // The queue may also hold a few packets of other connections.
+  expect(on('n1', 'tc -s qdisc')).toMatch(/backlog \w+ 2\dp/);
   await injectOnHosts(hosts, { kind: 'network/unshape' });
   await injectOnHosts(hosts, { kind: 'network/shape', links: toAll, policy: { duplicate: 1 } });
   expect(await arriving('n1', 'n2', 20, 'node')).toBe(2);
