@@ -56,7 +56,11 @@ export class SharedNames extends Map<string, Inode> {
   }
 
   override *entries(): MapIterator<[string, Inode]> {
-    for (const name of this.keys()) yield [name, this.get(name)!];
+    for (const name of this.keys()) {
+      // A directory outside the run, such as a parent of the project, may lose an entry at any time.
+      const inode = this.get(name);
+      if (inode !== undefined) yield [name, inode];
+    }
   }
 
   override *values(): MapIterator<Inode> {
