@@ -16,6 +16,8 @@ type Command = string | readonly string[];
 /** Node parses this file at every start, which takes longer than the rest of its start. Only downloads need it. */
 const OFFLINE: Environment = { NODE_EXTRA_CA_CERTS: '' };
 
+const INSTALL_TIMEOUT = 180_000;
+
 /** A user's project outside the repository, with its `node_modules/.bin` on the PATH. */
 export class Project {
   readonly directory: string;
@@ -43,7 +45,7 @@ export class Project {
   }
 
   /** Starts a command; its exit code is not checked. */
-  start(command: Command) {
+  start(command: Command, timeout = 0) {
     const [program, ...args] = wordsOf(command);
     return execa(program!, args, {
       cwd: this.directory,
@@ -51,6 +53,8 @@ export class Project {
       stdin: 'ignore',
       all: true,
       reject: false,
+      timeout,
+      killSignal: timeout > 0 ? 'SIGKILL' : 'SIGTERM',
     });
   }
 
@@ -65,7 +69,11 @@ export class Project {
   }
 
   async install(...packages: readonly string[]): Promise<void> {
-    await this.run(['npm', 'install', '--no-audit', '--no-fund', ...packages]);
+    const command = ['npm', 'install', '--no-audit', '--no-fund', ...packages];
+    // npm occasionally hangs, so an attempt that takes this long is stopped and repeated.
+    const first = await this.start(command, INSTALL_TIMEOUT);
+    if (first.timedOut) await this.run(command);
+    else expect(first.exitCode, `${first.escapedCommand}\n${first.all}`).toBe(0);
   }
 
   /** Copies a file or directory of the repository into the project. */
