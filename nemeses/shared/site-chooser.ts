@@ -1,5 +1,6 @@
 import type { NodeId } from '../../src/core/faults/fault.ts';
 import { MILLISECOND, type Nanos } from '../../src/core/world/nanos.ts';
+import { own } from '../../src/core/world/own.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
 import {
   groupKeysOf,
@@ -112,7 +113,7 @@ export class SiteChooser {
       state = {
         trials: this.countsOf(id),
         groups: groupKeysOf(name).map((key) => this.countsOf(key)),
-        wasRareInEarlierRuns: !Object.hasOwn(this.tried, id) || this.tried[id]!.endsWith('r'),
+        wasRareInEarlierRuns: own(this.tried, id)?.endsWith('r') ?? true,
         trialsInThisRun: 0,
         visits: 0,
         lastVisits: new Map(),
@@ -125,7 +126,7 @@ export class SiteChooser {
   private countsOf(key: string): Counts {
     let counts = this.counts.get(key);
     if (counts === undefined) {
-      const digits = Object.hasOwn(this.tried, key) ? this.tried[key]! : '';
+      const digits = own(this.tried, key) ?? '';
       counts = SITE_FAULTS.map((_, i) => Number(digits[i]) || 0);
       this.counts.set(key, counts);
     }

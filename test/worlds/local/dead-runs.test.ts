@@ -39,7 +39,7 @@ describe.skipIf(unsupported !== undefined)(`what killed runs leave (${unsupporte
     expect([folderOf(lease), leaseFile(lease)].filter(existsSync)).toEqual([]);
   });
 
-  test('is taken away without a lease only by whoever asks for it', async () => {
+  test('is taken away without a lease only on request', async () => {
     const lease = await foreignLease();
     release(lease);
     expect(ids((await clean({ nameless: false })).cleaned)).not.toContain(lease.id);

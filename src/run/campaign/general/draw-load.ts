@@ -77,7 +77,7 @@ function drawOperations(cell: SystemTest, { troubles, nodes }: Shape, random: Ra
   // A low default rate means costly operations. The servers of a slow system cost more than that even while they are idle.
   const economy = system.slowStart ? 1 : Math.min(1, spec.rate / SPEC_DEFAULTS.rate);
   if (troubles.includes('retry')) return (operations * economy) / DENSITY;
-  // A cluster has few operations, and in these longer runs it is often unavailable.
+  // These runs last longer, and a cluster is unavailable for much of them, so it keeps the usual rate of operations.
   if (troubles.includes('sites') && nodes > 1) return operations * economy * LONGER.sites!;
   return operations * economy * (troubles.length === 0 && isTransactional(cell) ? DENSITY : 1);
 }
