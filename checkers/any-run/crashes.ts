@@ -61,9 +61,12 @@ export interface CrashesOptions {
 /** Errors that the JavaScript engine throws, which are never deliberate. */
 const ENGINE_ERROR = /^(Type|Range|Reference|Syntax)Error\b/;
 
-/** Panics of Go's runtime. A server may stop after a disk error, but these show that it has not handled the error. */
-const GO_RUNTIME_ERROR =
-  /runtime error: (?:invalid memory address|index out of range|slice bounds out of range)/;
+/** Panics of Go's runtime, and their uncaught counterparts in a JVM. */
+const RUNTIME_ERROR =
+  /runtime error: (?:invalid memory address|index out of range|slice bounds out of range)|Exception in thread "main" java\.lang\.(?:NullPointer|\w*IndexOutOfBounds)Exception/;
+
+/** The exit code with which a shell reports that SIGSEGV ended its child. */
+const SEGFAULT_CODE = 139;
 
 function checkCrashes(history: History, stop: string | undefined): Verdict {
   const ends = programEnds(history);
@@ -155,7 +158,8 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
   if (f !== CRASH && f !== EXIT && f !== CLIENT) return undefined;
   const end = (value ?? {}) as TerminationValue;
   const { at, stack = [], expected, log = [], process = 'a server' } = end;
-  const isExcused = expected !== undefined && !(isDiskErrorExcuse(expected) && GO_RUNTIME_ERROR.test(error));
+  const isExcused =
+    expected !== undefined && !(isDiskErrorExcuse(expected) && isProgrammingError(end, error));
   const why = isUnsupportedEnd(f, error) ? 'unsupported' : isExcused ? 'fault' : 'mistake';
   const programError = withoutTolerated(error, log);
   const description = explained(programError, end);
@@ -173,6 +177,11 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
     description: at ? `${description} at ${at}` : description,
     stack: stack.map((frame) => `at ${frame}`),
   };
+}
+
+/** A server may stop after a disk error, but these exits show that it has not handled the error. */
+function isProgrammingError({ signal, code }: TerminationValue, error: string): boolean {
+  return signal === 'SIGSEGV' || code === SEGFAULT_CODE || RUNTIME_ERROR.test(error);
 }
 
 /**
@@ -198,6 +207,8 @@ interface TerminationValue extends Explanation {
   /** For an exit, the name of the process and the log lines that explain it. */
   readonly process?: string;
   readonly log?: readonly string[];
+  readonly code?: number | null;
+  readonly signal?: string | null;
 }
 
 /** Grouping key: equal for terminations whose errors and locations differ only in numbers. */

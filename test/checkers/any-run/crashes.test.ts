@@ -98,17 +98,24 @@ test('three quick crashes of one node with one cause are a crash loop', () => {
   expect(loopAt(expected, expected, expected)).toBe(-1);
 });
 
-test("a disk error excuses a deliberate panic, but not one of Go's runtime", () => {
-  const isValid = (fault: Fault, error: string) => {
+test('a disk error excuses a deliberate panic, but not a programming error', () => {
+  const isValid = (fault: Fault, error: string, end = {}) => {
     const log = new DiskFaultLog();
     log.inject(fault);
-    return check(noticed('process/exit', 'n1', { process: 'db', code: 2, expected: log.of('n1') }, error))
-      .valid;
+    return check(
+      noticed('process/exit', 'n1', { process: 'db', code: 2, expected: log.of('n1'), ...end }, error),
+    ).valid;
   };
   const nilPointer = 'panic: runtime error: invalid memory address or nil pointer dereference';
   const eio = { kind: 'disk/eio', node: 'n1', probability: 1 } as const;
   expect(isValid(eio, 'panic: failed to commit: input/output error')).toBe(true);
   expect(isValid(eio, nilPointer)).toBe(false);
   expect(isValid({ kind: 'disk/enospc', node: 'n1' }, nilPointer)).toBe(false);
+  expect(isValid(eio, 'writing the log', { code: null, signal: 'SIGSEGV' })).toBe(false);
+  expect(isValid(eio, 'writing the log', { code: 139 })).toBe(false);
+  // An I/O error in a mapped file raises SIGBUS, and a deliberate panic SIGABRT.
+  for (const signal of ['SIGBUS', 'SIGABRT']) expect(isValid(eio, 'EIO', { code: null, signal })).toBe(true);
+  expect(isValid(eio, 'Exception in thread "main" java.lang.NullPointerException')).toBe(false);
+  expect(isValid(eio, 'Exception in thread "main" java.io.IOException: Input/output error')).toBe(true);
   expect(isValid({ kind: 'disk/bit-flip', node: 'n1' } as Fault, nilPointer)).toBe(true);
 });
