@@ -6,6 +6,7 @@ import { AF_UNIX } from '../descriptors/socket-address.ts';
 import { StreamDescription } from '../descriptors/stream.ts';
 import { CallError } from '../kernel/call-error.ts';
 import type { Process } from '../kernel/kernel.ts';
+import { demangle } from '../symbols/demangle.ts';
 import { CALL, CALL_NAMES, type CallName, numbersOf } from '../trace/calls.ts';
 import { type Caller, callStack, type Frame } from './call-stack.ts';
 
@@ -114,6 +115,7 @@ function callerIn(frames: readonly Frame[]): string | null {
     .flatMap((frame) =>
       frame.function === null || WRAPPER_FUNCTION.test(frame.function) ? [] : frame.function,
     )
-    .map((name) => name.slice(name.lastIndexOf('/') + 1));
-  return names.length === 0 ? null : names.slice(0, 2).join(' < ');
+    .slice(0, 2)
+    .map((name) => demangle(name.slice(name.lastIndexOf('/') + 1)));
+  return names.length === 0 ? null : names.join(' < ');
 }
