@@ -1,6 +1,7 @@
 import { together } from '../../../checkers/compose.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { counted, stoppedAfter } from '../../core/text/counts.ts';
+import { type SiteVisits, trialsByKind } from '../../core/world/sites.ts';
 import { wrap } from '../../report/layout.ts';
 import { serversText } from '../../report/servers.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
@@ -19,10 +20,18 @@ export function printJson(
   for (const result of results) {
     const line =
       result.state === 'judged'
-        ? { ...record(result), verdicts: result.outcome.verdicts }
+        ? {
+            ...record(result),
+            verdicts: result.outcome.verdicts,
+            sites: result.sites && trialsBySite(result.sites),
+          }
         : { ...result, tested: tested(result) };
     terminal.out(jsonOutput(line));
   }
+}
+
+function trialsBySite(visits: SiteVisits): Record<string, Record<string, number>> {
+  return Object.fromEntries(Object.entries(visits).map(([site, trials]) => [site, trialsByKind(trials)]));
 }
 
 /** Prints the servers that ran, without duplicates. */

@@ -47,6 +47,11 @@ export type TriedSites = Readonly<Record<string, string>>;
 /** The sites that a run has reached, by name, each with the number of trials of each of `SITE_FAULTS`. */
 export type SiteVisits = Readonly<Record<string, readonly number[]>>;
 
+/** Names the counts of `SiteVisits` by their faults, and omits the zeros. */
+export function trialsByKind(trials: readonly number[]): Record<string, number> {
+  return Object.fromEntries(SITE_FAULTS.flatMap((kind, i) => (trials[i] ? [[kind, trials[i]]] : [])));
+}
+
 export function newSite(description: string, hash: number, kind: Pick<Site, 'isFile' | 'isTraced'>): Site {
   const id = (hash >>> 0).toString(36);
   return { name: `${description} [${id}]`, id, ...kind };

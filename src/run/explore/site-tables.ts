@@ -7,6 +7,7 @@ import {
   SITES_NEMESIS,
   type SiteVisits,
   siteIdOf,
+  trialsByKind,
 } from '../../core/world/sites.ts';
 import { SiteFile } from '../../store/site-file.ts';
 
@@ -102,12 +103,9 @@ export class SiteTables {
   save(): void {
     for (const table of this.tables.values()) {
       if (!table.isChanged) continue;
-      const stored = [...table.sites].map(([name, { trials, runs, idle }]) => {
-        const byKind = SITE_FAULTS.flatMap((kind, i) =>
-          trials[i] === 0 ? [] : [[kind, trials[i]!] as const],
-        );
-        return [name, { trials: Object.fromEntries(byKind), runs, idle }] as const;
-      });
+      const stored = [...table.sites].map(
+        ([name, { trials, runs, idle }]) => [name, { trials: trialsByKind(trials), runs, idle }] as const,
+      );
       table.file?.write(Object.fromEntries(stored.sort(([a], [b]) => (a < b ? -1 : 1))));
       table.isChanged = false;
     }
