@@ -7,7 +7,7 @@ import { operations, repeat } from '../src/core/generator/operations.ts';
 import { delay } from '../src/core/generator/pace.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
-import { FINAL_READS_TIMEOUT, retriedUntilOk } from './shared/final-reads.ts';
+import { FINAL_READS_TIMEOUT, RETRY_DELAY, retriedUntilOk } from './shared/final-reads.ts';
 import { guaranteesLinearizability } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
@@ -34,8 +34,8 @@ export const queue: Workload = {
       random.chance(enqueues) ? { f: 'enqueue', value: ++enqueued } : { f: 'dequeue', value: null },
     );
   },
-  finale: ({ functions }) =>
-    functions.includes('drain') ? retriedUntilOk({ f: 'drain', value: null }) : dequeueAll(),
+  finale: ({ functions, legacyOperations }) =>
+    functions.includes('drain') ? retriedUntilOk({ f: 'drain', value: null }) : dequeueAll(!legacyOperations),
   checkers(options) {
     const inOrder = guaranteesLinearizability(options.guarantees);
     if (!inOrder) return [totalQueue(), stats()];
@@ -46,19 +46,27 @@ export const queue: Workload = {
 /** Delay between the final dequeues, so that an unavailable system is not polled endlessly at one instant. */
 const DEQUEUE_DELAY = 10 * MILLISECOND;
 
+/** After this many errors in a row, the system is probably down for good, and dequeues wait as long as other final reads. */
+const MAX_QUICK_ERRORS = 100;
+
 /** Dequeues until the queue is empty. */
-function dequeueAll(): Generator {
+function dequeueAll(backsOff: boolean): Generator {
   const dequeues = delay(DEQUEUE_DELAY, repeat({ f: 'dequeue', value: null }));
   let begun = false;
   let empty = false;
+  let errors = 0;
+  let notBefore = 0;
   return timeLimit(FINAL_READS_TIMEOUT, {
     next(context) {
       begun = true;
-      return empty ? 'done' : dequeues.next(context);
+      if (empty) return 'done';
+      return context.time < notBefore ? { pending: { until: notBefore } } : dequeues.next(context);
     },
-    observe({ type, value, error }) {
-      if (begun && ((type === 'ok' && value === null) || (type === 'fail' && error === 'empty')))
-        empty = true;
+    observe({ type, value, error, process, time }) {
+      if (!begun || type === 'invoke') return;
+      empty ||= (type === 'ok' && value === null) || (type === 'fail' && error === 'empty');
+      if (process !== 'nemesis') errors = type === 'ok' ? 0 : errors + 1;
+      notBefore = backsOff && errors > MAX_QUICK_ERRORS ? time + RETRY_DELAY : 0;
     },
   });
 }

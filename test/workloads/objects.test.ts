@@ -113,6 +113,20 @@ test('queue: emptying a dead system comes to an end', () => {
   const dead: Complete = () => ({ type: 'fail', error: 'no-leader', after: MILLISECOND });
   const events = simulateGenerator(onClients(queue.finale(optionsOf(queue))), { complete: dead });
   expect(events.at(-1)!.time).toBeLessThan(61 * SECOND);
+  expect(events.filter(({ type }) => type === 'invoke').length).toBeLessThan(250);
+});
+
+test('queue: the final dequeues keep their pace while some of them succeed', () => {
+  let calls = 0;
+  const flaky: Complete = () =>
+    ++calls > 3_000
+      ? { type: 'fail', error: 'empty', after: MILLISECOND }
+      : {
+          ...(calls % 3 ? { type: 'ok', value: calls } : { type: 'fail', error: 'down' }),
+          after: MILLISECOND,
+        };
+  const events = simulateGenerator(onClients(queue.finale(optionsOf(queue))), { complete: flaky });
+  expect(events.at(-1)!.error).toBe('empty');
 });
 
 test('queue: without an order promised, only what goes in must come out', () => {

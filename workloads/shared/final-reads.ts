@@ -11,7 +11,7 @@ import type { WorkloadOptions } from './workload.ts';
 
 /** Attempts per final read. A healed system should respond at once, but it may need an election first. */
 const TRIES = 5;
-const RETRY_DELAY = 500 * MILLISECOND;
+export const RETRY_DELAY = 500 * MILLISECOND;
 /** Time limit for the final reads. */
 export const FINAL_READS_TIMEOUT = 60 * SECOND;
 

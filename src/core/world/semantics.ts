@@ -77,6 +77,7 @@ export interface Semantics {
   /**
    * Built-in clients report some indeterminate errors as definite failures, and find error codes anywhere in a message. The `watch` and `lease`
    * workloads have fewer kinds of operations, record less of each result, and do not wait for watches to catch up or for leases to expire.
+   * The final dequeues of the `queue` workload never back off.
    */
   readonly legacyOperations: boolean;
   /**
