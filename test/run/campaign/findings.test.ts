@@ -12,6 +12,7 @@ import {
   readKnownFindings,
   withKnownFindings,
 } from '../../../src/run/campaign/findings/known-findings.ts';
+import { ReductionQueue } from '../../../src/run/campaign/findings/reduction-queue.ts';
 import { normalized } from '../../../src/run/campaign/findings/symptoms.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
@@ -253,4 +254,13 @@ describe('a known-findings file', () => {
   ])('%j is rejected', (text, message) => {
     expect(() => readKnownFindings(fileWith(text))).toThrow(message);
   });
+});
+
+test('the reduction of a traced run waits until the campaign has made enough runs to pay for it', () => {
+  const resolved = resolveSpec({ system: 'etcd', world: 'virtual', seed: 1 }, registry);
+  const found = causes([KILL], ['lost'], resolved);
+  const queue = new ReductionQueue(findingsOf([found]), undefined as never);
+  queue.offer({ cell: 'c', run: 'r', events: 1, causes: found } as never, { resolved } as never);
+  expect([1, 23, 24].map((runs) => queue.isDue(runs, false))).toEqual([false, false, true]);
+  expect(queue.isDue(1, true)).toBe(true);
 });

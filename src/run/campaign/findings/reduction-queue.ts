@@ -19,6 +19,12 @@ const RUNS_PER_TRIAL = 3;
  */
 const RUNS_PER_DECISIVE_TRIAL = 1;
 
+/**
+ * The usual number of trials in the reduction of a traced run. The campaign must have earned them beforehand, because they would
+ * otherwise take the whole budget of a slow server.
+ */
+const TRACED_TRIALS = 8;
+
 /** Further trials that a campaign without a time limit may make after its last run. */
 const FINAL_TRIALS = { simulated: 400, traced: 30 };
 
@@ -74,7 +80,9 @@ export class ReductionQueue {
     const extra = isTraced ? FINAL_TRIALS.traced : FINAL_TRIALS.simulated;
     const isDecisive =
       this.findings.known.length > 0 && !next.cause.documented && !this.findings.isListed(next.cause);
-    return trials <= runs / (isDecisive ? RUNS_PER_DECISIVE_TRIAL : RUNS_PER_TRIAL) + (isFinal ? extra : 0);
+    const allowed = runs / (isDecisive ? RUNS_PER_DECISIVE_TRIAL : RUNS_PER_TRIAL);
+    if (isFinal) return trials <= allowed + extra;
+    return trials + (isTraced && !isDecisive ? TRACED_TRIALS : 0) <= allowed;
   }
 
   /** Reduces the next run, one trial at a time. Resolves to its cause's ID and the result, or to undefined if `isStopped` ended it. */
