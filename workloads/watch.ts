@@ -66,7 +66,7 @@ export const watch: Workload = {
   shapes: {
     keys: [1, 3, 8, 48],
     skew: [0, 1],
-    deletes: [0.1, 0.4],
+    deletes: [0, 0.1, 0.4],
     reads: [0.05, 0.2, 0.6],
     watches: [2, 8, 16],
     progress: [0, 0.2],

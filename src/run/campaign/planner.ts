@@ -6,6 +6,7 @@ import { Trials } from '../explore/trials.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
 import { Positions } from './positions.ts';
 import { featuresOf, RepeatFilter } from './repeat-filter.ts';
+import { WorkBalance } from './work-balance.ts';
 
 /** Time that a chunk should take, ms: long enough that its transport doesn't count, short enough to share the work well. */
 const CHUNK_TIME = 500;
@@ -21,8 +22,11 @@ const REPEAT_SHARE = 1 / 8;
 /** Beyond that share, each such run is charged to its cell this many more times. */
 const REPEAT_PENALTY = 8;
 
-/** A cell is not charged for this many unpredicted repeats, from which its `RepeatFilter` learns. */
-const FREE_REPEATS = 8;
+/** For each of its symptoms, a cell is not charged for this many repeats, from which its `RepeatFilter` learns. */
+const FREE_REPEATS = 6;
+
+/** After this many skipped seeds, a cell has offered each of its kinds of run, and the balance of work no longer counts. */
+const MAX_SKIPS = 16;
 
 /** The estimate for a run of real servers, before any run of its cell is over. */
 const USUAL_EVENTS = 50_000;
@@ -43,6 +47,7 @@ interface CellState {
   /** The runs that only repeated a finding, and are charged for it. */
   repeats: number;
   freeRepeats: number;
+  readonly symptoms: Set<string>;
   /** Only a general campaign without a last seed may skip seeds. */
   readonly filter: RepeatFilter | undefined;
   /** Total time of the runs that were timed, ms. */
@@ -60,6 +65,7 @@ export class Planner {
 
   /** The simulator events of all runs, and of those that only repeated a finding. */
   private readonly events = { all: 0, repeats: 0 };
+  private readonly balance = new WorkBalance();
   private readonly inform: (spec: TestSpec) => TestSpec;
 
   /** `inform` adds what earlier runs have learned to the spec of a chunk. */
@@ -76,7 +82,8 @@ export class Planner {
       failures: 0,
       events: 0,
       repeats: 0,
-      freeRepeats: FREE_REPEATS,
+      freeRepeats: 0,
+      symptoms: new Set(),
       filter: cell.draw && !Number.isFinite(seedCount(cell.seeds)) ? new RepeatFilter() : undefined,
       took: 0,
       timed: 0,
@@ -98,6 +105,7 @@ export class Planner {
     this.events.all += line.events;
     if (isRepeat) this.events.repeats += line.events;
     noteRepeats(state, line, isRepeat);
+    if (state.cell.kindOf) this.balance.note(state.cell.kindOf(line.seed), line.events);
     if (took !== undefined) {
       state.took += took;
       state.timed++;
@@ -158,10 +166,12 @@ export class Planner {
   }
 
   private nextDrawn(state: CellState, draw: NonNullable<Cell['draw']>): Chunk {
-    for (;;) {
+    const { cell, filter } = state;
+    for (let skipped = 0; ; skipped++) {
       const seeds = this.take(state, 1);
-      const test = draw(seeds[0]!);
-      if (!state.filter?.skips(featuresOf(test)))
+      const kind = filter !== undefined && skipped < MAX_SKIPS ? cell.kindOf?.(seeds[0]!) : undefined;
+      const test = kind !== undefined && this.balance.isAhead(kind) ? undefined : draw(seeds[0]!);
+      if (test !== undefined && !filter?.skips(featuresOf(test)))
         return {
           cell: state.id,
           spec: this.inform(test.spec),
@@ -170,7 +180,7 @@ export class Planner {
           // A short campaign never returns to a cell, and a run that fails is repeated from time zero.
           skipsSnapshots: 2 * state.failures >= state.runs,
         };
-      const position = positionOf(state.cell.seeds, seeds[0]!)!;
+      const position = positionOf(cell.seeds, seeds[0]!)!;
       state.underWay.delete(position);
       state.done.add(position);
     }
@@ -208,9 +218,12 @@ function noteRepeats(state: CellState, { seed, causes = [] }: RunSummary, isRepe
     return;
   }
   const features = featuresOf(cell.draw!(seed));
-  if (isRepeat && state.freeRepeats > 0 && !filter.predictsRepeat(features)) state.freeRepeats--;
-  else state.repeats += Number(isRepeat);
   const symptoms = causes.map(({ symptom }) => symptom);
+  const known = state.symptoms.size;
+  for (const symptom of symptoms) state.symptoms.add(symptom);
+  state.freeRepeats += FREE_REPEATS * (state.symptoms.size - known);
+  if (isRepeat && state.freeRepeats > 0) state.freeRepeats--;
+  else state.repeats += Number(isRepeat);
   filter.note(features, symptoms);
 }
 

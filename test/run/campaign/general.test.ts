@@ -1,7 +1,9 @@
 // @module-tag slow
+
 import { expect, test } from 'vitest';
 import { endless, type SeedPlan, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
+import { parseDuration } from '../../../src/core/world/nanos.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { Planner } from '../../../src/run/campaign/planner.ts';
@@ -137,6 +139,48 @@ test('cells share the simulator events, and a cell that repeats its findings get
   expect(runs.lease!).toBeLessThan(runs.lock!);
   const repeats = runs.lease! + runs.lock! / 2;
   expect(repeats / (runs.register! + 4 * runs.set! + runs.lock! + runs.lease!)).toBeCloseTo(1 / 8, 1);
+});
+
+test('a costly kind of run gets no more work than the usual kind, unless the seeds have an end', () => {
+  const shareOfSites = (seeds: SeedPlan) => {
+    const [cell] = generalCampaign(registry, {
+      system: 'etcd',
+      parameters: {},
+      workloads: ['set'],
+      seeds,
+    }).cells;
+    const planner = new Planner(new Map([['set', cell!]]));
+    const work = { sites: 0, all: 0 };
+    for (let i = 0; i < 150; i++) {
+      const { spec, seeds } = planner.next(1, 1)!;
+      const triesSites = spec.nemeses.some(({ name }) => name === 'sites');
+      const events = triesSites ? 200_000 : 50_000;
+      planner.note({ cell: 'set', seed: seeds[0]!, operations: 0, faults: 0, events, nanos: 0, valid: true });
+      work.all += events;
+      if (triesSites) work.sites += events;
+    }
+    return work.sites / work.all;
+  };
+  expect(shareOfSites(endless(1))).toBeCloseTo(3 / 7, 1);
+  expect(shareOfSites(seedRange(1, 1_000))).toBeCloseTo(3 / 4, 1);
+});
+
+test('an outage of all nodes comes within the run, and corruption has runs of its own', () => {
+  const specs = drawn('nats', {}, 32).map(({ spec }) => spec);
+  const withOutage = specs.filter(({ nemeses, timeLimit }) =>
+    nemeses.some(
+      ({ name, parameters: { targets, duration, interval } }) =>
+        `${name} ${targets} ${duration}` === 'disk all 10ms' &&
+        1.5 * parseDuration(`${interval}`, 'interval') < timeLimit,
+    ),
+  );
+  expect(withOutage.length / specs.length).toBeGreaterThan(1 / 8);
+  const corrupting = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('bit-flip'));
+  expect(corrupting.length / specs.length).toBe(1 / 16);
+  for (const { nodes, nemeses } of corrupting) {
+    expect(nodes).toBeGreaterThanOrEqual(3);
+    expect(JSON.stringify(nemeses)).not.toMatch(/lose-unsynced|"kill"|"sites"/);
+  }
 });
 
 test('seeds whose faults only repeat a finding are mostly skipped, unless the seeds have an end', () => {

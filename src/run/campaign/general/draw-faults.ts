@@ -10,6 +10,7 @@ import {
   readPlainParameters,
 } from '../../../core/spec/plain-parameters.ts';
 import { logScale } from '../../../core/world/log-scale.ts';
+import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { beyond, type SystemModel } from '../../../core/world/system-model.ts';
 import type { FaultFamily } from './factors.ts';
@@ -18,6 +19,8 @@ export interface FaultSetting {
   readonly random: RandomStream;
   readonly troubles: readonly FaultFamily[];
   readonly siteKinds: readonly string[];
+  readonly hasOutage: boolean;
+  readonly timeLimit: Nanos;
   readonly nodes: number;
   readonly model: SystemModel;
   /** The names of the system's maintenance operations. */
@@ -94,7 +97,14 @@ export function drawFaults(setting: FaultSetting): NemesisSpec[] {
     return member(name, own, { ...paceOf(trouble, own), ...changes });
   });
   const routine = drawMaintenance({ ...setting, random: random.fork('maintenance') });
-  return [...faults, ...drawExtra({ ...setting, random: random.fork('extra') }), ...routine];
+  const outage = setting.hasOutage ? drawOutage({ ...setting, random: random.fork('outage') }) : [];
+  return [...faults, ...outage, ...drawExtra({ ...setting, random: random.fork('extra') }), ...routine];
+}
+
+/** A brief power loss of all nodes. A nemesis waits 0.5 to 1.5 intervals, so it comes after 30% to 90% of the run. */
+function drawOutage(setting: FaultSetting): NemesisSpec[] {
+  const [name, changes] = NEMESES['power loss'](setting);
+  return member(name, setting, { ...pace(SHORTEST, (0.6 * setting.timeLimit) / MILLISECOND), ...changes });
 }
 
 /** A nemesis with the parameters of a swarm and these changes; nothing if the model or the number of nodes rules it out. */

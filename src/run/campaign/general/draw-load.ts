@@ -29,7 +29,7 @@ const SHARED_CLIENTS = [6, 9, 12];
 /** Isolation bugs need many transactions, so a run of a transactional workload without faults has this many times the usual number. A run with retries needs few operations, and has that fraction. */
 const DENSITY = 3;
 
-/** An episode of these troubles takes seconds, so their runs last this many times as long. */
+/** An episode of these troubles takes seconds, so their runs last this many times as long, like all runs of a slow system. */
 const LONGER: Readonly<Partial<Record<FaultFamily, number>>> = { retry: 3, sites: 3 };
 
 /** The time between the bursts of a run with retries, s. A later write to a lost page would repair it, so a whole episode must fit in between. */
@@ -45,7 +45,7 @@ export function drawLoad(cell: SystemTest, shape: Shape, random: RandomStream, b
   const seconds = Math.round(
     troubles.length === 0
       ? logScale(random, 4, 8)
-      : slowness * logScale(random, 7, 14) * (LONGER[troubles.at(-1)!] ?? 1),
+      : logScale(random, 7, 14) * Math.max(slowness, LONGER[troubles.at(-1)!] ?? 1),
   );
   const rate = Math.ceil(drawOperations(cell, shape, random) / seconds);
   const perBurst = MAX_PERIOD * slowness * rate;

@@ -10,7 +10,7 @@ import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { bootSeedOf } from '../../snapshots/boot.ts';
 import { drawFaults } from './draw-faults.ts';
 import { drawLoad } from './draw-load.ts';
-import { type Choices, choicesOf } from './factors.ts';
+import { type Choices, choicesOf, kindOf } from './factors.ts';
 
 /** Draws that a system may reject, such as a number of nodes that does not suit its topology, before the error is the user's. */
 const TRIES = 8;
@@ -36,8 +36,7 @@ export function drawRun(
   // Seeds that boot alike also get the same servers and clients, so that they share a snapshot.
   const bootSeed = bootSeedOf({ ...cell, spec: { ...cell.spec, seed } });
   const boot = randomOf(bootSeed).fork(`general/${name}`);
-  const options = { workload, bugs: new Set<string>(), parameters: cell.systemParameters };
-  const deployment = deploy(cell.system, options).deployment as ProcessDeployment;
+  const deployment = deploymentOf(cell);
   for (let attempt = 1; ; attempt++) {
     try {
       const choices = choicesOf(cell, deployment.nodes, {
@@ -63,6 +62,17 @@ export function drawRun(
   }
 }
 
+/** Names the kind of the run that `drawRun` draws. */
+export function runKind(cell: SystemTest, seed: Seed, position: number): string {
+  const { mode, isCluster } = kindOf(cell, deploymentOf(cell).nodes, { position, seed });
+  return `${mode} on ${isCluster ? 'a cluster' : 'a single node'}`;
+}
+
+function deploymentOf({ system, spec, systemParameters: parameters }: SystemTest): ProcessDeployment {
+  const options = { workload: spec.workload, bugs: new Set<string>(), parameters };
+  return deploy(system, options).deployment as ProcessDeployment;
+}
+
 interface Subject extends Choices {
   readonly cell: SystemTest;
   readonly deployment: ProcessDeployment;
@@ -70,7 +80,7 @@ interface Subject extends Choices {
 
 /** `boot` draws what must be known before the servers start. */
 function drawInput(
-  { cell, deployment, troubles, siteKinds, isCluster, syncAtStart, shape }: Subject,
+  { cell, deployment, troubles, siteKinds, hasOutage, isCluster, syncAtStart, shape }: Subject,
   random: RandomStream,
   boot: RandomStream,
 ) {
@@ -80,6 +90,7 @@ function drawInput(
   const slowness = Math.min(3, Math.max(1, (deployment.defaults?.settle ?? 0) / (10 * SECOND)));
   const needsQuiet =
     workloadOptions.guarantees.includes('eventual') || deployment.defaults?.settle !== undefined;
+  const load = drawLoad(cell, { troubles, nodes, slowness }, random.fork('load'), boot.fork('clients'));
   const machine = boot.fork('machine');
   return {
     system: spec.system,
@@ -90,6 +101,8 @@ function drawInput(
       random: random.fork('faults'),
       troubles,
       siteKinds,
+      hasOutage,
+      timeLimit: load.timeLimit,
       nodes,
       model: spec.model,
       operations: cell.operations ?? [],
@@ -98,7 +111,7 @@ function drawInput(
     }),
     beyondModel: troubles.includes('corruption'),
     nodes,
-    ...drawLoad(cell, { troubles, nodes, slowness }, random.fork('load'), boot.fork('clients')),
+    ...load,
     // Healing already waits until every node is ready.
     settle: needsQuiet ? spec.settle : SECOND / 2,
     // A run without faults can only find races. A slow system keeps the schedule of its shared boot.

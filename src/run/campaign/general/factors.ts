@@ -4,10 +4,16 @@ import { randomOf, type Seed } from '../../../core/world/random.ts';
 import { coveringRow } from './covering-array.ts';
 
 /** The kinds of fault from which a run is composed. */
-export type FaultFamily = 'sites' | 'hung disk' | 'lag' | 'retry' | (typeof OF_CLUSTERS)[number];
+export type FaultFamily =
+  | 'sites'
+  | 'hung disk'
+  | 'lag'
+  | 'retry'
+  | 'corruption'
+  | (typeof OF_CLUSTERS)[number];
 
 const OF_SINGLE_SERVERS = ['power loss', 'kill', 'slow disk', 'disk errors'] as const;
-const OF_CLUSTERS = [...OF_SINGLE_SERVERS, 'pause', 'partition', 'corruption'] as const;
+const OF_CLUSTERS = [...OF_SINGLE_SERVERS, 'pause', 'partition'] as const;
 
 /** The second kind of fault in a run with two. */
 const INTERRUPTIONS = ['power loss', 'kill', 'pause', 'partition'] as const;
@@ -27,6 +33,18 @@ const MODES = [
   'two faults',
 ] as const;
 
+/** Only a cluster with checksums can survive corruption. It gets no other fault, because the majority must carry on. */
+type Mode = (typeof MODES)[number] | 'corruption';
+
+/** The other modes time their own crashes, or must have none. */
+const PLAIN_MODES: readonly Mode[] = ['no faults', 'one fault', 'two faults'];
+
+/** The numbers of nodes that a system supports. */
+interface NodeRange {
+  readonly min: number;
+  readonly max: number;
+}
+
 /**
  * The faults that one run tries at sites. They get separate runs because they mask each other: a disk error excuses an exit, and a power loss
  * may cause a documented loss that hides every later one.
@@ -45,6 +63,8 @@ export interface Choices {
   readonly troubles: readonly FaultFamily[];
   /** The kinds of the `sites` nemesis, if the run has it. */
   readonly siteKinds: readonly string[];
+  /** Whether all nodes also lose power once. Only that shows what the run has left unsynced or damaged on their disks. */
+  readonly hasOutage: boolean;
   /** Whether the run has three or more nodes. */
   readonly isCluster: boolean;
   /** A server that leaves its first files unsynced fails at every early power loss, which would hide its other bugs. */
@@ -63,36 +83,37 @@ export interface RunIdentity {
   readonly bootSeed: Seed;
 }
 
-/**
- * Consecutive seeds take the modes in turn. So do consecutive cells, because a short campaign makes only a few runs of each. The other
- * choices come from a covering array over the faults, the server's tunables and the workload's shapes.
- */
-export function choicesOf(
-  cell: SystemTest,
-  nodes: { readonly min: number; readonly max: number },
-  { name, position, seed, bootSeed }: RunIdentity,
-): Choices {
+/** Consecutive seeds take the modes in turn. So do consecutive cells, because a short campaign makes only a few runs of each. */
+export function kindOf(
+  { system }: SystemTest,
+  nodes: NodeRange,
+  { position, seed }: Pick<RunIdentity, 'position' | 'seed'>,
+): { readonly mode: Mode; readonly isCluster: boolean } {
+  const isCluster = alternatesSizes(nodes) ? (numberOf(seed) + position) % 2 === 0 : nodes.max >= 3;
+  const modes: readonly Mode[] = isCluster && system.checksummedFiles ? [...MODES, 'corruption'] : MODES;
+  return { mode: modes[(turnOf(seed, nodes) + position) % modes.length]!, isCluster };
+}
+
+/** Within its kind, a run's choices come from a covering array over the faults, the server's tunables and the workload's shapes. */
+export function choicesOf(cell: SystemTest, nodes: NodeRange, identity: RunIdentity): Choices {
   const { system, workload } = cell;
-  // A single node costs a fraction of a cluster, and has no peers that hide a loss.
-  const alternates = nodes.min < 3 && nodes.max >= 3;
-  const isCluster = alternates ? (numberOf(seed) + position) % 2 === 0 : nodes.max >= 3;
+  const { name, seed, bootSeed } = identity;
+  const { mode, isCluster } = kindOf(cell, nodes, identity);
+  const alternates = alternatesSizes(nodes);
   const factors = {
-    first: (isCluster ? OF_CLUSTERS : OF_SINGLE_SERVERS).filter(
-      (trouble) => trouble !== 'corruption' || system.checksummedFiles !== undefined,
-    ),
+    first: isCluster ? OF_CLUSTERS : OF_SINGLE_SERVERS,
     second: isCluster ? INTERRUPTIONS : INTERRUPTIONS.slice(0, 2),
     siteKinds: SITE_KINDS,
+    hasOutage: [true, false],
     syncAtStart: [true, false],
     // A tunable also keeps its default.
     ...prefixed('tunable ', system.tunables, [undefined]),
     ...prefixed('shape ', workload.shapes),
   };
-  const turnOf = (one: Seed) => Math.floor(numberOf(one) / (alternates ? 2 : 1));
-  const rowOf = (one: Seed) => coveringRow(`${name}/${isCluster}`, factors, turnOf(one));
-  const mode = MODES[(turnOf(seed) + position) % MODES.length]!;
+  const rowOf = (one: Seed) => coveringRow(`${name}/${isCluster}`, factors, turnOf(one, nodes));
   const row = rowOf(seed);
   const { first, second } = row;
-  const troubles: Record<(typeof MODES)[number], readonly FaultFamily[]> = {
+  const troubles: Record<Mode, readonly FaultFamily[]> = {
     // If the system also runs on a single node, those runs cover the common sites at a fraction of the cost.
     sites: isCluster && alternates ? ['lag', 'sites'] : ['sites'],
     // A single server has no node that could lag. Isolation bugs need many transactions, which only runs without faults complete.
@@ -102,13 +123,14 @@ export function choicesOf(
     delays: isCluster ? ['hung disk', 'sites'] : alternates ? ['sites'] : ['slow disk', 'sites'],
     sequence: [isCluster ? 'lag' : 'retry'],
     'one fault': [first],
-    // The majority must carry on while a minority is corrupt.
-    'two faults': first === second || first === 'corruption' ? [first] : [first, second],
+    'two faults': first === second ? [first] : [first, second],
     'no faults': [],
+    corruption: ['corruption'],
   };
   return {
     troubles: troubles[mode],
     siteKinds: mode !== 'delays' ? row.siteKinds : isCluster || !alternates ? DELAY_KINDS : ['power-loss'],
+    hasOutage: row.hasOutage && PLAIN_MODES.includes(mode) && !troubles[mode].includes('power loss'),
     isCluster,
     syncAtStart: rowOf(bootSeed).syncAtStart,
     tunables: unprefixed('tunable ', rowOf(bootSeed)),
@@ -118,6 +140,16 @@ export function choicesOf(
 
 export function isTransactional({ spec, system }: SystemTest): boolean {
   return system.serves[spec.workload]!.includes('txn');
+}
+
+/** A single node costs a fraction of a cluster, and has no peers that hide a loss. So a system that supports both gets them in turn. */
+function alternatesSizes({ min, max }: NodeRange): boolean {
+  return min < 3 && max >= 3;
+}
+
+/** The number of earlier seeds with the same cluster size. */
+function turnOf(seed: Seed, nodes: NodeRange): number {
+  return Math.floor(numberOf(seed) / (alternatesSizes(nodes) ? 2 : 1));
 }
 
 function numberOf(seed: Seed): number {
