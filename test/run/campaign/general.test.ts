@@ -75,7 +75,7 @@ test('the first runs of the cells differ in their faults, and do not depend on w
   const runs = first.map(({ nemeses }) => JSON.stringify(nemeses));
   expect(runs.filter((run) => run.includes('"sites"')).length).toBeGreaterThan(1);
   expect(runs.filter((run) => run.includes('["retry"]')).length).toBeGreaterThan(0);
-  expect(runs.some((run) => !/"name":"(disk|kill|sites)"|retry/.test(run))).toBe(true);
+  expect(campaignOf('postgres').cells.some(({ kindOf }) => kindOf!(1).endsWith('/no faults'))).toBe(true);
   expect(first).toContainEqual(campaignOf('postgres', {}, ['bank']).cells[1]!.draw!(1).spec);
 });
 
@@ -165,6 +165,18 @@ test('a costly kind of run gets no more work than the usual kind, unless the see
   expect(shareOfSites(seedRange(1, 1_000))).toBeCloseTo(3 / 4, 1);
 });
 
+test('clusters get a second turn to catch up, and transactions a second turn without faults', () => {
+  const modes = (workload: string) => {
+    const { kindOf } = campaignOf('etcd', {}, [workload]).cells[0]!;
+    const kinds = Array.from({ length: 14 }, (_, i) => kindOf!(14 + i));
+    expect(new Set(kinds).size).toBe(14);
+    return (pattern: RegExp) => kinds.filter((kind) => pattern.test(kind)).length;
+  };
+  expect(modes('set')(/^cluster.*sequence$/)).toBe(2);
+  expect(modes('set')(/no faults$/)).toBe(2);
+  expect(modes('append')(/no faults$/)).toBe(4);
+});
+
 test('an outage of all nodes comes within the run, and corruption has runs of its own', () => {
   const specs = drawn('nats', {}, 32).map(({ spec }) => spec);
   const withOutage = specs.filter(({ nemeses, timeLimit }) =>
@@ -174,7 +186,7 @@ test('an outage of all nodes comes within the run, and corruption has runs of it
         1.5 * parseDuration(`${interval}`, 'interval') < timeLimit,
     ),
   );
-  expect(withOutage.length / specs.length).toBeGreaterThan(1 / 8);
+  expect(withOutage.length / specs.length).toBeGreaterThan(1 / 16);
   const corrupting = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('bit-flip'));
   expect(corrupting.length / specs.length).toBe(1 / 16);
   for (const { nodes, nemeses } of corrupting) {

@@ -19,7 +19,7 @@ export interface Cell {
   readonly seeds: SeedPlan;
   /** In a general campaign, generates a random test for each seed. `resolved` then only names the cell. */
   readonly draw?: ((seed: Seed) => ResolvedSpec) | undefined;
-  /** In a general campaign, names the kind of test that a seed generates, such as `delays on a cluster`. The kinds share the work. */
+  /** In a general campaign, names the kind of test that a seed generates. The kinds share the work. */
   readonly kindOf?: ((seed: Seed) => string) | undefined;
   /** The cell's relative share of the runs while the cells are interleaved. Default: 1. */
   readonly weight?: number | undefined;

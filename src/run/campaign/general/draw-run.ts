@@ -64,8 +64,7 @@ export function drawRun(
 
 /** Names the kind of the run that `drawRun` draws. */
 export function runKind(cell: SystemTest, seed: Seed, position: number): string {
-  const { mode, isCluster } = kindOf(cell, deploymentOf(cell).nodes, { position, seed });
-  return `${mode} on ${isCluster ? 'a cluster' : 'a single node'}`;
+  return kindOf(cell, deploymentOf(cell).nodes, { position, seed }).name;
 }
 
 function deploymentOf({ system, spec, systemParameters: parameters }: SystemTest): ProcessDeployment {

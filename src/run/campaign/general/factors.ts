@@ -36,6 +36,13 @@ const MODES = [
 /** Only a cluster with checksums can survive corruption. It gets no other fault, because the majority must carry on. */
 type Mode = (typeof MODES)[number] | 'corruption';
 
+/** A kind of run. Each kind has its own share of a campaign's work. */
+interface Kind {
+  readonly name: string;
+  readonly mode: Mode;
+  readonly isCluster: boolean;
+}
+
 /** The other modes time their own crashes, or must have none. */
 const PLAIN_MODES: readonly Mode[] = ['no faults', 'one fault', 'two faults'];
 
@@ -85,13 +92,23 @@ export interface RunIdentity {
 
 /** Consecutive seeds take the modes in turn. So do consecutive cells, because a short campaign makes only a few runs of each. */
 export function kindOf(
-  { system }: SystemTest,
+  cell: SystemTest,
   nodes: NodeRange,
   { position, seed }: Pick<RunIdentity, 'position' | 'seed'>,
-): { readonly mode: Mode; readonly isCluster: boolean } {
+): Kind {
   const isCluster = alternatesSizes(nodes) ? (numberOf(seed) + position) % 2 === 0 : nodes.max >= 3;
-  const modes: readonly Mode[] = isCluster && system.checksummedFiles ? [...MODES, 'corruption'] : MODES;
-  return { mode: modes[(turnOf(seed, nodes) + position) % modes.length]!, isCluster };
+  const modes: readonly Mode[] = isCluster && cell.system.checksummedFiles ? [...MODES, 'corruption'] : MODES;
+  const listed = modes[(turnOf(seed, nodes) + position) % modes.length]!;
+  const mode = replacementOf(listed, cell, isCluster);
+  return { name: `${isCluster ? 'cluster' : 'single node'}/${listed}/${mode}`, mode, isCluster };
+}
+
+/** Gives a second turn to the modes that a test needs most. */
+function replacementOf(mode: Mode, cell: SystemTest, isCluster: boolean): Mode {
+  // Isolation bugs need many transactions, which only runs without faults complete.
+  if (mode === 'sites with lag' && isTransactional(cell)) return 'no faults';
+  // A catch-up can be interrupted in many ways, and the runs with two faults already include every single fault.
+  return mode === 'one fault' && isCluster ? 'sequence' : mode;
 }
 
 /** Within its kind, a run's choices come from a covering array over the faults, the server's tunables and the workload's shapes. */
@@ -116,8 +133,8 @@ export function choicesOf(cell: SystemTest, nodes: NodeRange, identity: RunIdent
   const troubles: Record<Mode, readonly FaultFamily[]> = {
     // If the system also runs on a single node, those runs cover the common sites at a fraction of the cost.
     sites: isCluster && alternates ? ['lag', 'sites'] : ['sites'],
-    // A single server has no node that could lag. Isolation bugs need many transactions, which only runs without faults complete.
-    'sites with lag': isCluster ? ['lag', 'sites'] : !alternates && isTransactional(cell) ? [] : ['sites'],
+    // A single server has no node that could lag.
+    'sites with lag': isCluster ? ['lag', 'sites'] : ['sites'],
     // A delay does most harm when other nodes carry on, so a single node gets delays only if the system has no clusters.
     // Otherwise it gets power losses, whose trials are cheapest there.
     delays: isCluster ? ['hung disk', 'sites'] : alternates ? ['sites'] : ['slow disk', 'sites'],
