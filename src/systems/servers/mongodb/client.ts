@@ -4,6 +4,9 @@ import {
   type Completion,
   type Invocation,
   type KnownError,
+  logScale,
+  MILLISECOND,
+  type RandomStream,
   type ServerClientContext,
 } from '../toolkit.ts';
 import { connectToPrimary } from './commands.ts';
@@ -25,6 +28,10 @@ const ERRORS: readonly KnownError[] = [
 const RETRY_DELAY = 250;
 const MAX_REQUEST_TIMEOUT = 60_000;
 
+/** With `think-time`, the probability of a pause before a statement, and the ratio of the longest pause to the shortest. */
+const THINK_PROBABILITY = 1 / 16;
+const THINK_RANGE = 32;
+
 /** A client with one session, connected to the primary or a mongos. It prefers the server on its own node. */
 export class MongoClient extends ServerClient {
   private readonly session: Session;
@@ -37,6 +44,7 @@ export class MongoClient extends ServerClient {
       // Use 40% of the operation timeout per request, which leaves time for a retry.
       timeout: Math.min(MAX_REQUEST_TIMEOUT, Math.ceil((0.4 * context.timeout) / 1e6)),
       retryDelay: RETRY_DELAY,
+      thinkTime: () => drawThinkTime(context.random, settings['think-time'] / MILLISECOND),
     });
     this.operations = new Operations(this.session, settings, workload);
   }
@@ -53,4 +61,10 @@ export class MongoClient extends ServerClient {
       return { type: attempt.changes ? 'info' : 'fail', error: error.codeName };
     }
   }
+}
+
+/** Draws a pause of up to `longest` ms. It is usually 0. */
+function drawThinkTime(random: RandomStream, longest: number): number {
+  if (longest < 1 || !random.chance(THINK_PROBABILITY)) return 0;
+  return logScale(random, Math.ceil(longest / THINK_RANGE), Math.ceil(longest));
 }

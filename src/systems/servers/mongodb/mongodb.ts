@@ -40,6 +40,8 @@ export const mongodb: System = {
     internalQueryExecYieldIterations: [2, 1000],
     maxTransactionLockRequestTimeoutMillis: [5, 100, 1000],
     rangeDeleterBatchSize: [1, 128],
+    // A transaction that stays open outlasts checkpoints, elections and migrations.
+    'param.think-time': ['500ms', '4s'],
   },
   variants: [
     { topology: 'replica-set' },

@@ -25,6 +25,12 @@ export const PARAMETERS = {
     default: 'snapshot',
     about: 'read concern of transactions',
   },
+  'think-time': {
+    type: 'duration',
+    default: 0,
+    omitsDefault: true,
+    about: 'longest pause between two statements of a transaction; one statement in 16 waits',
+  },
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 

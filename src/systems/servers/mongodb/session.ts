@@ -23,6 +23,8 @@ export interface SessionOptions {
   readonly timeout: number;
   /** Pause before a retry, in ms. */
   readonly retryDelay: number;
+  /** Draws the pause before each statement of a transaction except the first, in ms. Default: none. */
+  thinkTime?(): number;
 }
 
 export interface Transaction {
@@ -120,8 +122,10 @@ export class Session {
     };
     const run: Run = (database, command) => {
       const statement = { ...command, ...fields, ...start };
+      const pause = start.startTransaction ? 0 : (this.options.thinkTime?.() ?? 0);
       start = {};
-      return this.send(connection, database, statement);
+      const send = () => this.send(connection, database, statement);
+      return pause > 0 ? sleep(pause).then(send) : send();
     };
     // A transaction that is never committed has no effect. Aborting it only releases its locks sooner.
     const abort = (): Promise<unknown> =>
