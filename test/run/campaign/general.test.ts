@@ -165,16 +165,29 @@ test('a costly kind of run gets no more work than the usual kind, unless the see
   expect(shareOfSites(seedRange(1, 1_000))).toBeCloseTo(3 / 4, 1);
 });
 
-test('clusters get a second turn to catch up, and transactions a second turn without faults', () => {
-  const modes = (workload: string) => {
-    const { kindOf } = campaignOf('etcd', {}, [workload]).cells[0]!;
-    const kinds = Array.from({ length: 14 }, (_, i) => kindOf!(14 + i));
-    expect(new Set(kinds).size).toBe(14);
-    return (pattern: RegExp) => kinds.filter((kind) => pattern.test(kind)).length;
+test('a workload gets the kinds of run whose effects it can observe', () => {
+  const modes = (system: string, workload: string) => {
+    const { kindOf } = campaignOf(system, {}, [workload]).cells[0]!;
+    const kinds = [...new Set(Array.from({ length: 32 }, (_, i) => kindOf!(i)))];
+    return (mode: string) => kinds.filter((kind) => kind.endsWith(`/${mode}`)).length;
   };
-  expect(modes('set')(/^cluster.*sequence$/)).toBe(2);
-  expect(modes('set')(/no faults$/)).toBe(2);
-  expect(modes('append')(/no faults$/)).toBe(4);
+  const [set, register, append] = ['set', 'register', 'append'].map((workload) => modes('etcd', workload));
+  expect([set!('lag'), register!('lag'), modes('sqlite', 'sql')('lag')]).toEqual([3, 3, 0]);
+  expect([set!('power losses'), register!('power losses')]).toEqual([1, 0]);
+  expect([set!('no faults'), append!('no faults')]).toEqual([3, 4]);
+  expect([set!('retry'), modes('zookeeper', 'set')('retry')]).toEqual([1, 0]);
+  const corruptions = [set!, modes('nats', 'set'), modes('nats', 'register')].map((one) => one('corruption'));
+  expect(corruptions).toEqual([0, 2, 0]);
+});
+
+test('a run with a lagging node never has the default size of the log, but other runs may', () => {
+  const runs = drawn('etcd', {}, 40).map(({ spec }) => ({
+    lags: spec.nemeses.some(({ name }) => name === 'lag'),
+    isDefault: !String(spec.systemParameters.settings).includes('snapshot-count'),
+  }));
+  expect(runs).toContainEqual({ lags: true, isDefault: false });
+  expect(runs).toContainEqual({ lags: false, isDefault: true });
+  expect(runs).not.toContainEqual({ lags: true, isDefault: true });
 });
 
 test('an outage of all nodes comes within the run, and corruption has runs of its own', () => {
@@ -188,7 +201,7 @@ test('an outage of all nodes comes within the run, and corruption has runs of it
   );
   expect(withOutage.length / specs.length).toBeGreaterThan(1 / 16);
   const corrupting = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('bit-flip'));
-  expect(corrupting.length / specs.length).toBe(1 / 16);
+  expect(corrupting.length / specs.length).toBeGreaterThan(1 / 16);
   for (const { nodes, nemeses } of corrupting) {
     expect(nodes).toBeGreaterThanOrEqual(3);
     expect(JSON.stringify(nemeses)).not.toMatch(/lose-unsynced|"kill"|"sites"/);

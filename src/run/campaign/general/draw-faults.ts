@@ -122,10 +122,9 @@ function member(name: string, setting: FaultSetting, changes: PlainParameters): 
   });
 }
 
-/** The nemesis of a sequence; nothing if the model rules it out, or if there is no operation to retry. */
+/** The nemesis of a sequence; nothing if the model rules it out. */
 function drawSequence(sequence: 'lag' | 'retry', setting: FaultSetting): NemesisSpec[] {
   const { random, operations, model, slowness } = setting;
-  if (sequence === 'retry' && operations.length === 0) return [];
   const interruptions = [
     'kill-leader',
     'kill-node',
@@ -175,8 +174,9 @@ function drawExtra(setting: FaultSetting): NemesisSpec[] {
 
 /** Durations are in ms. Crashes are brief, and leave time to recover and acknowledge something. */
 function paceOf(trouble: FaultFamily, { random, nodes, slowness }: FaultSetting): PlainParameters {
-  const isCrash = trouble === 'power loss' || trouble === 'kill' || trouble === 'corruption';
-  return isCrash
+  // The majority carries on meanwhile, so there is no recovery to wait for.
+  if (trouble === 'corruption') return pace(logScale(random, SHORTEST, LONGEST / 16), 1_200);
+  return trouble === 'power loss' || trouble === 'kill'
     ? pace(slowness * logScale(random, SHORTEST, LONGEST / 4), slowness * (nodes < 3 ? 1_200 : 2_000))
     : pace(slowness * logScale(random, LONGEST / 16, LONGEST / 2), slowness * 600);
 }

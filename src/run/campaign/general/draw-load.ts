@@ -4,7 +4,8 @@ import { logScale } from '../../../core/world/log-scale.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { FaultSetting } from './draw-faults.ts';
-import { type FaultFamily, isTransactional } from './factors.ts';
+import type { FaultFamily } from './factors.ts';
+import { isTransactional } from './kinds.ts';
 
 /** Faults wait for the next burst, so bursts should be at most this far apart, s. */
 const MAX_PERIOD = 0.5;
@@ -73,7 +74,9 @@ export function drawLoad(cell: SystemTest, shape: Shape, random: RandomStream, b
 /** CPU time grows with the operations and the nodes, and hardly with the time. */
 function drawOperations(cell: SystemTest, { troubles, nodes }: Shape, random: RandomStream): number {
   const { spec, system } = cell;
-  const operations = logScale(random, 800, 1_600) / Math.min(nodes, 2.5);
+  // Some crashes do harm only if the server has been idle, and trials at sites need few operations.
+  const fewest = troubles.join() === 'sites' ? 200 : 800;
+  const operations = logScale(random, fewest, 1_600) / Math.min(nodes, 2.5);
   // A low default rate means costly operations. The servers of a slow system cost more than that even while they are idle.
   const economy = system.slowStart ? 1 : Math.min(1, spec.rate / SPEC_DEFAULTS.rate);
   if (troubles.includes('retry')) return (operations * economy) / DENSITY;

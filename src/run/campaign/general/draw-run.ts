@@ -10,13 +10,11 @@ import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { bootSeedOf } from '../../snapshots/boot.ts';
 import { drawFaults } from './draw-faults.ts';
 import { drawLoad } from './draw-load.ts';
-import { type Choices, choicesOf, kindOf } from './factors.ts';
+import { type Choices, choicesOf, OF_PARAMETERS } from './factors.ts';
+import { kindOf } from './kinds.ts';
 
 /** Draws that a system may reject, such as a number of nodes that does not suit its topology, before the error is the user's. */
 const TRIES = 8;
-
-/** The prefix of a tunable that sets a parameter of the system. */
-const OF_PARAMETERS = 'param.';
 
 /**
  * The test of one seed in a cell of a general campaign. It is an ordinary spec, which replays without the campaign.
@@ -62,9 +60,10 @@ export function drawRun(
   }
 }
 
-/** Names the kind of the run that `drawRun` draws. */
-export function runKind(cell: SystemTest, seed: Seed, position: number): string {
-  return kindOf(cell, deploymentOf(cell).nodes, { position, seed }).name;
+/** Returns a function that names the kind of the run that `drawRun` draws from a seed. */
+export function runKinds(cell: SystemTest, position: number): (seed: Seed) => string {
+  const { nodes } = deploymentOf(cell);
+  return (seed) => kindOf(cell, nodes, seed, position).name;
 }
 
 function deploymentOf({ system, spec, systemParameters: parameters }: SystemTest): ProcessDeployment {

@@ -10,7 +10,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import { own } from '../../../core/world/own.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { type System, worldsOf } from '../../../core/world/system.ts';
-import { drawRun, runKind } from './draw-run.ts';
+import { drawRun, runKinds } from './draw-run.ts';
 
 /** The first variant is the most productive, such as the strictest isolation level. It gets this many times the work of another. */
 const FIRST_WEIGHT = 3;
@@ -63,7 +63,7 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
           seeds,
           weight,
           draw: (seed) => drawRun(resolved, seed, registry, { given: systemParameters, position }),
-          kindOf: (seed) => runKind(resolved, seed, position),
+          kindOf: runKinds(resolved, position),
         });
         served.add(workload);
       } catch (error) {
