@@ -65,6 +65,9 @@ const ENGINE_ERROR = /^(Type|Range|Reference|Syntax)Error\b/;
 const RUNTIME_ERROR =
   /runtime error: (?:invalid memory address|index out of range|slice bounds out of range)|Exception in thread "main" java\.lang\.(?:NullPointer|\w*IndexOutOfBounds)Exception/;
 
+/** Log lines of the JVM, MySQL and MariaDB, which catch SIGSEGV and then exit in another way. */
+const CAUGHT_SEGFAULT = /\bSIGSEGV \(0xb\) at pc=|\b(?:mysqld|mariadbd) got signal 11\b/;
+
 /** The exit code with which a shell reports that SIGSEGV ended its child. */
 const SEGFAULT_CODE = 139;
 
@@ -180,8 +183,11 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
 }
 
 /** A server may stop after a disk error, but these exits show that it has not handled the error. */
-function isProgrammingError({ signal, code }: TerminationValue, error: string): boolean {
-  return signal === 'SIGSEGV' || code === SEGFAULT_CODE || RUNTIME_ERROR.test(error);
+function isProgrammingError({ signal, code, log = [] }: TerminationValue, error: string): boolean {
+  const isSegfault = signal === 'SIGSEGV' || code === SEGFAULT_CODE;
+  return (
+    isSegfault || RUNTIME_ERROR.test(error) || [error, ...log].some((line) => CAUGHT_SEGFAULT.test(line))
+  );
 }
 
 /**

@@ -95,6 +95,8 @@ export interface Semantics {
    * kernel's version and settings, and the CPU model.
    */
   readonly showsHost: boolean;
+  /** The history of a spec test does not record that a child process of a traced server has crashed. */
+  readonly missesChildCrashes: boolean;
   /** Parts of error messages that tested programs receive, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -135,6 +137,7 @@ export const NEWEST: Semantics = {
   coarseDisk: false,
   unwatchedLeaders: false,
   showsHost: false,
+  missesChildCrashes: false,
   wording: [],
 };
 
@@ -192,6 +195,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     coarseDisk: true,
     unwatchedLeaders: true,
     showsHost: true,
+    missesChildCrashes: true,
   }),
 ];
 

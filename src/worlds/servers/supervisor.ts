@@ -62,6 +62,11 @@ export class Supervisor {
     this.timers.add(timer);
   }
 
+  /** Reports the crash of a server's child process. The server is still running, and handles that itself. */
+  childCrashed(node: NodeId, crash: UnexpectedExit): void {
+    if (!this.ended) this.options.report(this.exitEvent(node, crash, null));
+  }
+
   /** Returns the restart delay. `isFirst` means that no other process of the node has exited since its start. */
   private delayFor(node: NodeId, isFirst: boolean): number {
     if (this.options.hasFixedDelay) return RESTART_DELAY_MS;

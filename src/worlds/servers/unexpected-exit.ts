@@ -42,6 +42,18 @@ export function unexpectedExit(
   return { ...end, error: lastLineText(log.at(-1)), log };
 }
 
+/** Describes the crash of a server's child process. The log shows the child's last words, and what its parent says about it. */
+export function childCrash(
+  end: Pick<UnexpectedExit, 'process' | 'code' | 'signal'>,
+  { before, after }: { readonly before: string; readonly after: string },
+): UnexpectedExit {
+  const last = lastLines(before, 3);
+  const next = lastLines(after.split('\n', 2).join('\n'), 2);
+  const cause = SILENT_SIGNALS.includes(signalOf(end) ?? '') ? undefined : crashCause(last.join('\n'));
+  const error = `a child process ${exitText(end)}${cause?.fatal ? `: ${cause.message}` : ''}`;
+  return { ...end, error, log: [...last, ...next] };
+}
+
 /** Formats an exit as `ended with code 1`, `was ended by SIGSEGV` or `could not be started`. */
 export function exitText(end: Pick<UnexpectedExit, 'code' | 'signal'>): string {
   const signal = signalOf(end);

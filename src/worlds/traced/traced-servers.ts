@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { outside } from '../../core/determinism/thread-state.ts';
 import { StartError } from '../../core/errors/start-error.ts';
+import { MILLISECOND } from '../../core/world/nanos.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
 import { lineObservation } from '../../core/world/program-lines.ts';
 import type { FindCommand } from '../local/programs/required.ts';
@@ -22,6 +23,13 @@ import { placeSetupDirectory } from './setup-directory.ts';
 import type { Command } from './trace/launch.ts';
 
 const SIGTERM = 15;
+const ABORT_CODE = 134;
+
+/** A server that exits this soon after the crash of its child, as a shell does, has crashed only once. `--stacks` looks back a little further. */
+const FOLLOWS_CHILD_WITHIN = 80 * MILLISECOND;
+
+/** The number of characters of a server's output, before and after the crash of its child, that may explain the crash. */
+const CRASH_OUTPUT = 4_000;
 
 /** The servers of one node as traced Linux processes on a `VirtualKernel`. */
 export class TracedServers implements NodeServers {
@@ -36,6 +44,8 @@ export class TracedServers implements NodeServers {
   private readonly stopping = new Set<Job>();
   /** The completion callbacks of the running commands. */
   private readonly commands = new Map<Job, (ended: EndedCommand) => void>();
+  /** Functions that report the crashes of child processes, while those reports wait for the server's own exit. */
+  private readonly childCrashes = new Set<() => void>();
   /** The number of servers that should be running. */
   private expected = 0;
   /** The number of commands started so far. */
@@ -63,6 +73,8 @@ export class TracedServers implements NodeServers {
       ...kernelOptions,
       ...blindSpotReporters(sim, site.id),
       onKill: () => {
+        // A restart would clear the log, and may end the excuse of a disk error.
+        for (const report of this.childCrashes) report();
         this.servers.clear();
         this.stopping.clear();
         const commands = [...this.commands.values()];
@@ -102,6 +114,7 @@ export class TracedServers implements NodeServers {
     this.expected = processes.length;
     for (const { name, command, env, folder, installedIn } of processes) {
       this.log.begin(name);
+      let exitCode: number | undefined;
       const job: Job = {
         name,
         onOutput: (stream, text) => {
@@ -110,8 +123,11 @@ export class TracedServers implements NodeServers {
         },
         onEnd: (code) => {
           this.servers.delete(job);
-          if (!this.stopping.delete(job)) listener.onExit(site.id, { process: name, code });
+          if (this.stopping.delete(job)) return;
+          exitCode = code;
+          listener.onExit(site.id, { process: name, code });
         },
+        onChildCrash: (code) => this.reportChildCrash(name, code, () => exitCode),
       };
       this.servers.add(job);
       this.run(job, command, env, folder, installedIn);
@@ -180,6 +196,27 @@ export class TracedServers implements NodeServers {
 
   close(): void {
     this.machine.close();
+  }
+
+  /** Reports the crash of a child process, unless the server's own exit soon reports it. */
+  private reportChildCrash(name: string, code: number, exitCode: () => number | undefined): void {
+    const { sim, site, listener } = this.options;
+    if (sim.semantics.missesChildCrashes) return;
+    const before = this.log.of(name).slice(-CRASH_OUTPUT);
+    const report = (): void => {
+      if (!this.childCrashes.delete(report)) return;
+      // A disk error may excuse the server's exit, which must not hide a segmentation fault of the child.
+      const isReported = exitCode() === code || (code === ABORT_CODE && exitCode() !== undefined);
+      if (isReported) return;
+      const [, after = ''] = before === '' ? ['', this.log.of(name)] : this.log.of(name).split(before);
+      listener.onExit(site.id, {
+        process: name,
+        code,
+        childOutput: { before, after: after.slice(0, CRASH_OUTPUT) },
+      });
+    };
+    this.childCrashes.add(report);
+    sim.wakeAt(sim.now + FOLLOWS_CHILD_WITHIN, report);
   }
 
   private run(

@@ -113,6 +113,9 @@ test('a disk error excuses a deliberate panic, but not a programming error', () 
   expect(isValid({ kind: 'disk/enospc', node: 'n1' }, nilPointer)).toBe(false);
   expect(isValid(eio, 'writing the log', { code: null, signal: 'SIGSEGV' })).toBe(false);
   expect(isValid(eio, 'writing the log', { code: 139 })).toBe(false);
+  for (const line of ['#  SIGSEGV (0xb) at pc=0x7f3a, pid=7, tid=9', '[ERROR] mysqld got signal 11 ;'])
+    expect(isValid(eio, 'a fatal error', { log: [line] })).toBe(false);
+  expect(isValid(eio, 'a fatal error', { log: ['[ERROR] mysqld got signal 6 ;'] })).toBe(true);
   // An I/O error in a mapped file raises SIGBUS, and a deliberate panic SIGABRT.
   for (const signal of ['SIGBUS', 'SIGABRT']) expect(isValid(eio, 'EIO', { code: null, signal })).toBe(true);
   expect(isValid(eio, 'Exception in thread "main" java.lang.NullPointerException')).toBe(false);

@@ -37,6 +37,7 @@ test('each field keeps its old value up to the same version', () => {
       'incompleteTracing',
       'legacyOperations',
       'looseCompose',
+      'missesChildCrashes',
       'pastEvents',
       'showsHost',
       'unwatchedLeaders',

@@ -51,6 +51,12 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     fences: ['timedLogging', 'omitsLineVariables', 'serialGo', 'separateBoots', 'unbrokenClockLoops'],
     needs: 'probe',
   },
+  'crashing-child': {
+    command: `./crashing-child.mjs --world virtual ${QUIET} --seed 1`,
+    fences: ['missesChildCrashes'],
+    needs: 'probe',
+    installed: ['sh', 'sleep'],
+  },
   postgres: {
     command: `postgres --world virtual ${SHORT} --concurrency 3 --rate 20 --seed 1 --nemesis kill:interval=400ms,duration=200ms`,
     fences: ['defaultFileLimit', 'legacyClients', 'stopsForFiles'],

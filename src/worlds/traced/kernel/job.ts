@@ -26,4 +26,15 @@ export interface Job {
   onLine?(line: string): void;
   /** Called when the job exits, unless a fault killed it. */
   onEnd(code: number): void;
+  /** Called when a process of the job other than the first has crashed. `code` is 128 plus the number of the signal. */
+  onChildCrash?(code: number): void;
+}
+
+/** The signals with which a program ends after its own error: SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV. */
+const CRASH_SIGNALS = [4, 6, 7, 8, 11];
+
+/** Reports the end of a job's child process if its wait status shows a crash. No exit during a shutdown counts. */
+export function noteChildEnd(job: Job, status: number): void {
+  const signal = status & 0x7f;
+  if (CRASH_SIGNALS.includes(signal) && !job.isStopping) job.onChildCrash?.(128 + signal);
 }

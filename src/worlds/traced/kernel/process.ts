@@ -15,7 +15,7 @@ import { ERRNO } from './errno.ts';
 import { INIT } from './files/process-files.ts';
 import type { Futexes } from './futexes.ts';
 import { WAITING_FOR_CHILDREN } from './interruptions.ts';
-import type { Job } from './job.ts';
+import { type Job, noteChildEnd } from './job.ts';
 import {
   HANDLED,
   type Kernel,
@@ -236,9 +236,8 @@ export class LinuxProcess implements Process {
   fork(tracee: Tracee, isSibling = false): LinuxThread {
     const child = new LinuxProcess(this.machine, tracee, this.job, this);
     if (isSibling) child.parent = this.parent;
-    const { firstThread } = child;
-    firstThread.begin();
-    return firstThread;
+    child.firstThread.begin();
+    return child.firstThread;
   }
 
   begin(thread: Thread): void {
@@ -357,6 +356,7 @@ export class LinuxProcess implements Process {
     reparentChildren(this);
     const cause = this.unsupported.causeOfDeath(code, this.job.finalOutput);
     if (this.job.process === this) machine.jobEnded(this.job, code, cause);
+    else if (cause === null) noteChildEnd(this.job, leader.tracee.status);
     if (parent === null) return;
     if (code !== 0) parent.unsupported.onChildFailed(cause);
     const dumps = this.limits.dumps(leader.tracee.status & 0x7f);

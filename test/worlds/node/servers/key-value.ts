@@ -16,7 +16,7 @@ export function keyValueSystem({ onWrite = '', more = '' }: Choices = {}): strin
   const folder = project({
     'package.json': '{}',
     'server.cjs': SERVER.replace('ON_WRITE', onWrite),
-    'system.mjs': SYSTEM.replace('MORE', more),
+    'system.mjs': SYSTEM.replace('MORE', () => more),
   });
   return join(folder, 'system.mjs');
 }

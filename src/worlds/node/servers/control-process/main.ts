@@ -11,7 +11,7 @@ import { Maintainer } from '../../../servers/maintainer.ts';
 import { Operator } from '../../../servers/operator.ts';
 import { ServerCluster, type ServerNode } from '../../../servers/server-cluster.ts';
 import { Supervisor } from '../../../servers/supervisor.ts';
-import { unexpectedExit } from '../../../servers/unexpected-exit.ts';
+import { childCrash, unexpectedExit } from '../../../servers/unexpected-exit.ts';
 import { Clients } from './clients.ts';
 import { deployedFor } from './deploy-system.ts';
 import { plainError } from './plain-error.ts';
@@ -86,7 +86,9 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     checkIntegrity: (done) => respond(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
     killed: (node) => cluster.noteKill(node),
     exited(node, end) {
-      const { process, code, error }: EndedServer = JSON.parse(end);
+      const { process, code, error, childOutput }: EndedServer = JSON.parse(end);
+      if (childOutput !== undefined)
+        return supervisor.childCrashed(node, childCrash({ process, code, signal: null }, childOutput));
       const exit = unexpectedExit({ process, code, signal: null }, simulation.printed(node, process), task);
       if (error === undefined) supervisor.exited(cluster.node(node), exit);
       else {

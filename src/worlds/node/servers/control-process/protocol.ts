@@ -85,6 +85,8 @@ export interface EndedServer {
   readonly code: number;
   /** The uncaught exception, if any. */
   readonly error?: PlainError | undefined;
+  /** Set if only a child process has crashed: the server's output around that moment. */
+  readonly childOutput?: { readonly before: string; readonly after: string } | undefined;
 }
 
 /** The control process's functions that the simulation calls. */

@@ -1,0 +1,74 @@
+// @module-tag slow
+import { describe, expect, test } from 'vitest';
+import type { ScriptedFault } from '../../../src/core/spec/script.ts';
+import { TRACING } from '../../suite/requirements.ts';
+import { keyValueSystem } from '../node/servers/key-value.ts';
+import { runServers } from '../node/servers/run-servers.ts';
+
+/** Runs a server beside a shell, whose child runs `child` after a second. The shell then runs `parent`. */
+async function run(
+  child: string,
+  parent = 'echo reaped; sleep 1000',
+  more = '',
+  faults: ScriptedFault[] = [],
+) {
+  const shell = ['sh', '-c', `sleep 1; sh -c "$0"; ${parent}`, child];
+  const processes = `processes: ({ data }) => [
+    { name: 'server', command: ['node', fileURLToPath(new URL('server.cjs', import.meta.url))], env: { DATA: data } },
+    { name: 'helper', command: ${JSON.stringify(shell)} },
+  ], ${more}`;
+  const input = { world: 'virtual', rate: 4, timeLimit: 1.6e9, settle: 0, script: { faults } } as const;
+  const { found, noticed } = await runServers(keyValueSystem({ more: processes }), '', input);
+  return { found, events: noticed.filter(({ f }) => f.startsWith('process/')) };
+}
+
+describe.runIf(TRACING.isMet())('a child process of a traced server', () => {
+  test('has crashed if a segmentation fault ends it, and the server is not restarted', async () => {
+    const { found, events } = await run('echo FATAL: unrelated; kill -SEGV $$');
+    expect(found).toEqual(['crashed']);
+    expect(events).toMatchObject([
+      {
+        f: 'process/exit',
+        error: 'a child process was ended by SIGSEGV',
+        value: { process: 'helper', code: 139, log: expect.arrayContaining(['reaped']) },
+      },
+    ]);
+  });
+
+  test('is reported with its last words if it aborts, unless the system permits that', async () => {
+    const child = 'echo PANIC: no checkpoint; kill -ABRT $$';
+    const { found, events } = await run(child);
+    expect(found).toEqual(['crashed']);
+    expect(events[0]!.error).toBe('a child process was ended by SIGABRT: PANIC: no checkpoint');
+    const permitted = await run(
+      child,
+      undefined,
+      'mayEnd: [{ says: /no checkpoint/, because: "by design" }],',
+    );
+    expect(permitted).toMatchObject({ found: [], events: [{ value: { expected: 'by design' } }] });
+  });
+
+  test('is not reported again if the server exits with its status', async () => {
+    const { events } = await run('kill -SEGV $$', 'exit $?');
+    expect(events[0]).toMatchObject({ f: 'process/exit', value: { code: 139 } });
+    expect(JSON.stringify(events)).not.toContain('a child process');
+  });
+
+  test('is reported once if a kill follows at once', async () => {
+    const child = 'kill -SEGV $$';
+    const { time } = (await run(child)).events[0]!;
+    const kill = { at: time - 40e6, kind: 'process/kill', node: 'n1' } as const;
+    const { events } = await run(child, undefined, '', [kill]);
+    const [crash, ...others] = events.filter(({ f, time: at }) => f === 'process/exit' && at < time + 100e6);
+    expect(crash).toMatchObject({ value: { log: expect.arrayContaining(['reaped']) } });
+    expect(crash!.time).toBeLessThan(time - 20e6);
+    expect(others).toEqual([]);
+  });
+
+  test('may fail or be killed', async () => {
+    expect(await run('(exit 139); sh -c "kill -TERM \\$\\$"; kill -KILL $$')).toEqual({
+      found: [],
+      events: [],
+    });
+  });
+});
