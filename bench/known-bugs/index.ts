@@ -26,7 +26,7 @@ import {
   type Search,
 } from './outcome.ts';
 import { ROWS, type Row, type Subject } from './rows.ts';
-import { replayedOutput, replays, search } from './search.ts';
+import { replayedOutput, replays, search, trialsIn } from './search.ts';
 import { install } from './versions.ts';
 
 /** Distance between the first seeds of two starts. */
@@ -63,11 +63,22 @@ const results = resolve(flags.results, buildId());
 if (flags.fresh) rmSync(results, { recursive: true, force: true });
 mkdirSync(results, { recursive: true });
 
+const searched = new Map<string, Search>();
+
 console.log(`${budget} s of CPU time per campaign, ${starts} start${starts === 1 ? '' : 's'}\n`);
 if (flags.set === 'development') await measureRows(selected(ROWS));
 else if (flags.set === 'evaluation') await measureRows(selected(EVALUATION_ROWS));
 else if (flags.set === 'mutants') await measureMutants(selected(MUTANTS));
 else throw new Error(`--set: expected development, evaluation or mutants, but got "${flags.set}"`);
+printRates();
+
+function printRates(): void {
+  console.log('\n| campaign | CPU time | runs | trials at sites per CPU minute |\n|---|---|---|---|');
+  for (const { store, seconds, runs } of searched.values()) {
+    const rate = Math.round((60 * trialsIn(store)) / seconds);
+    console.log(`| ${basename(store)} | ${Math.round(seconds)} s | ${runs} | ${rate} |`);
+  }
+}
 
 async function measureRows(rows: readonly Row[]): Promise<void> {
   console.log(
@@ -173,6 +184,7 @@ async function campaigns(
       writeAtomically(`${store}.json`, JSON.stringify(one));
     }
     searches.push(one);
+    searched.set(store, one);
   }
   return searches;
 }

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Verdict } from '../../checkers/checker.ts';
@@ -9,6 +9,7 @@ import { withoutGuarantee } from '../../checkers/glossary/guarantees.ts';
 import type { Op } from '../../histories/op.ts';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import type { RunSummary } from '../../src/run/campaign/chunk.ts';
+import { SiteFile } from '../../src/store/site-file.ts';
 import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
 import { ofChildren, statOf } from '../as-user.ts';
 import type { Failure, Find, Search } from './outcome.ts';
@@ -83,6 +84,15 @@ export function replays(checkout: string, { store, run }: Find): boolean {
   };
   const replayed = JSON.parse(stdout || '{}') as { readonly fingerprint?: string; readonly valid?: unknown };
   return replayed.fingerprint === stored.fingerprint && replayed.valid === false;
+}
+
+/** The number of faults that a campaign has tried at sites. */
+export function trialsIn(store: string): number {
+  const directory = join(store, 'sites');
+  return (existsSync(directory) ? readdirSync(directory) : [])
+    .flatMap((file) => Object.values(new SiteFile(store, basename(file, '.json')).read()))
+    .flatMap(({ trials }) => Object.values(trials))
+    .reduce((sum, count) => sum + count, 0);
 }
 
 /** The output of the servers in a run. A campaign does not store it, so this replays the run. */
