@@ -33,7 +33,7 @@ export async function performInterleaved(
       trials += count;
       if (Math.floor(trials / PROGRESS_STEP) > reported)
         console.log(
-          escapeForOutput(`${test.spec.workload}: ${trials} of at most ${test.spec.interleave} trials`),
+          escapeForOutput(`${test.spec.workload}: ${trials} of about ${test.spec.interleave} trials`),
         );
     },
     async onFinding({ outcome: unconfirmed, inputs }) {
