@@ -15,10 +15,10 @@ import { tableOf } from './table-places.ts';
 
 /** Results of refused calls, and what that means for programs. */
 const MEANINGS: Readonly<Record<Rejection, string>> = {
-  missed: "some programs don't work without them, so **the verdict names them**",
-  unknown: '`ENOSYS`, as by an older kernel: programs do without',
-  forbidden: '`EPERM`, as by the real kernel to everybody but root',
-  unsupported: '`EOPNOTSUPP`, as by a file system without them',
+  missed: 'with an error and a blind spot, because some programs need them',
+  unknown: 'with `ENOSYS`, as on an older kernel, so programs use a fallback',
+  forbidden: 'with `EPERM`, as for any user other than root',
+  unsupported: 'with `EOPNOTSUPP`, as on a file system without extended attributes',
 };
 
 /** Calls that are answered without a handler. */
@@ -39,7 +39,7 @@ export function refusalTable(): string {
     ].join(', '),
     meaning,
   ]);
-  return tableOf([['system calls', 'how they are refused'], ...rows]);
+  return tableOf([['system calls', 'how they fail'], ...rows]);
 }
 
 /** Table of the flags, options and commands that are refused by name, made from their allow-lists. */
@@ -53,7 +53,7 @@ export function refusedArgumentTable(): string {
       .map((name) => name.replace(/\b[A-Z][A-Z\d_]{4,}\b/g, '`$&`'))
       .join(', ');
   return tableOf([
-    ['flags, options and commands', 'how they are refused'],
+    ['flags, options and commands', 'how they fail'],
     [names('missed'), 'with an error and a blind spot'],
     [names('optional'), 'with an error, for which programs have a fallback'],
   ]);

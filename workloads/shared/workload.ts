@@ -29,7 +29,7 @@ export interface Workload {
   readonly parameters: Parameters;
   /** Candidate values for each parameter. The general campaign draws from them. */
   readonly shapes?: Readonly<Record<string, readonly (string | number)[]>>;
-  /** This workload's relative share of the general campaign's runs. Default: 1. */
+  /** This workload's relative share of the general campaign's work. Default: 1. */
   readonly weight?: number;
   /** An endless, unpaced generator of operations. The caller sets the rate and the time limit. */
   generator(options: WorkloadOptions): Generator;

@@ -221,9 +221,10 @@ export interface TestHost {
   /** Everything that programs on this host have printed so far. */
   readonly output: string;
   /**
-   * Starts a program: a file relative to the test (optionally after `node` and its flags), or a server by
-   * name (`postgres`, `redis`, `mqtt`). Resolves when the program listens on a port, or one second after its
-   * main file has finished if it does not listen. Rejects if the program fails before then.
+   * Starts a program: a file relative to the test (optionally after `node` and its flags), a command on the
+   * PATH, or a server by name (`postgres`, `redis`, `mqtt`). Resolves when the program listens on a port. If it
+   * does not listen, resolves one second after a simulated program has loaded, or after 5 s for a traced program
+   * that is no longer loading files. Rejects if the program fails before then.
    */
   start(program: string, ...args: readonly (string | number | StartOptions)[]): Promise<void>;
   /**
