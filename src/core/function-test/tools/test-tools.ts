@@ -222,9 +222,10 @@ export interface TestHost {
   readonly output: string;
   /**
    * Starts a program: a file relative to the test (optionally after `node` and its flags), a command on the
-   * PATH, or a server by name (`postgres`, `redis`, `mqtt`). Resolves when the program listens on a port. If it
-   * does not listen, resolves one second after a simulated program has loaded, or after 5 s for a traced program
-   * that is no longer loading files. Rejects if the program fails before then.
+   * PATH, or a server by name (`postgres`, `redis`, `mqtt`). Resolves when the program listens on a port or exits
+   * successfully. Otherwise resolves after 5 s, or in real time once the program is idle. A simulated program that
+   * has loaded gets only 1 s, and a traced program gets more time while it loads new files. Rejects if the program
+   * fails before then.
    */
   start(program: string, ...args: readonly (string | number | StartOptions)[]): Promise<void>;
   /**
