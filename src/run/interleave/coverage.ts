@@ -68,7 +68,7 @@ export class Coverage {
     this.spec = spec;
   }
 
-  add(scenario: Scenario, { performed, missed, remaining, matches, blindSpots, alone }: Turn): void {
+  add(scenario: Scenario, { performed, missed, remaining, matches, blindSpots, unread, alone }: Turn): void {
     const tried = performed - missed;
     this.trials += performed;
     this.missed += missed;
@@ -87,7 +87,7 @@ export class Coverage {
       this.failing.set(route, (this.failing.get(route) ?? true) && !isSuccess(state?.responses.A));
     if (alone === undefined || tried === 0) return;
     for (const host of alone.databases) this.databases.add(host);
-    for (const description of alone.unread) this.unread.add(description);
+    for (const description of [...alone.unread, ...unread]) this.unread.add(description);
     for (const { from, to, text } of alone.calls)
       if (to === 'disk' && SQLITE_JOURNAL.test(text)) this.unread.add(`the SQLite database on ${from}`);
     const hasReads = Object.values(state!.reads).some(isSuccess);

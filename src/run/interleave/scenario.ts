@@ -53,6 +53,8 @@ export interface Turn {
   readonly matches: readonly Match[];
   /** The blind spots of its runs. */
   readonly blindSpots: readonly BlindSpot[];
+  /** Descriptions of the data that its trials could not read. */
+  readonly unread: readonly string[];
   /** The outcome of the operation alone. Undefined if that run did not finish. */
   readonly alone: TrialOutcome | undefined;
 }
@@ -83,11 +85,13 @@ export class ScenarioSearch {
     this.remaining ??= [...steps!.rest];
     const tried = steps?.likely ?? this.remaining.splice(0, TURN);
     const matches: Match[] = [];
+    const unread: string[] = [];
     let missed = 0;
     for (const step of tried) {
       const run = await this.runs.run({ ...this.scenario, ...step, settle: this.settle });
       const result = await this.explain(run);
       if (result === 'failed') continue;
+      unread.push(...(run.outcome?.unread ?? []));
       if (result === 'unavailable' || !hasReachedCall(run)) missed++;
       else matches.push(result);
     }
@@ -98,6 +102,7 @@ export class ScenarioSearch {
       findings: this.findings.splice(0),
       matches,
       blindSpots: this.blindSpots.splice(0),
+      unread,
       alone,
     };
   }

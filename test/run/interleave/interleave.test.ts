@@ -159,10 +159,11 @@ describe.runIf(TRACING.isMet() && REDIS.isMet())('Redis', LONG, () => {
     expect(text).toContain('redis.n[].value');
   });
 
-  test('a database is compared even if only work after the end of the test uses it', async () => {
+  test('a database that is first used after the test has ended is compared with its initial contents', async () => {
     const { findings, text } = await interleaved('deferred', 5);
     expect(findings).toContain('half-done: POST /count');
     expect(text).toContain('redis.jobs');
+    expect([...findings, text].join()).not.toContain('redis.plan');
   });
 
   test('an atomic increment passes', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
+import { connect } from 'node:net';
 import { Redis } from 'ioredis';
 import { counter as counterChecker } from 'momus/checkers';
 import { test } from 'momus/test';
@@ -57,6 +58,8 @@ for (const isAtomic of [false, true])
 
 test('deferred', async ({ host }) => {
   await host('redis').start('redis');
+  // Momus does not recognize an inline command, so this key is like one that the server has loaded from a file.
+  await once(connect(6379, 'redis').end('SET plan free\r\n').resume(), 'close');
   await host('api').start('deferred.mjs');
   await send('POST');
   await send('GET');

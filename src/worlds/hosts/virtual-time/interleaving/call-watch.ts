@@ -5,11 +5,12 @@ import {
   requestName,
   sqlOf,
 } from '../../../../core/text/wire-protocols.ts';
+import type { DatabaseLogin } from '../../../../core/world/interleaving.ts';
 import { filePattern } from '../../../../core/world/sites.ts';
 import { disturbCall } from '../../../sim/faults/call-faults.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
-import type { FileCall, Release } from '../../../sim/traffic.ts';
+import type { Direction, FileCall, Release } from '../../../sim/traffic.ts';
 import { isSafeMethod } from '../requests/http-reader.ts';
 import { Logins } from './logins.ts';
 
@@ -40,6 +41,8 @@ const REDIS_READ =
 /** Reports the calls that programs make to other programs and to their disks, whether they are simulated or traced. */
 export class CallWatch {
   onCall: ((call: PendingCall) => void) | undefined;
+  /** Called before a client uses a database. If it returns a promise, the client's data is delayed until that resolves. */
+  beforeUse: ((login: DatabaseLogin, client: StreamSocket) => Promise<void> | undefined) | undefined;
   /** The hosts that were called in an unknown protocol. */
   readonly unknownPeers = new Set<string>();
   readonly logins = new Logins();
@@ -54,7 +57,13 @@ export class CallWatch {
     const { sim } = this;
     const [from, to] = [client.host.name, server.host.name];
     const [request, response] = [client.directions[0]!, client.directions[1]!];
-    const protocolOf = this.logins.watch(client, server);
+    const hold = nestedHolds(request);
+    const protocolOf = this.logins.watch(client, server, (login) => {
+      const ready = this.beforeUse?.(login, client);
+      if (ready === undefined) return;
+      const release = hold();
+      void ready.then(() => sim.at(sim.now, () => release(true)));
+    });
     const statements = new Statements();
     let awaitsResponse = false;
     let isKnown = false;
@@ -81,9 +90,9 @@ export class CallWatch {
           /^[A-Z]{4}\b[ -~]{0,60}/.exec(bytes.toString('latin1', 0, 70))?.[0] ??
           'data',
         ...(protocol === 'redis' && { isShared: true }),
-        hold: () => request.hold(),
+        hold,
         fail() {
-          request.hold();
+          hold();
           sim.at(sim.now, () => request.resetBothEnds());
         },
         loseResponse: () => disturbCall(sim, [from, to], { request, response }, 'lost-response'),
@@ -111,6 +120,18 @@ export class CallWatch {
       return isHeld;
     };
   }
+}
+
+/** Returns a function that holds a direction. The data is sent once all holds have been released. */
+function nestedHolds(direction: Direction): () => Release {
+  let holds = 0;
+  return () => {
+    holds++;
+    const release = direction.hold();
+    return (sends) => {
+      if (--holds === 0 || !sends) release(sends);
+    };
+  };
 }
 
 /** Tracks the prepared statements and the transaction of an SQL connection. */

@@ -4,6 +4,7 @@ import type { DatabaseLogin } from '../../../../core/world/interleaving.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import { LOOPBACK } from '../../../sim/sockets/address.ts';
 import type { NetworkStack } from '../../../sim/sockets/network-stack.ts';
+import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import { Connection, ConnectionError } from './connection.ts';
 import { type Contents, MAX_ROWS, type Tables } from './contents.ts';
 import { postgresContents } from './postgres-contents.ts';
@@ -12,20 +13,22 @@ import { redisContents } from './redis-contents.ts';
 /** A database whose contents a trial compares. */
 interface Database extends DatabaseLogin {
   contents?: Contents | undefined;
-  /** Its contents when the trial began. */
+  /** Its contents when the trial began, or before a client first used it. */
   before: Tables;
   readonly skipped: Set<string>;
 }
 
 /** Reads the contents of the PostgreSQL and Redis databases of a run, from their own hosts. */
 export class Databases {
-  /** Descriptions of the data that cannot be compared. */
-  readonly unread: string[] = [];
   private readonly sim: Simulation;
   private readonly networkOf: (host: string) => NetworkStack;
   /** The readable databases. */
   private readonly all: Database[] = [];
-  private readonly keys = new Set<string>();
+  /** The first read of each database by its key, or undefined once that read has ended. */
+  private readonly firstReads = new Map<string, Promise<void> | undefined>();
+  /** Why a database cannot be read, by its key. */
+  private readonly failures = new Map<string, string>();
+  private skippedIds = 0;
 
   constructor(sim: Simulation, networkOf: (host: string) => NetworkStack) {
     this.sim = sim;
@@ -37,20 +40,44 @@ export class Databases {
     return [...new Set(this.all.map(({ host }) => host))];
   }
 
-  /** Reads the contents that `changes` compares with. Returns all rows. */
-  async begin(logins: readonly DatabaseLogin[]): Promise<string[]> {
-    await this.add(logins.filter(({ host }) => this.sim.machines.has(host)));
+  /** All rows that `changes` compares with. */
+  get initialRows(): string[] {
     return this.all.flatMap(({ before }) => [...before.values()].flat());
   }
 
+  /** Descriptions of the data that cannot be compared. */
+  get unread(): string[] {
+    const tables = this.all.flatMap(({ host, skipped }) =>
+      [...skipped].map((name) => `${host}.${name}, which has more than ${MAX_ROWS} rows`),
+    );
+    return [...this.failures.values(), ...tables];
+  }
+
+  /** Reads the contents that `changes` compares with, unless they are known. */
+  async begin(logins: readonly DatabaseLogin[]): Promise<void> {
+    for (const login of logins) if (this.sim.machines.has(login.host)) await this.firstRead(login);
+  }
+
+  /**
+   * Reads a database before its first client can change it. Background work or an error handler may use a database that the test itself
+   * has never used. Returns undefined if the client need not wait.
+   */
+  beforeUse(login: DatabaseLogin, client: StreamSocket): Promise<void> | undefined {
+    return this.firstRead(login)?.then(() => {
+      // A kill has ended both the read and the client, so the contents are still unchanged.
+      if (!client.isOpen && this.failures.delete(login.key)) this.firstReads.delete(login.key);
+    });
+  }
+
+  /** Advances the sequences of all databases, including those that are found later. */
   async skipIds(count: number): Promise<void> {
-    for (const { contents } of this.all) await contents!.skipIds?.(count).catch(messageOf);
+    this.skippedIds = count;
+    for (const database of [...this.all]) await this.skipIdsOf(database);
   }
 
   /** The rows that have changed since `begin`, by `HOST.TABLE`. `logins` are those of the run so far. */
   async changes(logins: readonly DatabaseLogin[]): Promise<Record<string, TableChanges>> {
-    // Background work may use a database that the test ended too early to see. Nothing has written to it before.
-    for (const late of await this.add(logins)) late.before = new Map();
+    await this.begin(logins);
     const changes = new Map<string, TableChanges>();
     const add = (name: string, added: readonly unknown[], removed: readonly unknown[]) => {
       const earlier = changes.get(name) ?? { added: [], removed: [] };
@@ -72,27 +99,31 @@ export class Databases {
     return Object.fromEntries(changes);
   }
 
-  /** Reads the databases that are not known yet, and returns the readable ones. */
-  private async add(logins: readonly DatabaseLogin[]): Promise<Database[]> {
-    const added: Database[] = [];
-    for (const login of logins.filter(({ key }) => !this.keys.has(key))) {
-      this.keys.add(login.key);
-      const database: Database = { ...login, before: new Map(), skipped: new Set() };
-      const tables = await this.read(database);
-      if (typeof tables === 'string') {
-        this.unread.push(`the database on ${database.host}, which cannot be read: ${tables}`);
-        continue;
-      }
-      database.before = tables;
-      for (const [name, rows] of tables) {
-        if (rows.length <= MAX_ROWS) continue;
-        database.skipped.add(name);
-        this.unread.push(`${database.host}.${name}, which has more than ${MAX_ROWS} rows`);
-      }
-      added.push(database);
+  private firstRead(login: DatabaseLogin): Promise<void> | undefined {
+    const { firstReads } = this;
+    if (!firstReads.has(login.key))
+      firstReads.set(
+        login.key,
+        this.add(login).then(() => void firstReads.set(login.key, undefined)),
+      );
+    return firstReads.get(login.key);
+  }
+
+  private async add(login: DatabaseLogin): Promise<void> {
+    const database: Database = { ...login, before: new Map(), skipped: new Set() };
+    const tables = await this.read(database);
+    if (typeof tables === 'string') {
+      this.failures.set(login.key, `the database on ${login.host}, which cannot be read: ${tables}`);
+      return;
     }
-    this.all.push(...added);
-    return added;
+    database.before = tables;
+    for (const [name, rows] of tables) if (rows.length > MAX_ROWS) database.skipped.add(name);
+    await this.skipIdsOf(database);
+    this.all.push(database);
+  }
+
+  private async skipIdsOf({ contents }: Database): Promise<void> {
+    if (this.skippedIds > 0) await contents!.skipIds?.(this.skippedIds).catch(messageOf);
   }
 
   /** Returns the tables, or the reason why they cannot be read. It connects again if a restart has closed its connection. */

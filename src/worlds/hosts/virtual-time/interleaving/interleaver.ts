@@ -169,8 +169,9 @@ export class Interleaver implements RequestListener {
     await sleep(sim, QUIET_TIME);
     const networkOf = (host: string) => hosts.add(host).network;
     const databases = new Databases(sim, networkOf);
-    const rows = await databases.begin(this.planned.databases);
-    const known = new Set([...survey.words, ...generatedWordsIn(rows.join(' '))]);
+    await databases.begin([...this.planned.databases, ...calls.logins.all]);
+    calls.beforeUse = (login, client) => databases.beforeUse(login, client);
+    const known = new Set(survey.words);
     run.beforeTrial?.();
     await sleep(sim, 0);
 
@@ -222,6 +223,7 @@ export class Interleaver implements RequestListener {
     this.outgoing = [];
     recording.observe({ f: TRIAL_EVENT, value: trial });
     const observations = await trialRun.perform();
+    for (const word of generatedWordsIn(databases.initialRows.join(' '))) known.add(word);
     const outcome: TrialOutcome = {
       ...{ participants, observations, calls: trialRun.calls, databases: databases.hosts },
       known: [...new Set(generatedWordsIn(JSON.stringify(observations)))].filter((word) => known.has(word)),

@@ -14,10 +14,14 @@ export class Logins {
     return [...this.byDatabase.values()];
   }
 
-  /** Returns a function that inspects each write on a connection, and returns the connection's protocol once it is known. */
+  /**
+   * Returns a function that inspects each write on a connection, and returns the connection's protocol once it is known. It calls `onUse`
+   * for each write that logs in to a database or has a command for one.
+   */
   watch(
     client: StreamSocket,
     server: StreamSocket,
+    onUse: (login: DatabaseLogin) => void,
   ): (bytes: Buffer) => DatabaseLogin['protocol'] | undefined {
     let protocol: DatabaseLogin['protocol'] | undefined;
     const commands: string[][] = [];
@@ -28,6 +32,7 @@ export class Logins {
       this.clients.add(client.host.name);
       if (!this.byDatabase.has(key))
         this.byDatabase.set(key, { key, protocol: protocol!, host, ...server.local, login });
+      onUse(this.byDatabase.get(key)!);
     };
     return (bytes) => {
       const postgres = protocol === undefined ? loginIn(bytes) : undefined;
