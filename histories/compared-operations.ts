@@ -52,6 +52,12 @@ export function isRejection(response: unknown): boolean {
   return typeof response === 'object' && response !== null && ('error' in response || '_error' in response);
 }
 
+/** Whether a response has fields, but none that is compared. */
+export function isVolatile(response: unknown): boolean {
+  const names = typeof response === 'object' && response !== null ? Object.keys(response) : [];
+  return names.length > 0 && names.every((name) => name.startsWith('_'));
+}
+
 /** Returns a response or contents as JSON data with sorted fields, without the fields whose names begin with `_`. */
 export function comparable(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(comparable);

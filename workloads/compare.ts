@@ -48,11 +48,17 @@ export const compare: Workload = {
       throw new UsageError('workload compare: deploy must return api: { commands, requests, dump }');
     rejectUnknown('check', api.checks, API_CHECKS);
     rejectUnknown('caveat', api.caveats, API_CAVEATS);
+    if (!Array.isArray(api.uncompared ?? []))
+      throw new UsageError('api.uncompared must be an array of descriptions');
     return new Requests(api, parameters as Values);
   },
   finale: compareFinale,
   checkers: ({ api }) => [
-    comparedRequests({ replicas: api?.checks?.includes('replicas'), caveats: api?.caveats }),
+    comparedRequests({
+      replicas: api?.checks?.includes('replicas'),
+      caveats: api?.caveats,
+      uncompared: api?.uncompared,
+    }),
     stats(),
   ],
 };

@@ -8,7 +8,7 @@ import {
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { count } from '../history/describe.ts';
+import { count, list } from '../history/describe.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { checkDumps } from './dumps.ts';
 import { checkReference } from './reference.ts';
@@ -20,6 +20,8 @@ export interface ComparedRequestsOptions {
   readonly replicas?: boolean | undefined;
   /** Turns the differences that these caveats may explain into blind spots. Default: none. */
   readonly caveats?: readonly ApiCaveat[] | undefined;
+  /** Describes the state that neither dumps nor responses show. A pass lists it. Default: none. */
+  readonly uncompared?: readonly string[] | undefined;
 }
 
 /** For each command of the server, whether a request with it has succeeded. It is the field `commands` of the verdict's details. */
@@ -31,21 +33,24 @@ const NAME = 'compare';
  * Checks the history of the workload `compare`, which needs no model of the server. The anomalies are *wrong-response* and
  * *wrong-contents* for a difference from the reference node, *unequal-replicas*, and *changed-by-restart*.
  */
-export function comparedRequests({ replicas = true, caveats = [] }: ComparedRequestsOptions = {}): Checker {
+export function comparedRequests(options: ComparedRequestsOptions = {}): Checker {
   return {
     name: NAME,
     about: 'replicas are equal, a restart changes nothing, and results equal those of a node without faults',
     looksAt: ['request', 'compare', 'dump'],
     covers: ['describe', 'request', 'compare', 'dump', 'restart'],
-    check: (history) => check(history, replicas, caveats),
+    check: (history) => check(history, options),
   };
 }
 
-function check(history: History, replicas: boolean, caveats: readonly ApiCaveat[]): Verdict {
+function check(
+  history: History,
+  { replicas = true, caveats = [], uncompared = [] }: ComparedRequestsOptions,
+): Verdict {
   const operations = operationsOf(history);
   const findings = new Findings(history);
   const report = new Report(history, operations, findings, caveats);
-  const { responses, contents } = checkReference(history, operations, report);
+  const { responses, contents, volatile } = checkReference(history, operations, report);
   const dumps = checkDumps(operations, report, replicas);
   const commands = commandUseOf(operations);
   const used = Object.values(commands).filter(Boolean).length;
@@ -54,6 +59,12 @@ function check(history: History, replicas: boolean, caveats: readonly ApiCaveat[
     ...(responses === 0
       ? []
       : [`${count(responses, 'response')} and ${count(contents, 'dump')} equal those of the reference node`]),
+    ...(volatile.length === 0
+      ? []
+      : [
+          `did not compare ${count(volatile.length, 'volatile response')}, to ${list([...new Set(volatile)].sort())}`,
+        ]),
+    ...(uncompared.length === 0 ? [] : [`never compared: ${uncompared.join('; ')}`]),
   ];
   const verdict = findings.verdict(NAME, {
     counts: { responses, contents, dumps },

@@ -2,6 +2,7 @@ import {
   type ApiRequest,
   type ComparedContents,
   isSame,
+  isVolatile,
   type Responded,
 } from '../../histories/compared-operations.ts';
 import type { History } from '../../histories/history.ts';
@@ -13,7 +14,7 @@ import { differingEntries, type Report } from './report.ts';
 
 /**
  * Compares responses and contents with those of the reference node, up to the first difference. Returns the numbers of equal
- * results.
+ * results, and the commands of the responses that had nothing to compare.
  *
  * An indeterminate request that a dump does not show may still take effect later, and would then explain any difference. It
  * cannot once the server has confirmed a fence, or all nodes have been killed.
@@ -22,8 +23,8 @@ export function checkReference(
   history: History,
   operations: readonly Operation[],
   report: Report,
-): { readonly responses: number; readonly contents: number } {
-  const equal = { responses: 0, contents: 0 };
+): { readonly responses: number; readonly contents: number; readonly volatile: readonly string[] } {
+  const equal = { responses: 0, contents: 0, volatile: [] as string[] };
   const isExtinct = extinctionIn(history, operations);
   /** The indeterminate requests since the last comparison, and the earlier ones that may still take effect. */
   let recent: Operation[] = [];
@@ -39,7 +40,9 @@ export function checkReference(
       const { response, reference } = op.result as Responded;
       if (reference === undefined) continue;
       isLastCompared = false;
-      if (isSame(response, reference.response)) equal.responses++;
+      const isEqual = isSame(response, reference.response);
+      if (isEqual && isVolatile(response)) equal.volatile.push((op.argument as ApiRequest).command);
+      else if (isEqual) equal.responses++;
       else if (earlier.length + recent.length > 0 && !hasFence(operations)) return inconclusive();
       // If a stale rejection has hidden a write, the contents differ too.
       else if (report.mayBeStale(op)) return inconclusive('a stale response');

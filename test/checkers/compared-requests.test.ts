@@ -121,3 +121,14 @@ test('a command counts as used only if a request with it was not rejected', () =
   const { details } = check(comparedRequests(), historyWith(describe, request('OK'), rejected));
   expect(details).toEqual({ commands: { GET: false, SET: true, DEL: false } });
 });
+
+test('a pass does not count volatile responses as equal, and lists what it has not compared', () => {
+  const volatile = { ...request({ _ttl: 1 }, { _ttl: 2 }), argument: { command: 'TTL' } };
+  const history = historyWith(request({}), request({ n: 1, _id: 1 }), volatile, volatile, compare(1, [1]));
+  const { counts, notes } = check(comparedRequests({ uncompared: ['passwords', 'watches'] }), history);
+  expect(counts.responses).toBe(2);
+  expect(notes!.slice(-2)).toEqual([
+    'did not compare 2 volatile responses, to TTL',
+    'never compared: passwords; watches',
+  ]);
+});

@@ -46,6 +46,8 @@ export interface ServerApi {
   readonly checks?: readonly ApiCheck[];
   /** Turns the differences that these caveats may explain into blind spots. */
   readonly caveats?: readonly ApiCaveat[];
+  /** Describes the state that neither dumps nor responses show. A pass lists it. */
+  readonly uncompared?: readonly string[];
   /** The parameters that deploy the system on a single node, if it needs any. */
   readonly referenceParameters?: AnyParameterValues;
 }

@@ -26,7 +26,8 @@ const DEFAULTS = fieldsOf<NonNullable<ProcessDeployment['defaults']>>({
 
 // biome-ignore format: a list
 const API = fieldsOf<NonNullable<ProcessDeployment['api']>>({
-  commands: 0, requests: 0, dump: 0, fence: 0, format: 0, checks: 0, caveats: 0, referenceParameters: 0,
+  commands: 0, requests: 0, dump: 0, fence: 0, format: 0, checks: 0, caveats: 0, uncompared: 0,
+  referenceParameters: 0,
 });
 
 const PROCESS = fieldsOf<ServerProcess>({ name: 0, command: 0, env: 0, folder: 0, installedIn: 0 });

@@ -36,6 +36,7 @@ export function etcdComparison(
       requests: etcdRequests,
       format: (request) => formatRequest(request as EtcdRequest),
       dump,
+      uncompared: ['passwords', 'the values of past revisions that no request reads', 'watch events'],
     },
   };
 }

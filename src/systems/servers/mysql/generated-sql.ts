@@ -36,8 +36,18 @@ const GRAMMAR: Grammar = {
   },
 };
 
-/** The SQLSTATE classes that the data and the schema determine. */
-const REJECTED_STATES = /^(0A|21|22|23|42)/;
+interface ServerError {
+  readonly errno?: number;
+  readonly sqlState?: string;
+  readonly sqlMessage?: string;
+}
+
+/** The SQLSTATE classes that a row determines, and those that the schema determines. */
+const ROW_STATES = /^(21|22|23)/;
+const SCHEMA_STATES = /^(0A|42)/;
+
+/** This error of a row has the general SQLSTATE. */
+const CHECK_CONSTRAINT_VIOLATED = 3819;
 
 /** Errors with the general SQLSTATE that concern constraints and generated columns. */
 const REJECTED_MESSAGES = /constraint|generated column|functional index|same name|FULLTEXT/i;
@@ -48,13 +58,10 @@ export const GENERATED_SQL: GeneratedSql = {
   grammar: GRAMMAR,
   errors: [{ match: 'ER_TABLE_DEF_CHANGED', name: 'table-changed', definite: false }, ...ERRORS],
   rejectionOf(error) {
-    const { sqlState = '', sqlMessage = '' } = error as {
-      readonly sqlState?: string;
-      readonly sqlMessage?: string;
-    };
-    // One statement may violate constraints of both classes, so all rejections count as one.
-    return REJECTED_STATES.test(sqlState) || (sqlState === 'HY000' && REJECTED_MESSAGES.test(sqlMessage))
-      ? 'rejected'
+    const { errno, sqlState = '', sqlMessage = '' } = error as ServerError;
+    if (ROW_STATES.test(sqlState) || errno === CHECK_CONSTRAINT_VIOLATED) return 'invalid row';
+    return SCHEMA_STATES.test(sqlState) || (sqlState === 'HY000' && REJECTED_MESSAGES.test(sqlMessage))
+      ? String(errno)
       : undefined;
   },
   setup: ["SELECT get_lock(concat('session', connection_id()), 0)"],

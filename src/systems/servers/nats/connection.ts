@@ -1,4 +1,4 @@
-import type { NatsConnection } from 'nats';
+import type { Msg, NatsConnection } from 'nats';
 import { paddedJson } from '../shared/padding.ts';
 import type { NodeLocation, NpmPackage } from '../toolkit.ts';
 
@@ -37,6 +37,11 @@ interface ErrorResponse {
   readonly description: string;
 }
 
+interface RequestOptions {
+  readonly timeout: number;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+}
+
 /**
  * Sends one JSON request and returns the JSON response. The JetStream API consists only of such requests. The library's
  * JetStream layer is not used, because it retries automatically.
@@ -45,24 +50,26 @@ export async function ask<T>(
   connection: NatsConnection,
   subject: string,
   request: unknown,
-  {
-    timeout,
-    headers = {},
-    padding = 0,
-  }: {
-    readonly timeout: number;
-    readonly headers?: Readonly<Record<string, string>>;
-    readonly padding?: number;
-  },
+  { headers = {}, padding = 0, timeout }: RequestOptions & { readonly padding?: number },
 ): Promise<T> {
-  const nats = await import('nats');
-  const messageHeaders = nats.headers();
-  for (const [name, value] of Object.entries(headers)) messageHeaders.set(name, value);
-  const response = await connection.request(subject, paddedJson(request, padding), {
-    timeout,
-    headers: messageHeaders,
-  });
-  const result = response.json<T & { readonly error?: ErrorResponse }>();
-  if (result.error !== undefined) throw new JetStreamError(result.error);
-  return result;
+  return responseIn(await send(connection, subject, paddedJson(request, padding), { timeout, headers }));
+}
+
+/** Sends one request. Without `headers`, the message has no header block at all. */
+export async function send(
+  connection: NatsConnection,
+  subject: string,
+  payload: string,
+  { timeout, headers }: RequestOptions,
+): Promise<Msg> {
+  const messageHeaders = (await import('nats')).headers();
+  for (const [name, value] of Object.entries(headers ?? {})) messageHeaders.set(name, value);
+  return connection.request(subject, payload, { timeout, ...(headers && { headers: messageHeaders }) });
+}
+
+/** Parses a JSON response of JetStream. Throws a `JetStreamError` if it is an error. */
+export function responseIn<T>(message: Msg): T {
+  const response = message.json<T & { readonly error?: ErrorResponse }>();
+  if (response.error !== undefined) throw new JetStreamError(response.error);
+  return response;
 }

@@ -87,8 +87,8 @@ const GRAMMAR: Grammar = {
   },
 };
 
-/** The SQLSTATEs that the data and the schema determine. */
-const REJECTION = /^(0A|21|22|23|25P02|25001|27|2B|3B|42|54|55000|55006)/;
+/** The SQLSTATEs that the data and the schema determine. For the errors of single rows, it matches only the class. */
+const REJECTION = /^(21|22|23|(0A|27|2B|3B|42|54)...|25P02|25001|55000|55006)/;
 
 const IS_GENERATED = "t.relname ~ '^t[0-9]$'";
 const PREFER_INDEXES =

@@ -41,7 +41,7 @@ const GRAMMAR: Grammar = {
 };
 
 const REJECTION =
-  /constraint failed|no such|unable to identify|already exists|already another|duplicate column|has no column|syntax error|error in (trigger|index|table)|foreign key mismatch|cannot (add|drop|UPDATE|INSERT)/i;
+  /constraint failed|no such \w+|unable to identify|already exists|already another|duplicate column|has no column|syntax error|error in (trigger|index|table)|foreign key mismatch|cannot (add|drop|UPDATE|INSERT)/i;
 
 const GENERATED_TABLES = "m.tbl_name GLOB 't[0-9]'";
 

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { isSame } from '../../../../histories/compared-operations.ts';
+import { isRejection, rejectionOf } from '../../../../src/systems/servers/nats/compare/rejections.ts';
 import type { NatsRequest } from '../../../../src/systems/servers/nats/compare/requests.ts';
-import { isRejection, streamOf } from '../../../../src/systems/servers/nats/compare/responses.ts';
+import { streamOf } from '../../../../src/systems/servers/nats/compare/responses.ts';
 import { JetStreamError } from '../../../../src/systems/servers/nats/connection.ts';
 import { apiOf, generated, neverGenerated } from '../../../workloads/compare/generated.ts';
 
@@ -47,6 +48,46 @@ test.each([
   [10008, 'JetStream system temporarily unavailable', false],
 ])('error %i, "%s", is a rejection: %s', (err_code, description, expected) => {
   expect(isRejection(new JetStreamError({ err_code, description }))).toBe(expected);
+});
+
+const PUBLISH = { command: 'PUBLISH', stream: 'S0', data: 'v' };
+const LONG = { ...PUBLISH, data: 'long'.repeat(300) };
+const SUBJECT_SEQUENCE = { 'Nats-Expected-Last-Subject-Sequence': '3' };
+const OTHER_STREAM = { 'Nats-Expected-Stream': 'other' };
+
+test.each<[string, number, number, boolean, NatsRequest]>([
+  ['a read', 10059, 10037, false, { command: 'STREAM.MSG.GET', stream: 'S0' }],
+  ['a read of a consumer', 10059, 10014, false, { command: 'CONSUMER.INFO', stream: 'S0' }],
+  ['a short publish', 10054, 10071, false, { ...PUBLISH, headers: SUBJECT_SEQUENCE }],
+  ['a long publish', 10054, 10077, false, LONG],
+  ['a long conditional publish', 10054, 10071, true, { ...LONG, headers: SUBJECT_SEQUENCE }],
+  ['a long conditional publish', 10054, 10059, false, { ...LONG, headers: SUBJECT_SEQUENCE }],
+  ['a publish with one condition', 10060, 10071, false, { ...PUBLISH, headers: OTHER_STREAM }],
+  [
+    'a publish with two',
+    10060,
+    10071,
+    true,
+    { ...PUBLISH, headers: { ...OTHER_STREAM, ...SUBJECT_SEQUENCE } },
+  ],
+  [
+    'a publish after an ID',
+    10070,
+    10077,
+    true,
+    { ...PUBLISH, headers: { 'Nats-Expected-Last-Msg-Id': 'm' } },
+  ],
+])('for %s, the errors %i and %i are equal: %s', (_, a, b, expected, request) => {
+  const responseWith = (err_code: number) =>
+    rejectionOf(request, new JetStreamError({ err_code, description: `error ${err_code}` }));
+  expect(isSame(responseWith(a), responseWith(b))).toBe(expected);
+});
+
+test('the deletion of a missing message has one response, which differs from that of a forbidden deletion', () => {
+  const codeOf = (err_code: number, description: string) =>
+    rejectionOf({ command: 'STREAM.MSG.DELETE' }, new JetStreamError({ err_code, description })).error;
+  expect(codeOf(10057, 'no message found')).toBe(codeOf(10043, 'sequence 3 not found'));
+  expect(codeOf(10057, 'message delete not permitted')).toBe('10057');
 });
 
 test('a power loss may lose writes unless the server syncs each', () => {

@@ -14,6 +14,11 @@ export function natsComparison(isSynced: boolean): Required<Pick<ProcessDeployme
       requests: natsRequests,
       format: formatRequest,
       dump: (node, nodes, isFinal) => dumper.dump(node, nodes, isFinal),
+      uncompared: [
+        'the progress of consumers',
+        'messages that an acknowledgement or an expiry can remove',
+        'the message bodies on followers',
+      ],
       caveats: isSynced ? ['stale-responses'] : ['stale-responses', 'unsynced-writes'],
     },
   };

@@ -3,12 +3,12 @@ import { ConnectedClient } from '../../shared/connected-client.ts';
 import type { Attempt } from '../../shared/server-client.ts';
 import type { Completion, Invocation, ServerClientContext } from '../../toolkit.ts';
 import { ERRORS } from '../client.ts';
-import { ask, connect, JetStreamError } from '../connection.ts';
+import { ask, connect, JetStreamError, responseIn, send } from '../connection.ts';
+import { isMissing, isRejection, rejectionOf } from './rejections.ts';
 import { ACKNOWLEDGEMENTS, destinationOf, type NatsRequest } from './requests.ts';
 import {
   type ConsumerInfo,
   configOf,
-  isRejection,
   messageOf,
   type StoredMessage,
   type StreamInfo,
@@ -18,8 +18,8 @@ import { type Body, isDraining } from './streams.ts';
 
 const READS = /(INFO|NAMES|LIST|GET)$/;
 
-/** The commands whose responses may be stale by design, or depend on the cluster. */
-const VOLATILE = /^(INFO|DIRECT\.GET|.*\.LIST|.*\.STEPDOWN)$/;
+/** The commands whose responses depend on the cluster. */
+const OF_CLUSTER = /^(INFO|.*\.LIST|.*\.STEPDOWN)$/;
 
 /** The commands whose responses depend on the messages that a stream still has. */
 const OF_MESSAGES = /^STREAM\.(PURGE|MSG\.)/;
@@ -54,8 +54,10 @@ export class RequestClient extends ConnectedClient<NatsConnection> {
   ): Promise<Completion> {
     const request = value as NatsRequest;
     const { command, stream = '' } = request;
+    // Any replica may serve a direct get, even a stale one.
     const isVolatile =
-      VOLATILE.test(command) ||
+      OF_CLUSTER.test(command) ||
+      command === 'DIRECT.GET' ||
       command in ACKNOWLEDGEMENTS ||
       (isDraining(stream) && OF_MESSAGES.test(command));
     try {
@@ -63,8 +65,8 @@ export class RequestClient extends ConnectedClient<NatsConnection> {
       return { type: 'ok', value: isVolatile ? { _volatile: response } : response };
     } catch (error) {
       if (!isRejection(error)) throw error;
-      // A cluster checks a request in another order than a single server, and has other codes for some errors.
-      return { type: 'ok', value: { ...(!isVolatile && { error: 'rejected' }), _error: error.message } };
+      const isCompared = !isVolatile || (isMissing(error) && !OF_CLUSTER.test(command));
+      return { type: 'ok', value: isCompared ? rejectionOf(request, error) : { _error: error.message } };
     }
   }
 
@@ -76,13 +78,11 @@ export class RequestClient extends ConnectedClient<NatsConnection> {
     attempt.changes = !READS.test(command);
     if (data !== undefined) return this.publish(connection, request, attempt);
     const replicas = /^STREAM\.(CREATE|UPDATE)$/.test(command) && { num_replicas: this.context.nodes.length };
-    const response = parsed(
+    const response = responseIn<Body>(
       await this.request(connection, request, body && JSON.stringify({ ...body, ...replicas })),
     );
     if (response.state !== undefined) return streamOf(response as unknown as StreamInfo);
-    // The first update of a consumer after a restart responds with its old configuration. Dumps compare the new one.
-    if (command === 'CONSUMER.INFO')
-      return { config: configOf((response as unknown as ConsumerInfo).config) };
+    if (response.config !== undefined) return { config: configOf(response.config as Body) };
     if (response.message !== undefined) return messageOf(response.message as StoredMessage);
     const { streams, consumers, total, purged } = response;
     return command.endsWith('NAMES')
@@ -92,7 +92,9 @@ export class RequestClient extends ConnectedClient<NatsConnection> {
 
   private async publish(connection: NatsConnection, request: NatsRequest, attempt: Attempt): Promise<Body> {
     try {
-      const { stream, seq, duplicate } = parsed(await this.request(connection, request, request.data));
+      const { stream, seq, duplicate } = responseIn<Body>(
+        await this.request(connection, request, request.data),
+      );
       return { stream, subject: request.subject, seq, duplicate };
     } catch (error) {
       if ((error as { readonly code?: string }).code !== NO_RESPONDERS) throw error;
@@ -135,27 +137,14 @@ export class RequestClient extends ConnectedClient<NatsConnection> {
     return { messages: replySubjects.length };
   }
 
-  private async request(connection: NatsConnection, request: NatsRequest, payload = ''): Promise<Msg> {
-    const entries = Object.entries(request.headers ?? {});
-    const headers = (await import('nats')).headers();
-    for (const [name, value] of entries) headers.set(name, value);
-    return connection.request(destinationOf(request), payload, {
-      timeout: this.timeout,
-      ...(entries.length > 0 && { headers }),
-    });
+  private request(connection: NatsConnection, request: NatsRequest, payload = ''): Promise<Msg> {
+    const headers = Object.keys(request.headers ?? {}).length > 0 ? request.headers : undefined;
+    return send(connection, destinationOf(request), payload, { timeout: this.timeout, headers });
   }
 
   private info<T>(connection: NatsConnection, endpoint: string): Promise<T> {
     return ask<T>(connection, `$JS.API.${endpoint}`, {}, { timeout: this.timeout });
   }
-}
-
-function parsed(message: Msg): Body {
-  const response = message.json<
-    Body & { readonly error?: ConstructorParameters<typeof JetStreamError>[0] }
-  >();
-  if (response.error !== undefined) throw new JetStreamError(response.error);
-  return response;
 }
 
 /** A rejection that the server has expressed as a status instead of an error: a bad request. */

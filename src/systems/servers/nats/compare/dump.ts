@@ -2,7 +2,8 @@ import type { NatsConnection } from 'nats';
 import type { Contents, NodeLocation } from '../../toolkit.ts';
 import { ask, connect, JetStreamError } from '../connection.ts';
 import { STREAM } from '../stream.ts';
-import { configOf, messageOf, NO_MESSAGE_FOUND, type StoredMessage, streamOf } from './responses.ts';
+import { NO_MESSAGE_FOUND } from './rejections.ts';
+import { configOf, messageOf, type StoredMessage, streamOf } from './responses.ts';
 import { type Body, retainedIn } from './streams.ts';
 import { REQUEST_TIMEOUT, type Replica, readCluster, replicaIn, type View } from './views.ts';
 

@@ -1,7 +1,6 @@
 // Reduces JetStream's responses to the fields that a cluster and a single server have in common.
 
 import { shortened } from '../../shared/shortened.ts';
-import { JetStreamError } from '../connection.ts';
 import { type Body, isDraining } from './streams.ts';
 
 export interface StreamInfo {
@@ -20,29 +19,6 @@ export interface StoredMessage {
   readonly time: string;
   readonly hdrs?: string;
   readonly data?: string;
-}
-
-export const STREAM_NOT_FOUND = '10059';
-export const NO_MESSAGE_FOUND = '10037';
-
-/** The codes of the errors that a request and the contents determine (`errors.json`). */
-const REJECTIONS = new Set(
-  [
-    ...[
-      10003, 10006, 10010, 10013, 10014, 10026, 10037, 10043, 10052, 10054, 10058, 10059, 10060, 10070, 10071,
-    ],
-    ...[10082, 10084, 10093, 10094, 10099, 10100, 10109, 10111],
-  ].map(String),
-);
-
-/** The descriptions of such errors, for codes that a disk error has too. */
-const REJECTION_TEXT =
-  /maximum (messages|bytes)|not permitted|can ?not (be updated|change|cancel|unseal|update)|sealed|message (not )?found|store EOF|roll-ups require/;
-
-export function isRejection(error: unknown): error is JetStreamError {
-  return (
-    error instanceof JetStreamError && (REJECTIONS.has(error.code) || REJECTION_TEXT.test(error.message))
-  );
 }
 
 export function configOf({ num_replicas: _, metadata: _metadata, ...config }: Body): Body {

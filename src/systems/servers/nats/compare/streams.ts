@@ -19,6 +19,9 @@ export const STREAMS = [...LIMITED, ...Object.keys(DRAINING)];
 /** The last tokens of a stream's subjects. No consumer of the work queue selects the last. */
 export const KEYS = ['a', 'b', 'c'];
 
+/** The limit of the streams that have one, in bytes. It includes the headers. */
+export const MAX_MESSAGE_SIZE = 1_024;
+
 /** A duration that outlasts any run. */
 export const FOREVER = 1_000_000 * SECOND;
 
@@ -72,7 +75,7 @@ export function streamConfig(name: string, context: RequestContext, isUpdate: bo
       max_msgs: random.pick([3, 8, 24]),
       // This limit also selects the smallest size of a message block.
       max_bytes: 1 << random.between(15, 16),
-      max_msg_size: 1_024,
+      max_msg_size: MAX_MESSAGE_SIZE,
       max_age: FOREVER,
     }),
     // These settings can't be undone.

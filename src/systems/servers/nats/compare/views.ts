@@ -7,7 +7,8 @@ import type { NodeLocation } from '../../toolkit.ts';
 import { ask } from '../connection.ts';
 import { MONITOR_PORT } from '../replicas.ts';
 import { STREAM } from '../stream.ts';
-import { type ConsumerInfo, isRejection, type StreamInfo } from './responses.ts';
+import { isRejection } from './rejections.ts';
+import type { ConsumerInfo, StreamInfo } from './responses.ts';
 import { STREAMS } from './streams.ts';
 
 /** The request timeout, in ms. */

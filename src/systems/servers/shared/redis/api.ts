@@ -50,6 +50,7 @@ export function redisComparison(
       requests: redisRequests,
       format: (request) => formatRequest(request as RedisRequest),
       fence: (node, nodes) => onPrimary(node, nodes, fence),
+      uncompared: ['expiry times within a day', 'the idle times of consumers'],
       async dump(node, nodes) {
         const primary = nodes.length === 1 ? undefined : await onPrimary(node, nodes, positionOf);
         return withConnection(node, REDIS_PORT, async (redis) => {

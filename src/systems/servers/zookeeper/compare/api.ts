@@ -32,6 +32,7 @@ export function zookeeperComparison(
       format: (request) => formatRequest(request as ZooKeeperRequest),
       dump,
       fence: (node) => closeSessions(node, unanswered),
+      uncompared: ['watches and their notifications', 'the root znode'],
       ...(hasLocalSessions && { checks: ['replicas', 'restart'] }),
       ...(!isSynced && { caveats: ['unsynced-writes'] }),
     },

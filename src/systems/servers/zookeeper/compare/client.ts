@@ -47,7 +47,10 @@ export class RequestClient extends ServerClient {
     try {
       const reply = await this.send(request, attempt);
       if (!VOLATILE.includes(request.command)) return { type: 'ok', value: reply };
-      return { type: 'ok', value: reply.error === undefined ? {} : { _error: reply.error } };
+      return {
+        type: 'ok',
+        value: reply.error === undefined ? { _volatile: reply } : { _error: reply.error },
+      };
     } catch (error) {
       // A server that loses its leader closes all connections.
       this.disconnectAll();

@@ -17,7 +17,10 @@ import { commandsOf, type Grammar, type SqlRequest, sqlRequests } from './gramma
 export interface GeneratedSql {
   readonly grammar: Grammar;
   readonly errors: readonly KnownError[];
-  /** Names the class of an error that the data and the schema determine. Returns undefined for any other error. */
+  /**
+   * Names an error that the data and the schema determine. Returns undefined for any other error. The errors of single rows share a name,
+   * because the order of the rows decides which of them a statement reports.
+   */
   rejectionOf(error: unknown): string | undefined;
   /** Statements that prepare a session for requests. They take a lock that lasts as long as the session. */
   readonly setup: readonly string[];
@@ -56,6 +59,7 @@ export function sqlComparison(
       commands: commandsOf(sql.grammar),
       requests: (context) => sqlRequests(sql.grammar, context),
       format: (request) => (request as SqlRequest).statements.map((statement) => `${statement};`).join('\n'),
+      uncompared: ['which constraint a rejected statement has violated'],
       fence: (node, nodes) => withSession(connect(node, nodes), (session) => runAll(session, sql.fence)),
       dump: (node, nodes) => withSession(connectCaughtUp(node, nodes), (session) => dumpOf(session, sql)),
     },
