@@ -348,7 +348,7 @@ function resolveWorkload(
         input.workloadParameters ?? {},
         `workload ${workload.name}`,
       ),
-      ...(semanticsOf({ semantics: input.semantics }).legacyOperations && { legacyOperations: true }),
+      ...(semanticsOf({ semantics: input.semantics }).simpleWorkloads && { legacyOperations: true }),
     };
     workload.generator(workloadOptions);
     return { workload, workloadOptions };

@@ -34,11 +34,14 @@ export interface Semantics {
   readonly ignoresStackTraces: boolean;
   /** Compose files are read by the oldest rules, which ignore unknown keys and several settings (`legacy-rules.ts`). */
   readonly legacyCompose: boolean;
-  /**
-   * In a container, health checks ignore their timing settings, every listed port must listen, volumes show whatever is at their mount point
-   * (`legacy-containers.ts`), `chroot` always fails, and a clock read takes exactly 1 µs.
-   */
-  readonly legacyContainers: boolean;
+  /** A container's health check ignores its timing settings, and every listed port must listen (`legacy-containers.ts`). */
+  readonly fixedReadiness: boolean;
+  /** A container's volumes show whatever is at their mount point, a tmpfs is always writable, and its limit of open files is not emulated. */
+  readonly plainContainerRoot: boolean;
+  /** `chroot` always fails. */
+  readonly lacksChroot: boolean;
+  /** A clock read in a container takes exactly 1 µs (`legacy-host.ts`). */
+  readonly evenClockReads: boolean;
   /** An event of an Antithesis SDK needs an object as its details, and cannot be named `event` or `type`. */
   readonly strictSdkEvents: boolean;
   /** The `kill` and `disk` nemeses aim no faults at events unless the test asks for it. */
@@ -51,14 +54,16 @@ export interface Semantics {
   readonly separateBoots: boolean;
   /** A run ends with its final reads, without the server's integrity checks. */
   readonly skipsIntegrity: boolean;
-  /**
-   * Built-in clients use `node:http`. They reconnect to PostgreSQL after each conflict and for each leader poll,
-   * without a pause. For Galera, every exit counts as a crash, each node is installed separately, and the cluster
-   * is bootstrapped again only if all nodes are dead.
-   */
-  readonly legacyClients: boolean;
-  /** A server that keeps crashing is restarted every second until the time limit, and traced programs have no budget of system calls. */
-  readonly unlimitedWork: boolean;
+  /** Built-in clients and etcd's leader polls use `node:http`. */
+  readonly nodeHttpClients: boolean;
+  /** The built-in client reconnects to PostgreSQL after each conflict and for each leader poll, without a pause. */
+  readonly reconnectsToPostgres: boolean;
+  /** Every exit of Galera counts as a crash, each node is installed separately, and the cluster is bootstrapped again only if all nodes are dead. */
+  readonly simpleGalera: boolean;
+  /** A server that keeps crashing is restarted every second until the time limit. */
+  readonly endlessCrashLoops: boolean;
+  /** Traced programs have no budget of system calls. */
+  readonly unlimitedCalls: boolean;
   /** The traced servers of a spec test stop at each read, dup and close of a real file. */
   readonly stopsForFiles: boolean;
   /** A traced thread that reads a clock in a loop does not yield, so it is preempted at a point that is not reproducible. */
@@ -70,22 +75,26 @@ export interface Semantics {
    * while a program was blocked, and an overdue timer of a paused actor whose clock rate changes.
    */
   readonly pastEvents: boolean;
-  /**
-   * A traced thread that reads `rdtsc` or `time()` in a loop does not yield, `FIOASYNC` has no effect, and Antithesis's `libvoidstar.so` is loaded
-   * unchanged.
-   */
-  readonly incompleteTracing: boolean;
-  /**
-   * Compose files are read by older rules for `include`, `extends`, env files and braces in `${...}` (`legacy-rules.ts`). In a test template,
-   * `anytime_` commands may overlap the last command (`legacy-timeline.ts`).
-   */
+  /** A traced thread that reads `rdtsc` or `time()` in a loop does not yield. */
+  readonly unbrokenCounterLoops: boolean;
+  /** `FIOASYNC` has no effect. */
+  readonly ignoresFioasync: boolean;
+  /** Antithesis's `libvoidstar.so` is loaded unchanged. */
+  readonly unpatchedVoidstar: boolean;
+  /** Compose files are read by older rules for `include`, `extends`, env files and braces in `${...}` (`legacy-rules.ts`). */
   readonly looseCompose: boolean;
+  /** In a test template, `anytime_` commands may overlap the last command (`legacy-timeline.ts`). */
+  readonly overlappingCommands: boolean;
   /**
-   * Built-in clients report some indeterminate errors as definite failures, and find error codes anywhere in a message. The `watch` and `lease`
-   * workloads have fewer kinds of operations, record less of each result, and do not wait for watches to catch up or for leases to expire.
-   * The final dequeues of the `queue` workload never back off.
+   * Built-in clients report some indeterminate errors as definite failures, find error codes anywhere in a message, and record less of each
+   * result of the `watch` workload (`legacy-outcomes.ts`).
    */
-  readonly legacyOperations: boolean;
+  readonly coarseResults: boolean;
+  /**
+   * The `watch` and `lease` workloads have fewer kinds of operations, and no finale waits for watches to catch up, for leases to expire, or
+   * between failed dequeues (`legacy-operations.ts`).
+   */
+  readonly simpleWorkloads: boolean;
   /**
    * The disk model is not yet corrected against real file systems (`legacy-disk.ts`): any fsync commits the whole journal, ext4 never exposes
    * unwritten data, and a full disk fails every write and nothing else.
@@ -118,7 +127,7 @@ export interface Semantics {
   readonly terseExitErrors: boolean;
   /**
    * The flags, options and commands of system calls are not checked against allow-lists, and some succeed without their effect: O_DIRECT, O_SYNC
-   * for `sendfile`, mappings that `mprotect` makes writable, multicast, UDP_SEGMENT, `chown`, scheduling attributes and others.
+   * for `sendfile`, mappings that `mprotect` makes writable, multicast, UDP_SEGMENT, `chown`, scheduling attributes and others (`legacy-handlers.ts`).
    */
   readonly inexactCalls: boolean;
   /** Servers are not probed before a restart or at the end of a run, and failed final reads are not retried later. */
@@ -133,6 +142,8 @@ export interface Semantics {
   readonly omitsRequests: boolean;
   /** The `lag` and `sites` nemeses recognize reads by their names, so they count `scan` and `log` as acknowledged changes. */
   readonly guessesChanges: boolean;
+  /** Cached directories, such as the result of `initdb`, are created under fixed flags instead of the run's (`legacy-setup.ts`). */
+  readonly fixedSetupMachine: boolean;
   /** Parts of error messages that tested programs receive, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -157,22 +168,32 @@ export const NEWEST: Semantics = {
   simpleDiskFaults: false,
   ignoresStackTraces: false,
   legacyCompose: false,
-  legacyContainers: false,
+  fixedReadiness: false,
+  plainContainerRoot: false,
+  lacksChroot: false,
+  evenClockReads: false,
   strictSdkEvents: false,
   timedFaults: false,
   partialKills: false,
   serialGo: false,
   separateBoots: false,
   skipsIntegrity: false,
-  legacyClients: false,
-  unlimitedWork: false,
+  nodeHttpClients: false,
+  reconnectsToPostgres: false,
+  simpleGalera: false,
+  endlessCrashLoops: false,
+  unlimitedCalls: false,
   stopsForFiles: false,
   unbrokenClockLoops: false,
   defaultFileLimit: false,
   pastEvents: false,
-  incompleteTracing: false,
+  unbrokenCounterLoops: false,
+  ignoresFioasync: false,
+  unpatchedVoidstar: false,
   looseCompose: false,
-  legacyOperations: false,
+  overlappingCommands: false,
+  coarseResults: false,
+  simpleWorkloads: false,
   coarseDisk: false,
   unwatchedLeaders: false,
   showsHost: false,
@@ -189,6 +210,7 @@ export const NEWEST: Semantics = {
   separateStartups: false,
   omitsRequests: false,
   guessesChanges: false,
+  fixedSetupMachine: false,
   wording: [],
 };
 
@@ -228,12 +250,18 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     serialGo: true,
     separateBoots: true,
     skipsIntegrity: true,
-    legacyClients: true,
-    unlimitedWork: true,
+    nodeHttpClients: true,
+    reconnectsToPostgres: true,
+    simpleGalera: true,
+    endlessCrashLoops: true,
+    unlimitedCalls: true,
     stopsForFiles: true,
     ignoresStackTraces: true,
     legacyCompose: true,
-    legacyContainers: true,
+    fixedReadiness: true,
+    plainContainerRoot: true,
+    lacksChroot: true,
+    evenClockReads: true,
     strictSdkEvents: true,
   }),
   // Version 3.
@@ -243,9 +271,13 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 5: release 0.3.0.
   () => ({
     pastEvents: true,
-    incompleteTracing: true,
+    unbrokenCounterLoops: true,
+    ignoresFioasync: true,
+    unpatchedVoidstar: true,
     looseCompose: true,
-    legacyOperations: true,
+    overlappingCommands: true,
+    coarseResults: true,
+    simpleWorkloads: true,
     coarseDisk: true,
     unwatchedLeaders: true,
     showsHost: true,
@@ -265,6 +297,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     fixedReadyTimeout: true,
     omitsRequests: true,
     guessesChanges: true,
+    fixedSetupMachine: true,
   }),
 ];
 

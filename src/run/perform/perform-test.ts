@@ -164,7 +164,7 @@ async function performHere(
 /** Creates the online checks that end a run early: all checkers with `failFast`, otherwise only the check for crash loops. */
 function failFastOf(resolved: SystemTest): FailFast {
   if (resolved.spec.failFast) return new FailFast(checkersOf(resolved));
-  const endsLoops = resolved.servers && !semanticsOf(resolved.spec).unlimitedWork;
+  const endsLoops = resolved.servers && !semanticsOf(resolved.spec).endlessCrashLoops;
   return new FailFast(endsLoops ? [{ name: 'crashes', online: watchCrashLoops }] : []);
 }
 

@@ -28,7 +28,7 @@ export interface SupervisorOptions {
   /** Returns what the world knows that may explain an exit on this node. */
   circumstancesOf(node: NodeId): Circumstances;
   report(observation: Observation): void;
-  /** Whether the delay never grows (`Semantics.unlimitedWork`). */
+  /** Whether the delay never grows (`Semantics.endlessCrashLoops`). */
   readonly hasFixedDelay?: boolean;
 }
 

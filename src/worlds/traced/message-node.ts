@@ -77,7 +77,7 @@ export class MessageNode {
     for (const path of [location.data, location.home])
       outside(() => mkdirSync(this.machine.files.real(path), { recursive: true }));
     // Remove the effect of the user's umask. These nodes run in the user's own process, so Momus cannot set the umask.
-    if (!sim.semantics.showsHost) outside(() => resetModes(folder));
+    if (this.machine.files.host !== null) outside(() => resetModes(folder));
   }
 
   get alive(): boolean {

@@ -3,22 +3,24 @@ import { createHash } from 'node:crypto';
 import { lstatSync, lutimesSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
-import { visibleCpu } from '../../core/runtime/cpu-model.ts';
 import { MINUTE } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
-import { NEWEST } from '../../core/world/semantics.ts';
+import type { Semantics } from '../../core/world/semantics.ts';
 import { DEFAULT_START_DATE } from '../node/machine/host.ts';
 import { createLan } from '../node/machine/lan-in.ts';
 import { cachedDirectory, FALLBACK_CACHE } from '../servers/cached-directory.ts';
 import { Simulation } from '../sim/simulation.ts';
 import type { Lan } from '../sim/sockets/lan.ts';
 import { placePooledCopy } from './disk/copy-pool.ts';
-import type { MachineFiles } from './kernel/files/machine-files.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
 import { VirtualKernel } from './kernel/machine.ts';
+import { setupMachineFor } from './legacy-setup.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import { requireOriginalProcess } from './snapshot/copy.ts';
 import type { Command } from './trace/launch.ts';
+
+/** A machine of a run that receives a cached directory. */
+export type SetupTarget = Pick<VirtualKernel, 'files' | 'semantics'>;
 
 /**
  * Gives a machine the directory that a setup command creates, such as a database's initial files. The command is slow, so it runs once per program
@@ -28,7 +30,7 @@ import type { Command } from './trace/launch.ts';
 export function placeSetupDirectory(
   folder: string,
   command: Omit<Command, 'folder'>,
-  files: MachineFiles,
+  { files, semantics: runSemantics }: SetupTarget,
   needs: readonly string[] = [],
 ): void {
   requireOriginalProcess();
@@ -37,12 +39,12 @@ export function placeSetupDirectory(
     return [file, size, mtimeMs];
   });
   const { path, args, env } = command;
-  const showsHost = files.host === null;
+  const { semantics, key } = setupMachineFor(runSemantics, 'command');
   const name = createHash('sha256')
-    .update(JSON.stringify([folder, path, args, env, versions, ...(showsHost ? [] : [visibleCpu()])]))
+    .update(JSON.stringify([folder, path, args, env, versions, ...key]))
     .digest('hex');
   const cached = cachedDirectory(join(FALLBACK_CACHE, `made-${name.slice(0, 16)}`), (into) =>
-    runSetup(folder, command, into, showsHost),
+    runSetup(folder, command, into, semantics),
   );
   const target = files.real(folder);
   mkdirSync(dirname(target), { recursive: true });
@@ -56,31 +58,14 @@ export interface AloneOptions {
   /** The machine's name, and the names of all machines in its network. The other machines stay idle, and only affect its address. */
   readonly name?: string;
   readonly neighbours?: readonly string[];
-  /** As in `Semantics`. Default: true. */
-  readonly showsHost?: boolean;
 }
 
 /** Creates a deterministic machine in its own simulation. `folder` is the real directory for its files. */
 export function isolatedMachine(
   folder: string,
-  {
-    root,
-    date = DEFAULT_START_DATE,
-    name = 'alone',
-    neighbours = [name],
-    showsHost = true,
-  }: AloneOptions = {},
+  semantics: Semantics,
+  { root, date = DEFAULT_START_DATE, name = 'alone', neighbours = [name] }: AloneOptions = {},
 ): { readonly machine: VirtualKernel; readonly sim: Simulation; readonly lan: Lan } {
-  // Fix the semantics: all versions of Momus share the cached directory, so its content must not depend on later scheduling changes.
-  const semantics = {
-    ...NEWEST,
-    forgivingDisk: true,
-    coarseDisk: true,
-    serialGo: true,
-    unlimitedWork: true,
-    stopsForFiles: true,
-    showsHost,
-  };
   const sim = new Simulation({ random: randomOf(1), semantics });
   const lan = createLan(sim);
   const networks = new Map(
@@ -96,15 +81,22 @@ export function isolatedMachine(
     date,
     restart() {},
   });
+  // Creating a database is one long burst of work. The caller limits its virtual time instead.
+  machine.runState.removeCallBudget();
   return { machine, sim, lan };
 }
 
 /** The maximum virtual time of a setup command. */
 const TIMEOUT = 10 * MINUTE;
 
-function runSetup(folder: string, command: Omit<Command, 'folder'>, into: string, showsHost: boolean): void {
+function runSetup(
+  folder: string,
+  command: Omit<Command, 'folder'>,
+  into: string,
+  semantics: Semantics,
+): void {
   const runDirectory = newRunFolder();
-  const { machine, sim } = isolatedMachine(runDirectory, { showsHost });
+  const { machine, sim } = isolatedMachine(runDirectory, semantics);
   let output = '';
   let exitCode: number | undefined;
   const { HOME = '/node', TMPDIR = HOME } = command.env;

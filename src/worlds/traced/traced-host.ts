@@ -59,7 +59,7 @@ const MAX_FAULT_DELAY: Nanos = 20 * MILLISECOND;
 const CONTAINER_ENDED: Excuse = { kind: 'sibling-exited', text: 'the program of its container has ended' };
 
 /** Matches the average pace of simulated programs. */
-const PACE: Pace = { clockRead: 1_000, call: 2_000, jitter: 6_000 };
+export const PACE: Pace = { clockRead: 1_000, call: 2_000, jitter: 6_000 };
 
 /**
  * The pace in containers. A clock read takes 1,003 ns instead of 1,000, because MySQL and MariaDB calibrate a timer by reading it
@@ -75,7 +75,7 @@ type KernelOptions = Pick<
 
 /**
  * A host with two kinds of processes: simulated processes, which run on `host`, and traced programs, which run here. They share a network, a clock
- * and all faults. They also share files, PIDs, signals and the user, except under `Semantics.separateKernels`.
+ * and all faults. They also share files, PIDs, signals and the user.
  */
 export class TracedHost implements Machine {
   readonly running = new Set<Running>();
@@ -104,20 +104,14 @@ export class TracedHost implements Machine {
     this.kernelOptions = kernelOptions;
     this.childCrashes = new ChildCrashes(sim);
     const { name, network, random } = host;
-    const { separateKernels } = sim.semantics;
     this.linux = new VirtualKernel(sim, {
       name,
       network,
       random: random.fork('traced'),
       host: host.files,
       ...kernelOptions,
-      ...(!separateKernels && {
-        pace: paceOf(kernelOptions.root, sim),
-        // Do not share the files of an image, because simulated programs would not find their modules in it.
-        sharesFiles: kernelOptions.root === undefined,
-        newNumber: () => host.newPid(),
-        signalOthers: (to: number, signal: number) => this.signalSimulated(to, signal),
-      }),
+      ...this.paceOptions(kernelOptions.root),
+      ...this.sharingOptions(),
       restart: () => {
         for (const program of this.interrupted.splice(0)) this.run(program);
       },
@@ -125,18 +119,41 @@ export class TracedHost implements Machine {
     this.machines = [this.linux];
     if (kernelOptions.root === undefined)
       outside(() => mkdirSync(this.linux.files.real(HOME), { recursive: true }));
-    if (!separateKernels) {
-      host.neighbours = {
-        signal: (to, signal) => this.signalTraced(to, signal),
-        called: () => this.linux.countCall()?.(),
-      };
-      if (kernelOptions.root === undefined) new SharedFiles(host.files, this.linux);
-      // Copy the host's fault state, because faults may have been injected before its first traced program started.
-      this.linux.clock = host.clock;
-      this.linux.paused = host.paused;
-      this.linux.disk.policy = host.disk.policy;
-    }
+    this.connectToHost();
     this.disk = allDisks(() => this.machines.map(({ disk }) => disk), host.disk);
+  }
+
+  protected paceOptions(root: MachineRoot | undefined): Pick<MachineOptions, 'pace'> {
+    return { pace: root === undefined ? PACE : CONTAINER_PACE };
+  }
+
+  /** The options with which the kernel shares files, PIDs and signals with the simulated processes. */
+  protected sharingOptions(): Partial<MachineOptions> {
+    return {
+      // Do not share the files of an image, because simulated programs would not find their modules in it.
+      sharesFiles: this.kernelOptions.root === undefined,
+      newNumber: () => this.host.newPid(),
+      signalOthers: (to, signal) => this.signalSimulated(to, signal),
+    };
+  }
+
+  /** Lets the simulated processes see the files of the traced programs, and signal them. */
+  protected connectToHost(): void {
+    const { host, linux } = this;
+    host.neighbours = {
+      signal: (to, signal) => this.signalTraced(to, signal),
+      called: () => linux.countCall()?.(),
+    };
+    if (this.kernelOptions.root === undefined) new SharedFiles(host.files, linux);
+    // Copy the host's fault state, because faults may have been injected before its first traced program started.
+    linux.clock = host.clock;
+    linux.paused = host.paused;
+    linux.disk.policy = host.disk.policy;
+  }
+
+  /** Whether any running process makes calls that `strikeAfter` counts. */
+  protected get makesCalls(): boolean {
+    return this.running.size + this.host.running.size > 0;
   }
 
   /** Adds a container with its own files and processes. It shares the host's network and faults. */
@@ -151,7 +168,7 @@ export class TracedHost implements Machine {
       network: host.network.shared(),
       random: host.random.fork(`container/${name}`),
       restart() {},
-      ...(!sim.semantics.separateKernels && { pace: paceOf(root, sim) }),
+      ...this.paceOptions(root),
     });
     added.clock = linux.clock;
     added.paused = linux.paused;
@@ -329,8 +346,7 @@ export class TracedHost implements Machine {
   }
 
   strikeAfter(calls: number, inject: () => void): boolean {
-    const simulated = this.sim.semantics.separateKernels ? 0 : this.host.running.size;
-    if (this.running.size + simulated === 0) return false;
+    if (!this.makesCalls) return false;
     this.pendingFault?.();
     const strike = () => {
       if (this.pendingFault !== strike) return;
@@ -381,8 +397,4 @@ export class TracedHost implements Machine {
     this.childCrashes.flush();
     for (const machine of this.machines) machine.close();
   }
-}
-
-function paceOf(root: MachineRoot | undefined, { semantics }: Simulation): Pace {
-  return root === undefined || semantics.legacyContainers ? PACE : CONTAINER_PACE;
 }

@@ -160,9 +160,7 @@ export class TracedServers implements NodeServers {
       const realEnv = Object.fromEntries(
         Object.entries(env ?? {}).map(([name, value]) => [name, real(value)]),
       );
-      outside(() =>
-        placeSetupDirectory(makes, this.commandOf(command.map(real), realEnv), this.machine.files),
-      );
+      outside(() => placeSetupDirectory(makes, this.commandOf(command.map(real), realEnv), this.machine));
       done({ code: 0, stdout: '', stderr: '' });
       return;
     }

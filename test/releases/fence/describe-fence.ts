@@ -59,14 +59,28 @@ export function describeFence(names: readonly string[]): void {
   const temporary = temporaryFolder();
   let build: FlippedBuild | undefined;
 
+  const projects = new Map<Scenario, string>();
+  /** Builds the project of a scenario once, and returns a fresh copy of it. */
+  function projectOf(scenario: Scenario, momus: string): string {
+    if (!projects.has(scenario)) {
+      const original = temporary(`project-${projects.size}`);
+      createProject(original, momus, scenario);
+      projects.set(scenario, original);
+    }
+    const directory = project({});
+    cpSync(projects.get(scenario)!, directory, { recursive: true, verbatimSymlinks: true });
+    return directory;
+  }
+
   /** `target`: the run's directory, for a comparison with its history, or only its spec file. */
   function replay(scenario: Scenario, run: FenceRun, target: string, fields: Partial<Semantics>): Replay {
     build ??= new FlippedBuild(temporary('momus'));
     build.override(fields);
-    const directory = project({});
-    createProject(directory, build.root, scenario);
+    const directory = projectOf(scenario, build.root);
     cpSync(run.directory, join(directory, 'run'), { recursive: true });
-    const replayed: Replay = JSON.parse(momusIn(directory, 'replay', target, '--json', '--runs', '0'));
+    const replayed: Replay = JSON.parse(
+      momusIn(directory, ['replay', target, '--json', '--runs', '0'], scenario),
+    );
     expect(replayed.fingerprint).toMatch(/^[0-9a-f]{16}$/);
     // A test that only sends requests has operations only once they are recorded.
     if (!scenario.fences.includes('omitsRequests')) expect(replayed.counts.operations).toBeGreaterThan(0);
@@ -93,8 +107,10 @@ export function describeFence(names: readonly string[]): void {
         });
       }
 
+      const isNightly = scenario.flipsNightly && canRun(scenario) && isPinned(runs[0]!, scenario);
+      const flipOptions = { tags: isNightly ? ['nightly'] : [] };
       for (const field of scenario.fences)
-        test(`the oldest run does not replay if ${field} is flipped`, () => {
+        test(`the oldest run does not replay if ${field} is flipped`, flipOptions, () => {
           const flipped = replay(scenario, runs[0]!, 'run/spec.yaml', { [field]: NEWEST[field] });
           expect(flipped.fingerprint).not.toBe(unflipped(scenario, runs[0]!).fingerprint);
         });

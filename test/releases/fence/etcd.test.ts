@@ -1,4 +1,4 @@
 // @module-tag slow
 import { describeFence } from './describe-fence.ts';
 
-describeFence(['etcd-watch', 'etcd-lease']);
+describeFence(['etcd-watch', 'etcd-lease', 'etcd-http']);

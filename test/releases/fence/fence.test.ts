@@ -11,14 +11,14 @@ const FIELDS = Object.keys(NEWEST) as (keyof Semantics)[];
 const PORTABLE = Object.keys(SCENARIOS).filter((name) => SCENARIOS[name]!.installed === undefined);
 
 test('every field of Semantics is fenced by a stored run', () => {
-  // Galera runs only in the nightly tier.
-  const { galera: _, ...onEveryCommit } = SCENARIOS;
-  const fenced = new Set(Object.values(onEveryCommit).flatMap(({ fences }) => fences));
+  const fenced = new Set(Object.values(SCENARIOS).flatMap(({ fences }) => fences));
   expect([...fenced].sort(), 'see the opening comment of semantics.ts').toEqual(FIELDS.toSorted());
+  // Galera runs only in the nightly tier, so it may fence only the field that affects no other server.
+  expect(SCENARIOS.galera!.fences).toEqual(['simpleGalera']);
 });
 
-// No stored run has version 2, 3 or 4, but saved regressions do.
-test('the last version with the old value of each field does not change', () => {
+// Few stored runs have version 2, 3 or 4, but saved regressions do.
+test('semantics versions 1 to 5 keep their flags', () => {
   const versions = Array.from({ length: NEWEST_SEMANTICS }, (_, i) => i + 1);
   const lastOldVersion = (field: keyof Semantics) =>
     versions.findLast(
@@ -28,20 +28,41 @@ test('the last version with the old value of each field does not change', () => 
   expect(versions.slice(0, 5).map(fieldsOf)).toEqual([
     ['ignoresShell', 'omitsLineVariables', 'separateKernels', 'timedLogging', 'wording'],
     [
-      ...['forgivingDisk', 'ignoresStackTraces', 'legacyClients', 'legacyCompose', 'legacyContainers'],
-      ...['partialKills', 'separateBoots', 'serialGo', 'simpleDiskFaults', 'skipsIntegrity', 'stopsForFiles'],
-      ...['strictSdkEvents', 'timedFaults', 'unlimitedWork'],
+      'endlessCrashLoops',
+      'evenClockReads',
+      'fixedReadiness',
+      'forgivingDisk',
+      'ignoresStackTraces',
+      'lacksChroot',
+      'legacyCompose',
+      'nodeHttpClients',
+      'partialKills',
+      'plainContainerRoot',
+      'reconnectsToPostgres',
+      'separateBoots',
+      'serialGo',
+      'simpleDiskFaults',
+      'simpleGalera',
+      'skipsIntegrity',
+      'stopsForFiles',
+      'strictSdkEvents',
+      'timedFaults',
+      'unlimitedCalls',
     ],
     ['unbrokenClockLoops'],
     ['defaultFileLimit'],
     [
       'coarseDisk',
-      'incompleteTracing',
-      'legacyOperations',
+      'coarseResults',
+      'ignoresFioasync',
       'looseCompose',
       'missesChildCrashes',
+      'overlappingCommands',
       'pastEvents',
       'showsHost',
+      'simpleWorkloads',
+      'unbrokenCounterLoops',
+      'unpatchedVoidstar',
       'unwatchedLeaders',
     ],
   ]);

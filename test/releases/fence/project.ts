@@ -4,15 +4,19 @@ import { join } from 'node:path';
 import type { Scenario } from './scenarios.ts';
 
 const PACKAGES = join(import.meta.dirname, '../../../node_modules');
-const FREESTANDING = ['-static', '-nostdlib', '-ffreestanding', '-fno-stack-protector'];
+const FREESTANDING = ['-nostdlib', '-ffreestanding', '-fno-stack-protector'];
 
 /** Runs a command of the Momus that is installed in a project, and returns its output. Throws unless it ends with a verdict. */
-export function momusIn(project: string, ...args: readonly string[]): string {
+export function momusIn(
+  project: string,
+  args: readonly string[],
+  { env }: Pick<Scenario, 'env'> = {},
+): string {
   const main = join(project, 'node_modules/momus/dist/src/cli/main.js');
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], {
     cwd: project,
     encoding: 'utf8',
-    env: { ...process.env, FENCE_LABEL: 'set' },
+    env: { ...process.env, FENCE_LABEL: 'set', ...env },
   });
   if (status === null || status > 2)
     throw new Error(`momus ${args.join(' ')}: exit code ${status}\n${stdout}${stderr}`);
@@ -20,7 +24,7 @@ export function momusIn(project: string, ...args: readonly string[]): string {
 }
 
 /** Creates the project of a scenario in an empty directory. `momus` is the root of a built package. */
-export function createProject(project: string, momus: string, { needs }: Scenario): void {
+export function createProject(project: string, momus: string, { needs, library }: Scenario): void {
   cpSync(join(import.meta.dirname, 'project'), project, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
   mkdirSync(join(project, 'node_modules'));
@@ -29,10 +33,14 @@ export function createProject(project: string, momus: string, { needs }: Scenari
     symlinkSync(join(PACKAGES, name), join(project, 'node_modules', name));
   if (needs === undefined) return;
   const program = needs === 'image' ? 'probe' : needs;
-  execFileSync('gcc', [...FREESTANDING, '-o', program, `${program}.c`], { cwd: project });
+  execFileSync('gcc', ['-static', ...FREESTANDING, '-o', program, `${program}.c`], { cwd: project });
+  if (library !== undefined)
+    execFileSync('gcc', ['-shared', '-fPIC', ...FREESTANDING, '-o', library, `${program}.c`], {
+      cwd: project,
+    });
   if (needs !== 'image') return;
   // The same files give the same digest, so repeated runs do not fill the image cache.
   const fixed = ['--owner=0', '--group=0', '--mode=755', '--mtime=@1700000000'];
   execFileSync('tar', ['-cf', 'probe.tar', ...fixed, 'probe'], { cwd: project });
-  momusIn(project, 'images', 'load', 'probe.tar', '--name', 'momus-test-probe:1');
+  momusIn(project, ['images', 'load', 'probe.tar', '--name', 'momus-test-probe:1']);
 }

@@ -37,7 +37,7 @@ for (const name of names) {
   const project = mkdtempSync(join(tmpdir(), 'momus-fence-'));
   try {
     createProject(project, resolve(root), scenario);
-    momusIn(project, 'test', ...scenario.command.split(' '), '--no-report');
+    momusIn(project, ['test', ...scenario.command.split(' '), '--no-report'], scenario);
     const from = join(project, '.momus/runs', readdirSync(join(project, '.momus/runs'))[0]!);
     const to = join(import.meta.dirname, 'runs', release, name);
     mkdirSync(to, { recursive: true });

@@ -6,8 +6,14 @@ export interface Scenario {
   readonly command: string;
   /** The scenario's run with the oldest semantics must not replay if any one of these fields is flipped. */
   readonly fences: readonly (keyof Semantics)[];
+  /** Whether the flips run only in the nightly tier on a machine where the stored run replays, and so already guards the old behaviour. */
+  readonly flipsNightly?: true;
   /** `image`: a container image with the program built from `probe.c`. Otherwise the program to build from `NAME.c`. */
-  readonly needs?: 'probe' | 'image' | 'ticks' | 'chown';
+  readonly needs?: 'probe' | 'image' | 'ticks' | 'chown' | 'tracing';
+  /** The name of a shared library to build from the same source. */
+  readonly library?: string;
+  /** Environment variables of Momus. */
+  readonly env?: Readonly<Record<string, string>>;
   /** The installed programs that the run traces, and the libraries that they load at run time. */
   readonly installed?: readonly string[];
 }
@@ -38,14 +44,32 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   counterexample: { command: './messages.test.mjs --seed 1 --test counterexample', fences: [] },
   stuck: { command: './messages.test.mjs --seed 1 --test stuck', fences: [] },
   kernels: { command: `${FUNCTIONS} kernels --world virtual`, fences: ['separateKernels'], needs: 'probe' },
-  compose: { command: `${FUNCTIONS} compose`, fences: ['legacyContainers'], needs: 'image' },
+  compose: {
+    command: `${FUNCTIONS} compose`,
+    fences: ['fixedReadiness', 'lacksChroot', 'evenClockReads'],
+    needs: 'image',
+  },
   readers: {
     command: './readers.test.mjs --seed 1 --semantics 2',
     fences: ['legacyCompose', 'strictSdkEvents'],
     needs: 'image',
   },
   braces: { command: './braces.test.mjs --seed 1', fences: ['looseCompose'], needs: 'image' },
-  ticks: { command: './ticks.test.mjs --seed 1', fences: ['incompleteTracing'], needs: 'ticks' },
+  ticks: { command: './ticks.test.mjs --seed 1', fences: ['unbrokenCounterLoops'], needs: 'ticks' },
+  template: {
+    command: './template.test.mjs --seed 1 --semantics 2',
+    fences: ['overlappingCommands', 'plainContainerRoot'],
+    flipsNightly: true,
+    needs: 'image',
+  },
+  tracing: {
+    command: `./tracing.mjs --world virtual ${QUIET} --rate 2 --seed 1 --semantics 2`,
+    fences: ['ignoresFioasync', 'unpatchedVoidstar', 'unlimitedCalls', 'fixedSetupMachine'],
+    flipsNightly: true,
+    needs: 'tracing',
+    library: 'libvoidstar.so',
+    env: { MOMUS_MAX_CALLS: '100' },
+  },
   chown: { command: './chown.test.mjs --seed 1', fences: ['inexactCalls'], needs: 'chown' },
   calls: { command: './calls.test.mjs --seed 1', fences: ['ignoresCalls'] },
   requests: { command: './requests.test.mjs --seed 1', fences: ['omitsRequests'] },
@@ -60,7 +84,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   'crashing-server': {
     command: `./crashing-server.mjs --world sim ${QUIET} --rate 3 --time-limit 8s --seed 1`,
-    fences: ['unlimitedWork', 'ignoresStackTraces'],
+    fences: ['endlessCrashLoops', 'ignoresStackTraces'],
   },
   'traced-server': {
     command: `./traced-server.mjs --world virtual ${QUIET} --seed 1/2`,
@@ -98,12 +122,18 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   postgres: {
     command: `postgres --world virtual ${SHORT} --concurrency 3 --rate 20 --seed 1 --nemesis kill:interval=400ms,duration=200ms`,
-    fences: ['defaultFileLimit', 'legacyClients', 'stopsForFiles'],
+    fences: ['defaultFileLimit', 'reconnectsToPostgres', 'stopsForFiles'],
     installed: ['postgres'],
   },
   'etcd-watch': {
     command: `etcd --world virtual --workload watch --nodes 1 ${QUIET} --concurrency 3 --rate 40 --seed 1`,
-    fences: ['legacyOperations', 'unwatchedLeaders'],
+    fences: ['coarseResults', 'simpleWorkloads', 'unwatchedLeaders'],
+    installed: ['etcd'],
+  },
+  // The clients are idle for long enough that `node:http` closes their connections.
+  'etcd-http': {
+    command: `etcd --world virtual --nodes 1 ${QUIET} --time-limit 300ms --settle 4500ms --seed 1 --semantics 2`,
+    fences: ['nodeHttpClients'],
     installed: ['etcd'],
   },
   'etcd-lease': {
@@ -113,7 +143,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   galera: {
     command: `mariadb-galera --world virtual ${QUIET} --seed 1`,
-    fences: ['legacyClients'],
+    fences: ['simpleGalera'],
     installed: ['mariadbd', '/usr/lib/galera/libgalera_smm.so', 'rsync', 'bash', 'sh', 'find', 'sync'],
   },
 };

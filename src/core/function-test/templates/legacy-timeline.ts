@@ -4,8 +4,8 @@ import type { TestCommand } from '../../world/test-commands.ts';
 import { DRIVERS, Timeline } from './timeline.ts';
 
 /** Returns the class that plays a test template under these semantics. */
-export function timelineFor({ looseCompose }: Semantics): typeof Timeline {
-  return looseCompose ? OverlappingTimeline : Timeline;
+export function timelineFor({ overlappingCommands }: Semantics): typeof Timeline {
+  return overlappingCommands ? OverlappingTimeline : Timeline;
 }
 
 /** `anytime_` commands may overlap the last command, and a `finally_` command runs even after a command was killed. */

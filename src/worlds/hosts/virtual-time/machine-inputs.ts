@@ -6,6 +6,7 @@ import { copiedAsPlain } from '../../node/bindings/threads/plain-proxies.ts';
 import { fixPaths, type ProgramPaths } from '../../node/files/program-paths.ts';
 import { hostFoldersOf } from '../../node/files/project-folders.ts';
 import type { Process } from '../../node/process/process.ts';
+import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { inputsOf, type RunInputs } from '../../servers/run-inputs.ts';
 import type { Simulation } from '../../sim/simulation.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
@@ -46,7 +47,7 @@ export class MachineInputs {
     this.inputs = inputs;
     inputs.entry = this.task.file;
     inputs.searchPath = this.path;
-    const view = sim.semantics.showsHost ? null : inputs.paths;
+    const view = portableInputsOf(sim)?.paths ?? null;
     if (view !== null) recording.portable = (event) => view.seenInData(event);
     this.paths = fixPaths(sim, hostFoldersOf(this.task.file), view);
     return this.paths;

@@ -15,6 +15,7 @@ import { lineObservation, PROGRAM_OUTPUT } from '../../../core/world/program-lin
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
 import type { IntegrityResult, ServerHealth, World } from '../../../core/world/world.ts';
+import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { inputsOf } from '../../servers/run-inputs.ts';
@@ -105,9 +106,9 @@ class ServersRun {
       ...(onHappening && { onHappening }),
     });
     this.sim = sim;
-    const inputs = inputsOf(sim);
-    if (options.isOfUser) inputs.entry = module;
-    this.portable = (text) => (sim.semantics.showsHost ? text : inputs.paths.seenIn(text));
+    if (options.isOfUser) inputsOf(sim).entry = module;
+    const view = portableInputsOf(sim)?.paths ?? null;
+    this.portable = (text) => view?.seenIn(text) ?? text;
     this.control = new ControlNode(sim, this.portable);
     const lan = createLan(sim);
     const networks = [...nodes, CLIENTS].map((name) => lan.join(name, sim.join(name)));
@@ -119,7 +120,7 @@ class ServersRun {
       home: HOME,
     }));
     const visible = hostFoldersOf(CONTROL, module, ...programsOf(deployment, this.locations));
-    const { folders } = fixPaths(sim, visible, sim.semantics.showsHost ? null : inputs.paths);
+    const { folders } = fixPaths(sim, visible, view);
     const { machine = (nodeOptions) => new SimulatedServers(nodeOptions, folders) } = options;
     for (const [i, location] of this.locations.entries()) {
       const logs = folder === null ? null : join(folder, 'logs', location.id);

@@ -66,6 +66,8 @@ function onDuplicated(thread: Thread, result: number, closesOnExec: boolean): nu
   return result;
 }
 
+export const CLOSE_RANGE_CLOEXEC = 4;
+
 export const DESCRIPTOR_CALLS: HandlerTable = {
   pipe: pipe(null),
   pipe2: pipe(1),
@@ -126,11 +128,10 @@ export const DESCRIPTOR_CALLS: HandlerTable = {
     return PASS_THROUGH;
   },
   close_range(thread) {
-    const CLOSE_RANGE_CLOEXEC = 4;
-    const { table, machine } = thread.process;
+    const { table } = thread.process;
     const [first, last] = [thread.int(0) >>> 0, thread.int(1) >>> 0];
     if ((thread.int(2) & CLOSE_RANGE_CLOEXEC) === 0) table.closeRange(first, last);
-    else if (!machine.semantics.inexactCalls) table.closeRangeOnExec(first, last);
+    else table.closeRangeOnExec(first, last);
     return PASS_THROUGH;
   },
   dup: (thread) => onDuplicated(thread, thread.native(), false),
@@ -267,8 +268,7 @@ function ioctl(thread: Thread): Outcome {
       if (description !== undefined) description.blocks = thread.readInt(thread.argument(2)) === 0;
       return PASS_THROUGH;
     case 0x5452: // FIOASYNC
-      if (!thread.process.machine.semantics.incompleteTracing)
-        setAsync(thread, fd, thread.readInt(thread.argument(2)) !== 0);
+      setAsync(thread, fd, thread.readInt(thread.argument(2)) !== 0);
       return PASS_THROUGH;
     case 0x5451: // FIOCLEX
       table.closeOnExec(fd, true);

@@ -1,5 +1,6 @@
 import { ERRNO } from '../kernel/errno.ts';
 import { KERNEL } from '../kernel/files/synthetic.ts';
+import type { Thread } from '../kernel/kernel.ts';
 import type { TracedCall } from '../trace/filter.ts';
 import type { HandlerTable } from './handler.ts';
 import { forbidden, missed, missedAsForbidden, probed, unknown } from './unsupported.ts';
@@ -23,6 +24,15 @@ const PRIVILEGED = [
   ...(['vhangup', 'fanotify_init', 'open_by_handle_at', 'migrate_pages', 'move_pages'] as const),
 ] as const satisfies readonly TracedCall[];
 
+/** Lets the real kernel answer uname(2), and replaces the host name. */
+export function unameWithHostname(thread: Thread): number {
+  const result = thread.native();
+  const name = Buffer.alloc(UTSNAME_FIELD_BYTES);
+  name.write(thread.process.machine.hostname);
+  thread.put(thread.argument(0) + UTSNAME_FIELD_BYTES, name);
+  return result;
+}
+
 /** Calls whose results would depend on the real machine, on randomness, or on the user who runs Momus. */
 export const MACHINE_CALLS: HandlerTable = {
   getrandom(thread) {
@@ -38,16 +48,11 @@ export const MACHINE_CALLS: HandlerTable = {
     return length;
   },
   uname(thread) {
-    const result = thread.native();
-    const name = Buffer.alloc(UTSNAME_FIELD_BYTES);
-    name.write(thread.process.machine.hostname);
-    thread.put(thread.argument(0) + UTSNAME_FIELD_BYTES, name);
-    if (!thread.process.machine.semantics.showsHost) {
-      const kernel = Buffer.alloc(2 * UTSNAME_FIELD_BYTES);
-      kernel.write(KERNEL.release);
-      kernel.write(KERNEL.version, UTSNAME_FIELD_BYTES);
-      thread.put(thread.argument(0) + 2 * UTSNAME_FIELD_BYTES, kernel);
-    }
+    const result = unameWithHostname(thread);
+    const kernel = Buffer.alloc(2 * UTSNAME_FIELD_BYTES);
+    kernel.write(KERNEL.release);
+    kernel.write(KERNEL.version, UTSNAME_FIELD_BYTES);
+    thread.put(thread.argument(0) + 2 * UTSNAME_FIELD_BYTES, kernel);
     return result;
   },
   sysinfo(thread) {

@@ -52,7 +52,7 @@ export const missed = missedWith(ERRNO.ENOSYS);
 export const missedAsForbidden = missedWith(ERRNO.EPERM);
 /** Like `missed`, for a call that programs use to probe for a feature. The verdict only notes it, unless the program dies of it. */
 export const probed = markAsRejecting('missed', (thread) =>
-  (thread.process.machine.semantics.lacksAio ? miss : unsupported)(thread, nameOfCall(thread), ERRNO.ENOSYS),
+  unsupported(thread, nameOfCall(thread), ERRNO.ENOSYS),
 );
 export const unknown = markAsRejecting('unknown', () => ERRNO.ENOSYS);
 export const forbidden = markAsRejecting('forbidden', () => ERRNO.EPERM);

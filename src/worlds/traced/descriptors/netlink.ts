@@ -26,15 +26,13 @@ export class NetlinkSocket extends Description implements Socket {
   readonly local: Buffer;
   private readonly devices: readonly NetworkInterface[];
   private readonly port: number;
-  private readonly listsIpv6: boolean;
   private responses: Buffer[] = [];
 
-  /** `port` is the netlink port ID to which responses are addressed. Without `listsIpv6`, only IPv4 addresses are listed, whichever family is requested. */
-  constructor(devices: readonly NetworkInterface[], port: number, listsIpv6: boolean) {
+  /** `port` is the netlink port ID to which responses are addressed. */
+  constructor(devices: readonly NetworkInterface[], port: number) {
     super();
     this.devices = devices;
     this.port = port;
-    this.listsIpv6 = listsIpv6;
     this.local = netlinkAddress(port);
     this.remote = netlinkAddress(0);
     this.lastFrom = this.remote;
@@ -92,9 +90,9 @@ export class NetlinkSocket extends Description implements Socket {
   }
 
   /** The messages for the addresses of a family. Any other family selects all addresses. */
-  private addressesOf(family: number | undefined): Buffer[] {
+  protected addressesOf(family: number | undefined): Buffer[] {
     const ipv4 = this.devices.map(addressMessage);
-    if (!this.listsIpv6 || family === AF_INET) return ipv4;
+    if (family === AF_INET) return ipv4;
     return [...(family === AF_INET6 ? [] : ipv4), ipv6LoopbackMessage()];
   }
 

@@ -6,6 +6,7 @@ import { type Command, launch, type NondeterminismSource } from '../trace/launch
 import type { MachineFiles } from './files/machine-files.ts';
 import { isBelow } from './files/paths.ts';
 import type { Job } from './job.ts';
+import { stopsFor } from './legacy-process-setup.ts';
 import { LinuxProcess, type ProcessKernel } from './process.ts';
 import { enforcedBy } from './resource-limits.ts';
 import { accountOn } from './users/accounts.ts';
@@ -31,12 +32,12 @@ export function firstProcess(
   const env = account === null ? command.env : { HOME: account.home, ...command.env };
   const limits = enforcedBy('kernel', machine.limits);
   const { disk, scheduler } = machine;
-  const stops = {
+  const stops = stopsFor(machine.semantics, {
     mappedWrites: disk.tracksMappings,
-    protections: !machine.semantics.inexactCalls,
+    protections: true,
     reads: disk.hasBadBlocks,
     stalls: scheduler.stalls !== null,
-  };
+  });
   const settings = { env, reads: job.input !== undefined, coversFiles: machine.coversFiles, limits, stops };
   const process = new LinuxProcess(machine, launch({ ...command, ...resolved, ...settings }, open), job);
   const { table, firstThread } = process;

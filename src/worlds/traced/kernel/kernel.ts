@@ -313,6 +313,8 @@ export interface Kernel {
   /** When a system call or an AIO request last failed with EIO; null if none has. */
   ioErrorAt: Nanos | null;
   at(time: Nanos, act: () => void): Alarm;
+  /** The handlers of system calls, by number. */
+  readonly handlers: ReadonlyMap<number, (thread: Thread) => Outcome>;
   answer(thread: Thread): Outcome;
   /** Handles a free call, such as logging, which takes no virtual time and changes no state. Returns null for any other call. */
   answerFreeCall(thread: Thread): Outcome | null;

@@ -8,6 +8,7 @@ import { emulatesCpu } from '../../../core/runtime/cpu-model.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { uuidOf } from '../../../core/world/uuid.ts';
+import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { diagnosisLine } from '../../servers/unsupported-features.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { MAX_FREE_CALLS } from '../../sim/free-calls.ts';
@@ -17,6 +18,7 @@ import type { Traffic } from '../../sim/traffic.ts';
 import { answerCall } from '../calls/answer.ts';
 import { coverCall } from '../calls/coverage.ts';
 import { answerFreeCall } from '../calls/free-calls.ts';
+import { handlersFor } from '../calls/legacy-handlers.ts';
 import { Mailboxes } from '../descriptors/mailboxes.ts';
 import type { NamedPipe } from '../descriptors/named-pipe.ts';
 import { randomBytes } from '../descriptors/small.ts';
@@ -39,6 +41,7 @@ import { firstProcess } from './first-process.ts';
 import { Futexes } from './futexes.ts';
 import type { Job } from './job.ts';
 import type { Outcome, Thread } from './kernel.ts';
+import { programSetupFor } from './legacy-process-setup.ts';
 import { diskOf } from './machine-disk.ts';
 import type { MachineOptions, Pace, SimulationContext } from './machine-options.ts';
 import { endAll } from './orphans.ts';
@@ -77,6 +80,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly processes = new Map<number, LinuxProcess>();
   readonly futexes = new Futexes();
   readonly runState: RunState;
+  readonly handlers: ProcessKernel['handlers'];
   readonly cpuid: CpuidWindow | null;
   readonly mailboxes = new Mailboxes<UnixDatagrams>(() => this.network.unix.files);
   readonly pipes = new Map<string, NamedPipe>();
@@ -116,7 +120,9 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.sim = sim;
     this.runState = runStateOf(sim);
     this.runState.kernels.push(this);
-    this.cpuid = !sim.semantics.showsHost && emulatesCpu() ? new CpuidWindow() : null;
+    this.handlers = handlersFor(sim.semantics);
+    const run = portableInputsOf(sim);
+    this.cpuid = run !== undefined && emulatesCpu() ? new CpuidWindow() : null;
     this.onSpin = onSpin ?? (() => {});
     this.onRefusal = options.onRefusal ?? (() => {});
     this.onExecute = options.onExecute;
@@ -137,7 +143,6 @@ export class VirtualKernel implements Machine, ProcessKernel {
     };
     const { address } = network;
     const isShared = options.sharesFiles;
-    const run = sim.semantics.showsHost ? undefined : this.runState.inputs;
     this.files = new MachineFiles(
       { folder, name, address, date, now, isShared, root, cores: options.cores, run },
       () => this.processes.values(),
@@ -214,23 +219,18 @@ export class VirtualKernel implements Machine, ProcessKernel {
 
   provision(credentials: Credentials): ProgramSetup {
     const { files, open, page, pace, semantics } = this;
-    return {
+    return programSetupFor(semantics, {
       page: page.path,
-      clock: {
-        clockRead: pace.clockRead,
-        yields: !semantics.unbrokenClockLoops,
-        countsTime: !semantics.incompleteTracing,
-        advances: !semantics.frozenClockReads,
-      },
+      clock: { clockRead: pace.clockRead, yields: true, countsTime: true, advances: true },
       random: this.randomBytes(16),
       seen: (path) => files.seen(path),
       credentials: files.owners === null && files.host === null ? null : credentials,
       faultsCpuid: this.cpuid !== null,
-      signalFrameBytes: this.cpuid === null || semantics.inexactCalls ? null : SIGNAL_FRAME_BYTES,
+      signalFrameBytes: this.cpuid === null ? null : SIGNAL_FRAME_BYTES,
       coversFiles: this.coversFiles,
       open,
       waits: this.runState.waits,
-    };
+    });
   }
 
   /** Starts a command after a short delay, unless a fault kills it first. */

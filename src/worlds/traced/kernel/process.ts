@@ -27,10 +27,11 @@ import {
   type Thread,
   type Zombie,
 } from './kernel.ts';
+import { defaultLimitsFor } from './legacy-process-setup.ts';
 import { endAll, notifyParent, reparentChildren } from './orphans.ts';
 import { ProcessSignals } from './process-signals.ts';
 import { executableOf, startedAs } from './program-names.ts';
-import { enforcedBy, type Limits, PROCESS_LIMIT, ResourceLimits } from './resource-limits.ts';
+import { enforcedBy, type Limits, ResourceLimits } from './resource-limits.ts';
 import { releaseLocks } from './robust-list.ts';
 import type { Attachments } from './shared-memory.ts';
 import { SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions, WCOREFLAG } from './signals.ts';
@@ -132,10 +133,7 @@ export class LinuxProcess implements Process {
     this.table = table;
     this.limits =
       parent?.limits.fork() ??
-      new ResourceLimits([
-        ...(machine.semantics.inexactCalls ? [] : PROCESS_LIMIT),
-        ...enforcedBy('momus', machine.limits),
-      ]);
+      new ResourceLimits([...defaultLimitsFor(machine.semantics), ...enforcedBy('momus', machine.limits)]);
     this.attached = new Map(parent?.attached);
     this.isTscDisabled = parent?.isTscDisabled ?? false;
     this.hasNoNewPrivileges = parent?.hasNoNewPrivileges ?? false;

@@ -19,7 +19,7 @@ export type Death = { readonly signal: number } | { readonly exitCode: number };
  */
 export class RunState {
   readonly waits: SpinLoopPauses = new Map();
-  private readonly budget: CallBudget;
+  private budget: CallBudget;
   readonly stall = new StallNotice();
   /** Whether the servers of a spec test are still starting. Threads do not stall meanwhile. */
   isBooting = false;
@@ -44,7 +44,12 @@ export class RunState {
 
   constructor(semantics: Semantics, inputs = new RunInputs()) {
     this.inputs = inputs;
-    this.budget = new CallBudget(semantics.unlimitedWork);
+    this.budget = new CallBudget(semantics.unlimitedCalls);
+  }
+
+  /** Lets programs make any number of system calls. */
+  removeCallBudget(): void {
+    this.budget = new CallBudget(true);
   }
 
   /** Counts a system call. Throws if it exceeds the budget. `place` describes where the caller is. */

@@ -349,7 +349,7 @@ export class LinuxThread extends WaitingThread implements Thread {
 
   /** Preempts a thread that loops over `rdtsc`, so that time passes and other threads run. Returns whether it did. */
   private yieldsAtTrap(began: Nanos): boolean {
-    const pause = this.process.machine.semantics.incompleteTracing ? 0 : this.busy.atTrap();
+    const pause = this.process.machine.semantics.unbrokenCounterLoops ? 0 : this.busy.atTrap();
     if (pause > 0) this.pauseFor(began, pause);
     return pause > 0;
   }

@@ -14,7 +14,7 @@ import { readCompose } from '../../../compose/read/read-compose.ts';
 import { prepareStack, type Stack } from '../../../compose/stack.ts';
 import { realPathOf } from '../../../node/files/host-folder.ts';
 import { pathsOf } from '../../../node/files/program-paths.ts';
-import { inputsOf } from '../../../servers/run-inputs.ts';
+import { portableInputsOf } from '../../../servers/legacy-host-view.ts';
 import { PROJECT_DIRECTORY } from '../../shell/shell-variables.ts';
 import { type RunOfServices, startServices } from './start-services.ts';
 import { testCommandsIn, withTemplateSupport } from './template-support.ts';
@@ -70,7 +70,7 @@ async function stackOf(
   ]);
   const env = { ...process.env, ...valuesOf(variables), ...Object.fromEntries(testVariables) };
   const directory = dirname(files[0] ?? '');
-  const isInProjectRoot = !sim.semantics.showsHost && realPathOf(directory) === inputsOf(sim).paths.project;
+  const isInProjectRoot = realPathOf(directory) === portableInputsOf(sim)?.paths.project;
   const defaultName = isInProjectRoot ? (variables[PROJECT_DIRECTORY] ?? basename(directory)) : undefined;
   const parsed = readCompose(files, { ...options, env, defaultName }, sim.semantics);
   const usedVariables = {

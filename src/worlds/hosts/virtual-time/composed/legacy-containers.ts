@@ -12,8 +12,8 @@ const CURRENT = { rootOf, readinessOf, firstStartLimits };
 type ContainerSetup = typeof CURRENT;
 
 /** Returns the functions that set up a service's container under these semantics. */
-export function containersFor({ legacyContainers }: Semantics): ContainerSetup {
-  return legacyContainers ? LEGACY : CURRENT;
+export function containersFor({ plainContainerRoot, fixedReadiness }: Semantics): ContainerSetup {
+  return { ...CURRENT, ...(plainContainerRoot && PLAIN_ROOT), ...(fixedReadiness && FIXED_READINESS) };
 }
 
 /** Waits for every listed port, however long that takes. */
@@ -31,7 +31,7 @@ const FIXED_WAITING: Waiting = {
   AwaitedPorts: AllPorts,
 };
 
-const LEGACY: ContainerSetup = {
+const PLAIN_ROOT: Pick<ContainerSetup, 'rootOf'> = {
   // A mount shows whatever is at its mount point, a tmpfs is always writable, and the limit of open files is not emulated.
   rootOf(container, options) {
     const root = rootOf(container, options);
@@ -40,6 +40,9 @@ const LEGACY: ContainerSetup = {
     );
     return { ...root, mounts, limits: limitsBy(container.service.ulimits) };
   },
+};
+
+const FIXED_READINESS: Omit<ContainerSetup, 'rootOf'> = {
   // An unhealthy dependency does not fail the start.
   readinessOf: (planned, run, semantics) =>
     readinessOf({ ...planned, isAwaited: false }, run, semantics, FIXED_WAITING),

@@ -9,7 +9,7 @@ import { tryLstat } from '../../../traced/disk/real-files.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
 import type { ContainerContext } from '../launcher.ts';
-import { afterFirstStart, type KeptStart } from '../traced/first-start.ts';
+import { afterFirstStart, type FirstStart, type KeptStart } from '../traced/first-start.ts';
 import { containersFor } from './legacy-containers.ts';
 import { programOf } from './service-program.ts';
 
@@ -46,7 +46,7 @@ export function volumesAfterStart(service: NewService): KeptStart {
   const { command, health, mounts, service: settings } = container;
   const timing = containersFor(semantics).firstStartLimits(container);
   let hasContactedOthers = false;
-  return afterFirstStart({
+  const first: FirstStart = {
     root,
     folders,
     name,
@@ -76,7 +76,8 @@ export function volumesAfterStart(service: NewService): KeptStart {
     },
     program: (machine) => programOf(planned, { machine, root, surroundings, semantics }, () => {}),
     isLost: ({ files }) => hasContactedOthers || !withSource.every((mount) => isUntouched(files, mount)),
-  });
+  };
+  return afterFirstStart(first, semantics);
 }
 
 function isEmptyVolume({ kind, source, readOnly }: RootMount): boolean {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EVENTS, THREAD } from '../../../../core/determinism/thread-state.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { cachedDirectory, FALLBACK_CACHE, touchAndEvict } from '../../../servers/cached-directory.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
@@ -13,6 +14,7 @@ import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machin
 import type { Job } from '../../../traced/kernel/job.ts';
 import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
 import { signalFrom } from '../../../traced/kernel/signals.ts';
+import { setupMachineFor } from '../../../traced/legacy-setup.ts';
 import { ReadinessWatch } from '../../../traced/readiness-watch.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import {
@@ -84,7 +86,8 @@ export interface KeptStart {
  * is done once, deterministically, and cached. The program runs until it is ready and is then asked to stop, or it
  * exits successfully on its own. If it fails, the directories stay as in the image.
  */
-export function afterFirstStart(first: FirstStart): KeptStart {
+export function afterFirstStart(first: FirstStart, runSemantics: Semantics): KeptStart {
+  const machine = setupMachineFor(runSemantics, 'first-start');
   const { root, folders, given, how, date, name, neighbours } = first;
   const versions = [...given, OWN_CODE].map((path) => {
     // Resolve symlinks, whose target may change.
@@ -92,10 +95,10 @@ export function afterFirstStart(first: FirstStart): KeptStart {
     return [tryLstat(real)?.ino, lastChange(real)];
   });
   const key = createHash('sha256')
-    .update(JSON.stringify([folders, how, date, name, neighbours, versions]))
+    .update(JSON.stringify([folders, how, date, name, neighbours, versions, ...machine.key]))
     .digest('hex');
   const cacheDirectory = cachedDirectory(join(FALLBACK_CACHE, `${PREFIX}${key.slice(0, 16)}`), (into) =>
-    runFirstStart(first, into),
+    runFirstStart(first, machine.semantics, into),
   );
   touchAndEvict(cacheDirectory, PREFIX, MAX_CACHED_STARTS);
   const mounts = new Map(root.mounts.map((mount) => [mount.target, mount]));
@@ -117,17 +120,19 @@ export function withFirstStart(
   root: MachineRoot,
   program: ProgramToRun,
   folders: readonly string[],
+  semantics: Semantics,
 ): MachineRoot {
   const { file, args, env } = program;
   const sources = root.mounts.flatMap(({ source }: RootMount) => source ?? []);
-  return afterFirstStart({
+  const first: FirstStart = {
     name,
     root,
     folders,
     given: [root.folder, ...sources],
     how: [root, file, args, env],
     program: ({ files }) => programInRoot(program, files, root),
-  }).root;
+  };
+  return afterFirstStart(first, semantics).root;
 }
 
 /** Returns the latest ctime of a file or directory tree. Unlike the mtime, it cannot be set back. */
@@ -148,9 +153,9 @@ function namesIn(folder: string): string[] {
 }
 
 /** Performs the first start on a separate machine and, if it ends cleanly, stores its directories and output in `into`. */
-function runFirstStart(first: FirstStart, into: string): void {
+function runFirstStart(first: FirstStart, semantics: Semantics, into: string): void {
   const runFolder = newRunFolder();
-  const { machine, sim, lan } = isolatedMachine(runFolder, first);
+  const { machine, sim, lan } = isolatedMachine(runFolder, semantics, first);
   try {
     first.prepare?.(machine, lan);
     const program = first.program(machine);

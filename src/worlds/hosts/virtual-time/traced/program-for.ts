@@ -1,16 +1,24 @@
 import { delimiter } from 'node:path';
 import { own } from '../../../../core/world/own.ts';
 import { LINE_VARIABLES, MESSAGES_FILE_VARIABLE } from '../../../../core/world/program-lines.ts';
-import type { Semantics } from '../../../../core/world/semantics.ts';
 import { installInstructions } from '../../../local/programs/missing.ts';
 import { locateBinary } from '../../../local/programs/required.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { portablePath } from '../../../traced/environment.ts';
-import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
-import { HOME, SHARED_HOME, type TracedProgram } from '../../../traced/traced-host.ts';
+import type { SetupTarget } from '../../../traced/setup-directory.ts';
+import { SHARED_HOME, type TracedProgram } from '../../../traced/traced-host.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
 import { SERVERS } from '../../installed-programs/servers.ts';
 import { FAST_START, installServer } from './servers.ts';
+
+/** The defaults of the programs that a test starts on a host. */
+export interface HostSetup {
+  readonly home: string;
+  /** Additional arguments of known servers, by name. */
+  readonly serverSettings: typeof FAST_START;
+}
+
+export const HOST_SETUP: HostSetup = { home: SHARED_HOME, serverSettings: FAST_START };
 
 /**
  * Resolves the program for `start(...)`: a known server, a file next to the test, or any installed program. If the program cannot be
@@ -18,12 +26,12 @@ import { FAST_START, installServer } from './servers.ts';
  */
 export function programFor(
   requested: ProgramToRun,
-  files: MachineFiles,
-  { separateKernels }: Semantics,
+  machine: SetupTarget,
+  { home, serverSettings }: HostSetup,
   path: readonly string[],
 ): TracedProgram | string {
   const { file, args, env, cwd } = requested;
-  const home = separateKernels ? HOME : SHARED_HOME;
+  const { files } = machine;
   const fullEnv = {
     LANG: 'C.UTF-8',
     TZ: process.env.TZ ?? 'UTC',
@@ -40,8 +48,8 @@ export function programFor(
   if (server !== undefined) {
     const binary = locateBinary(server.program);
     if (binary === null) return installInstructions([server.program]);
-    const settings = separateKernels ? [] : (own(FAST_START, file) ?? []);
-    const serverArgs = [...installServer(server, binary, env, files), ...settings, ...args];
+    const settings = own(serverSettings, file) ?? [];
+    const serverArgs = [...installServer(server, binary, env, machine), ...settings, ...args];
     return { file, args, cwd: home, env: fullEnv, command: [binary, ...serverArgs], ready: server.ready };
   }
   const found = commandFor(file, args, cwd, path);

@@ -18,14 +18,14 @@ export class Clients {
   }
 
   async open(number: number, process: number, node: NodeId): Promise<void> {
-    const { nodes, timeout, seed, semantics } = this.task;
+    const { nodes, timeout, seed } = this.task;
     const random = randomOf(`${seed}/${process}`);
     const client = this.deployment.newClient({
       process,
       nodes,
       timeout,
       random,
-      ...clientFlagsOf(semantics),
+      ...clientFlagsOf(this.task),
     });
     this.clients.set(number, client);
     await client.open(node);

@@ -12,13 +12,13 @@ export async function deployedFor(task: ControlTask): Promise<ProcessDeployment>
   const exports: Exports = await import(pathToFileURL(task.module).href);
   const system = systemIn(exports, task.system) ?? systemIn((exports.default ?? {}) as Exports, task.system);
   if (system === undefined) throw new Error(`${task.module} exports no system "${task.system}"`);
-  const { workload, bugs, parameters, changesMembers, semantics } = task;
+  const { workload, bugs, parameters, changesMembers } = task;
   const options = {
     workload,
     bugs: new Set(bugs),
     parameters,
     changesMembers,
-    ...deployFlagsOf(semantics),
+    ...deployFlagsOf(task),
   } as DeployOptions;
   return comparingDeployment(system, options, system.deploy(options) as ProcessDeployment);
 }

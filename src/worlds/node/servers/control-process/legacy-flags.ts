@@ -1,21 +1,21 @@
 import type { ServerClientContext } from '../../../../core/world/process-deployment.ts';
-import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { DeployOptions } from '../../../../core/world/system.ts';
+import type { ControlTask } from './protocol.ts';
 
 /** Returns the flags by which built-in servers select an older deployment. They use only the public API, so they do not see `Semantics`. */
-export function deployFlagsOf({
-  legacyClients,
-  defaultFileLimit,
-  terseClients,
-}: Semantics): Partial<DeployOptions> {
-  return { legacyClients, defaultFileLimit, terseClients };
+export function deployFlagsOf(task: ControlTask): Partial<DeployOptions> {
+  const { defaultFileLimit, terseClients } = task.semantics;
+  return { legacyClients: legacyClientsOf(task), defaultFileLimit, terseClients };
 }
 
 /** Returns the flags by which built-in servers select older clients. */
-export function clientFlagsOf({
-  legacyClients,
-  legacyOperations,
-  terseClients,
-}: Semantics): Partial<ServerClientContext> {
-  return { legacyClients, legacyOperations, terseClients };
+export function clientFlagsOf(task: ControlTask): Partial<ServerClientContext> {
+  const { coarseResults, terseClients } = task.semantics;
+  return { legacyClients: legacyClientsOf(task), legacyOperations: coarseResults, terseClients };
+}
+
+/** The public API has one field, `legacyClients`, for three changes. At most one of them affects a server. */
+function legacyClientsOf({ system, semantics }: ControlTask): boolean {
+  if (system === 'postgres') return semantics.reconnectsToPostgres;
+  return system === 'mariadb-galera' ? semantics.simpleGalera : semantics.nodeHttpClients;
 }

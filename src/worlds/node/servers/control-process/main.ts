@@ -46,7 +46,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     cluster,
     deployment,
     circumstancesOf: (node) => ({ disk: JSON.parse(simulation.diskExposure(node)) }),
-    hasFixedDelay: task.semantics.unlimitedWork,
+    hasFixedDelay: task.semantics.endlessCrashLoops,
     report,
   });
   const { members: membership } = deployment;

@@ -7,7 +7,6 @@ import type { Outcome, Process, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
-import { missed } from '../unsupported.ts';
 import { type ControlBlock, IOCB_CMD, readControlBlock } from './control-block.ts';
 import { startFileRequest } from './file-requests.ts';
 
@@ -175,21 +174,12 @@ const getEventsWithMask: Handler = (thread) => {
   return getEvents(thread);
 };
 
-/** Applies `Semantics.lacksAio`, under which the calls fail with ENOSYS. */
-const whereSupported =
-  (handler: Handler): Handler =>
-  (thread) => {
-    if (!thread.process.machine.semantics.lacksAio) return handler(thread);
-    if (handler !== setUp) return missed(thread);
-    return thread.process.unsupported.add(thread, 'io_setup', ERRNO.ENOSYS, false);
-  };
-
 /** Kernel AIO, as libaio uses it. */
 export const AIO_CALLS: HandlerTable = {
-  io_setup: whereSupported(setUp),
-  io_destroy: whereSupported(destroy),
-  io_submit: whereSupported(submit),
-  io_cancel: whereSupported(cancel),
-  io_getevents: whereSupported(getEvents),
-  io_pgetevents: whereSupported(getEventsWithMask),
+  io_setup: setUp,
+  io_destroy: destroy,
+  io_submit: submit,
+  io_cancel: cancel,
+  io_getevents: getEvents,
+  io_pgetevents: getEventsWithMask,
 };

@@ -99,7 +99,7 @@ const keepOwner =
     if (pathArg === null && !isUsable(thread, thread.int(0))) return ERRNO.EBADF;
     if (pathArg !== null && outside(() => tryLstat(pathOf(thread, pathArg))) === null) return ERRNO.ENOENT;
     const isKept = [1, 2].every((i) => [USER, UNCHANGED].includes(idAt(thread, (pathArg ?? 0) + i)));
-    return isKept || thread.process.machine.semantics.inexactCalls ? 0 : ERRNO.EPERM;
+    return isKept ? 0 : ERRNO.EPERM;
   };
 
 /** Chooses between a handler for single-user machines and a handler for multi-user machines. */
@@ -175,7 +175,7 @@ export const ATTRIBUTE_CALLS: HandlerTable = {
   fchmod: byUsers(
     (thread) => {
       if (isOpenHostFile(thread, thread.int(0)))
-        return thread.process.machine.semantics.inexactCalls || thread.description !== undefined
+        return thread.description !== undefined
           ? 0
           : unsupported(thread, 'fchmod of a file of the real machine', ERRNO.EPERM);
       const result = thread.native();

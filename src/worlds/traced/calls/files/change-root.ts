@@ -10,8 +10,7 @@ import { virtualPathOf } from './real-paths.ts';
 
 /** chroot(2). Only `/` is supported, which images use to drop privileges, as in `chroot --userspec=mysql / mysqld`. */
 export const changeRoot: Handler = (thread) => {
-  const { semantics } = thread.process.machine;
-  if (semantics.legacyContainers || !has(thread.credentials, CAP_SYS_CHROOT)) return ERRNO.EPERM;
+  if (!has(thread.credentials, CAP_SYS_CHROOT)) return ERRNO.EPERM;
   const directory = outside(() => tryLstat(pathOf(thread, 0)));
   if (directory === null) return ERRNO.ENOENT;
   if (!directory.isDirectory()) return ERRNO.ENOTDIR;

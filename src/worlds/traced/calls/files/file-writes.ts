@@ -124,7 +124,7 @@ export function continueSynchronousWrite(thread: Thread): Outcome {
 /** Returns the result of `putInFile`, after a sync if the file was opened with O_SYNC or O_DSYNC. */
 export function syncIfRequired(thread: Thread, fd: number, begin: number, length: number): Outcome {
   const file = outside(() => openFile(thread, fd));
-  if (file === null || file.syncs === null || thread.process.machine.semantics.inexactCalls) return length;
+  if (file === null || file.syncs === null) return length;
   return beginSynchronousWrite(thread, file, { fd, begin, length });
 }
 
@@ -205,6 +205,10 @@ const RWF_SYNC = 4;
 const RWF_APPEND = 16;
 const KNOWN_FLAGS = 0xff;
 
+// Modes of fallocate(2).
+const FALLOC_FL_KEEP_SIZE = 1;
+const FALLOC_FL_PUNCH_HOLE = 2;
+
 export const FILE_WRITE_CALLS: HandlerTable = {
   pwrite64: (thread) => writeFile(thread, singleBuffer(thread), { at: thread.long(3) }),
   pwritev: (thread) =>
@@ -221,31 +225,35 @@ export const FILE_WRITE_CALLS: HandlerTable = {
   },
   ftruncate: (thread) => (thread.long(1) < 0 ? ERRNO.EINVAL : resize(thread, thread.argument(1))),
   fallocate(thread) {
-    const FALLOC_FL_KEEP_SIZE = 1;
-    const FALLOC_FL_PUNCH_HOLE = 2;
-    const mode = thread.int(1);
-    const [begin, length] = [thread.long(2), thread.long(3)];
-    if (begin < 0 || length <= 0) return ERRNO.EINVAL;
-    if ((mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE)) !== 0) return ERRNO.EOPNOTSUPP;
-    if (begin + length > MAX_FILE_SIZE) return ERRNO.EFBIG;
-    const file = outside(() => openFile(thread, thread.int(0)));
-    if (file === null) return PASS_THROUGH;
-    const { disk, semantics } = thread.process.machine;
-    if ((mode & FALLOC_FL_PUNCH_HOLE) !== 0) {
-      if ((mode & FALLOC_FL_KEEP_SIZE) === 0) return ERRNO.EOPNOTSUPP;
-      const end = Math.min(begin + length, file.size);
-      if (begin < end) outside(() => disk.write(file.path, Buffer.alloc(end - begin), begin));
-      disk.space.punched(idOf(file.stats), file.size, begin, length);
-      // The journal has the old bytes. The real hole only matters to SEEK_HOLE and SEEK_DATA.
-      if (!semantics.inexactCalls) thread.native();
-      return 0;
-    }
-    const fits = disk.space.allocate(idOf(file.stats), file.size, begin, length);
-    const end = fits ? begin + length : disk.space.sizeAfterFailedAllocate(file.size, begin, length);
-    const outcome = (mode & FALLOC_FL_KEEP_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end, true);
-    return fits ? outcome : ERRNO.ENOSPC;
+    const outcome = changeAllocation(thread);
+    // The journal has the old bytes. The real hole only matters to SEEK_HOLE and SEEK_DATA.
+    if (outcome === 0 && (thread.int(1) & FALLOC_FL_PUNCH_HOLE) !== 0) thread.native();
+    return outcome;
   },
 };
+
+/** Applies fallocate(2) to the disk model. A punched hole is filled with zeros. */
+export function changeAllocation(thread: Thread): Outcome {
+  const mode = thread.int(1);
+  const [begin, length] = [thread.long(2), thread.long(3)];
+  if (begin < 0 || length <= 0) return ERRNO.EINVAL;
+  if ((mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE)) !== 0) return ERRNO.EOPNOTSUPP;
+  if (begin + length > MAX_FILE_SIZE) return ERRNO.EFBIG;
+  const file = outside(() => openFile(thread, thread.int(0)));
+  if (file === null) return PASS_THROUGH;
+  const { disk } = thread.process.machine;
+  if ((mode & FALLOC_FL_PUNCH_HOLE) !== 0) {
+    if ((mode & FALLOC_FL_KEEP_SIZE) === 0) return ERRNO.EOPNOTSUPP;
+    const end = Math.min(begin + length, file.size);
+    if (begin < end) outside(() => disk.write(file.path, Buffer.alloc(end - begin), begin));
+    disk.space.punched(idOf(file.stats), file.size, begin, length);
+    return 0;
+  }
+  const fits = disk.space.allocate(idOf(file.stats), file.size, begin, length);
+  const end = fits ? begin + length : disk.space.sizeAfterFailedAllocate(file.size, begin, length);
+  const outcome = (mode & FALLOC_FL_KEEP_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end, true);
+  return fits ? outcome : ERRNO.ENOSPC;
+}
 
 function resize(thread: Thread, size: number, isAllocated = false): Outcome {
   const file = outside(() => openFile(thread, thread.int(0)));

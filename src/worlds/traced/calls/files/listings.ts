@@ -44,13 +44,20 @@ function listingsOf(machine: Kernel): Listing[] {
   return listings;
 }
 
+/** Whether the entries of a directory show their virtual inode numbers. Otherwise they are numbered by position. */
+type InodeRule = (machine: Kernel, virtualPath: string) => boolean;
+
+/** Virtual inode numbers are assigned in order, so the real machine's directories, whose contents vary, must not use any up. */
+const isOwnDirectory: InodeRule = ({ files }, virtualPath) =>
+  !isOnPseudoFs(virtualPath) && !outside(() => files.isHostFile(virtualPath));
+
 /** getdents(2) and getdents64(2). */
-export function list(thread: Thread): number {
+export function list(thread: Thread, hasInodes: InodeRule = isOwnDirectory): number {
   const { machine } = thread.process;
   const [into, capacity] = [thread.argument(1), thread.int(2)];
   const [SEEK_SET, SEEK_CUR] = [0, 1];
   const offset = thread.native({ 1: 0, 2: SEEK_CUR }, CALL.lseek);
-  const listing = offset < FIRST_OFFSET ? makeListing(thread) : listingAt(machine, offset);
+  const listing = offset < FIRST_OFFSET ? makeListing(thread, hasInodes) : listingAt(machine, offset);
   if (typeof listing === 'number') return listing;
   if (listing === undefined) return 0;
   if (capacity < 0) return ERRNO.EINVAL;
@@ -75,7 +82,7 @@ function listingAt(machine: Kernel, offset: number): Listing | undefined {
 }
 
 /** Reads the whole directory through the real kernel. Returns an errno on failure. */
-function makeListing(thread: Thread): Listing | number {
+function makeListing(thread: Thread, hasInodes: InodeRule): Listing | number {
   const { machine } = thread.process;
   const listings = listingsOf(machine);
   const allEntries: Entry[] = [];
@@ -92,12 +99,7 @@ function makeListing(thread: Thread): Listing | number {
   const virtualPath = machine.files.seen(directory);
   const isShown = ({ name }: Entry) => name !== hidden && (hasRoot || !host?.omits(virtualPath, name));
   const sorted = allEntries.filter(isShown).sort((a, b) => (a.name < b.name ? -1 : 1));
-  // Virtual inode numbers are assigned in order, so the real machine's directories, whose contents vary, must not use any up.
-  const hasInodes =
-    !machine.semantics.inexactCalls &&
-    !isOnPseudoFs(virtualPath) &&
-    !outside(() => machine.files.isHostFile(virtualPath));
-  const device = hasInodes ? outside(() => statSync(link, { bigint: true })).dev : null;
+  const device = hasInodes(machine, virtualPath) ? outside(() => statSync(link, { bigint: true })).dev : null;
   const entries = sorted.map((entry, i) => ({
     ...entry,
     inode: BigInt(device === null ? i + 1 : machine.files.inode(device, entry.inode)),

@@ -45,6 +45,30 @@ const trackMappedRange: Handler = (thread) => {
   return PASS_THROUGH;
 };
 
+/** Performs mmap(2) for a writable or executable mapping. The disk tracks a shared, writable file, and code is patched. */
+export function mapAndPatch(thread: Thread): number {
+  const address = thread.native();
+  const fd = thread.int(4);
+  if (address < 0 || fd < 0) return address;
+  const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
+  const { disk } = thread.process.machine;
+  if (disk.tracksMappings && (thread.int(2) & PROT_WRITE) !== 0 && (thread.int(3) & MAP_SHARED) !== 0)
+    outside(() => {
+      const stats = statSync(path);
+      if (stats.isFile() && disk.holds(readlinkSync(path))) disk.mapped(path, stats);
+    });
+  if ((thread.int(2) & PROT_EXEC) === 0) return address;
+  const code = { address, length: thread.argument(1), offset: thread.argument(5) };
+  const PROT_READ_EXEC = 5;
+  const map: MapCode = (at, length, flags) =>
+    thread.native({ 0: at, 1: length, 2: PROT_READ_EXEC, 3: flags, 4: -1, 5: 0 });
+  outside(() => {
+    // Skip unlinked files, which JIT compilers such as Erlang's use for generated code.
+    if (statSync(path).nlink > 0) thread.process.onCode({ path: readlinkSync(path), ...code }, map);
+  });
+  return address;
+}
+
 /**
  * Handles mappings of code, which Momus patches, and shared mappings of files, which the disk tracks once they are writable. The
  * seccomp filter lets other calls through without a ptrace stop (`filter.ts`).
@@ -58,27 +82,9 @@ export const MAPPING_CALLS: HandlerTable = {
       noteReadOnlyMapping(thread);
       return PASS_THROUGH;
     }
-    const address = thread.native();
-    const fd = thread.int(4);
-    if (address < 0 || fd < 0) return address;
-    const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
-    const { disk } = thread.process.machine;
-    if (disk.tracksMappings && (thread.int(2) & PROT_WRITE) !== 0 && (thread.int(3) & MAP_SHARED) !== 0)
-      outside(() => {
-        const stats = statSync(path);
-        if (stats.isFile() && disk.holds(readlinkSync(path))) disk.mapped(path, stats);
-      });
-    if ((thread.int(2) & PROT_EXEC) === 0) return address;
-    if ((thread.int(3) & MAP_SHARED) !== 0 && !thread.process.machine.semantics.inexactCalls)
-      noteReadOnlyMapping(thread);
-    const code = { address, length: thread.argument(1), offset: thread.argument(5) };
-    const PROT_READ_EXEC = 5;
-    const map: MapCode = (at, length, flags) =>
-      thread.native({ 0: at, 1: length, 2: PROT_READ_EXEC, 3: flags, 4: -1, 5: 0 });
-    outside(() => {
-      // Skip unlinked files, which JIT compilers such as Erlang's use for generated code.
-      if (statSync(path).nlink > 0) thread.process.onCode({ path: readlinkSync(path), ...code }, map);
-    });
+    const address = mapAndPatch(thread);
+    const isSharedCode = (thread.int(2) & PROT_EXEC) !== 0 && (thread.int(3) & MAP_SHARED) !== 0;
+    if (address >= 0 && thread.int(4) >= 0 && isSharedCode) noteReadOnlyMapping(thread);
     return address;
   },
 };

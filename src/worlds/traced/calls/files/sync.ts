@@ -51,12 +51,16 @@ export function finishSync(thread: Thread, targets: readonly SyncTarget[]): numb
   return fails || failedBefore ? ERRNO.EIO : 0;
 }
 
-/** Whether a descriptor is open, and not with O_PATH. */
-function maySync(thread: Thread, fd: number): boolean {
-  return thread.process.machine.semantics.inexactCalls || isUsable(thread, fd);
-}
+/** Wraps the handler of a sync, which fails for a file that was opened with O_PATH. */
+const rejectingPaths =
+  (handler: Handler): Handler =>
+  (thread) =>
+    thread.isSyncing || thread.description !== undefined || isUsable(thread, thread.int(0))
+      ? handler(thread)
+      : ERRNO.EBADF;
 
-const sync =
+/** Builds the handler of fsync(2) or fdatasync(2). */
+export const syncFile =
   (dataOnly: boolean): Handler =>
   (thread) => {
     const { disk, schedule, semantics } = thread.process.machine;
@@ -65,7 +69,6 @@ const sync =
     if (thread.process.table.get(fd) !== undefined) return ERRNO.EINVAL;
     const stats = outside(() => tryStat(path));
     if (stats === null) return ERRNO.EBADF;
-    if (!thread.isSyncing && !maySync(thread, fd)) return ERRNO.EBADF;
     if (stats.isCharacterDevice()) return ERRNO.EINVAL;
     const targets = [{ path, stats, fd, dataOnly }];
     if (thread.hasTimedOut) return finishSync(thread, targets);
@@ -101,7 +104,7 @@ const msync: Handler = (thread) => {
   return thread.hasTimedOut ? finishSync(thread, targets) : beginSync(thread, targets);
 };
 
-const syncAll: Handler = (thread) => {
+export const syncAll: Handler = (thread) => {
   thread.process.machine.disk.syncAll();
   return 0;
 };
@@ -117,23 +120,21 @@ function isOnDisk({ process, tracee }: Thread, fd: number): boolean {
   return !isOnPseudoFs(path) && files.deviceOf(path) === files.deviceOf('/');
 }
 
+/** sync_file_range(2) guarantees no durability, so only its arguments are checked. */
+export const syncRange: Handler = (thread) => {
+  const KNOWN_FLAGS = 7;
+  const [begin, length] = [thread.long(1), thread.long(2)];
+  const stats = outside(() => tryStat(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`));
+  if (stats === null) return ERRNO.EBADF;
+  if ((thread.int(3) & ~KNOWN_FLAGS) !== 0 || begin < 0 || length < 0) return ERRNO.EINVAL;
+  return stats.isFile() || stats.isDirectory() || stats.isBlockDevice() ? 0 : ERRNO.ESPIPE;
+};
+
 export const SYNC_CALLS: HandlerTable = {
-  fsync: sync(false),
-  fdatasync: sync(true),
+  fsync: rejectingPaths(syncFile(false)),
+  fdatasync: rejectingPaths(syncFile(true)),
   msync,
   sync: syncAll,
-  syncfs(thread) {
-    if (!maySync(thread, thread.int(0))) return ERRNO.EBADF;
-    return thread.process.machine.semantics.inexactCalls || isOnDisk(thread, thread.int(0))
-      ? syncAll(thread)
-      : 0;
-  },
-  sync_file_range(thread) {
-    const KNOWN_FLAGS = 7;
-    const [begin, length] = [thread.long(1), thread.long(2)];
-    const stats = outside(() => tryStat(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`));
-    if (stats === null || !maySync(thread, thread.int(0))) return ERRNO.EBADF;
-    if ((thread.int(3) & ~KNOWN_FLAGS) !== 0 || begin < 0 || length < 0) return ERRNO.EINVAL;
-    return stats.isFile() || stats.isDirectory() || stats.isBlockDevice() ? 0 : ERRNO.ESPIPE;
-  },
+  syncfs: rejectingPaths((thread) => (isOnDisk(thread, thread.int(0)) ? syncAll(thread) : 0)),
+  sync_file_range: rejectingPaths(syncRange),
 };

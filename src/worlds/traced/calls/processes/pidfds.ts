@@ -5,18 +5,9 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { O_CLOEXEC, O_NONBLOCK } from '../../kernel/files/open-flags.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { bindDescription } from '../descriptors.ts';
-import type { Handler, HandlerTable } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
-import { nameOfCall } from '../unsupported.ts';
 import { readSiginfo, sendToId, threadById } from './signals.ts';
-
-/** Under earlier semantics, these calls fail as on a kernel that lacks them. */
-const unlessLegacy =
-  (handler: Handler): Handler =>
-  (thread) =>
-    thread.process.machine.semantics.inexactCalls
-      ? thread.process.unsupported.add(thread, nameOfCall(thread), ERRNO.ENOSYS, false)
-      : handler(thread);
 
 /** The PID to which the first argument refers. It may be a pidfd or an open directory `/proc/PID`. */
 function targetOf(thread: Thread): number | null {
@@ -31,7 +22,7 @@ function targetOf(thread: Thread): number | null {
 }
 
 export const PIDFD_CALLS: HandlerTable = {
-  pidfd_open: unlessLegacy((thread) => {
+  pidfd_open(thread) {
     const [id, flags] = [thread.int(0), thread.int(1)];
     if (id <= 0 || (flags & ~O_NONBLOCK) !== 0) return ERRNO.EINVAL;
     const { processes } = thread.process.machine;
@@ -41,13 +32,13 @@ export const PIDFD_CALLS: HandlerTable = {
     // A real pidfd of the caller serves as the placeholder.
     const fd = thread.native({ 0: thread.process.realId });
     return bindDescription(thread, fd, new Pidfd(target), flags | O_CLOEXEC);
-  }),
-  pidfd_send_signal: unlessLegacy((thread) => {
+  },
+  pidfd_send_signal(thread) {
     const [signal, infoAddress] = [thread.int(1), thread.argument(2)];
     if (thread.int(3) !== 0) return ERRNO.EINVAL;
     const id = targetOf(thread);
     if (id === null) return ERRNO.EBADF;
     const info = infoAddress === 0 ? undefined : readSiginfo(thread, signal, infoAddress);
     return typeof info === 'number' ? info : sendToId(thread, id, signal, info);
-  }),
+  },
 };

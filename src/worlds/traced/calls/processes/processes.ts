@@ -54,17 +54,24 @@ function beginClone({ tracee, call }: Thread): Stop {
 
 /** Whether the thread's user already has as many threads as RLIMIT_NPROC allows. Root is exempt. */
 function isAtProcessLimit({ process, credentials }: Thread): boolean {
-  const { processes, semantics } = process.machine;
+  const { processes } = process.machine;
   const { real } = credentials.user;
-  if (real === 0 || semantics.inexactCalls) return false;
+  if (real === 0) return false;
   let count = 0;
   for (const other of processes.values())
     if (other.credentials.user.real === real) count += other.threads.size;
   return count >= process.limits.get(RLIMIT_NPROC)!.soft;
 }
 
-const clone: Handler = (thread) => {
-  if (isAtProcessLimit(thread)) return ERRNO.EAGAIN;
+/** Handles CLONE_PIDFD. The real kernel has stored the number of a real pidfd at `address`, which becomes the placeholder. */
+function bindPidfd(parent: Thread, address: number, child: Process): void {
+  bindDescription(parent, parent.readInt(address), new Pidfd(child), O_CLOEXEC);
+}
+
+const clone: Handler = (thread) => (isAtProcessLimit(thread) ? ERRNO.EAGAIN : createChild(thread, bindPidfd));
+
+/** Creates the thread or process that clone(2), fork(2) or vfork(2) requests. */
+export function createChild(thread: Thread, onPidfd: typeof bindPidfd): Outcome {
   const { process, tracee } = thread;
   const flags =
     thread.call === CALL.clone ? thread.argument(0) : thread.call === CALL.vfork ? CLONE_VFORK : 0;
@@ -97,9 +104,7 @@ const clone: Handler = (thread) => {
   if ((flags & CLONE_PARENT_SETTID) !== 0) thread.write(parentTidAddress, id);
   if ((flags & CLONE_CHILD_SETTID) !== 0) childThread.write(childTidAddress, id);
   if ((flags & CLONE_CHILD_CLEARTID) !== 0) childThread.clearChildTid = childTidAddress;
-  // The real kernel has stored the number of a real pidfd, which becomes the placeholder.
-  if ((flags & CLONE_PIDFD) !== 0 && !process.machine.semantics.inexactCalls)
-    bindDescription(thread, thread.readInt(parentTidAddress), new Pidfd(childThread.process), O_CLOEXEC);
+  if ((flags & CLONE_PIDFD) !== 0) onPidfd(thread, parentTidAddress, childThread.process);
   const resumeParent = () => {
     if (thread.hasEnded) return;
     tracee.resume('syscall');
@@ -109,7 +114,7 @@ const clone: Handler = (thread) => {
   if ((flags & CLONE_VFORK) !== 0) childThread.process.released = isThread ? () => {} : resumeParent;
   else resumeParent();
   return HANDLED;
-};
+}
 
 // Modes of PR_SET_TSC (prctl(2)).
 const PR_TSC_ENABLE = 1;

@@ -3,7 +3,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
 import { SCHEDULING_POLICIES } from '../allow-lists/processes.ts';
-import type { Handler, HandlerTable } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import { threadById } from './signals.ts';
 
 /** The scheduling attributes of a thread (sched(7)). Programs can read them back, but they do not bias the schedule that the seed draws. */
@@ -38,10 +38,10 @@ export function inheritScheduling(child: Thread, parent: Thread): void {
     change(child, { ...attributes, policy: attributes.policy & ~SCHED_RESET_ON_FORK });
 }
 
-/** The thread whose ID is the first argument, where 0 means the caller. Earlier semantics ignore the ID. */
+/** The thread whose ID is the first argument, where 0 means the caller. */
 function targetOf(thread: Thread): Thread {
   const id = thread.int(0);
-  if (id === 0 || thread.process.machine.semantics.inexactCalls) return thread;
+  if (id === 0) return thread;
   const target = threadById(thread, id);
   if (target !== null) return target;
   const isAffinity = thread.call === CALL.sched_getaffinity || thread.call === CALL.sched_setaffinity;
@@ -74,69 +74,25 @@ function checkPolicy(thread: Thread, policy: number, priority: number): void {
 
 const clampNice = (nice: number): number => Math.max(MIN_NICE, Math.min(MAX_NICE, nice));
 
-/** Wraps the handler of a call that changes attributes. Under earlier semantics, such calls succeed without effect. */
-const setter =
-  (handler: Handler): Handler =>
-  (thread) =>
-    thread.process.machine.semantics.inexactCalls ? 0 : handler(thread);
-
-export const SCHEDULING_CALLS: HandlerTable = {
-  getcpu(thread) {
-    const cpus = cpusOf(thread);
-    const [cpu, node] = [thread.argument(0), thread.argument(1)];
-    if (cpu !== 0) thread.putInt(cpu, 31 - Math.clz32(cpus & -cpus));
-    if (node !== 0) thread.putInt(node, 0);
-    return 0;
-  },
+/** Builds the handlers that read the attributes of one thread. `select` finds that thread, or fails the call. */
+export const schedulingQueries = (select: typeof targetOf): HandlerTable => ({
   sched_getaffinity(thread) {
     const mask = Buffer.alloc(CPU_MASK_BYTES);
     if (thread.int(1) <= 0 || thread.int(1) % CPU_MASK_BYTES !== 0) return ERRNO.EINVAL;
-    mask.writeUInt32LE(cpusOf(targetOf(thread)));
+    mask.writeUInt32LE(cpusOf(select(thread)));
     thread.put(thread.argument(2), mask);
     return mask.length;
   },
-  sched_setaffinity: setter((thread) => {
-    const affinity = Buffer.concat(
-      [thread.copy(thread.argument(2), Math.min(4, thread.argument(1)))],
-      4,
-    ).readInt32LE();
-    const target = targetOf(thread);
-    return (affinity & allCpus(thread)) === 0 ? ERRNO.EINVAL : change(target, { affinity });
-  }),
-  sched_yield(thread) {
-    thread.process.machine.scheduler.priorities?.lower(thread);
-    return 0;
-  },
-  // The call returns 20 minus the nice value.
-  getpriority: (thread) => 20 - Math.min(...selectedThreads(thread).map((other) => attributesOf(other).nice)),
-  setpriority: setter((thread) => {
-    const nice = clampNice(thread.int(2));
-    const results = selectedThreads(thread).map((other) =>
-      nice < attributesOf(other).nice ? ERRNO.EACCES : change(other, { nice }),
-    );
-    return Math.min(...results);
-  }),
-  sched_getscheduler: (thread) => attributesOf(targetOf(thread)).policy,
-  sched_setscheduler: setter((thread) => {
-    if (thread.argument(2) === 0) return ERRNO.EINVAL;
-    const target = targetOf(thread);
-    checkPolicy(thread, thread.int(1), thread.readInt(thread.argument(2)));
-    return change(target, { policy: thread.int(1) });
-  }),
+  sched_getscheduler: (thread) => attributesOf(select(thread)).policy,
   sched_getparam(thread) {
     if (thread.argument(1) === 0) return ERRNO.EINVAL;
-    targetOf(thread);
+    select(thread);
     thread.putInt(thread.argument(1), 0);
     return 0;
   },
-  sched_setparam: setter((thread) => {
-    if (thread.argument(1) === 0) return ERRNO.EINVAL;
-    checkPolicy(thread, attributesOf(targetOf(thread)).policy, thread.readInt(thread.argument(1)));
-    return 0;
-  }),
   sched_getattr(thread) {
     // The real kernel checks the arguments and fills in the size.
-    const { policy, nice } = attributesOf(targetOf(thread));
+    const { policy, nice } = attributesOf(select(thread));
     const result = thread.native({ 0: 0 });
     if (result !== 0) return result;
     const fields = Buffer.alloc(SCHED_ATTR_BYTES);
@@ -146,7 +102,54 @@ export const SCHEDULING_CALLS: HandlerTable = {
     thread.put(thread.argument(1) + 4, fields.subarray(4));
     return 0;
   },
-  sched_setattr: setter((thread) => {
+  sched_rr_get_interval(thread) {
+    select(thread);
+    return thread.native({ 0: 0 });
+  },
+});
+
+export const SCHEDULING_CALLS: HandlerTable = {
+  ...schedulingQueries(targetOf),
+  getcpu(thread) {
+    const cpus = cpusOf(thread);
+    const [cpu, node] = [thread.argument(0), thread.argument(1)];
+    if (cpu !== 0) thread.putInt(cpu, 31 - Math.clz32(cpus & -cpus));
+    if (node !== 0) thread.putInt(node, 0);
+    return 0;
+  },
+  sched_setaffinity(thread) {
+    const affinity = Buffer.concat(
+      [thread.copy(thread.argument(2), Math.min(4, thread.argument(1)))],
+      4,
+    ).readInt32LE();
+    const target = targetOf(thread);
+    return (affinity & allCpus(thread)) === 0 ? ERRNO.EINVAL : change(target, { affinity });
+  },
+  sched_yield(thread) {
+    thread.process.machine.scheduler.priorities?.lower(thread);
+    return 0;
+  },
+  // The call returns 20 minus the nice value.
+  getpriority: (thread) => 20 - Math.min(...selectedThreads(thread).map((other) => attributesOf(other).nice)),
+  setpriority(thread) {
+    const nice = clampNice(thread.int(2));
+    const results = selectedThreads(thread).map((other) =>
+      nice < attributesOf(other).nice ? ERRNO.EACCES : change(other, { nice }),
+    );
+    return Math.min(...results);
+  },
+  sched_setscheduler(thread) {
+    if (thread.argument(2) === 0) return ERRNO.EINVAL;
+    const target = targetOf(thread);
+    checkPolicy(thread, thread.int(1), thread.readInt(thread.argument(2)));
+    return change(target, { policy: thread.int(1) });
+  },
+  sched_setparam(thread) {
+    if (thread.argument(1) === 0) return ERRNO.EINVAL;
+    checkPolicy(thread, attributesOf(targetOf(thread)).policy, thread.readInt(thread.argument(1)));
+    return 0;
+  },
+  sched_setattr(thread) {
     if (thread.argument(1) === 0 || thread.int(2) !== 0) return ERRNO.EINVAL;
     const fields = thread.copy(thread.argument(1), SCHED_ATTR_BYTES);
     const target = targetOf(thread);
@@ -160,10 +163,6 @@ export const SCHEDULING_CALLS: HandlerTable = {
     checkPolicy(thread, policy, fields.readInt32LE(20));
     if (nice < attributesOf(target).nice) return ERRNO.EPERM;
     return change(target, { policy: policy | (flags * SCHED_RESET_ON_FORK), nice });
-  }),
-  sched_rr_get_interval(thread) {
-    targetOf(thread);
-    return thread.native({ 0: 0 });
   },
   // A hint for the real disk's scheduler.
   ioprio_set: () => 0,

@@ -18,7 +18,7 @@ const __WALL = 0x40000000;
 // ID types of waitid(2).
 const P_ALL = 0;
 const P_PGID = 2;
-const P_PIDFD = 3;
+export const P_PIDFD = 3;
 
 /** A child's state change. */
 interface Change {
@@ -94,10 +94,9 @@ export const WAIT_CALLS: HandlerTable = {
     });
   },
   waitid(thread) {
-    const { table, machine } = thread.process;
+    const { table } = thread.process;
     const [kind, infoAddress] = [thread.int(0), thread.argument(2)];
-    const lastKind = machine.semantics.inexactCalls ? P_PGID : P_PIDFD;
-    if ((thread.int(3) & (WSTOPPED | WEXITED | WCONTINUED)) === 0 || kind < P_ALL || kind > lastKind)
+    if ((thread.int(3) & (WSTOPPED | WEXITED | WCONTINUED)) === 0 || kind < P_ALL || kind > P_PIDFD)
       return ERRNO.EINVAL;
     const pidfd = kind === P_PIDFD ? table.get(thread.int(1)) : null;
     if (pidfd !== null && !(pidfd instanceof Pidfd)) return ERRNO.EBADF;

@@ -8,7 +8,9 @@ import { type Outcome, PASS_THROUGH, type Thread } from '../../kernel/kernel.ts'
 const IFNAMSIZ = 16;
 const IFREQ_BYTES = 40;
 
-const [SIOCOUTQ, SIOCGIFNAME, SIOCGIFCONF] = [0x5411, 0x8910, 0x8912];
+export const SIOCOUTQ = 0x5411;
+export const SIOCGIFNAME = 0x8910;
+const SIOCGIFCONF = 0x8912;
 
 function encodeInt(value: number): Buffer {
   return Buffer.from(Int32Array.of(value).buffer);
@@ -34,14 +36,14 @@ const QUERIES: Readonly<Record<number, (device: NetworkInterface) => Buffer>> = 
 /** Handles a socket ioctl(2) that queries the send queue or the machine's network interfaces. */
 export function socketIoctl(thread: Thread, socket: Socket): Outcome {
   const [request, at] = [thread.int(1), thread.argument(2)];
-  const { network, semantics } = thread.process.machine;
+  const { network } = thread.process.machine;
   const devices = networkInterfaces(network.address);
   if (request === SIOCGIFCONF) return listInterfaces(thread, devices);
-  if (request === SIOCOUTQ && !semantics.inexactCalls) {
+  if (request === SIOCOUTQ) {
     thread.putInt(at, socket.unsent ?? 0);
     return 0;
   }
-  if (request === SIOCGIFNAME && !semantics.inexactCalls) {
+  if (request === SIOCGIFNAME) {
     const device = devices.find(({ index }) => index === thread.readInt(at + IFNAMSIZ));
     if (device === undefined) return ERRNO.ENODEV;
     thread.put(at, Buffer.from(device.name.padEnd(IFNAMSIZ, '\0')));

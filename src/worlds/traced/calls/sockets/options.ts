@@ -7,7 +7,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { durationOf } from '../../kernel/time/clock.ts';
 import { keyOf, SOCKET_OPTIONS, SOL_IP } from '../allow-lists/sockets.ts';
-import type { HandlerTable } from '../handler.ts';
+import type { Handler, HandlerTable } from '../handler.ts';
 import {
   encodeInts,
   encodeUcred,
@@ -47,6 +47,12 @@ const isTcp = (socket: Socket): socket is StreamDescription =>
 
 /** Applies an option that the real kernel has validated. */
 function applyOption(socket: Socket, level: number, option: number, value: Buffer): void {
+  applyConnectionOption(socket, level, option, value);
+  applyDeliveryOption(socket, keyOf(level, option), intOf(value));
+}
+
+/** Stores an option, and applies it if it concerns addresses, timeouts, closing or ancillary data. */
+export function applyConnectionOption(socket: Socket, level: number, option: number, value: Buffer): void {
   const number = intOf(value);
   const key = keyOf(level, option);
   socket.options ??= new Map();
@@ -75,8 +81,8 @@ function applyStreamOption(socket: StreamDescription, key: number, number: numbe
   socket.keepAlive(keeping.on ? { ...keeping } : null);
 }
 
-/** Applies the options that have no effect under earlier semantics. */
-function applyNewerOption(socket: Socket, key: number, number: number): void {
+/** Applies an option if it concerns buffers, segmentation, broadcast or multicast. */
+function applyDeliveryOption(socket: Socket, key: number, number: number): void {
   if (key === OPTION.SO_RCVLOWAT && isStream(socket))
     socket.lowWater = Math.min(number >>> 0 || 1, MAX_LOW_WATER);
   if (key === OPTION.SO_SNDBUF && socket instanceof StreamDescription)
@@ -93,13 +99,12 @@ export function inheritOptions(accepted: Socket, listener: Socket): void {
   for (const [key, { level, option, value }] of listener.options ?? []) {
     if (listener.family === AF_UNIX && key !== OPTION.SO_PASSCRED) continue;
     applyOption(accepted, level, option, value);
-    applyNewerOption(accepted, key, intOf(value));
   }
   accepted.hasNewPlaceholder = true;
 }
 
 /** The value of an option that the real kernel cannot know, or that would depend on the real machine. Null for other options. */
-function emulatedValue(socket: Socket, key: number): Uint8Array | null {
+export function emulatedValue(socket: Socket, key: number): Uint8Array | null {
   const set = socket.options?.get(key)?.value;
   switch (key) {
     case OPTION.SO_SNDBUF:
@@ -123,7 +128,7 @@ function emulatedValue(socket: Socket, key: number): Uint8Array | null {
 }
 
 /** Like `emulatedValue`, with the segment sizes of a connection, the multicast interface, and options that the placeholder lacks. */
-function exactValue(socket: Socket, key: number): Uint8Array | null {
+function optionValue(socket: Socket, key: number): Uint8Array | null {
   const value = emulatedValue(socket, key);
   if (isTcp(socket) && socket.remote !== null) {
     if (key === OPTION.TCP_MAXSEG) return encodeInts(MSS);
@@ -135,31 +140,35 @@ function exactValue(socket: Socket, key: number): Uint8Array | null {
   return value ?? (socket.hasNewPlaceholder ? (socket.options?.get(key)?.value ?? null) : null);
 }
 
-export const SOCKET_OPTION_CALLS: HandlerTable = {
-  getsockopt: socketHandler((thread, socket) => {
+/** Builds the handler of getsockopt(2). The real kernel answers if `lookUp` returns null. */
+export const getOption = (lookUp: typeof optionValue): Handler =>
+  socketHandler((thread, socket) => {
     const key = keyOf(thread.int(1), thread.int(2));
     SOCKET_OPTIONS.check(thread, key, true);
-    const value = (thread.process.machine.semantics.inexactCalls ? emulatedValue : exactValue)(socket, key);
+    const value = lookUp(socket, key);
     return value === null ? PASS_THROUGH : writeOption(thread, value);
-  }),
+  });
+
+/** Reads the value that setsockopt(2) passes. */
+export function readOption(thread: Thread): Buffer {
+  return thread.copy(thread.argument(3), Math.min(thread.int(4), MAX_VALUE_BYTES));
+}
+
+export const SOCKET_OPTION_CALLS: HandlerTable = {
+  getsockopt: getOption(optionValue),
   setsockopt: socketHandler((thread, socket) => {
     const [level, option, length] = [thread.int(1), thread.int(2), thread.int(4)];
     SOCKET_OPTIONS.check(thread, keyOf(level, option));
     if (length < 0) return ERRNO.EINVAL;
-    const readValue = () => thread.copy(thread.argument(3), Math.min(length, MAX_VALUE_BYTES));
-    const isExact = !thread.process.machine.semantics.inexactCalls;
-    if (isExact && isTimestampOption(level, option) && !(socket instanceof DatagramDescription))
+    if (isTimestampOption(level, option) && !(socket instanceof DatagramDescription))
       return thread.process.unsupported.add(thread, 'SO_TIMESTAMP without UDP', ERRNO.ENOPROTOOPT, false);
-    if (isExact && level === SOL_IP && INTERFACE_OPTIONS.includes(option))
+    if (level === SOL_IP && INTERFACE_OPTIONS.includes(option))
       return socket instanceof DatagramDescription
-        ? setInterfaceOption(thread, socket, option, readValue())
+        ? setInterfaceOption(thread, socket, option, readOption(thread))
         : ERRNO.EINVAL;
     const result = thread.native();
-    if (result !== 0) return result;
-    const value = readValue();
-    applyOption(socket, level, option, value);
-    if (isExact) applyNewerOption(socket, keyOf(level, option), intOf(value));
-    return 0;
+    if (result === 0) applyOption(socket, level, option, readOption(thread));
+    return result;
   }),
 };
 

@@ -21,14 +21,16 @@ import { waitToRead, waitToWrite } from '../files/bytes.ts';
 import { checkPath } from '../files/guarded-calls.ts';
 import { recordCreator } from '../files/owners.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
-import { miss, unsupported } from '../unsupported.ts';
+import { unsupported } from '../unsupported.ts';
 import { requiredAddress, writeAddress } from './addresses.ts';
 import { inheritOptions } from './options.ts';
 import { creatorOf, socketHandler, typeOf } from './socket-handler.ts';
 
-const SOCK_TYPE_MASK = 0xf;
+export const SOCK_TYPE_MASK = 0xf;
+export const NETLINK_ROUTE = 0;
 
-const accept = (flags: number | null): Handler =>
+/** Builds a handler of accept(2). `flags` is the index of its flags argument, and `inherit` configures the new socket. */
+export const accept = (flags: number | null, inherit = inheritOptions): Handler =>
   socketHandler((thread, socket) => {
     if (!(socket instanceof StreamDescription)) return ERRNO.EOPNOTSUPP;
     const acceptFlags = flags === null ? 0 : thread.int(flags);
@@ -42,7 +44,7 @@ const accept = (flags: number | null): Handler =>
     if (typeof accepted === 'number')
       return accepted === ERRNO.EAGAIN && socket.blocks ? waitToRead(thread, socket) : accepted;
     accepted.owner = creatorOf(thread);
-    if (!thread.process.machine.semantics.inexactCalls) inheritOptions(accepted, socket);
+    inherit(accepted, socket);
     bindDescription(thread, fd, accepted, acceptFlags);
     try {
       if (thread.argument(1) !== 0) writeAddress(thread, 1, accepted.remote);
@@ -57,13 +59,12 @@ const accept = (flags: number | null): Handler =>
 export const SOCKET_CALLS: HandlerTable = {
   socket(thread) {
     const [family, type, protocol] = [thread.int(0), thread.int(1), thread.int(2)];
-    const NETLINK_ROUTE = 0;
     if (family === AF_NETLINK && protocol === NETLINK_ROUTE) {
       const { machine, id } = thread.process;
       return bindDescription(
         thread,
         thread.native(),
-        new NetlinkSocket(networkInterfaces(machine.network.address), id, !machine.semantics.inexactCalls),
+        new NetlinkSocket(networkInterfaces(machine.network.address), id),
         type,
       );
     }
@@ -73,8 +74,6 @@ export const SOCKET_CALLS: HandlerTable = {
     }
     const kind = type & SOCK_TYPE_MASK;
     const isPackets = kind === SOCK_SEQPACKET && family === AF_UNIX;
-    if (isPackets && thread.process.machine.semantics.inexactCalls)
-      return miss(thread, 'Unix sockets of packets (SOCK_SEQPACKET)', ERRNO.EOPNOTSUPP);
     if (family !== AF_UNIX && (kind === SOCK_STREAM || kind === SOCK_DGRAM))
       IP_PROTOCOLS.check(thread, protocol);
     const fd = thread.native();
