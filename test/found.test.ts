@@ -109,6 +109,14 @@ describe('recorded anomalies', () => {
   });
 });
 
+test('the lockfile lists every case with its dependencies, as `npm ci` requires', () => {
+  const { packages } = JSON.parse(readFileSync(join(FOUND, 'package-lock.json'), 'utf8'));
+  for (const name of caseNames()) {
+    expect(packages, name).toHaveProperty([name]);
+    expect(packages[name].dependencies, name).toEqual(manifestOf(name).dependencies);
+  }
+});
+
 describe('applications', () => {
   test('every run that does not pass has a finding', () => {
     const race = { kind: 'race', subtype: 'POST /users twice', message: 'no serial order gives this' };

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'momus/test';
 
-test.each(50)('in one process: one job runs at a time', async ({ host, faults, sleep }) => {
+const mayEnd = [
+  { says: /ECONNRESET|Connection terminated/, because: 'a job must end when it loses its lock' },
+];
+
+test.each(50)('in one process: one job runs at a time', { mayEnd }, async ({ host, faults, sleep }) => {
   await host('db').start('postgres');
   const worker = host('worker');
   await worker.start('control-cron.mjs');
