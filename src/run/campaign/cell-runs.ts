@@ -9,10 +9,8 @@ import { Positions } from './positions.ts';
 /** Time that a chunk should take, ms: long enough that its transport doesn't count, short enough to share the work well. */
 const CHUNK_TIME = 500;
 const MAX_RUNS = 200;
-/** Runs of the first chunk, before the time of a run is known. */
-const FIRST_RUNS = 4;
-/** Runs of a chunk whose cell ends at a failure: few, because the runs after the failure are wasted. */
-const RUNS_TO_A_FAILURE = 10;
+/** Runs of a chunk before the time of a run is known, and in a cell that ends at a failure, which wastes the runs after it. */
+const FEW_RUNS = 4;
 
 /**
  * Hands out the runs of one cell in chunks. Every run is handed out once, and again only if it was given back. A run's position is
@@ -123,9 +121,9 @@ export class CellRuns {
   }
 
   private get chunkSize(): number {
-    if (this.cell.cellFailures !== undefined) return RUNS_TO_A_FAILURE;
     const { runs, took } = this.timed;
-    return runs === 0 ? FIRST_RUNS : Math.min(MAX_RUNS, Math.floor((CHUNK_TIME * runs) / took));
+    if (runs === 0 || this.cell.cellFailures !== undefined) return FEW_RUNS;
+    return Math.min(MAX_RUNS, Math.floor((CHUNK_TIME * runs) / took));
   }
 
   /** The first position of a kind that is neither done nor in progress. It is `count` or more if there is none. */

@@ -1,16 +1,12 @@
 import type { ScriptedOperation } from '../../core/spec/script.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
-import { endedAt, SHORT_GAP, shiftedEarlier } from './less-time.ts';
-import { derivedSeeds } from './reducer.ts';
+import { AFTERMATH, endedAt, SHORT_GAP, shiftedEarlier } from './less-time.ts';
+import { derivedSeeds, FEW_SEEDS } from './reducer.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 import { MARGIN, type Violation } from './shrink.ts';
 
-/** An excerpt with all operations begins this long before the first relevant event, and ends this long after the violation. */
+/** An excerpt with all operations begins this long before the first relevant event. */
 const BEFORE: Nanos = 500 * MILLISECOND;
-const AFTER: Nanos = SECOND;
-
-/** The minimum and maximum number of variants of an excerpt. */
-const VARIANTS = { min: 3, max: 5 } as const;
 
 /** The times that determine where an excerpt starts. */
 export interface Bounds {
@@ -43,8 +39,8 @@ export function excerptsOf(spec: ScriptedSpec, violation: Violation, bounds: Bou
   const { operations } = spec.script;
   const counterexampleOnly = excerpt([...counterexample], first - SHORT_GAP, complete + MARGIN);
   if (first - BEFORE - readyAt < SECOND) return [counterexampleOnly];
-  const excerpts = [counterexampleOnly, excerpt(operations, first - BEFORE, complete + AFTER)];
-  const seeds = derivedSeeds(spec.seed).slice(0, Math.min(VARIANTS.max, Math.max(VARIANTS.min, spec.nodes)));
+  const excerpts = [counterexampleOnly, excerpt(operations, first - BEFORE, complete + AFTERMATH)];
+  const seeds = derivedSeeds(spec.seed).slice(0, Math.max(FEW_SEEDS, spec.nodes));
   return seeds.flatMap((seed, i) => excerpts.map((variant) => ({ ...rotated(variant, i), seed })));
 }
 

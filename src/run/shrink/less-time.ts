@@ -8,7 +8,15 @@ const MAX_GAPS = 12;
 export const SHORT_GAP: Nanos = 100 * MILLISECOND;
 
 /** The time left after the last operation or fault, so that it can take effect. */
-const AFTERMATH: Nanos = SECOND;
+export const AFTERMATH: Nanos = SECOND;
+
+/** A test may fail this much later in steady mode than in the recorded run. */
+export const STEADY_MARGIN: Nanos = 2 * SECOND;
+
+/** The amounts by which to try shortening a gap, largest first. */
+export function cutsOf(gap: Nanos): Nanos[] {
+  return [0.95, 0.75, 0.5].map((part) => Math.floor(gap * part));
+}
 
 /** Ends the test soon after its last operation or fault. Its time limit counts from `start`. */
 export function endedEarly(spec: ScriptedSpec, start: Nanos = 0): ScriptedSpec {

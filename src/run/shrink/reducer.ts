@@ -4,6 +4,9 @@ import { type FindFirstFailing, minimize } from './minimize.ts';
 /** Number of extra seeds to try for a smaller test, which may need different random choices to fail. */
 const OTHER_SEEDS = 20;
 
+/** Number of seeds to try for each candidate if runs are slow. */
+export const FEW_SEEDS = 3;
+
 /** Returns `seed`, followed by seeds derived from it. */
 export function derivedSeeds(seed: Seed): Seed[] {
   return [seed, ...Array.from({ length: OTHER_SEEDS }, (_, i) => `${seed}/${i + 1}`)];

@@ -4,20 +4,17 @@ import type { History } from '../../../histories/history.ts';
 import { INVOKE } from '../../../histories/op.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ScriptedOperation } from '../../core/spec/script.ts';
-import { type Nanos, SECOND } from '../../core/world/nanos.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import { relevantFaults } from '../../report/relevant-faults.ts';
 import { scriptOf } from '../perform/script-of.ts';
 import { excerptsOf } from './excerpts.ts';
-import { endedAt, startOf } from './less-time.ts';
+import { endedAt, STEADY_MARGIN, startOf } from './less-time.ts';
 import { derivedSeeds } from './reducer.ts';
 import { anomaliesIn, failureOf } from './same-failure.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 import { shrink, type Violation } from './shrink.ts';
 import { historyOf, type TrialOptions, TrialRuns } from './trial-runs.ts';
 import { withoutSteering } from './without-steering.ts';
-
-/** A slow test may fail this much later in steady mode than in the recorded run. */
-const STEADY_MARGIN: Nanos = 2 * SECOND;
 
 export interface ShrinkRunOptions extends TrialOptions {
   /** When the traced servers were ready; default: at the first operation or fault. */

@@ -3,6 +3,7 @@ import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { withoutLastNode } from './fewer-nodes.ts';
 import {
+  cutsOf,
   endedAt,
   endedEarly,
   longGaps,
@@ -13,7 +14,7 @@ import {
   withShorterSettle,
 } from './less-time.ts';
 import { type FindFirstFailing, withoutRepeats } from './minimize.ts';
-import { derivedSeeds, Reducer } from './reducer.ts';
+import { derivedSeeds, FEW_SEEDS, Reducer } from './reducer.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 
 /** The violation that smaller tests must still show. */
@@ -120,15 +121,11 @@ export async function shrink(
         .filter((at) => at < end);
       const gap = end - Math.max(start, ...before);
       if (gap <= (isSlow ? SHORT_GAP : 0)) continue;
-      await reducer.attempt(
-        [0.95, 0.75, 0.5].map((part) => shiftedEarlier(spec, end, Math.floor(gap * part))),
-      );
+      await reducer.attempt(cutsOf(gap).map((cut) => shiftedEarlier(spec, end, cut)));
     }
   }
 }
 
-/** Number of seeds to try for each shortcut if runs are slow. */
-const FEW_SEEDS = 3;
 /** How long a slow test continues after its counterexample. */
 export const MARGIN: Nanos = 200 * MILLISECOND;
 

@@ -1,7 +1,8 @@
 import type { Script, ScriptedFault } from '../../core/spec/script.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
+import { MILLISECOND } from '../../core/world/nanos.ts';
 import { withoutNode } from './fewer-nodes.ts';
+import { AFTERMATH, cutsOf, SHORT_GAP } from './less-time.ts';
 
 /** A function test with a script, whose faults replace the randomly drawn ones. */
 export type FunctionSpec = TestSpec & { readonly script: Script };
@@ -38,14 +39,12 @@ export function withSmallerParameter(spec: FunctionSpec, parameter: string): Fun
     .map((value) => ({ ...spec, systemParameters: { ...spec.systemParameters, [parameter]: value } }));
 }
 
-/** Candidate delays between the last fault and the final heal, which give the faults time to take effect. */
-const AFTERMATHS: readonly Nanos[] = [MILLISECOND, 100 * MILLISECOND, SECOND];
-
-/** Variants that heal sooner after the last fault. */
+/** Variants that heal sooner after the last fault, the soonest first. */
 export function withEarlierHeal(spec: FunctionSpec): FunctionSpec[] {
   const { faults, until = Number.POSITIVE_INFINITY } = spec.script;
   const last = Math.max(0, ...faults.map(({ at }) => at));
-  return AFTERMATHS.map((aftermath) => Math.ceil((last + aftermath) / MILLISECOND) * MILLISECOND)
+  return [MILLISECOND, SHORT_GAP, AFTERMATH]
+    .map((aftermath) => Math.ceil((last + aftermath) / MILLISECOND) * MILLISECOND)
     .filter((sooner) => sooner < until)
     .map((sooner) => ({ ...spec, script: { ...spec.script, until: sooner } }));
 }
@@ -54,8 +53,8 @@ export function withEarlierHeal(spec: FunctionSpec): FunctionSpec[] {
 export function withShorterGap(spec: FunctionSpec, i: number): FunctionSpec[] {
   const { faults, until } = spec.script;
   const gap = faults[i]!.at - (faults[i - 1]?.at ?? 0);
-  return [0.95, 0.75, 0.5]
-    .map((part) => Math.floor((gap * part) / MILLISECOND) * MILLISECOND)
+  return cutsOf(gap)
+    .map((cut) => cut - (cut % MILLISECOND))
     .filter((shift) => shift > 0)
     .map((shift) => ({
       ...spec,

@@ -4,10 +4,9 @@ import { REPAIRS } from '../../../core/faults/repair.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import type { Script, ScriptedFault } from '../../../core/spec/script.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import { SECOND } from '../../../core/world/nanos.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { scriptOf } from '../../perform/script-of.ts';
-import { endedAt, startOf } from '../../shrink/less-time.ts';
+import { endedAt, STEADY_MARGIN, startOf } from '../../shrink/less-time.ts';
 import { derivedSeeds, Reducer } from '../../shrink/reducer.ts';
 import { isSameFailure } from '../../shrink/same-failure.ts';
 import { historyOf } from '../../shrink/trial-runs.ts';
@@ -22,9 +21,6 @@ const SEEDS = { simulated: 8, traced: 2 };
 
 /** How many trials lose different subsets of the unsynced data, to find which lost file a symptom needs. */
 const FILE_TRIALS = { simulated: 16, traced: 3 };
-
-/** How long a trial continues after the time of the original violation. */
-const MARGIN = 2 * SECOND;
 
 type Scripted = TestSpec & { readonly script: Script };
 
@@ -168,7 +164,8 @@ function asScript(whole: WholeRun, cause: Cause): Scripted {
   const history = historyOf(whole);
   const complete = { ...spec, script: { ...scriptOf(history, spec), steady: true } };
   const end =
-    endOf(symptomsOf(outcome).find(({ key }) => key === cause.symptom)!.anomalies[0].ops, history) + MARGIN;
+    endOf(symptomsOf(outcome).find(({ key }) => key === cause.symptom)!.anomalies[0].ops, history) +
+    STEADY_MARGIN;
   const { operations, faults } = complete.script;
   const script = {
     operations: operations.filter(({ at }) => at <= end),
