@@ -3,6 +3,7 @@ import { SPEC_DEFAULTS, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { logScale } from '../../../core/world/log-scale.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
+import { isCluster } from './cluster.ts';
 
 /** The duration and the load of a kind of run. */
 export interface LoadShape {
@@ -19,22 +20,13 @@ export interface LoadShape {
 }
 
 /** The faults of a slow system last longer, and so do its runs, up to this many seconds. */
-const MAX_SECONDS = 42;
+export const MAX_SECONDS = 42;
 
 /** Faults wait for the next burst, so bursts should be at most this far apart, s. */
 const MAX_PERIOD = 0.5;
 
-/** The numbers of clients, and their operations per burst. Each node of a small cluster gets as many clients as the others. */
-const USUAL = { clients: [6, 6, 9, 12, 24], bursts: [2, 4, 8] };
-
-/** For a system whose default is fewer than five clients. More would mostly wait for one lock, and overlap only as a burst begins. */
-const CONTENDED = { clients: [3, 3, 3, 6, 12, 24], bursts: [1, 1, 1, 8] };
-
-/** With a node that is held back. Each node then has clients in every role of the workload. */
-const CLIENTS_PER_NODE = 6;
-
-/** For a system with `slowStart`. Its clients are drawn before the rate, so they must suit every rate. */
-const SHARED_CLIENTS = [6, 9, 12];
+/** Multiplies the number of clients, and their operations per burst. Most runs have the fewest. */
+const FACTORS = [1, 1, 2, 4];
 
 type Load = Pick<TestSpec, 'concurrency' | 'rate' | 'burst' | 'timeLimit' | 'timeout'>;
 
@@ -53,19 +45,20 @@ export function drawLoad(
   const operations = logScale(random, ...shape.operations) * (nodes > 1 ? shape.clusterShare : 1) * economy;
   const rate = Math.ceil(operations / seconds);
   const perBurst = MAX_PERIOD * slowness * rate;
-  const { clients, bursts } = usual.concurrency < 5 ? CONTENDED : USUAL;
+  // If a test has few clients by default, more would mostly wait for one lock, and overlap only as a burst begins.
+  const fewest = usual.concurrency < 5 ? { clients: 3, burst: 1 } : { clients: 6, burst: 2 };
   // While one node is held back, each node needs clients of its own, which soon give up on a request that involves that node.
-  const holdsNodeBack = shape.holdsNodeBack && nodes >= 3 && !system.slowStart;
-  const suitable = holdsNodeBack
-    ? [CLIENTS_PER_NODE * nodes]
-    : clients.filter((count, i) => i === 0 || count <= perBurst);
+  const holdsNodeBack = shape.holdsNodeBack && isCluster(nodes) && !system.slowStart;
+  // The clients of a shared snapshot must suit every rate.
+  const most = system.slowStart ? 2 * fewest.clients : Math.max(fewest.clients, perBurst);
+  const suitable = FACTORS.map((factor) => factor * fewest.clients).filter((clients) => clients <= most);
   const early = system.slowStart ? boot : random;
-  const several = early.pick(system.slowStart ? SHARED_CLIENTS : suitable);
+  const several = holdsNodeBack ? fewest.clients * nodes : early.pick(suitable);
   // A test whose default is a single client has checks that need one, but only several clients find races.
   const concurrency = usual.concurrency === 1 && early.chance(1 / 2) ? 1 : several;
   const burst =
     burstPeriod === undefined
-      ? Math.min(Math.max(1, Math.floor(perBurst / concurrency)), random.pick(bursts))
+      ? Math.min(Math.max(1, Math.floor(perBurst / concurrency)), fewest.burst * random.pick(FACTORS))
       : Math.ceil((burstPeriod * slowness * rate) / concurrency);
   const patience = early.pick(holdsNodeBack ? [1] : [1, 2, 5]) * slowness * SECOND;
   return {

@@ -1,17 +1,16 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Cell } from '../../../core/spec/campaign/campaign.ts';
-import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec, type SystemTest } from '../../../core/spec/resolve.ts';
 import { deploy } from '../../../core/world/deploy.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import { type RandomStream, randomOf, type Seed } from '../../../core/world/random.ts';
-import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { bootSeedOf } from '../../snapshots/boot.ts';
+import { isCluster, SMALLEST_CLUSTER } from './cluster.ts';
 import { drawNemeses } from './draw-faults.ts';
 import { drawLoad } from './draw-load.ts';
-import { type Choices, choicesOf, OF_PARAMETERS } from './factors.ts';
+import { drawParameters, drawValues } from './draw-parameters.ts';
 import { type Kind, kindsOf } from './kinds.ts';
 
 /** Draws that a system may reject, such as a number of nodes that does not suit its topology, before the error is the user's. */
@@ -39,20 +38,18 @@ export function drawnRuns(
 
   const draw = (seed: Seed, attempt = 1): SystemTest => {
     const kind = kindOf(seed);
-    const isCluster = (kind.size === 'fewest nodes' ? deployment.nodes.min : deployment.nodes.max) >= 3;
-    // Seeds that boot alike also get the same servers and clients, so that they share a snapshot.
-    const bootSeed = bootSeedOf({ ...cell, spec: { ...spec, seed } });
-    // The seeds of one turn get consecutive rows of the covering array.
-    const row = Math.floor(numberOf(seed) / turns.length) + (numberOf(seed) % turns.length);
-    const bootRow = system.slowStart ? numberOf(bootSeed) : row;
     const stream = `${name}/${attempt}`;
+    const random = randomOf(seed).fork(stream);
+    // Seeds that boot alike also get the same servers and clients, so that they share a snapshot.
+    const boot = randomOf(bootSeedOf({ ...cell, spec: { ...spec, seed } })).fork(stream);
+    const nodes = drawNodes(deployment, kind, boot.fork('nodes'));
+    // With the default sizes of its logs, a server never needs a snapshot for a lagging node. A slow server has one boot for all kinds.
+    const keepsDefaults = !(kind.holdsNodeBack && isCluster(nodes)) || system.slowStart === true;
     try {
-      const choices = choicesOf(cell, kind, { name: stream, isCluster, row, bootRow });
       // Drawn parameters may enable further maintenance operations.
-      const parameters = parametersWith(cell, choices.tunables, given);
+      const parameters = drawParameters(cell, { given, keepsDefaults }, boot.fork('tunables'));
       const tuned = resolveSpec({ ...spec, systemParameters: parameters }, registry) as SystemTest;
-      const subject = { cell: tuned, deployment, kind, isCluster, ...choices };
-      const input = drawInput(subject, randomOf(seed).fork(stream), randomOf(bootSeed).fork(stream));
+      const input = drawInput({ cell: tuned, deployment, kind, nodes }, random, boot);
       return resolveSpec({ ...input, seed }, registry);
     } catch (error) {
       if (!(error instanceof UsageError) || attempt === TRIES) throw error;
@@ -72,23 +69,22 @@ function numberOf(seed: Seed): number {
   return Number.isSafeInteger(number) ? Math.abs(number) % 2 ** 32 : randomOf(seed).uint32();
 }
 
-interface Subject extends Choices {
+/** Small clusters cost least, and have the fewest copies to hide a loss. */
+function drawNodes({ nodes }: ProcessDeployment, { size }: Kind, random: RandomStream): number {
+  if (!isCluster(size === 'fewest nodes' ? nodes.min : nodes.max)) return nodes.min;
+  return Math.max(SMALLEST_CLUSTER, random.chance(1 / 16) ? nodes.default : nodes.min);
+}
+
+interface Subject {
   readonly cell: SystemTest;
   readonly deployment: ProcessDeployment;
   readonly kind: Kind;
-  readonly isCluster: boolean;
+  readonly nodes: number;
 }
 
 /** `boot` draws what must be known before the servers start. */
-function drawInput(
-  { cell, deployment, kind, isCluster, faults, syncAtStart, shape }: Subject,
-  random: RandomStream,
-  boot: RandomStream,
-) {
-  const { spec, system, workloadOptions } = cell;
-  const { min, default: usual } = deployment.nodes;
-  // Small clusters cost least, and have the fewest copies to hide a loss.
-  const nodes = isCluster ? Math.max(3, boot.fork('nodes').chance(1 / 16) ? usual : min) : min;
+function drawInput({ cell, deployment, kind, nodes }: Subject, random: RandomStream, boot: RandomStream) {
+  const { spec, system, workload, workloadOptions } = cell;
   // A server that takes long to settle also takes long to fail over, so its faults must last longer.
   const slowness = Math.min(3, Math.max(1, (deployment.defaults?.settle ?? 0) / (10 * SECOND)));
   const needsQuiet =
@@ -100,10 +96,9 @@ function drawInput(
     system: spec.system,
     systemParameters: spec.systemParameters,
     workload: spec.workload,
-    workloadParameters: shape,
+    workloadParameters: drawValues(workload.shapes, random.fork('shape')),
     nemeses: drawNemeses(kind.nemeses, {
       random: random.fork('faults'),
-      choices: faults,
       timeLimit: load.timeLimit,
       nodes,
       model: spec.model,
@@ -120,29 +115,8 @@ function drawInput(
     // A slow system keeps the schedule of its shared boot.
     schedule: machine.chance(2 / 3) || (kind.needsStalls && !system.slowStart) ? 'stalls' : 'uniform',
     cores: machine.chance(1 / 8) ? 2 : 1,
-    syncAtStart,
+    // A server that leaves its first files unsynced fails at every early power loss, which would hide its other bugs.
+    syncAtStart: machine.chance(1 / 2),
     world: 'virtual',
   } as const;
-}
-
-/** The parameters of the cell, with the tunables that they do not set yet. */
-function parametersWith(
-  { system, spec }: SystemTest,
-  tunables: PlainParameters,
-  fixed: readonly string[],
-): PlainParameters {
-  const drawn = Object.entries(tunables);
-  const parameters = drawn.flatMap(([name, value]) =>
-    name.startsWith(OF_PARAMETERS) ? [[name.slice(OF_PARAMETERS.length), value] as const] : [],
-  );
-  const all = {
-    ...Object.fromEntries(parameters.filter(([name]) => !fixed.includes(name))),
-    ...spec.systemParameters,
-  };
-  if (system.tunables === undefined || !Object.hasOwn(system.parameters, 'settings')) return all;
-  const given = ownSettings(spec.systemParameters);
-  const settings = drawn.filter(
-    ([name]) => !name.startsWith(OF_PARAMETERS) && given.every(([other]) => other !== name),
-  );
-  return { ...all, settings: [...settings, ...given].map(([name, value]) => `${name}=${value}`).join(';') };
 }

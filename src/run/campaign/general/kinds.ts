@@ -1,6 +1,7 @@
 import type { Traits } from '../../../../workloads/operations/operation.ts';
 import { traitsOf } from '../../../../workloads/operations/traits.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
+import { isCluster } from './cluster.ts';
 import {
   corruption,
   laggingNode,
@@ -13,7 +14,7 @@ import {
   slowNode,
   trialsAtSites,
 } from './draw-faults.ts';
-import type { LoadShape } from './draw-load.ts';
+import { type LoadShape, MAX_SECONDS } from './draw-load.ts';
 
 /** A kind of run in a general campaign. */
 export interface Kind extends LoadShape {
@@ -37,7 +38,7 @@ export interface Kind extends LoadShape {
 const LOAD: LoadShape = { seconds: 14, operations: [800, 1_600], clusterShare: 0.4 };
 
 /** An episode at a site takes seconds, and a cluster is unavailable for half of such a run. */
-const SITE_LOAD: LoadShape = { ...LOAD, seconds: 42, clusterShare: 0.8 };
+const SITE_LOAD: LoadShape = { ...LOAD, seconds: MAX_SECONDS, clusterShare: 0.8 };
 
 /** A run without faults has the most concurrency. A final outage shows what it has left unsynced. */
 const QUIET = {
@@ -113,7 +114,7 @@ const KINDS: readonly Kind[] = [
     size: 'fewest nodes',
     nemeses: [retries, maintenanceOf('few')],
     ...LOAD,
-    seconds: 42,
+    seconds: MAX_SECONDS,
     operations: [270, 540],
     burstPeriod: 4,
     applies: ({ operations = [] }) => operations.length > 0,
@@ -134,7 +135,7 @@ const KINDS: readonly Kind[] = [
 /** The kinds of run that suit a cell whose system supports up to `maxNodes` nodes. */
 export function kindsOf(cell: SystemTest, maxNodes: number): Kind[] {
   return KINDS.filter(
-    ({ size, applies }) => (size !== 'cluster' || maxNodes >= 3) && (applies?.(cell) ?? true),
+    ({ size, applies }) => (size !== 'cluster' || isCluster(maxNodes)) && (applies?.(cell) ?? true),
   );
 }
 
