@@ -85,7 +85,7 @@ export function parseSite(name: string): SiteIdentity {
 }
 
 /**
- * Whether a site is rare: it was reached at most four times, or at most two thirds as often as the most frequent site. The `sites`
+ * Whether a site or a coverage feature is rare: it was reached at most four times, or at most two thirds as often as the most frequent site. The `sites`
  * nemesis knows no frequencies during a run. It decides again in every replay, so another count needs a new semantics version.
  */
 export function isRare(count: number, mostFrequent = 0): boolean {

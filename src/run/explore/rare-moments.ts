@@ -1,19 +1,14 @@
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import { isRare } from '../../core/world/sites.ts';
 import { isGoal, packed, type RunCoverage, unpacked } from './run-coverage.ts';
 import { canBranchAt, type SteeredSpec } from './tactics.ts';
-
-/** A feature is rare if at most this many runs have covered it. */
-const MAX_RARE_COUNT = 6;
 
 /** Maximum number of features tracked, not counting goals. This bounds the memory of an endless campaign. */
 const MAX_FEATURES = 100_000;
 
 /** Number of moments sampled for each choice. */
 const CANDIDATES = 32;
-
-/** Probability of choosing among the goals, if any goal is rare. */
-const SHARE_OF_GOALS = 0.75;
 
 /** The run and time at which a rare coverage feature occurred earliest. */
 export interface RareMoment {
@@ -33,39 +28,30 @@ export class RareMoments {
   private readonly counts = new Map<number, number>();
   private readonly byFeature = new Map<number, RareMoment>();
   /** Candidate moments. A moment that is no longer rare is removed lazily, when it is drawn. */
-  private readonly goals: RareMoment[] = [];
-  private readonly others: RareMoment[] = [];
-
-  /** Whether any goal has been reached but is still rare. */
-  get hasGoals(): boolean {
-    return this.goals.some(({ feature }) => this.byFeature.has(feature));
-  }
+  private readonly pools: Record<'goals' | 'others', RareMoment[]> = { goals: [], others: [] };
 
   /** Removes the features that are no longer rare from a run's coverage. This does not change the effect of `note`. */
   withoutFrequent(seen: RunCoverage): RunCoverage {
-    return packed(new Map(unpacked(seen).filter(([feature]) => this.countOf(feature) <= MAX_RARE_COUNT)));
+    return packed(new Map(unpacked(seen).filter(([feature]) => isRare(this.countOf(feature)))));
   }
 
-  /** Counts the features of a run; returns how many of them are new. */
-  note(run: SteeredSpec, seen: RunCoverage): number {
-    const before = this.counts.size;
+  /** Counts the features of a run. */
+  note(run: SteeredSpec, seen: RunCoverage): void {
     for (const [feature, time] of unpacked(seen)) {
       const count = this.countOf(feature) + 1;
       if (count === Number.POSITIVE_INFINITY) continue;
       this.counts.set(feature, count);
-      if (count > MAX_RARE_COUNT) this.byFeature.delete(feature);
+      if (!isRare(count)) this.byFeature.delete(feature);
       else if (canBranchAt(run, time)) this.keep({ feature, run, time, entered: 0 });
     }
-    return this.counts.size - before;
   }
 
   /** Chooses a moment to branch from, favouring rare and seldom chosen moments. Returns undefined if no feature is rare. */
-  choose(random: RandomStream): RareMoment | undefined {
-    const pool = this.hasGoals && random.chance(SHARE_OF_GOALS) ? this.goals : this.others;
+  choose(among: 'goals' | 'others', random: RandomStream): RareMoment | undefined {
     let best: RareMoment | undefined;
     let bestScore = 0;
     for (let i = 0; i < CANDIDATES; i++) {
-      const moment = this.draw(pool, random);
+      const moment = this.draw(this.pools[among], random);
       if (moment === undefined) break;
       const score = random.float() / (this.counts.get(moment.feature)! + moment.entered);
       if (score >= bestScore) [best, bestScore] = [moment, score];
@@ -85,7 +71,7 @@ export class RareMoments {
     const existing = this.byFeature.get(feature);
     if (existing === undefined) {
       this.byFeature.set(feature, moment);
-      (isGoal(feature) ? this.goals : this.others).push(moment);
+      this.pools[isGoal(feature) ? 'goals' : 'others'].push(moment);
       // Prefer the earliest moment, because each branch must replay the run up to that time.
     } else if (time < existing.time) Object.assign(existing, { run, time });
   }

@@ -59,7 +59,8 @@ export class Trials {
   private endRound(): void {
     for (const [i, { steering, ...spec }] of this.specs.entries()) {
       const seen = this.seen.get(this.begin + i);
-      if (seen !== undefined && steering !== undefined) this.explorer.note({ ...spec, steering }, seen);
+      if (seen !== undefined && steering !== undefined)
+        this.explorer.moments.note({ ...spec, steering }, seen);
     }
     this.begin = this.end;
     this.specs.length = 0;
