@@ -19,7 +19,7 @@ beforeEach(() => {
 
 const run = (command: string, ...args: readonly string[]) => momus(command, ...args, '--store', store);
 
-test('each test of a file runs with its own seeds, has a line, and tells why it failed', async () => {
+test('each test of a file runs with its own seeds, and gets a result line and an explanation of its failure', async () => {
   const { code, out } = await run('test', file, '--threads', '1');
   expect(code).toBe(1);
   expect(out).toMatch(/✗ no count is lost +2 of 2 seeds failed/);
@@ -29,7 +29,7 @@ test('each test of a file runs with its own seeds, has a line, and tells why it 
   expect(out).toMatch(/replay counter\.test-no_count_is_lost-1 /);
 });
 
-test('what a test and its programs print is shown of one seed, also where they pass', async () => {
+test('the output of a test and its programs is shown for a single seed, even if it passes', async () => {
   const many = await run('test', file, '-t', 'it answers', '--runs', '3');
   expect(many.err.match(/^ +\d\.\d{3} +api +listening$/gm)).toHaveLength(1);
   const chatty = join(store, 'chatty.test.mjs');
@@ -47,7 +47,7 @@ async function failedRun(): Promise<string> {
   return 'counter.test-no_count_is_lost-1';
 }
 
-test('a failed run is repeated, shown, saved, and held against as any other', async () => {
+test('a failed run can be replayed, shown, saved and used as a regression', async () => {
   const id = await failedRun();
   const replayed = await run('replay', id, '--log');
   expect(replayed.code).toBe(1);
@@ -62,7 +62,7 @@ test('a failed run is repeated, shown, saved, and held against as any other', as
   expect(readFileSync(junit, 'utf8')).toContain('tests="1" failures="0"');
 });
 
-test('shrinking leaves only the faults, the hosts, the time and the parameters that it takes', async () => {
+test('shrinking leaves only the faults, the hosts, the time and the parameters that the failure needs', async () => {
   const small = join(store, 'small.yaml');
   const { code, out } = await run('shrink', await failedRun(), '--to', small);
   expect(code).toBe(1);
@@ -76,7 +76,7 @@ test('shrinking leaves only the faults, the hosts, the time and the parameters t
   expect((await run('replay', small)).out).toContain('the count went back');
 });
 
-test('a test does as much as it is told to by its parameters', async () => {
+test('--param sets the declared parameters of a test', async () => {
   const { out } = await run('test', file, '-t', 'lost', '--param', 'counts=3', '--seed', '5');
   expect(out).toMatch(/^ +3 operations/m);
   const misspelt = await run('test', file, '--param', 'count=3');
@@ -84,13 +84,24 @@ test('a test does as much as it is told to by its parameters', async () => {
   expect(misspelt.code).toBe(64);
 });
 
-test('a test is chosen by a part of its name, and a run of it is the same in another process', async () => {
+test('-t selects a test by a part of its name, and its run is deterministic in another process', async () => {
   const { code, out } = await run('test', file, '-t', 'answers', '--verify-determinism');
   expect(out).toContain('✓ deterministic');
   expect(code).toBe(0);
 });
 
-test('what a test says itself is refused, and so is a test that is not there', async () => {
+test('--verify-determinism checks every test of a file', async () => {
+  const two = join(file, '../two.test.mjs');
+  const source = `import { test } from 'momus/test';
+test('first', ({ sleep }) => sleep('1 s'));
+test('second', ({ sleep }) => sleep('2 s'));`;
+  writeFileSync(two, source);
+  const { code, out } = await run('test', two, '--verify-determinism');
+  expect(out).toMatch(/^first\n✓ deterministic.*^second\n✓ deterministic/ms);
+  expect(code).toBe(0);
+});
+
+test('flags for settings that a function test sets in its code are rejected, and so is an unknown test', async () => {
   const rated = await run(...['test', file, '--rate', '5', '--beyond-model', '--timing', 'synchronous']);
   for (const setting of ['rate', 'beyondModel', 'model'])
     expect(rated.err).toContain(`${setting}: a function test sets this in its code`);
@@ -114,7 +125,7 @@ async function read({ record, check }) {
 ${tests.join('\n')}`;
 }
 
-test('of marked tests only those run that shall, and the others are named', async () => {
+test('skip, only and todo select the tests, and skipped tests are listed', async () => {
   const marked = join(file, '../marked.test.mjs');
   const write = (...marks: readonly string[]) => writeFileSync(marked, readOnce(marks));
   write('', '.only.each(2)', '.only', '.skip', '.todo');

@@ -65,7 +65,11 @@ export async function runTests(
   const specs = tests.map(({ resolved }) => resolved.spec);
   const pool = poolFor(specs, flags.threads);
   for (const { resolved } of tests) warnOfLateVerdict(resolved, terminal);
-  if (flags.verifyDeterminism) return verifyDeterminism(tests[0]!.resolved, terminal);
+  if (flags.verifyDeterminism)
+    return verifyDeterminism(
+      tests.map(({ resolved }) => resolved),
+      terminal,
+    );
 
   // A crash-point search does not stop the pool at a failure, because not every failing run in it is a failure of the test.
   if (flags.bail && crashLimits.every((limit) => limit === undefined)) pool.stopAtFailure();

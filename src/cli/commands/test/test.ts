@@ -69,7 +69,7 @@ function runFunctionTests(
   terminal: Terminal,
 ): Promise<number> {
   const [{ resolved, seeds }] = tests as [ChosenTest];
-  if (flags.verifyDeterminism || (tests.length === 1 && seeds.length === 1))
+  if (tests.length === 1 && seeds.length === 1)
     return runInDetail(resolved, { ...flags, runs: '1' }, terminal);
   return runTests(tests, listReporter(tests, flags, terminal), flags, terminal);
 }

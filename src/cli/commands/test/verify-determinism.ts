@@ -2,7 +2,7 @@ import { jsonOf } from '../../../../histories/plain-value.ts';
 import { anomalyKinds } from '../../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { grouped } from '../../../core/text/counts.ts';
-import { wrap } from '../../../report/layout.ts';
+import { sanitizeName, wrap } from '../../../report/layout.ts';
 import { runInOtherProcess } from '../../../run/perform/other-process.ts';
 import { runSpec } from '../../../run/perform/run-spec.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -21,11 +21,21 @@ interface Difference {
   readonly other: string;
 }
 
+/** Verifies that each test is deterministic, and returns the exit code. */
+export async function verifyDeterminism(tests: readonly ResolvedSpec[], terminal: Terminal): Promise<number> {
+  let code: number = EXIT.valid;
+  for (const test of tests) {
+    if (tests.length > 1) terminal.out(terminal.paint.bold(sanitizeName(test.spec.workload)));
+    if (!(await isDeterministic(test, terminal))) code = EXIT.invalid;
+  }
+  return code;
+}
+
 /**
  * Runs a test three times, the last time in another process, and compares every simulator event, not just the history.
- * Returns the exit code.
+ * Prints the result.
  */
-export async function verifyDeterminism(resolved: ResolvedSpec, terminal: Terminal): Promise<number> {
+async function isDeterministic(resolved: ResolvedSpec, terminal: Terminal): Promise<boolean> {
   const { spec } = resolved;
   const { paint } = terminal;
   const first: string[] = [];
@@ -54,7 +64,7 @@ export async function verifyDeterminism(resolved: ResolvedSpec, terminal: Termin
       const text = `! the verdict of this run is ${verdict}; run it without --verify-determinism for the details`;
       terminal.out(wrap(paint.yellow(text), terminal.width, '  '));
     }
-    return EXIT.valid;
+    return true;
   }
   const position =
     difference.index === undefined
@@ -66,7 +76,7 @@ export async function verifyDeterminism(resolved: ResolvedSpec, terminal: Termin
   terminal.out(`  ${paint.dim('first run ')}  ${difference.first}`);
   terminal.out(`  ${paint.dim('second run')}  ${difference.other}`);
   terminal.out(wrap(paint.dim(hint), terminal.width, '  '));
-  return EXIT.invalid;
+  return false;
 }
 
 /** Compares a run with the first, event by event. */
