@@ -19,7 +19,7 @@ const run = async (workload: string) =>
   (await runSpec(resolveSpec({ system: file, workload, seed: 1 }, await registryWith({ system: file }))))
     .outcome;
 
-test('a run is of the code that is there when it begins', async () => {
+test('a run uses the current code of its programs', async () => {
   expect((await run('it answers')).valid).toBe(true);
   const server = join(file, '../server.mjs');
   writeFileSync(server, readFileSync(server, 'utf8').replace('count = 0', 'count = 1'));
@@ -31,7 +31,7 @@ test('a run is of the code that is there when it begins', async () => {
 test.each([
   ['promises', "always('it holds', false);"],
   ['crashes', "await host('api').start('crash.mjs');"],
-])('a run that is to fail fast ends as soon as %s tell a violation', async (checker, act) => {
+])('with failFast, a run ends at the first violation that the checker %s reports', async (checker, act) => {
   const own = join(file, '../fail-fast.test.mjs');
   writeFileSync(join(file, '../crash.mjs'), "setTimeout(() => { throw new Error('lost') }, 3000);");
   writeFileSync(
@@ -47,7 +47,7 @@ test('long', async ({ host, sleep, always, record }) => { ${act} await sleep('1 
   expect([...history].map(({ f }) => f)).not.toContain('late');
 });
 
-test('a campaign takes all tests of a file, whatever it says of other systems', async () => {
+test('a campaign runs all tests of a file, without its nemeses and nodes', async () => {
   const text = `systems: [${file}, raft]\nnodes: 3\nnemeses: [[kill], [partition]]\nseeds: 1..2\n`;
   const { cells } = readCampaign(
     text,
@@ -61,6 +61,20 @@ test('a campaign takes all tests of a file, whatever it says of other systems', 
     ['register', ['kill']],
     ['register', ['partition']],
   ]);
+});
+
+test("a campaign's settings apply to function tests, except the time limit", async () => {
+  const registry = await registryWithAll([{ system: file }]);
+  const specOf = (settings: string) =>
+    readCampaign(`systems: [${file}]\nseeds: 1\n${settings}`, 'nightly.yaml', registry).cells[0]!.resolved
+      .spec;
+  expect(specOf('interleave: 7\nfileSystem: btrfs\nsemantics: 6\nstrict: true\ntimeLimit: 1s')).toEqual({
+    ...specOf(''),
+    interleave: 7,
+    fileSystem: 'btrfs',
+    semantics: 6,
+    strict: true,
+  });
 });
 
 const RECORDED = "await record('read', null, async () => (await import('node:assert')).fail('not so'));";
@@ -87,7 +101,7 @@ test.each([
   expect(verdicts[0]?.anomalies[0]?.message).toContain(message);
 });
 
-test('a pass in which not all faults of the script were injected is doubted', async () => {
+test('a pass that did not inject all scripted faults has a blind spot', async () => {
   const own = join(file, '../scripted.test.mjs');
   writeFileSync(
     own,

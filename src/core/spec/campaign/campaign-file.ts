@@ -17,7 +17,12 @@ import type { SpecInput } from '../schema.ts';
 import { SpecErrors } from '../spec-errors.ts';
 import { canBeExplored, isUnderSwarm, type TestSpec } from '../test-spec.ts';
 import type { Campaign, Cell } from './campaign.ts';
-import { type CampaignInput, campaignSchema, sharedSettings } from './campaign-schema.ts';
+import {
+  type CampaignInput,
+  campaignSchema,
+  functionTestSettings,
+  sharedSettings,
+} from './campaign-schema.ts';
 import { type CellPattern, fits, rejectUselessPatterns } from './cell-pattern.ts';
 import { seedCount } from './seed-plan.ts';
 
@@ -212,13 +217,7 @@ function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, systemIn
   const chosenNames = allNames.filter((name) => listedNames.has(name));
   const { system, parameters } = data.systems[systemIndex]!;
   return (chosenNames.length === 0 ? allNames : chosenNames).map((workload) => ({
-    input: {
-      system,
-      systemParameters: parameters,
-      workload,
-      strict: data.strict,
-      ...mergeAccept(data.accept),
-    },
+    input: { ...functionTestSettings(data), system, systemParameters: parameters, workload },
     toFilePath: (path) => pathInFile(path, { system: systemIndex, workload: 0, nemeses: 0, model: 0 }),
   }));
 }

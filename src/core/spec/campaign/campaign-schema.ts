@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { UsageError } from '../../errors/usage-error.ts';
 import { parseNemesis } from '../nemesis-text.ts';
 import { type SpecInput, specSchema } from '../schema.ts';
-import { ALL_SETTINGS, type Settings } from '../settings/settings.ts';
+import { ALL_SETTINGS, SETTINGS, type Settings } from '../settings/settings.ts';
 import { count, duration, nemeses, parameters, settings, withSchemaIssue } from '../settings/values.ts';
 import { endless, readSeeds, type SeedPlan } from './seed-plan.ts';
 
@@ -124,6 +124,17 @@ const campaignWideFields = Object.fromEntries(
 export function sharedSettings(input: CampaignInput): Pick<SpecInput, CampaignWide> {
   return Object.fromEntries(
     Object.keys(campaignWideFields).map((name) => [name, input[name as CampaignWide]]),
+  );
+}
+
+/**
+ * The shared settings that apply to the function tests under `systems`. `timeLimit` does not: it is the duration of a spec test, but
+ * a function test fails when it reaches its own limit.
+ */
+export function functionTestSettings(input: CampaignInput): Pick<SpecInput, CampaignWide> {
+  const applies = (name: CampaignWide) => SETTINGS[name].inFunctions === true && name !== 'timeLimit';
+  return Object.fromEntries(
+    Object.entries(sharedSettings(input)).filter(([name]) => applies(name as CampaignWide)),
   );
 }
 
