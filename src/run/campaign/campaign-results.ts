@@ -193,7 +193,7 @@ export class CampaignResults {
   }
 
   private note(line: RunSummary, took?: number): RunSummary | undefined {
-    return this.scheduler.note(line, took, this.tally.findings.areRepeated(line.causes ?? []));
+    return this.scheduler.record(line, took, this.tally.findings.areRepeated(line.causes ?? []));
   }
 
   /** Stores a failing run and returns its ID. Returns undefined if the run's index line is enough to reproduce it. */

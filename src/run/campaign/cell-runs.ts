@@ -13,7 +13,7 @@ const MAX_RUNS = 200;
 const FEW_RUNS = 4;
 
 /**
- * Hands out the runs of one cell in chunks. Every run is handed out once, and again only if it was given back. A run's position is
+ * Hands out the runs of one cell in chunks. Every run is handed out once, and again only if its chunk was released without its result. A run's position is
  * the index of its seed, or of its trial if the cell is explored.
  */
 export class CellRuns {
@@ -50,7 +50,7 @@ export class CellRuns {
   }
 
   /** Whether each seed draws a test of its own, as in a general campaign. */
-  get isDrawn(): boolean {
+  get isGeneral(): boolean {
     return this.cell.draw !== undefined;
   }
 
@@ -77,7 +77,7 @@ export class CellRuns {
   /** Begins at most `maxRuns` runs of a kind. */
   take(kind: string, maxRuns: number): Chunk {
     const { id, cell, trials, inform } = this;
-    const size = trials !== undefined || this.isDrawn ? 1 : Math.max(1, Math.min(maxRuns, this.chunkSize));
+    const size = trials !== undefined || this.isGeneral ? 1 : Math.max(1, Math.min(maxRuns, this.chunkSize));
     const positions: number[] = [];
     while (positions.length < size && this.nextPosition(kind) < this.count) {
       positions.push(this.nextPosition(kind));
@@ -94,11 +94,11 @@ export class CellRuns {
       seeds,
       untilInvalid: cell.cellFailures === this.failures + 1,
       // A short campaign never returns to a cell, and a run that fails is repeated from time zero.
-      ...(this.isDrawn && { skipsSnapshots: 2 * this.failures >= this.runs }),
+      ...(this.isGeneral && { skipsSnapshots: 2 * this.failures >= this.runs }),
     };
   }
 
-  giveBack({ seeds, trial }: Chunk): void {
+  release({ seeds, trial }: Chunk): void {
     for (const seed of seeds) {
       const position = trial === undefined ? positionOf(this.cell.seeds, seed)! : trial - 1;
       this.underWay.delete(position);
@@ -107,7 +107,7 @@ export class CellRuns {
   }
 
   /** Counts a finished run, and returns the line to store; undefined if the run is no part of the cell, or was counted before. */
-  note(line: RunSummary, took: number | undefined): RunSummary | undefined {
+  record(line: RunSummary, took: number | undefined): RunSummary | undefined {
     const position = this.positionOf(line);
     if (position === undefined || !this.done.add(position)) return undefined;
     this.runs++;

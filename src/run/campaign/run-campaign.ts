@@ -195,7 +195,7 @@ export class CampaignRun extends CampaignResults {
         throw new Error(`no results were returned for ${chunk.seeds.length} runs of ${chunk.spec.system}`);
     } finally {
       this.activeChunks.delete(chunk);
-      this.scheduler.giveBack(chunk);
+      this.scheduler.release(chunk);
     }
   }
 

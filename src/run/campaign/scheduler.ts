@@ -3,18 +3,19 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { CellRuns } from './cell-runs.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
 
-/** A run that only repeats findings is charged this many times. Such runs must go on, because a test with one bug often has more. */
+/** A run that only repeats findings costs this many times as much. Its pair still gets runs, because a test with one bug often has more. */
 const REPEAT_COST = 4;
 
-/** The work that a cell, a kind of run or a pair of both has had, and the share that it should have. */
+/** The charges of a cell, a kind of run or a pair of both. */
 class Account {
   weight = 0;
+  /** Charges in simulator events. */
   events = 0;
-  /** The runs whose events are not counted. Each is charged as an average run. */
-  runs = 0;
+  /** Charges in average runs, for runs whose events are unknown or do not matter. */
+  averageRuns = 0;
 
-  load(averageEvents: number): number {
-    return (this.events + this.runs * averageEvents) / this.weight;
+  usage(averageEvents: number): number {
+    return (this.events + this.averageRuns * averageEvents) / this.weight;
   }
 }
 
@@ -27,7 +28,7 @@ interface Pair {
 }
 
 /**
- * Chooses the next run of a campaign: the next seed of the pair whose three accounts have the lowest sum of loads. In a long campaign,
+ * Chooses the next run of a campaign: the next seed of the pair whose three accounts have the lowest total usage. In a long campaign,
  * each pair gets work in proportion to its weight. A short campaign has fewer runs than pairs, and the accounts of the cells and
  * kinds spread those runs.
  */
@@ -35,64 +36,68 @@ export class Scheduler {
   /** By cell ID. */
   private readonly cells = new Map<string, CellRuns>();
   private readonly pairs: Pair[] = [];
-  /** The runs whose events were counted. */
+  /** The runs that were charged by their events. They define the average run. */
   private readonly measured = { runs: 0, events: 0 };
 
-  /** `inform` adds what earlier runs have learned to the spec of a chunk. */
-  constructor(cells: ReadonlyMap<string, Cell>, inform = (spec: TestSpec) => spec) {
-    const ofKinds = new Map<string, Account>();
+  /** `withTriedSites` adds the trials of earlier runs at sites to the spec of a chunk. */
+  constructor(cells: ReadonlyMap<string, Cell>, withTriedSites = (spec: TestSpec) => spec) {
+    const kindAccounts = new Map<string, Account>();
     for (const [id, declared] of cells) {
-      const cell = new CellRuns(id, declared, inform);
-      const ofCell = new Account();
+      const cell = new CellRuns(id, declared, withTriedSites);
+      const cellAccount = new Account();
       this.cells.set(id, cell);
       for (const [kind, share] of cell.kinds) {
-        ofKinds.set(kind, ofKinds.get(kind) ?? new Account());
-        const accounts = [new Account(), ofCell, ofKinds.get(kind)!];
+        kindAccounts.set(kind, kindAccounts.get(kind) ?? new Account());
+        const accounts = [new Account(), cellAccount, kindAccounts.get(kind)!];
         for (const account of accounts) account.weight += share * (declared.weight ?? 1);
         this.pairs.push({ cell, kind, accounts });
       }
     }
   }
 
-  /** The next chunk of at most `maxRuns` runs, or undefined if no run can begin now. Ties go to the earlier pair. */
+  /**
+   * Returns a chunk of at most `maxRuns` seeds of one pair, or undefined if no run can begin now. In a general campaign, a chunk is
+   * a single run. Each run is charged as an average run until the chunk is released. Ties go to the earlier pair.
+   */
   next(maxRuns: number, threads: number): Chunk | undefined {
     const { runs, events } = this.measured;
     const average = runs === 0 ? 1 : events / runs;
     let best: Pair | undefined;
     let lowest = Number.POSITIVE_INFINITY;
     for (const pair of this.pairs) {
-      const load = pair.accounts.reduce((sum, account) => sum + account.load(average), 0);
-      if (load < lowest && pair.cell.mayBegin(pair.kind)) [best, lowest] = [pair, load];
+      const usage = pair.accounts.reduce((sum, account) => sum + account.usage(average), 0);
+      if (usage < lowest && pair.cell.mayBegin(pair.kind)) [best, lowest] = [pair, usage];
     }
     if (best === undefined) return undefined;
     // Towards the end, chunks get smaller, so that each thread still gets several.
     const chunk = best.cell.take(best.kind, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
-    this.charge(best.cell, chunk.seeds[0]!, 'runs', chunk.seeds.length);
+    this.charge(best.cell, chunk.seeds[0]!, 'averageRuns', chunk.seeds.length);
     return chunk;
   }
 
-  /** Takes back a chunk that is no longer in progress. Its runs that were not counted will be handed out again. */
-  giveBack(chunk: Chunk): void {
+  /** Removes the provisional charge of a chunk that has finished or failed. Any of its runs that was not recorded is handed out again. */
+  release(chunk: Chunk): void {
     const cell = this.cells.get(chunk.cell)!;
-    cell.giveBack(chunk);
-    this.charge(cell, chunk.seeds[0]!, 'runs', -chunk.seeds.length);
+    cell.release(chunk);
+    this.charge(cell, chunk.seeds[0]!, 'averageRuns', -chunk.seeds.length);
   }
 
   /**
-   * Counts a finished run, and returns the line to store; undefined if the run is no part of the campaign, or was counted before.
-   * `isRepeat` means that all of its failures are known, documented, or were seen before.
+   * Charges a finished run, and returns the summary to store. Returns undefined if the run is not part of the campaign, or was already
+   * recorded. `duration` is in ms. `isRepeat` means that the run has failed, but has shown nothing new.
    */
-  note(line: RunSummary, took?: number, isRepeat = false): RunSummary | undefined {
-    const cell = this.cells.get(line.cell);
-    const stored = cell?.note(line, took);
+  record(summary: RunSummary, duration?: number, isRepeat = false): RunSummary | undefined {
+    const cell = this.cells.get(summary.cell);
+    const stored = cell?.record(summary, duration);
     if (cell === undefined || stored === undefined) return undefined;
-    const times = isRepeat ? REPEAT_COST : 1;
-    // The tests of a campaign file share the runs, not the events. A run that has crashed reports no events.
-    if (cell.isDrawn && line.events > 0) {
-      this.charge(cell, line.seed, 'events', times * line.events);
+    const { seed, events } = summary;
+    const factor = isRepeat ? REPEAT_COST : 1;
+    // A general campaign is charged per event, and a campaign file per run. A run that has crashed reports no events.
+    if (cell.isGeneral && events > 0) {
+      this.charge(cell, seed, 'events', factor * events);
       this.measured.runs++;
-      this.measured.events += line.events;
-    } else this.charge(cell, line.seed, 'runs', times);
+      this.measured.events += events;
+    } else this.charge(cell, seed, 'averageRuns', factor);
     return stored;
   }
 
@@ -111,7 +116,12 @@ export class Scheduler {
     return [...this.cells.values()].some(({ mayEndEarly }) => mayEndEarly);
   }
 
-  private charge(cell: CellRuns, seed: RunSummary['seed'], unit: 'runs' | 'events', amount: number): void {
+  private charge(
+    cell: CellRuns,
+    seed: RunSummary['seed'],
+    unit: 'averageRuns' | 'events',
+    amount: number,
+  ): void {
     const kind = cell.kindOf(seed);
     const { accounts } = this.pairs.find((pair) => pair.cell === cell && pair.kind === kind)!;
     for (const account of accounts) account[unit] += amount;

@@ -29,9 +29,9 @@ interface Result {
 function finish(scheduler: Scheduler, chunk: Chunk, { events = 100, isRepeat = false }: Result = {}): void {
   for (const seed of chunk.seeds) {
     const line = { cell: chunk.cell, seed, valid: !isRepeat, operations: 0, faults: 0, events, nanos: 0 };
-    scheduler.note(line, 1, isRepeat);
+    scheduler.record(line, 1, isRepeat);
   }
-  scheduler.giveBack(chunk);
+  scheduler.release(chunk);
 }
 
 /** Makes runs one at a time. Returns their pairs, each as the name of the cell followed by the kind. */
@@ -91,7 +91,7 @@ test('runs in progress count, so that parallel threads get different pairs', () 
 
 test('each seed of a fixed set runs once, also if its chunk was given back unfinished', () => {
   const scheduler = new Scheduler(new Map([['A', cellWith('xxyz', { seeds: seedRange(2, 12) })]]));
-  scheduler.giveBack(scheduler.next(1, 1)!);
+  scheduler.release(scheduler.next(1, 1)!);
   const seeds: number[] = [];
   for (let chunk = scheduler.next(1, 1); chunk !== undefined; chunk = scheduler.next(1, 1)) {
     const seed = Number(chunk.seeds[0]);
