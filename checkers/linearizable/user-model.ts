@@ -2,18 +2,16 @@ import type { History } from '../../histories/history.ts';
 import { NEMESIS, OK } from '../../histories/op.ts';
 import { formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
+import { guessResults, MAX_RESULTS } from './guess-results.ts';
 import type { AnyModel, Model, ModelOperation } from './model.ts';
 
 /**
  * A user-defined model, as in Porcupine; only `init` and `step` are required. States may be any data,
  * including Maps and Sets. `step` must not mutate the state: it returns a new state, or undefined if the
  * result is impossible. For an indeterminate operation, `step` is tried with results that similar operations
- * returned.
+ * returned, and then with results that are guessed from the state.
  */
 export type OwnModel<S> = Pick<Model<S>, 'init' | 'step'> & Partial<Model<S>>;
-
-/** Maximum number of distinct results per function that are tried for an indeterminate operation. */
-const MAX_RESULTS = 50;
 
 /** Fills in the optional functions that the search needs. A model that defines `equal` is used as it is. */
 export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyModel {
@@ -40,6 +38,14 @@ export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyM
       );
     return after;
   };
+  /** A guessed result may have a shape that the model does not expect. */
+  const tryStep = (state: S, operation: ModelOperation): S | undefined => {
+    try {
+      return step(state, operation);
+    } catch {
+      return undefined;
+    }
+  };
   return {
     name: 'object',
     describe: (state) => formatValue(displayable(state)),
@@ -48,15 +54,22 @@ export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyM
     equal: (a, b) => cachedHash(a) === cachedHash(b),
     step(state: S, operation) {
       if (operation.outcome !== 'info') return step(state, operation);
+      const observed = results.get(operation.f) ?? [undefined];
       let unchanged: S | undefined;
-      for (const result of results.get(operation.f) ?? [undefined]) {
+      for (const result of observed) {
         const after = step(state, { ...operation, result, outcome: 'ok' });
         if (after === undefined) continue;
         // Prefer a result that changes the state: the search already covers the case of no effect.
         if (serialize(after) !== cachedHash(state)) return after;
         unchanged = after;
       }
-      return unchanged;
+      if (unchanged !== undefined) return unchanged;
+      const sample = observed.find((result) => result !== null && result !== undefined);
+      for (const result of guessResults(sample, [state, operation.argument])) {
+        const after = tryStep(state, { ...operation, result, outcome: 'ok' });
+        if (after !== undefined) return after;
+      }
+      return undefined;
     },
   };
 }

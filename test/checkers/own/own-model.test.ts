@@ -1,4 +1,5 @@
 // @module-tag randomized
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { linearizable } from '../../../checkers/linearizable/linearizable.ts';
@@ -39,7 +40,7 @@ const reserve = (process: number, seat: string, result?: string) =>
     outcome: result ? 'ok' : 'info',
   }) as const;
 
-test('a sequential history of a model of one’s own is what the definition says', () => {
+test("a user's model agrees with the definition of sequential consistency", () => {
   fc.assert(
     fc.property(
       fc.oneof(smallRegisters([3, 3, 3], 2), smallRegisters([3, 2, 2], 1, true), causalStore(3, 2, 10, true)),
@@ -52,7 +53,7 @@ test('a sequential history of a model of one’s own is what the definition says
   );
 });
 
-test('a model without a word of unknown outcomes finds the same as the register that is built in', () => {
+test('a model that ignores indeterminate outcomes agrees with the built-in register', () => {
   let wrong = 0;
   const outcome = fc.constantFrom('ok', 'ok', 'ok', 'info' as const);
   const operation = fc.record({ process: fc.nat(2), write: fc.boolean(), value: fc.nat(2), outcome });
@@ -75,7 +76,7 @@ test('a model without a word of unknown outcomes finds the same as the register 
   expect(wrong).toBeGreaterThan(50);
 });
 
-test('a seat that is taken though nobody got it may be that of a buyer without an answer', () => {
+test('an indeterminate reservation can explain a taken seat, but not a seat that is sold twice', () => {
   const unanswered = historyWith(reserve(0, 'A1'), reserve(1, 'A1', 'taken'), reserve(2, 'A2', 'yours'));
   expect(check(linearizable({ model: seats }), unanswered).valid).toBe(true);
   const twice = historyWith(reserve(0, 'A1', 'yours'), reserve(1, 'A1', 'yours'));
@@ -83,6 +84,45 @@ test('a seat that is taken though nobody got it may be that of a buyer without a
     const { valid, anomalies } = check(checker, twice);
     expect([valid, anomalies[0]!.message]).toEqual([false, expect.stringContaining('reserve(["A1","b1"])')]);
   }
+});
+
+test.each([
+  ['a number', (n: number) => n],
+  ['an object', (n: number) => ({ status: 201, ticket: n })],
+])('an indeterminate operation may have had a unique result that is %s', (_, resultOf) => {
+  const tickets = {
+    init: () => ({ sold: 0 }),
+    step: ({ sold }: { sold: number }, { result }: ModelOperation) =>
+      isDeepStrictEqual(result, resultOf(sold + 1)) ? { sold: sold + 1 } : undefined,
+  };
+  const isValid = (...numbers: (number | undefined)[]) => {
+    const operations = numbers.map((n, process) =>
+      n === undefined
+        ? ({ process, f: 'take', outcome: 'info' } as const)
+        : { process, f: 'take', result: resultOf(n) },
+    );
+    return check(linearizable({ model: tickets }), historyWith(...operations)).valid;
+  };
+  expect(isValid(1, undefined, 3)).toBe(true);
+  expect(isValid(1, undefined, 4)).toBe(false);
+  expect(isValid(1, undefined, 1)).toBe(false);
+});
+
+test('an indeterminate dequeue may have removed an element that no other dequeue returned', () => {
+  const queue = {
+    init: () => [] as unknown[],
+    step(items: unknown[], { f, argument, result }: ModelOperation) {
+      if (f === 'push') return [...items, argument];
+      return result === (items[0] ?? null) ? items.slice(1) : undefined;
+    },
+  };
+  const pushes = ['a', 'b', 'c'].map((argument) => ({ process: 0, f: 'push', argument }));
+  const isValid = (result: string) =>
+    check(
+      linearizable({ model: queue }),
+      historyWith(...pushes, { process: 1, f: 'pop', outcome: 'info' }, { process: 2, f: 'pop', result }),
+    ).valid;
+  expect(['a', 'b', 'c'].map(isValid)).toEqual([true, true, false]);
 });
 
 test('sequential consistency lets a process see a seat late, linearizability does not', () => {
@@ -102,7 +142,7 @@ test('sequential consistency lets a process see a seat late, linearizability doe
   expect(check(linearizable({ model: free }), stale).valid).toBe(false);
 });
 
-test('a model that changes the state that it was given is refused', () => {
+test('a model that mutates its state is rejected', () => {
   const careless = {
     init: () => [] as unknown[],
     step(sold: unknown[], { argument }: ModelOperation) {
