@@ -5,6 +5,7 @@ import type { EventListener } from '../../core/controller/interpreter.ts';
 import { runTest } from '../../core/controller/run-test.ts';
 import { coverageOf } from '../../core/coverage/coverage.ts';
 import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
 import { checked } from '../../core/faults/invariant.ts';
 import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
@@ -16,6 +17,7 @@ import { isSimulated } from '../../core/world/world.ts';
 import type { RunSpecRequest, SnapshotUse, SpecResult } from '../../worlds/hosts/worker-process/protocol.ts';
 import { performInWorker } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { hasInternalsFlags } from '../../worlds/node/realm/internals.ts';
+import { isDryRun } from '../../worlds/remote/remote-run.ts';
 import { surveyedWorld } from '../crash-points/surveyed-world.ts';
 import { checkersOf, type UnjudgedRun } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
@@ -83,6 +85,10 @@ async function performHere(
   resumable: Resumable | undefined,
 ): Promise<UnjudgedRun> {
   const { spec } = resolved;
+  if (spec.world === 'running' && isDryRun())
+    throw new UsageError(
+      'MOMUS_DRY_RUN is set, but this test would send requests to its servers; use momus test for a dry run',
+    );
   const random = randomOf(spec.seed, spec.branch, spec.steering?.branches);
   const coverage = coverageOf(spec.steering ?? (listeners.coverage ? NO_STEERING : undefined));
   const { lineFileOf } = ledger;

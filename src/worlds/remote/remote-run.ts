@@ -18,6 +18,10 @@ export function newRemoteRun(): RemoteRun {
   return {
     name: randomBytes(4).toString('hex'),
     mayBeProduction: process.env.MOMUS_PRODUCTION === 'yes',
-    isDry: process.env.MOMUS_DRY_RUN === 'yes',
+    isDry: isDryRun(),
   };
+}
+
+export function isDryRun(): boolean {
+  return process.env.MOMUS_DRY_RUN === 'yes';
 }

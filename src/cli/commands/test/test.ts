@@ -3,6 +3,7 @@ import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { seedsFrom } from '../../../core/world/random.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import { expectSearch } from '../../../run/snapshots/use.ts';
+import { isDryRun } from '../../../worlds/remote/remote-run.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readCount } from '../../flags/read-count.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
@@ -28,7 +29,8 @@ export async function test(
   if (flags.dryRun) process.env.MOMUS_DRY_RUN = 'yes';
   if (flags.crashPoints !== undefined || flags.explore || flags.interleave !== undefined) expectSearch();
   const resolved = await readTest(system, flags);
-  if (flags.dryRun && resolved.kind === 'system' && !flags.mutate) {
+  const isDry = flags.dryRun || (isDryRun() && resolved.spec.world === 'running');
+  if (isDry && resolved.kind === 'system' && !flags.mutate) {
     const { rehearse } = await import('../../../run/worlds/rehearse.ts');
     await rehearse(resolved);
     return EXIT.valid;
