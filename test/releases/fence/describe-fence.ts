@@ -107,10 +107,8 @@ export function describeFence(names: readonly string[]): void {
         });
       }
 
-      const isNightly = scenario.flipsNightly && canRun(scenario) && isPinned(runs[0]!, scenario);
-      const flipOptions = { tags: isNightly ? ['nightly'] : [] };
       for (const field of scenario.fences)
-        test(`the oldest run does not replay if ${field} is flipped`, flipOptions, () => {
+        test(`the oldest run does not replay if ${field} is flipped`, () => {
           const flipped = replay(scenario, runs[0]!, 'run/spec.yaml', { [field]: NEWEST[field] });
           expect(flipped.fingerprint).not.toBe(unflipped(scenario, runs[0]!).fingerprint);
         });

@@ -6,8 +6,6 @@ export interface Scenario {
   readonly command: string;
   /** The scenario's run with the oldest semantics must not replay if any one of these fields is flipped. */
   readonly fences: readonly (keyof Semantics)[];
-  /** Whether the flips run only in the nightly tier on a machine where the stored run replays, and so already guards the old behaviour. */
-  readonly flipsNightly?: true;
   /** `image`: a container image with the program built from `probe.c`. Otherwise the program to build from `NAME.c`. */
   readonly needs?: 'probe' | 'image' | 'ticks' | 'chown' | 'tracing';
   /** The name of a shared library to build from the same source. */
@@ -59,13 +57,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   template: {
     command: './template.test.mjs --seed 1 --semantics 2',
     fences: ['overlappingCommands', 'plainContainerRoot'],
-    flipsNightly: true,
     needs: 'image',
   },
   tracing: {
     command: `./tracing.mjs --world virtual ${QUIET} --rate 2 --seed 1 --semantics 2`,
     fences: ['ignoresFioasync', 'unpatchedVoidstar', 'unlimitedCalls', 'fixedSetupMachine'],
-    flipsNightly: true,
     needs: 'tracing',
     library: 'libvoidstar.so',
     env: { MOMUS_MAX_CALLS: '100' },
