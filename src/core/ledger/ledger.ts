@@ -19,6 +19,7 @@ import { TESTER } from '../function-test/run/tester.ts';
 import type { ValueFlaw } from '../function-test/run/value-flaws.ts';
 import type { ErrorSource } from '../function-test/tools/backend.ts';
 import type { Nanos } from '../world/nanos.ts';
+import type { PermittedEnd } from '../world/process-deployment.ts';
 import { Checks } from './checks.ts';
 import { entryFor, isDiskError } from './classify.ts';
 import { crashReportIn } from './crash-reports.ts';
@@ -51,6 +52,8 @@ export class Ledger {
   readonly lastFault = new LastFault();
   /** The injected disk faults that each host's programs were exposed to. */
   readonly diskFaults = new DiskFaultLog(() => this.now());
+  /** The `mayEnd` entries of the test or the deployment. */
+  permitted: readonly PermittedEnd[] = [];
   private readonly errors = new RaisedErrors();
   /** The hosts that had a failing or full disk, and the hosts whose files a fault has damaged. */
   private readonly hadDiskErrors = new Set<string>();
@@ -103,6 +106,7 @@ export class Ledger {
     if (source === 'ignored' && this.hadFaults) return false;
     if (isDiskError(error) && this.diskFaults.has(host)) return false;
     const entry = entryFor(error, source === 'process' && host === TESTER ? 'command' : source);
+    if (entry !== undefined && source === 'process' && this.permits(host, entry.error)) return false;
     if (entry !== undefined) this.errors.add(id, { ...entry, host, time: this.now() });
     return entry !== undefined && entry.kind !== 'blind-spot';
   }
@@ -112,7 +116,8 @@ export class Ledger {
    * `momus/test`, the output is the only evidence.
    */
   addOutput(host: string, output: string): void {
-    const isExcused = (text: string) => this.hadDiskErrors.has(host) && namesDiskError(text);
+    const isExcused = (text: string) =>
+      (this.hadDiskErrors.has(host) && namesDiskError(text)) || this.permits(host, text);
     const report = crashReportIn(output, isExcused);
     if (report === undefined || this.errors.has(host) || this.hadDamage.has(host)) return;
     const { error } = report;
@@ -127,6 +132,13 @@ export class Ledger {
       host,
       time: undefined,
     });
+  }
+
+  /** Whether `mayEnd` permits a process to end with this error. If so, a note says that it did. */
+  private permits(host: string, error: string): boolean {
+    const entry = this.permitted.find(({ says }) => error.search(says) >= 0);
+    if (entry !== undefined) this.addNote(`excused, since ${entry.because}: an uncaught error on ${host}`);
+    return entry !== undefined;
   }
 
   /** Removes an error that is reported in another way, or that `eventually` has retried. Returns its entry. */

@@ -101,6 +101,7 @@ async function performHere(
     ...listeners,
     coverage,
     lineFileOf,
+    onPermitted: (permitted) => ledger.permit(permitted),
     onTraced,
   });
   const { world: sabotaged, saboteur } = sabotagedWorld(

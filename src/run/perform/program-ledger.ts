@@ -12,6 +12,7 @@ import { messageRecorder } from '../../core/function-test/program-messages/messa
 import { withSpecInvariants } from '../../core/function-test/program-messages/spec-invariants.ts';
 import { Recording } from '../../core/function-test/run/recording.ts';
 import { Ledger } from '../../core/ledger/ledger.ts';
+import type { PermittedEnd } from '../../core/world/process-deployment.ts';
 import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
 import type { Observation, World } from '../../core/world/world.ts';
 import { ClientErrors } from './client-errors.ts';
@@ -64,6 +65,10 @@ export class ProgramLedger {
   /** Receives each event of the history. */
   onEvent(event: Op): void {
     if (event.process === 'nemesis') this.ledger.observe(event);
+  }
+
+  permit(permitted: readonly PermittedEnd[]): void {
+    this.ledger.permitted = permitted;
   }
 
   addBlindSpot(name: BlindSpotName, description: string): void {

@@ -197,6 +197,18 @@ test.skipIf(cannotTrace)(
   },
 );
 
+test('mayEnd permits the matching uncaught error of a simulated child process, and no other', async () => {
+  const body = `async () => { await host('a').run('parent.mjs'); }`;
+  const folder = projectOf(
+    `test('matching', { mayEnd: [{ says: /lock lost/, because: 'it gives up' }] }, ${body});
+     test('other', { mayEnd: [{ says: /disk full/, because: 'it gives up' }] }, ${body});`,
+    { ...parentOf(`fork('child.mjs');`), 'child.mjs': `throw new Error('lock lost');` },
+  );
+  const run = (name: string) => momusTest(folder, '--test', name, '--world', 'sim', '--no-report');
+  expect(await run('matching')).toMatchObject({ code: 0, out: expect.stringContaining('since it gives up') });
+  expect(await run('other')).toMatchObject({ code: 1, out: expect.stringContaining('lock lost') });
+});
+
 test('a child that dies of an API that the simulator lacks makes the run unknown', async () => {
   const files = {
     ...parentOf(`fork('child.mjs');`),

@@ -79,6 +79,7 @@ export class RealHosts implements Hosts {
     this.run = run;
     this.options = options;
     this.recorder = messageRecorder(run.recording, run.ledger);
+    run.ledger.permitted = options.test.mayEnd ?? [];
   }
 
   get names(): readonly NodeId[] {

@@ -31,7 +31,7 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
   const reported = new WeakSet<Running>();
   const circumstancesOf = (host: NodeId, ioErrorAt: Nanos | null | undefined): Circumstances => ({
     disk: ledger.diskFaults.of(host, ioErrorAt),
-    permitted: tester.mayEnd,
+    permitted: ledger.permitted,
   });
   return {
     onLine: ({ name }, running, line) => recorder.line(running, basename(running.program.file), name, line),

@@ -3,7 +3,6 @@ import type { TestRun } from '../../../core/function-test/run/test-run.ts';
 import type { Backend } from '../../../core/function-test/tools/backend.ts';
 import { defaultTimeLimit } from '../../../core/world/function-tests.ts';
 import { formatDuration } from '../../../core/world/nanos.ts';
-import type { PermittedEnd } from '../../../core/world/process-deployment.ts';
 import { pendingWorkOf } from '../../node/process/pending-work.ts';
 import type { Process } from '../../node/process/process.ts';
 import type { ProcessEnd } from '../../node/process/process-end.ts';
@@ -17,8 +16,6 @@ export class TesterProcess {
   /** Set once the process has started. */
   process!: Process;
   testFile!: TestFile;
-  /** The test's `mayEnd` option. */
-  mayEnd: readonly PermittedEnd[] | undefined;
   /** Whether the test accepts that the emulated database runs transactions serially. */
   allowsSerialTransactions = false;
   private readonly run: TestRun;
@@ -70,7 +67,7 @@ export class TesterProcess {
     stuck.endWhenIdle(process, this.keepAlive);
     const declared = testFile.declared.find(({ name }) => name === test);
     if (declared === undefined) throw new Error(`${file} has no test "${test}"`);
-    this.mayEnd = declared.mayEnd;
+    run.ledger.permitted = declared.mayEnd ?? [];
     this.allowsSerialTransactions = declared.serialTransactions === true;
     process.enter(() => {
       this.startup?.watchWaits(process, () => this.pendingWork());

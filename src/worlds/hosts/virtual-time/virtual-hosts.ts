@@ -271,7 +271,7 @@ export class VirtualHosts implements Hosts {
       const { composeIn } = await import('./composed/compose-in.ts');
       const { recording, task } = run;
       const stack = await composeIn(
-        { sim, hosts: this, lan, date, states, recording, launcher, mayEnd: this.tester.mayEnd },
+        { sim, hosts: this, lan, date, states, recording, launcher, mayEnd: this.run.ledger.permitted },
         paths,
         options,
         {
