@@ -24,8 +24,8 @@ const DATABASE_COMMANDS = /^(FLUSHDB|FLUSHALL|SWAPDB)$/;
 /** Commands that contain other commands, or manage the code that does. */
 const COMPOUND = ['MULTI', 'EVAL', 'FCALL', 'FUNCTION LOAD', 'FUNCTION DELETE'];
 
-/** Commands whose replies have times, internal sizes or an unspecified selection, although the server does not flag them. */
-const VOLATILE = /EXPIRETIME|INFO|LEX|DBSIZE/;
+/** Commands whose replies have times, internal sizes or an unspecified selection, although some versions do not flag them. */
+const VOLATILE = /EXPIRETIME|TTL|INFO|LEX|DBSIZE/;
 
 /** Commands that the server flags, but whose replies are deterministic with the arguments that a reference node gets. */
 const DETERMINISTIC = /^X(ADD|TRIM|CLAIM|AUTOCLAIM)$/;
