@@ -13,8 +13,8 @@ const MAX_RUNS = 200;
 const FEW_RUNS = 4;
 
 /**
- * Hands out the runs of one cell in chunks. Every run is handed out once, and again only if its chunk was released without its result. A run's position is
- * the index of its seed, or of its trial if the cell is explored.
+ * Hands out the runs of one cell in chunks. Every run is handed out once, and again only if its chunk was released without its
+ * result. A run's position is the index of its seed, or of its trial if the cell is explored.
  */
 export class CellRuns {
   /** The kinds of run, each with its share of the cell's work, in the order of their first seeds. */
