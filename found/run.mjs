@@ -78,8 +78,9 @@ async function runCase(name) {
   const place = { name, env: { ...process.env, ...(await environmentOf(name)) } };
   // --page records the first failing seed, so it must search from seed 1.
   const likelySeed = values.page ? undefined : manifest.recorded?.firstSeed;
+  const upTo = Math.max(runs, manifest.recorded?.firstSeed ?? 0);
   const [{ seed, others }, bugSeconds] = timed(() =>
-    findBug(seedRunner(place, `${basename(name)}.test.mjs`), { showsBug, upTo: runs, likelySeed }),
+    findBug(seedRunner(place, `${basename(name)}.test.mjs`), { showsBug, upTo, likelySeed }),
   );
   const [controlFailure, controlSeconds] = timed(() =>
     findControlFailure(seedRunner(place, 'control.test.mjs'), controls),
@@ -87,7 +88,7 @@ async function runCase(name) {
   const wrongReplays = replayShrunk(place).filter(({ run }) => !showsBug(run));
   const isReproduced = seed !== undefined && controlFailure === undefined && wrongReplays.length === 0;
 
-  const bug = seed === undefined ? `NOT FOUND in ${runs} seeds` : `seed ${seed}`;
+  const bug = seed === undefined ? `NOT FOUND in ${upTo} seeds` : `seed ${seed}`;
   const control = controlFailure === undefined ? `${controls} passed` : 'FAILED';
   const details = [
     `anomaly: ${describeAnomaly(anomaly)}`,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'momus/test';
 
-test.each(50)('a download is whole, or it fails', async ({ host, faults }) => {
+test.each(100)('a download is whole, or it fails', async ({ host, faults }) => {
   await host('server').start('server.mjs');
   const download = async () => {
     for (let n = 0; n < 5; n++) {
