@@ -29,8 +29,12 @@ export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyM
     return text;
   };
   const cachedHash = (state: unknown) => hashCache.get(state as object) ?? serialize(state);
-  const step = (state: S, operation: ModelOperation): S | undefined => {
-    const after = model.step(state, operation);
+  const step = (
+    state: S,
+    operation: ModelOperation,
+    source: Pick<Model<S>, 'step'> = model,
+  ): S | undefined => {
+    const after = source.step(state, operation);
     assertValidStepResult(state, after, operation);
     if (cachedHash(state) !== serialize(state))
       throw new TypeError(
@@ -38,13 +42,15 @@ export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyM
       );
     return after;
   };
-  /** A guessed result may have a shape that the model does not expect. */
-  const tryStep = (state: S, operation: ModelOperation): S | undefined => {
-    try {
-      return step(state, operation);
-    } catch {
-      return undefined;
-    }
+  /** Treats an exception as a rejection, because a guessed result may have a shape that the model does not expect. */
+  const tolerant = {
+    step(state: S, operation: ModelOperation): S | undefined {
+      try {
+        return model.step(state, operation);
+      } catch {
+        return undefined;
+      }
+    },
   };
   return {
     name: 'object',
@@ -66,7 +72,7 @@ export function withModelDefaults<S>(model: OwnModel<S>, history: History): AnyM
       if (unchanged !== undefined) return unchanged;
       const sample = observed.find((result) => result !== null && result !== undefined);
       for (const result of guessResults(sample, [state, operation.argument])) {
-        const after = tryStep(state, { ...operation, result, outcome: 'ok' });
+        const after = step(state, { ...operation, result, outcome: 'ok' }, tolerant);
         if (after !== undefined) return after;
       }
       return undefined;

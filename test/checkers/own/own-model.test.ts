@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { linearizable } from '../../../checkers/linearizable/linearizable.ts';
 import type { ModelOperation } from '../../../checkers/linearizable/model.ts';
+import { withModelDefaults } from '../../../checkers/linearizable/user-model.ts';
 import { sequential } from '../../../checkers/sequential/sequential.ts';
 import { fuzz } from '../../effort.ts';
 import { isSequential } from '../causal/definitions.ts';
@@ -152,4 +153,25 @@ test('a model that mutates its state is rejected', () => {
   };
   const history = historyWith(reserve(0, 'A1', 'yours'), reserve(1, 'A2', 'yours'));
   expect(() => check(linearizable({ model: careless }), history)).toThrow('must return a new one');
+});
+
+test('a model that mutates its state only for a guessed result is rejected too', () => {
+  const careless = {
+    init: () => ({ sold: 0 }),
+    step(state: { sold: number }, { result }: ModelOperation) {
+      if (result !== state.sold + 1) return undefined;
+      if (result === 1) return { sold: 1 };
+      state.sold++;
+      return state;
+    },
+  };
+  const history = historyWith(
+    { process: 0, f: 'take', result: 1 },
+    { process: 1, f: 'take', outcome: 'info' },
+  );
+  const model = withModelDefaults(careless, history);
+  const state = { sold: 1 };
+  model.hash!(state);
+  const operation = { f: 'take', argument: null, result: undefined, outcome: 'info' } as const;
+  expect(() => model.step(state, operation as ModelOperation)).toThrow('must return a new one');
 });
