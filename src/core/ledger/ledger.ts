@@ -26,6 +26,7 @@ import { crashReportIn } from './crash-reports.ts';
 import { DiskFaultLog } from './disk-fault-log.ts';
 import { namesDiskError } from './error-patterns.ts';
 import { type RaisedError, RaisedErrors } from './errors.ts';
+import { judgeExit } from './exit-judge.ts';
 import { LastFault } from './last-fault.ts';
 
 /** Maximum length of an error taken from a program's output. */
@@ -136,9 +137,9 @@ export class Ledger {
 
   /** Whether `mayEnd` permits a process to end with this error. If so, a note says that it did. */
   private permits(host: string, error: string): boolean {
-    const entry = this.permitted.find(({ says }) => error.search(says) >= 0);
-    if (entry !== undefined) this.addNote(`excused, since ${entry.because}: an uncaught error on ${host}`);
-    return entry !== undefined;
+    const excuse = judgeExit({ code: null, error }, { permitted: this.permitted });
+    if (excuse !== undefined) this.addNote(`excused, since ${excuse.text}: an uncaught error on ${host}`);
+    return excuse !== undefined;
   }
 
   /** Removes an error that is reported in another way, or that `eventually` has retried. Returns its entry. */

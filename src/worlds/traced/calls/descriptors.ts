@@ -67,6 +67,7 @@ function onDuplicated(thread: Thread, result: number, closesOnExec: boolean): nu
 }
 
 export const CLOSE_RANGE_CLOEXEC = 4;
+export const FIOASYNC = 0x5452;
 
 export const DESCRIPTOR_CALLS: HandlerTable = {
   pipe: pipe(null),
@@ -267,7 +268,7 @@ function ioctl(thread: Thread): Outcome {
     case 0x5421: // FIONBIO
       if (description !== undefined) description.blocks = thread.readInt(thread.argument(2)) === 0;
       return PASS_THROUGH;
-    case 0x5452: // FIOASYNC
+    case FIOASYNC:
       setAsync(thread, fd, thread.readInt(thread.argument(2)) !== 0);
       return PASS_THROUGH;
     case 0x5451: // FIOCLEX

@@ -3,14 +3,13 @@ import { ERRNO } from '../kernel/errno.ts';
 import { PASS_THROUGH } from '../kernel/kernel.ts';
 import { CALL, type CallName } from '../trace/calls.ts';
 import { HANDLERS } from './answer.ts';
+import { FIOASYNC } from './descriptors.ts';
 import { INEXACT_FILES } from './files/legacy-files.ts';
 import type { Handler, OverrideTable } from './handler.ts';
 import { unameWithHostname } from './machine.ts';
 import { INEXACT_PROCESSES, notImplemented } from './processes/legacy-processes.ts';
 import { INEXACT_SOCKETS } from './sockets/legacy-sockets.ts';
 import { missed } from './unsupported.ts';
-
-const FIOASYNC = 0x5452;
 
 /** The handlers that each flag replaces, newest change first. */
 const OVERRIDES: readonly (readonly [flag: keyof Semantics, overrides: OverrideTable])[] = [
