@@ -1,4 +1,4 @@
-// Matches the records of `momus test --json` against the `anomaly` field of a case. README.md describes the field.
+// Matches the records of `momus test --json` against the `anomaly` field of a case. CONTRIBUTING.md describes the field.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -13,7 +13,7 @@ const MAX_DESCRIPTION = 300;
 export function checkAnomaly(recorded) {
   const alternatives = [recorded].flat();
   if (alternatives.length === 0 || !alternatives.every((anomaly) => isText(anomaly?.kind)))
-    throw new Error('package.json needs an "anomaly" with a "kind"; see found/README.md');
+    throw new Error('package.json needs an "anomaly" with a "kind"; see found/CONTRIBUTING.md');
   for (const { kind, ...evidence } of alternatives) {
     for (const [field, value] of Object.entries(evidence)) {
       if (!EVIDENCE.includes(field)) throw new Error(`unknown field "anomaly.${field}"`);

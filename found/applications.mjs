@@ -1,4 +1,4 @@
-// The cases in applications/: bugs that `momus test --interleave` found without an invariant. README.md describes their fields.
+// The cases in applications/: bugs that `momus test --interleave` found without an invariant. CONTRIBUTING.md describes their fields.
 import { readdirSync } from 'node:fs';
 import { manifestOf } from './environment.mjs';
 

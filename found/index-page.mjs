@@ -71,7 +71,7 @@ function summary(cases, applicationBugs) {
       ['status', 'cases', 'meaning'],
       Object.entries(STATUSES).map(([status, meaning]) => [status, countStatus(all, status), meaning]),
     ),
-    '**First seed** is the first seed that fails with the [recorded anomaly](#recorded-anomalies), counting from 1. **Control** is the number of seeds that passed the same test with a fixed version, another package or a workaround. Both can differ with another version of Momus or Node.js, another installation of the program, or another machine.',
+    '**First seed** is the first seed that fails with the [recorded anomaly](CONTRIBUTING.md#recorded-anomalies), counting from 1. **Control** is the number of seeds that passed the same test with a fixed version, another package or a workaround. Both can differ with another version of Momus or Node.js, another installation of the program, or another machine.',
   ];
 }
 

@@ -2,7 +2,7 @@ import { propertyOf } from '../errors/property-of.ts';
 import type { NodeId } from '../faults/fault.ts';
 import type { Observation } from './world.ts';
 
-/** The environment variable that names the file to which programs write lines for their test (docs/databases-and-other-languages.md). */
+/** The environment variable that names the file to which programs write lines for their test (docs/record-from-any-language.md). */
 export const OUTPUT_FILE_VARIABLE = 'MOMUS_OUTPUT';
 
 /** The equivalent variable of the Antithesis SDKs. */

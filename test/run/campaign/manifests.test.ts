@@ -5,11 +5,8 @@ import { parse } from 'yaml';
 import { momus } from '../../cli/momus.ts';
 import { ROOT } from '../../source-files.ts';
 
-const docs = readFileSync(join(ROOT, 'docs/ci-and-campaigns.md'), 'utf8');
-// The others are GitHub workflows and a campaign file, which test/docs runs.
-const [compose = '', job = ''] = [...docs.matchAll(/```yaml\n([\s\S]*?)```/g)]
-  .map(([, text]) => text!)
-  .slice(-2);
+const docs = readFileSync(join(ROOT, 'docs/distributed-campaigns.md'), 'utf8');
+const [compose = '', job = ''] = [...docs.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text]) => text!);
 
 /** What follows the name of the program in a command line. */
 function argumentsIn(command: readonly string[]): readonly string[] {

@@ -49,7 +49,7 @@ function initProject(project: Project, dir: string, { out, err, momus, paint, pa
   for (const note of project.notes) err(paintErr.yellow(sanitizeName(note)));
   out(`wrote ${test} from ${project.sources.map((file) => relative('', file)).join(', ')}\n`);
   out(`  ${paint.bold(`${momus} test ${quoted(`./${relative('', test)}`)}`)}`);
-  const page = fileURLToPath(new URL('docs/databases-and-other-languages.md', ROOT));
+  const page = fileURLToPath(new URL('docs/start-your-service.md', ROOT));
   out(`\nstarts your service and crashes it. Then add your own requests and invariant: ${page}`);
   return EXIT.valid;
 }

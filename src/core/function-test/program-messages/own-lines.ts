@@ -58,7 +58,7 @@ const KINDS = {
 /** The fields that identify the kind of a line. */
 export const KIND_FIELDS = Object.keys(KINDS) as readonly (keyof typeof KINDS)[];
 
-/** Parses a line in the format of `docs/databases-and-other-languages.md`. Throws an error that describes the first mistake. */
+/** Parses a line in the format of `docs/record-from-any-language.md`. Throws an error that describes the first mistake. */
 export function readOwnLine(kind: keyof typeof KINDS, line: object): Note | OperationLine {
   const parsed = KINDS[kind].safeParse(line);
   if (parsed.success) return parsed.data;

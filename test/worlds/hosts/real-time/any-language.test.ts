@@ -8,7 +8,7 @@ import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { filesOf } from '../../../docs/page.ts';
 import { projectWith } from '../project-with.ts';
 
-const PROGRAMS = filesOf('docs/databases-and-other-languages.md');
+const PROGRAMS = filesOf('docs/record-from-any-language.md');
 
 /** For each client its language, what builds it, and what runs it. */
 const CLIENTS = [
