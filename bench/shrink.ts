@@ -7,6 +7,7 @@ import { RunPool } from '../src/run/pool/run-pool.ts';
 import { registry } from '../src/run/registry.ts';
 import { shrinkRun } from '../src/run/shrink/shrink-run.ts';
 import { firstFailing, MAX_SEEDS } from './first-failing.ts';
+import { writeResults } from './result-file.ts';
 
 /**
  * `npm run bench -- shrink [SYSTEM ...]`: how small the first failing run of each bug becomes, and how long that takes. Each bug
@@ -37,6 +38,7 @@ for (const system of Object.values(registry.systems)) {
   }
 }
 await pool.close();
+if (positionals.length === 0) writeResults('shrink', rows);
 console.log(`\n${table(rows)}`);
 const median = (of: 'operations' | 'faults' | 'seconds') =>
   [...sizes.map((size) => size[of])].sort((a, b) => a - b)[sizes.length >> 1];

@@ -79,7 +79,7 @@ function applications(bugs) {
   const programs = new Set(bugs.map(versionOf)).size;
   return [
     '## Applications',
-    `These ${bugs.length} cases in ${programs} applications were **found without an invariant**, by \`momus test --interleave\` on an ordinary sequential test. Each was confirmed natively, which means without Momus, or in the application's source. [Searches in applications](applications/README.md) explains how to run them.`,
+    `These ${bugs.length} cases in ${programs} applications were **found without an invariant**, by \`momus test --interleave\` on a short sequential test. The column "confirmed" says whether a bug was reproduced natively, which means without Momus, or only read in the application's source. [Searches in applications](applications/README.md) explains how to run them.`,
     bugTable(bugs, ['symptom', 'cause', 'confirmed', 'status']),
   ];
 }

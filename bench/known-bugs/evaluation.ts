@@ -1,4 +1,4 @@
-// The evaluation set: further published bugs. The campaign has since been improved with their help (see ../README.md).
+// The evaluation set: further published bugs. The campaign is tuned on them (see ../README.md).
 // A number refers to an issue or pull request of the server's repository, or to ZooKeeper's Jira.
 import {
   CRASH,

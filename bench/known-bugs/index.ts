@@ -15,6 +15,7 @@ import { parseDuration, SECOND } from '../../src/core/world/nanos.ts';
 import { registry } from '../../src/run/registry.ts';
 import { writeAtomically } from '../../src/store/atomic-write.ts';
 import { ROOT } from '../as-user.ts';
+import { writeResults } from '../result-file.ts';
 import { EVALUATION_ROWS } from './evaluation.ts';
 import { installMutant, MUTANTS, type Mutant } from './mutants.ts';
 import {
@@ -66,6 +67,8 @@ if (flags.fresh) rmSync(results, { recursive: true, force: true });
 mkdirSync(results, { recursive: true });
 
 const searched = new Map<string, Search>();
+/** The header and the result of each bug or mutant. */
+const table: string[][] = [];
 
 console.log(`${budget} s of CPU time per campaign, ${starts} start${starts === 1 ? '' : 's'}\n`);
 if (flags.set === 'development') await measureRows(selected(ROWS));
@@ -77,6 +80,14 @@ else
     `--set: expected development, evaluation, second-evaluation or mutants, but got "${flags.set}"`,
   );
 printRates();
+if (flags.rows === undefined && !flags.focus && checkout === resolve(ROOT))
+  writeResults('known-bugs', table, `known-bugs-${flags.set}`);
+
+function addRow(cells: readonly (string | number)[]): void {
+  console.log(`| ${cells.join(' | ')} |`);
+  if (table.length === 0) console.log(`|${'---|'.repeat(cells.length)}`);
+  table.push(cells.map(String));
+}
 
 function printRates(): void {
   console.log('\n| campaign | CPU time | runs | trials at sites per CPU minute |\n|---|---|---|---|');
@@ -87,9 +98,7 @@ function printRates(): void {
 }
 
 async function measureRows(rows: readonly Row[]): Promise<void> {
-  console.log(
-    '| # | bug | version | result | starts | CPU time | anomaly | replay | control |\n|---|---|---|---|---|---|---|---|---|',
-  );
+  addRow(['row', 'bug', 'version', 'result', 'starts', 'CPU time', 'anomaly', 'replay', 'control']);
   let found = 0;
   for (const row of rows) {
     const cells = await measure(row, rows).catch((error: Error) => [
@@ -101,15 +110,13 @@ async function measureRows(rows: readonly Row[]): Promise<void> {
       '',
     ]);
     if (cells[0] === 'found' && cells[4] === 'same' && !/^(fails|inconclusive)/.test(cells[5]!)) found++;
-    console.log(`| ${[row.number, row.bug, row.affected.version.number, ...cells].join(' | ')} |`);
+    addRow([row.number, row.bug, row.affected.version.number, ...cells]);
   }
   console.log(`\n${found} of ${rows.length} found and replayed, without a failing control`);
 }
 
 async function measureMutants(mutants: readonly Mutant[]): Promise<void> {
-  console.log(
-    '| # | server | omitted sync | result | starts | CPU time | anomaly | replay |\n|---|---|---|---|---|---|---|---|',
-  );
+  addRow(['row', 'server', 'omitted sync', 'result', 'starts', 'CPU time', 'anomaly', 'replay']);
   let noticed = 0;
   for (const mutant of mutants) {
     const cells = await measureMutant(mutant).catch((error: Error) => [
@@ -120,7 +127,7 @@ async function measureMutants(mutants: readonly Mutant[]): Promise<void> {
       '',
     ]);
     if (cells[0] === 'found' && cells[4] === 'same') noticed++;
-    console.log(`| ${[mutant.number, mutant.server.name, mutant.sync, ...cells].join(' | ')} |`);
+    addRow([mutant.number, mutant.server.name, mutant.sync, ...cells]);
   }
   console.log(`\n${noticed} of ${mutants.length} mutants noticed and replayed`);
 }
