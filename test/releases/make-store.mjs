@@ -1,9 +1,10 @@
 // Makes the store of a release for `stores.test.ts`, by running that release, built in RELEASE:
 //
-//     node test/releases/make-store.mjs RELEASE/dist/src/cli/main.js FOLDER
+//     npx tsx test/releases/make-store.mjs RELEASE/dist/src/cli/main.js FOLDER
 //
 // FOLDER is outside of this repository, with RELEASE as `momus` in its node_modules, and holds the `written.test.mjs` of the release.
-// For traced runs it also holds `traced.test.mjs` and `append.c`; these need gcc and etcd.
+// For traced runs it also holds `traced.test.mjs` and `append.c`; these need gcc and etcd. For trials and the workload `compare` it holds
+// `wallet*.mjs` and `counters*.mjs`; these need PostgreSQL, Redis, and the packages pg and ioredis.
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
@@ -16,6 +17,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { machineFor } from './fence/machine.ts';
+import { WALLETS } from './wallets.ts';
 
 const [momus, folder] = process.argv.slice(2).map((path) => resolve(path));
 const SMALL = [
@@ -95,6 +98,37 @@ if (execFileSync(process.execPath, [momus, 'campaign', '--help'], { encoding: 'u
   run(undefined, 'campaign', 'etcd', '--workload', 'register', '--seeds', '4', '--budget', '10m', ...scratch);
   cpSync(join(folder, 'scratch/sites'), join(folder, 'store/sites'), { recursive: true });
   rmSync(join(folder, 'scratch'), { recursive: true });
+}
+
+// Trials and the workload `compare` came with 0.5.0.
+if (existsSync(join(folder, 'wallet.test.mjs'))) {
+  for (const [name, scenario] of Object.entries(WALLETS)) {
+    run(undefined, 'test', './wallet.test.mjs', '--test', name, '--seed', '1', ...STORE);
+    for (const id of readdirSync(join(folder, 'store/runs')))
+      if (id.startsWith(`wallet.test-${name}-`)) run(undefined, 'save', id, `trials/${name}`, ...STORE);
+    writeFileSync(join(folder, 'trials', name, 'machine.json'), `${JSON.stringify(machineFor(scenario))}\n`);
+    const campaign = `${name}.campaign.yaml`;
+    writeFileSync(
+      join(folder, campaign),
+      `seeds: 1\ninclude: [{ system: ./wallet.test.mjs, workload: ${name} }]\n`,
+    );
+    run(undefined, 'campaign', campaign, '--update-known', 'known.yaml', '--store', 'scratch', '--no-report');
+  }
+  rmSync(join(folder, 'scratch'), { recursive: true });
+  const compare = [
+    '--workload',
+    'compare:commands=.',
+    '--nemesis',
+    'none',
+    '--time-limit',
+    '100ms',
+    '--seed',
+    '1',
+    ...STORE,
+  ];
+  run(undefined, 'test', './counters.mjs', ...compare);
+  run(undefined, 'save', 'counters-1', 'saved', '--runs', '4', ...STORE);
+  run(undefined, 'test', 'redis-sentinel', '--world', 'virtual', ...compare, '--time-limit', '600ms');
 }
 
 // A manifest names the programs of its run by their absolute paths.

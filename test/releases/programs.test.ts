@@ -7,6 +7,7 @@ import * as second from './programs/0.2.0.ts';
 import * as third from './programs/0.2.0-7107256.ts';
 import * as fourth from './programs/0.3.0.ts';
 import * as fifth from './programs/0.4.0.ts';
+import * as sixth from './programs/0.5.0.ts';
 
 // Each release has a program that uses its functions with their arguments, and a list of its exports. The type check compiles both.
 
@@ -81,24 +82,31 @@ test('a program for 0.4.0 runs a spec under disk faults, and declares a compatib
   expect(Object.keys(fifth.SERVER.serves)).toContain('register');
 });
 
-describe.each(['0.1.0', '0.2.0', '0.2.0-7107256', '0.3.0', '0.4.0'])('what %s offered', (release) => {
-  test('is still exported', async () => {
-    const exported = await import(`./programs/exports-${release}.ts`);
-    expect(Object.entries(exported).filter(([, value]) => value === undefined)).toEqual([]);
-  });
-
-  test('is still taken by the commands: each with its flags', async () => {
-    const file = new URL(`programs/flags-${release}.json`, import.meta.url);
-    const flags: Record<string, string[]> = JSON.parse(readFileSync(file, 'utf8'));
-    for (const [command, known] of Object.entries(flags)) {
-      const { out } = await momus(...command.split(' '), '--help');
-      expect({ command, gone: known.filter((flag) => !flagsIn(out).includes(flag)) }).toEqual({
-        command,
-        gone: [],
-      });
-    }
-  });
+test('a program for 0.5.0 runs a spec under packet faults with the same outcome as then', async () => {
+  expect(await sixth.ownSpec()).toEqual({ valid: true, fingerprint: '9ada54aed3b15804' });
 });
+
+describe.each(['0.1.0', '0.2.0', '0.2.0-7107256', '0.3.0', '0.4.0', '0.5.0'])(
+  'what %s offered',
+  (release) => {
+    test('is still exported', async () => {
+      const exported = await import(`./programs/exports-${release}.ts`);
+      expect(Object.entries(exported).filter(([, value]) => value === undefined)).toEqual([]);
+    });
+
+    test('is still taken by the commands: each with its flags', async () => {
+      const file = new URL(`programs/flags-${release}.json`, import.meta.url);
+      const flags: Record<string, string[]> = JSON.parse(readFileSync(file, 'utf8'));
+      for (const [command, known] of Object.entries(flags)) {
+        const { out } = await momus(...command.split(' '), '--help');
+        expect({ command, gone: known.filter((flag) => !flagsIn(out).includes(flag)) }).toEqual({
+          command,
+          gone: [],
+        });
+      }
+    });
+  },
+);
 
 /** `--seed <>`, `--report []`, `--json`: the flags in the help of a command, with what follows them. */
 function flagsIn(help: string): string[] {

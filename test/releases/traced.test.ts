@@ -8,22 +8,17 @@ import { openRun } from '../../src/store/recorded-run.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { inShell } from '../cli/in-shell.ts';
 import { momus } from '../cli/momus.ts';
-import { projectWith } from '../worlds/hosts/project-with.ts';
 import { canBuild } from '../worlds/traced/behaviours/build.ts';
+import { copyOf } from './copy-of.ts';
 
 const RELEASES = [
   { release: '0.2.0-7107256', semantics: 1 },
   { release: '0.3.0', semantics: 5 },
   { release: '0.4.0', semantics: 6 },
+  { release: '0.5.0', semantics: 7 },
 ];
 
 const canTrace = (await whyNoVirtualTime()) === undefined && canBuild;
-
-function copyOf(release: string): string {
-  const folder = projectWith([], {});
-  cpSync(join(import.meta.dirname, 'stores', release), folder, { recursive: true });
-  return folder;
-}
 
 function buildAppend(folder: string): void {
   execFileSync('gcc', ['-static', '-nostdlib', '-fno-stack-protector', '-o', 'append', 'append.c'], {

@@ -6,7 +6,10 @@ import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
 import type { Scenario } from './scenarios.ts';
 
 /** The properties of this machine on which the fingerprints of a scenario may depend. */
-export function machineFor({ needs, installed }: Scenario): Record<string, unknown> {
+export function machineFor({
+  needs,
+  installed,
+}: Pick<Scenario, 'needs' | 'installed'>): Record<string, unknown> {
   const node = Number.parseInt(process.versions.node, 10);
   if (installed === undefined) return needs === undefined ? { node } : { node, arch: process.arch };
   const files = installed.map((name) => (name.startsWith('/') ? name : findProgram(name)!));
