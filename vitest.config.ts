@@ -2,13 +2,14 @@
 import { execFileSync } from 'node:child_process';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { compiledModules } from './test/compiled-modules.ts';
-import { changedFiles, mirroringTests } from './test/suite/gate.ts';
+import { selectForGate } from './test/suite/gate.ts';
+import { LongestFirst } from './test/suite/sequencer.ts';
 import { SummaryReporter } from './test/suite/summary-reporter.ts';
 import { isInMode, projectOf, TAGS, testFiles } from './test/suite/tags.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
-const PARALLEL = { maxWorkers: '100%', sequence: { groupOrder: 0 } } satisfies Options;
+const PARALLEL = { sequence: { groupOrder: 0 } } satisfies Options;
 const SERIAL = { maxWorkers: 1, sequence: { groupOrder: 1 } } satisfies Options;
 const E2E = {
   pool: 'forks',
@@ -39,12 +40,8 @@ export default defineConfig(({ mode }) => {
   // `npm test -- test/cli` runs the named files, even if they are slow.
   const isNamed = mode === 'quick' && process.argv.slice(2).some((arg) => /^(\.\/)?test\//.test(arg));
   const all = testFiles();
-  const changed = mode === 'gate' ? changedFiles(process.env.MOMUS_GATE_SINCE ?? 'HEAD') : [];
-  const mirroring = mirroringTests(
-    changed,
-    all.map(({ path }) => path),
-  );
-  const files = isNamed ? all : all.filter((file) => isInMode(mode, file) || mirroring.includes(file.path));
+  const selection = mode === 'gate' ? selectForGate(all) : undefined;
+  const files = isNamed ? all : [...all.filter((file) => isInMode(mode, file)), ...(selection?.added ?? [])];
   const slowFiles = mode === 'quick' || mode === 'gate' ? all.length - files.length : 0;
   const skipped: Readonly<Record<string, boolean>> = {
     nightly: !isNightly,
@@ -90,9 +87,11 @@ export default defineConfig(({ mode }) => {
   return {
     test: {
       tags,
+      // A project's own setting would override `--maxWorkers`.
+      maxWorkers: '100%',
       // A test that depends on an earlier one fails. The seed is fixed; `--sequence.seed=N` tries another order.
-      sequence: { shuffle: { tests: true }, seed: 1 },
-      reporters: ['default', new SummaryReporter({ slowFiles, isNightly })],
+      sequence: { shuffle: { tests: true }, seed: 1, sequencer: LongestFirst },
+      reporters: ['default', new SummaryReporter({ slowFiles, isNightly, selection })],
       projects: Object.entries(PROJECTS).map(([name, options]) => project(name, options)),
     },
   };

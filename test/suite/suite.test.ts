@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest';
 import { sourceFiles } from '../source-files.ts';
-import { mirroringTests } from './gate.ts';
+import { parseDurations } from './durations.ts';
+import { describeSelection, withinBudget } from './gate.ts';
+import { mirroringTests } from './mirrors.ts';
+import { Relevance } from './relevance.ts';
 import { judgeSkips, program, type Requirement } from './requirements.ts';
-import { isInMode, TAGS, testFiles } from './tags.ts';
+import { longestFirst } from './sequencer.ts';
+import { isInMode, TAGS, type TestFile, testFiles } from './tags.ts';
 
 const FILES = testFiles();
 
@@ -86,4 +90,51 @@ test.each([
     ...['systems/raft/a', 'systems/cap', 'systems/rga', 'checkers/a', 'checkers/kafka/a', 'smoke'],
   ];
   expect(mirroringTests([changed], tests.map(pathOf))).toEqual(expected.map(pathOf));
+});
+
+const relevance = new Relevance(FILES.filter((file) => !isInMode('gate', file)));
+const pathsOf = (files: readonly TestFile[]) => files.map(({ path }) => path);
+
+test.each([
+  ['src/worlds/hosts/virtual-time/interleaving/trial-run.ts', 'test/run/interleave/interleave.test.ts'],
+  ['src/worlds/servers/comparing-clients.ts', 'test/workloads/compare/own-server.test.ts'],
+  ['src/worlds/traced/descriptors/epoll.ts', 'test/worlds/traced/behaviours/behaviours.test.ts'],
+  ['src/run/pool/other-runs.ts', 'test/cli/regress.test.ts'],
+  ['test/run/native/kv-project.ts', 'test/run/native/gdb.test.ts'],
+])('a change of %s ranks %s among the first', (changed, expected) => {
+  expect(pathsOf(relevance.rank([changed])).slice(0, 8)).toContain(expected);
+});
+
+test('a changed test ranks first, and a file that no test depends on selects nothing', () => {
+  const changed = ['src/cli/commands/save.ts', 'test/systems/cap.test.ts'];
+  expect(relevance.rank(changed)[0]!.path).toBe('test/systems/cap.test.ts');
+  expect(relevance.rank(['CHANGELOG.md', 'src/worlds/sim/README.md'])).toEqual([]);
+});
+
+/** A test file that is named after its duration. */
+const lasting = (seconds: number, ...tags: string[]): TestFile => ({
+  path: `${seconds}`,
+  tags: new Set(tags),
+});
+const durationOf = ({ path }: TestFile) => Number(path);
+
+test('the gate fills its budget in order of relevance, and names the files that it left out', () => {
+  const selection = withinBudget(
+    [lasting(200), lasting(150), lasting(60, 'serial'), lasting(30)],
+    300,
+    durationOf,
+  );
+  expect(pathsOf(selection.added)).toEqual(['200', '30']);
+  expect(describeSelection(selection)).toMatch(/2 left out.*\n +npx vitest run 150 60$/);
+  expect(pathsOf(withinBudget([lasting(400), lasting(1)], 300, durationOf).added)).toEqual(['400']);
+});
+
+test('long files run first, and short files stay with their project', () => {
+  const files = [lasting(1), lasting(2, 'traced'), lasting(3), lasting(50), lasting(90, 'traced')];
+  expect(pathsOf(longestFirst(files, durationOf))).toEqual(['90', '50', '3', '1', '2']);
+});
+
+test('durations are read from the output of CI', () => {
+  const output = '--- seconds per test file\n  120.5 test/a.test.ts\n\n(1800 s in all)\n';
+  expect([...parseDurations(output)]).toEqual([['test/a.test.ts', 120.5]]);
 });

@@ -1,20 +1,26 @@
 import { appendFileSync } from 'node:fs';
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
+import { describeSelection, type Selection } from './gate.ts';
 import { judgeSkips, REQUIREMENTS } from './requirements.ts';
+
+interface SummaryOptions {
+  /** The number of files that `npm test` or the gate leaves out. */
+  readonly slowFiles: number;
+  readonly isNightly: boolean;
+  /** Only in the gate. */
+  readonly selection: Selection | undefined;
+}
 
 /**
  * Says at the end of a run which tests did not run, and why. `.ci/run` sets three variables. With `MOMUS_CI=installs`, a skipped test fails the run.
  * `PASSED FAILED SKIPPED NIGHTLY` is appended to the file `MOMUS_CI_COUNTS`, and `SECONDS PATH` for each test file to `MOMUS_CI_TIMES`.
  */
 export class SummaryReporter implements Reporter {
-  private readonly slowFiles: number;
-  private readonly isNightly: boolean;
+  private readonly options: SummaryOptions;
   private vitest!: Vitest;
 
-  /** `slowFiles` is the number of files that `npm test` or the gate leaves out. */
-  constructor({ slowFiles, isNightly }: { readonly slowFiles: number; readonly isNightly: boolean }) {
-    this.isNightly = isNightly;
-    this.slowFiles = slowFiles;
+  constructor(options: SummaryOptions) {
+    this.options = options;
   }
 
   onInit(vitest: Vitest): void {
@@ -29,7 +35,9 @@ export class SummaryReporter implements Reporter {
     const nightly = notRun.filter((test) => this.isLeftToNightly(test));
     const skipped = notRun.filter((test) => !this.isLeftToNightly(test));
 
-    if (this.slowFiles > 0) console.log(`Left out: ${this.slowFiles} slow files (npm run test:all)`);
+    const { slowFiles, selection } = this.options;
+    if (selection !== undefined) console.log(describeSelection(selection));
+    if (slowFiles > 0) console.log(`Left out: ${slowFiles} slow files (npm run test:all)`);
     if (nightly.length > 0) console.log(`Left out: ${nightly.length} nightly tests (npm run test:nightly)`);
     const foreign = skipped.filter(({ tags }) => tags.includes('other-machine'));
     if (foreign.length > 0)
@@ -53,7 +61,7 @@ export class SummaryReporter implements Reporter {
 
   private isLeftToNightly({ tags }: TestCase): boolean {
     if (tags.includes('arm64')) return process.arch !== 'arm64';
-    return tags.includes('nightly') && !this.isNightly;
+    return tags.includes('nightly') && !this.options.isNightly;
   }
 
   /** False for tests that a filter leaves out, and for those after a failed hook, which vitest reports as a failure. */
