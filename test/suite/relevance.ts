@@ -73,7 +73,7 @@ export class Relevance {
         2 * weight,
       );
       if (module === file || posix.dirname(module) !== posix.dirname(file))
-        credit(this.mirrorsOf(module === 'README.md' ? 'docs/README.md' : module), 2 * weight);
+        credit(this.mirrorsOf(module === 'README.md' ? posix.join('docs', module) : module), 2 * weight);
       if (module.startsWith('test/') || !/\.([cm]?ts|tsx|mjs)$/.test(module)) continue;
       for (const [i, segment] of segmentsOf(module).slice(0, 2).entries())
         names.set(segment, Math.max(names.get(segment) ?? 0, weight / (i + 1)));
