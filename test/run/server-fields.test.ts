@@ -1,18 +1,16 @@
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { withSystemDefaults } from '../../src/run/user-files/system-file.ts';
+import { unknownServerFields } from '../../src/run/user-files/server-fields.ts';
 import { compatibleServer } from '../../src/systems/servers/index.ts';
+import { ROOT } from '../source-files.ts';
 
 const process = { name: 'db', command: ['db'] };
 
-const load = (top: object, deployed: object) => () =>
-  withSystemDefaults(
-    compatibleServer({
-      name: 'db',
-      protocol: 'redis',
-      deploy: () => ({ processes: () => [process], ...deployed }) as never,
-      ...top,
-    }),
-  );
+function warningsOf(top: object, deployed: object): string[] {
+  const deployment = { processes: () => [process], ...deployed } as never;
+  const system = compatibleServer({ name: 'db', protocol: 'redis', deploy: () => deployment, ...top });
+  return unknownServerFields(system, deployment);
+}
 
 test.each([
   [{ integrity: {} }, {}, 'a system has no field "integrity"; it belongs in the result of deploy'],
@@ -24,10 +22,23 @@ test.each([
   [{}, { weaknesses: () => [] }, 'it belongs next to deploy'],
   [{}, { defaults: { timelimit: 1 } }, 'defaults has no field "timelimit" (did you mean "timeLimit"?)'],
   [{}, { processes: () => [{ ...process, cwd: '/' }] }, 'a process has no field "cwd"'],
-])('a server module with %j and %j is rejected', (top, deployed, message) => {
-  expect(load(top, deployed)).toThrow(message);
+])('a server module with %j and %j gets a warning', (top, deployed, message) => {
+  expect(warningsOf(top, deployed)).toEqual([expect.stringContaining(message)]);
 });
 
 test('a server module may have fields of its own that begin with an underscore', () => {
-  expect(load({ _port: 1 }, { _state: {} })().name).toBe('db');
+  expect(warningsOf({ _port: 1 }, { _state: {} })).toEqual([]);
+});
+
+test('a module with an unknown field loads, with one warning', async () => {
+  const program = `
+import { withSystemDefaults } from './dist/src/run/user-files/system-file.js';
+import { compatibleServer } from './dist/src/systems/servers/index.js';
+const system = compatibleServer({ name: 'db', protocol: 'redis', urlOf() {}, deploy: () => ({ processes: () => [] }) });
+console.log(withSystemDefaults(system).name, withSystemDefaults(system).name);`;
+  expect(await execa('node', ['--input-type=module', '--eval', program], { cwd: ROOT })).toMatchObject({
+    stdout: 'db db',
+    stderr:
+      'momus: note: db: ignored: a system has no field "urlOf"; if it is your own field, name it "_urlOf"',
+  });
 });

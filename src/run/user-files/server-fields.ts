@@ -1,6 +1,9 @@
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { printNotice } from '../../core/runtime/notice.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import type { NodeLocation, ProcessDeployment, ServerProcess } from '../../core/world/process-deployment.ts';
 import type { System } from '../../core/world/system.ts';
+import { hasInternalsFlags } from '../../worlds/node/realm/internals.ts';
 
 /** The compiler checks that each list is complete. */
 const fieldsOf = <Type>(fields: Record<keyof Type, 0>): readonly string[] => Object.keys(fields);
@@ -51,6 +54,17 @@ export function unknownServerFields(system: object, deployment: ProcessDeploymen
   ];
 }
 
+/** The key of the warnings that have been printed. New threads inherit them. */
+const PRINTED = 'momus:unknown-fields';
+
+/** Prints a warning once, although each thread and each worker process loads the module again. */
+export function warnOnce(warning: string): void {
+  const printed = (getEnvironmentData(PRINTED) ?? []) as readonly string[];
+  if (printed.includes(warning) || hasInternalsFlags()) return;
+  setEnvironmentData(PRINTED, [...printed, warning]);
+  printNotice(warning);
+}
+
 function sampleProcesses(deployment: ProcessDeployment): readonly unknown[] {
   try {
     return [...deployment.processes(SAMPLE_NODE, [SAMPLE_NODE], { bootstrap: true })];
@@ -75,7 +89,7 @@ function unknownFields(
       const hint = otherFields.includes(name)
         ? `; it belongs ${otherPlace}`
         : didYouMean(name, known) ||
-          (similar ? ` (did you mean "${similar}"?)` : `; choose from ${known.join(', ')}`);
+          (similar ? ` (did you mean "${similar}"?)` : `; if it is your own field, name it "_${name}"`);
       return `${what} has no field "${name}"${hint}`;
     });
 }

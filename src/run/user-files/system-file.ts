@@ -1,4 +1,3 @@
-import { UsageError } from '../../core/errors/usage-error.ts';
 import { deploy } from '../../core/world/deploy.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { type AnyParameterValues, readParameters } from '../../core/world/parameters.ts';
@@ -7,7 +6,7 @@ import { SERVER_PARAMETERS } from '../../core/world/server-parameters.ts';
 import type { DeployOptions, SimDeployment, System } from '../../core/world/system.ts';
 import { worldsFor } from '../worlds/table.ts';
 import { checkedDeploy } from './checked-deploy.ts';
-import { unknownServerFields } from './server-fields.ts';
+import { unknownServerFields, warnOnce } from './server-fields.ts';
 
 /** A user-defined system: a `System` whose descriptive fields are optional. */
 export type UserSystem = Omit<System, 'lecture' | 'how' | 'sources' | 'bugs' | 'parameters' | 'deploy'> &
@@ -41,7 +40,7 @@ export function withSystemDefaults(system: UserSystem, where = system.name): Sys
   );
   const unknown =
     defaultDeployment.kind === 'servers' ? unknownServerFields(system, defaultDeployment.deployment) : [];
-  if (unknown.length > 0) throw new UsageError(unknown.map((problem) => `${where}: ${problem}`));
+  for (const problem of unknown) warnOnce(`${where}: ignored: ${problem}`);
   // Add a `version` parameter if any program is looked up by name, because it could then come from another installation.
   const hasVersions =
     defaultDeployment.kind === 'servers' &&
