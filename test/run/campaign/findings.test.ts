@@ -249,6 +249,21 @@ describe('under a known ID', () => {
     expect(statuses(findingsOf([crash('save'), crash('load')], [entry]))).toEqual(['new crashed 2']);
   });
 
+  test('an entry without tests, as in release 0.4.0, covers every test file', () => {
+    const statusUnder = (fields: Partial<KnownFinding>) => {
+      const findings = new Findings([{ id: crash('save')[0]!.id, reason: 'tracked', ...fields }]);
+      for (const [seed, name] of ['save', 'load'].entries())
+        findings.add(
+          { seed, valid: false, events: 1 } as RunSummary,
+          { system: `./${name}/api.test.mjs`, bugs: [] },
+          crash(name),
+        );
+      return statuses(findings);
+    };
+    expect(statusUnder({})).toEqual(['known crashed 2']);
+    expect(statusUnder({ tests: ['save/api.test.mjs'] })).toEqual(['new crashed 1']);
+  });
+
   test('another ignored error of a strict test is new', () => {
     const findingsWith = (errors: string[], known?: KnownFinding[]) => {
       const doubts = errors.map((error) => `on host "test", an error was ignored: ${error} at a.mjs:1:2`);

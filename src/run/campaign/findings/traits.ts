@@ -36,19 +36,22 @@ export function traitsOf(sightings: readonly Sighting[]): Traits {
 
 /**
  * Returns the traits of each sighting that an entry does not cover. An entry that does not list a trait, as in a handwritten file or a
- * file of release 0.4.0, covers a single frame, error and test: if there are several, nobody can know which of them was triaged.
+ * file of release 0.4.0, covers every test file. In each file it covers a single frame and error: if there are several, nobody can know
+ * which of them was triaged.
  */
 export function untriaged<Seen extends Sighting>(
   entry: Traits & { readonly finding?: string | undefined },
   sightings: readonly Seen[],
 ): Seen[] {
-  const all = traitsOf(sightings);
-  const isCovered = (name: Trait, value: string, symptom: string): boolean =>
-    entry[name]?.includes(value) ??
-    (name === 'kinds' ? !isWorseThanDescribed(value, symptom, entry.finding) : all[name]!.length === 1);
+  const isCovered = (name: Trait, value: string, { symptom, traits }: Sighting): boolean => {
+    if (entry[name] !== undefined) return entry[name].includes(value);
+    if (name === 'kinds') return !isWorseThanDescribed(value, symptom, entry.finding);
+    const inSameFile = sightings.filter((other) => other.traits.tests === traits.tests);
+    return valuesOf(name, inSameFile).length === 1;
+  };
   return sightings.flatMap((sighting) => {
     const others = TRAITS.map((name) => [name, sighting.traits[name]] as const).filter(
-      ([name, value]) => value !== undefined && !isCovered(name, value, sighting.symptom),
+      ([name, value]) => value !== undefined && !isCovered(name, value, sighting),
     );
     return others.length === 0 ? [] : [{ ...sighting, traits: Object.fromEntries(others) }];
   });
