@@ -378,3 +378,18 @@ test('an inherited build without a context uses the project directory', () => {
   });
   expect(services[0]!.build).toMatchObject({ context: folder, target: 't' });
 });
+
+test('misspelt restart policies, limits and protocols are named', () => {
+  const { warnings } = read(`services:
+  a: { image: a, restart: unless_stopped, ulimits: { nofiles: 64, nproc: { soft: 1, hart: 2 } } }
+  b: { image: b, deploy: { restart_policy: { condition: on_failure } }, ports: [{ target: 1, protocol: tpc }] }
+  c: { image: c, restart: "on-failure:3", ulimits: { nofile: { soft: 1, hard: 2 } }, ports: ["53/udp"] }
+`);
+  expect(warnings.map((text) => text.replace(/^\S+:(\d+):\d+/, '$1'))).toEqual([
+    '2: unknown restart policy "unless_stopped" has no effect (did you mean "unless-stopped"?)',
+    '2: unknown ulimit "nofiles" has no effect (did you mean "nofile"?)',
+    '2: unknown ulimit setting "hart" has no effect (did you mean "hard"?)',
+    '3: unknown restart condition "on_failure" has no effect (did you mean "on-failure"?)',
+    '3: unknown protocol "tpc" has no effect (did you mean "tcp"?)',
+  ]);
+});

@@ -1,5 +1,6 @@
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { own } from '../../../core/world/own.ts';
+import { checkValues } from './check-values.ts';
 import type { Findings } from './findings.ts';
 import { type Data, type DataMap, entriesOf, isList, isMap, itemsOf, type Place } from './located.ts';
 import { type Keys, PROJECT, SERVICE, type Usage } from './specification.ts';
@@ -47,7 +48,10 @@ export function checkKeys(project: DataMap, services: readonly DataMap[], findin
     }
   };
 
-  for (const service of services) checkMap(service, SERVICE, '', 'a service');
+  for (const service of services) {
+    checkMap(service, SERVICE, '', 'a service');
+    checkValues(service, findings);
+  }
   checkMap(project, PROJECT, '', 'a compose file');
   const listed = [...ignored].map(([path, place]) =>
     place === undefined ? path : `${path} (${place.text})`,
