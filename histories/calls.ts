@@ -4,6 +4,7 @@ import type { OpType } from './op.ts';
 
 interface Call {
   readonly f: string;
+  readonly key: EventLine['key'];
   readonly line: number;
 }
 
@@ -40,7 +41,7 @@ export class Calls {
   }
 
   /** Validates the event at this position of the history. Throws a `HistoryFileError` if it is invalid. */
-  take({ process, type, f }: EventLine, position: number, line: number): void {
+  take({ process, type, f, key = null }: EventLine, position: number, line: number): void {
     if (process === 'nemesis') return;
     const call = this.open.get(process);
     if (type === 'invoke') {
@@ -54,9 +55,17 @@ export class Calls {
         );
       if (this.firstUnpaired !== undefined) throw this.firstUnpaired;
       this.invokedFunctions.add(f);
-      this.open.set(process, { f, line });
-    } else if (call?.f === f) this.open.set(process, null);
-    else if (call === undefined) {
+      this.open.set(process, { f, key, line });
+    } else if (call?.f === f) {
+      if (key !== null && call.key !== null && String(key) !== String(call.key))
+        throw new HistoryFileError(
+          this.path,
+          line,
+          `process ${process} completes ${f} with the key ${JSON.stringify(key)}, but its invocation on line ${call.line} has the key ` +
+            `${JSON.stringify(call.key)}; give both events the same key`,
+        );
+      this.open.set(process, null);
+    } else if (call === undefined) {
       this.open.set(process, null);
       this.earlier.push({ f, type, end: position });
     } else this.onUnpairedCompletion({ process, type, f }, call, line);

@@ -20,11 +20,36 @@ const KEY_STYLES = {
  */
 export function withKeys(read: Decoded, tuples?: boolean): Decoded {
   const { history, warnings } = read;
-  if (tuples !== undefined) return tuples ? { ...read, history: liftKeys(history, tupleOrLockOf) } : read;
-  const style = detectKeyStyle(history);
+  if (tuples === false) return read;
+  const style = tuples ? 'tuple' : detectKeyStyle(history);
   if (style === undefined) return read;
   const lifted = liftKeys(history, style === 'fields' ? fieldsOf : tupleOrLockOf);
-  return { ...read, history: lifted, warnings: [...warnings, { message: KEY_STYLES[style] }] };
+  const mismatch = style === 'locks' ? undefined : keyMismatchIn(lifted);
+  if (mismatch !== undefined && !tuples)
+    return {
+      ...read,
+      warnings: [
+        ...warnings,
+        { message: `values seem to contain keys, but are read without them: ${mismatch}` },
+      ],
+    };
+  const message = tuples ? mismatch : KEY_STYLES[style];
+  return {
+    ...read,
+    history: lifted,
+    warnings: message === undefined ? warnings : [...warnings, { message }],
+  };
+}
+
+/** Describes the first completion that has another key than its invocation. */
+function keyMismatchIn(history: History): string | undefined {
+  const { key, pair, keyNames } = history.columns;
+  const end = pair.findIndex(
+    (begin, i) => begin >= 0 && begin < i && key[i] !== key[begin] && key[i]! >= 0 && key[begin]! >= 0,
+  );
+  if (end < 0) return undefined;
+  const [completed, invoked] = [end, pair[end]!].map((i) => JSON.stringify(keyNames[key[i]!]));
+  return `event ${history.number(end)} has the key ${completed}, but its invocation has the key ${invoked}`;
 }
 
 /** Uses the argument of each `acquire` and `release` as its key. */
@@ -45,7 +70,7 @@ type KeyExtractor = (value: unknown, f: string, isCall: boolean) => Keyed | unde
 /**
  * Whether the values contain keys. Every client invocation must contain a key, and at least one must contain nothing else, as a
  * read does (`[key nil]`). That distinguishes keys from the `[old new]` of a cas, and from registers that hold pairs, whose
- * reads have no argument. Completions must either all repeat the key of their invocation, or all omit it.
+ * reads have no argument. Completions must either all have a key, or all omit it.
  */
 function containsKeys(history: History, extract: KeyExtractor): boolean {
   const { process, type, pair, key } = history.columns;
@@ -62,8 +87,7 @@ function containsKeys(history: History, extract: KeyExtractor): boolean {
       if (key[i] !== -1 || keyed === undefined) return false;
       hasKeyOnlyCall ||= isCall && (hasPlaceholder(keyed[1]) || !Array.isArray(value) || value.length === 3);
     } else if (keyed !== undefined) {
-      const [key, argument] = extract(history.value(pair[i]!), f, true) ?? [];
-      if (key !== keyed[0]) return false;
+      const [, argument] = extract(history.value(pair[i]!), f, true) ?? [];
       if (argument === null) repeated++;
     } else if (value !== null) bare++;
   }

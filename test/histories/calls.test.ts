@@ -130,3 +130,25 @@ test('of two reads that can not be told apart, neither is taken to have begun af
   expect(await reads(1, 2)).toBe(true);
   expect(await reads(2, 1)).toBe(true);
 });
+
+test('a completion with another key than its invocation is reported', async () => {
+  const readPair = (invoked: object, completed: object, tuples?: boolean) => {
+    const events = [
+      { type: 'invoke', ...invoked },
+      { type: 'ok', ...completed },
+    ];
+    writeFileSync(
+      path('keys.jsonl'),
+      events.map((event, time) => `${JSON.stringify({ time, process: 0, f: 'read', ...event })}\n`).join(''),
+    );
+    return readHistory(path('keys.jsonl'), tuples ? { tuples } : {});
+  };
+  await expect(readPair({ key: 'X' }, { key: 'x' })).rejects.toThrow(
+    'completes read with the key "x", but its invocation on line 1 has the key "X"',
+  );
+  expect((await readPair({ key: 'x' }, {})).warnings).toEqual([]);
+  for (const tuples of [true, undefined])
+    expect((await readPair({ value: ['X', null] }, { value: ['x', 1] }, tuples)).warnings).toEqual([
+      { message: expect.stringContaining('event 1 has the key "x", but its invocation has the key "X"') },
+    ]);
+});
