@@ -17,6 +17,8 @@
 export interface Semantics {
   /** Logging and clock reads always use virtual time. Otherwise they are free, up to a limit (`free-calls.ts`). */
   readonly timedLogging: boolean;
+  /** `always(name, fn, details)` ignores its details. */
+  readonly omitsWatchDetails: boolean;
   /** A function test sees neither the shell's variables nor the order of its PATH. */
   readonly ignoresShell: boolean;
   /** The traced and the simulated processes of a host have separate files, process ids and users, and cannot signal each other. */
@@ -161,6 +163,7 @@ export interface VersionedSpec {
 
 export const NEWEST: Semantics = {
   timedLogging: false,
+  omitsWatchDetails: false,
   ignoresShell: false,
   separateKernels: false,
   omitsLineVariables: false,
@@ -298,6 +301,10 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     omitsRequests: true,
     guessesChanges: true,
     fixedSetupMachine: true,
+  }),
+  // Version 7: release 0.5.0.
+  () => ({
+    omitsWatchDetails: true,
   }),
 ];
 

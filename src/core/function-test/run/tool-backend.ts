@@ -55,6 +55,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
   };
   return {
     random: options.random,
+    omitsWatchDetails: options.semantics.omitsWatchDetails,
     killsOf: options.semantics.partialKills ? undefined : caller.killsOf,
     setHostResolver(request, watchHostCrash) {
       visitedHost = request;

@@ -101,6 +101,8 @@ export interface Backend {
    * from using the host's files.
    */
   readonly killsOf?: ((host: string) => number) | undefined;
+  /** See `Semantics`. */
+  readonly omitsWatchDetails?: boolean;
   /** Present in a crash-point search. */
   readonly crashes?: Crashes;
   /** Registers a test function as a program on a host. Calls `killed` if a fault kills it. Returns a function that unregisters it. */

@@ -40,7 +40,10 @@ interface Pauses {
 
 /** Creates the tools `always`, `eventually` and `sometimes`. `activeFaults` holds the calls of `faults(...)` in progress. */
 export function createInvariantTools(
-  backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'verified' | 'misuse'>,
+  backend: Pick<
+    Backend,
+    'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'verified' | 'misuse' | 'omitsWatchDetails'
+  >,
   { sleep, rest: sleepUnref }: Pauses,
   activeFaults: ReadonlySet<Promise<void>>,
 ): Pick<TestTools, 'always' | 'eventually' | 'sometimes'> {
@@ -124,17 +127,22 @@ export function createInvariantTools(
       evaluated.catch((error: unknown) => `the details threw ${messagesOf(error)}`),
       sleepUnref(CONDITION_TIMEOUT).then(() => `no details within ${CONDITION_TIMEOUT}`),
     ]);
-    return why === undefined ? value : `${shown(why)}\n${shown(value)}`;
+    return joined(why, value);
   }
 
-  function watch(name: string, holds: Condition, callSite: Error): void {
+  function watch(name: string, holds: Condition, callSite: Error, details: unknown): void {
+    const recordResult = (held: boolean, why: unknown) => {
+      if (!isFirst('always', name, held)) return;
+      const hasDetails = !held && details !== undefined && !backend.omitsWatchDetails;
+      note('always', name, held, callSite, hasDetails ? joined(why, currentDetails(details)) : why);
+    };
     const check = async (isLast = false) => {
       // A result that arrives after the timeout still counts if it is false.
       const onResult = (result: ConditionResult) => {
-        if ('holds' in result && !result.holds) record('always', name, false, callSite, result.why);
+        if ('holds' in result && !result.holds) recordResult(false, result.why);
       };
       const result = await evaluate('always', name, holds, onResult);
-      if ('holds' in result) record('always', name, result.holds, callSite, result.why);
+      if ('holds' in result) recordResult(result.holds, result.why);
       else if (!lastHeld.has(name)) backend.unanswered(name, String(result.why));
       else if (isLast)
         backend.blindSpot(
@@ -154,7 +162,7 @@ export function createInvariantTools(
 
   return {
     always(name: string, holds: boolean | Condition, details?: unknown) {
-      if (typeof holds === 'function') return watch(name, holds, new Error());
+      if (typeof holds === 'function') return watch(name, holds, new Error(), details);
       const held = requireBoolean('always', name, holds);
       if (isFirst('always', name, held)) note('always', name, held, new Error(), holds ? undefined : details);
     },
@@ -192,6 +200,19 @@ export function createInvariantTools(
       }
     },
   };
+}
+
+function joined(why: unknown, details: unknown): unknown {
+  return why === undefined ? details : `${shown(why)}\n${shown(details)}`;
+}
+
+/** Evaluates the details of a violation without waiting, since the test could end before the violation is recorded. */
+function currentDetails(details: unknown): unknown {
+  try {
+    return typeof details === 'function' ? details() : details;
+  } catch (error) {
+    return `the details threw ${messagesOf(error)}`;
+  }
 }
 
 /** Rounds a closeness to two significant digits, so that a slowly rising value produces few events. */

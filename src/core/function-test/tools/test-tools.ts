@@ -61,9 +61,10 @@ export interface TestTools {
   always(name: string, holds: boolean, details?: unknown): void;
   /**
    * Asserts an invariant by evaluating `holds` repeatedly until the test ends. Errors thrown by `holds` are
-   * ignored, except for failed assertions and programming errors.
+   * ignored, except for failed assertions and programming errors. A violation shows `details`, or their result if
+   * they are a synchronous function.
    */
-  always(name: string, holds: () => boolean | Promise<boolean>): void;
+  always(name: string, holds: () => boolean | Promise<boolean>, details?: unknown): void;
   /**
    * Asserts a liveness property: `holds` must become true after all `faults(...)` have ended, by default
    * within 10 s.
