@@ -21,6 +21,7 @@ export const BLIND_SPOT_KINDS = {
   'pending-work': { subject: null },
   'returned-false': { subject: null },
   'ignored-error': { subject: null },
+  'excused-corruption': { subject: null },
   'uncaught-error': { subject: null },
   'caught-assertion': { subject: null },
   'caught-violation': { subject: 'checker' },

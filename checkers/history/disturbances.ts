@@ -14,6 +14,10 @@ export interface Disturbance extends FaultSpan {
   readonly kills: boolean;
 }
 
+export function damagesFiles({ kind }: FaultSpan): boolean {
+  return kind === 'disk/bit-flip' || kind === 'disk/corrupt';
+}
+
 /** The faults of a history, in the order of their injection. */
 export function disturbancesOf(history: History): Disturbance[] {
   return faultsOf(history).spans.map((span) => {
@@ -21,8 +25,7 @@ export function disturbancesOf(history: History): Disturbance[] {
     const kills =
       findFaultDeclaration(kind)?.process === 'killed' || /kill$|^maintenance\/(restart|upgrade)$/.test(kind);
     // Damage to files is never repaired.
-    if (kind === 'disk/bit-flip' || kind === 'disk/corrupt')
-      return { ...span, until: Number.POSITIVE_INFINITY, kills };
+    if (damagesFiles(span)) return { ...span, until: Number.POSITIVE_INFINITY, kills };
     // TCP doubles its retransmission timeout, so after a partition heals, a connection can stay silent for as long as the
     // partition lasted.
     const backoff =

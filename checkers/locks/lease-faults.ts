@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
-import { type Disturbance, disturbancesOf } from '../history/disturbances.ts';
+import type { Disturbance } from '../history/disturbances.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 
 /** The time that a deposed leader may need to step down, once it can communicate again. */
@@ -22,9 +22,9 @@ export class LeaseFaults {
   private readonly history: History;
   private readonly faults: readonly Disturbance[];
 
-  constructor(history: History) {
+  constructor(history: History, faults: readonly Disturbance[]) {
     this.history = history;
-    this.faults = disturbancesOf(history);
+    this.faults = faults;
     const grants = operationsOf(history).filter(({ f, outcome }) => f === 'grant' && outcome === 'ok');
     this.extensions = this.faults
       .flatMap((fault) => this.extensionsBy(fault, grants))

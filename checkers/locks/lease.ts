@@ -1,8 +1,11 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
+import { blindSpot, blindSpotsIn, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { formatTime, nameOp } from '../history/describe.ts';
+import { type Disturbance, damagesFiles, disturbancesOf } from '../history/disturbances.ts';
+import { hadEffect } from '../history/fault-spans.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 import { LeaseFaults } from './lease-faults.ts';
@@ -62,12 +65,29 @@ export function lease(options: LeaseOptions = {}): Checker {
   };
 }
 
-function checkLeases(
+/** Damaged files could excuse any later anomaly on any node, so an anomaly without another excuse is a blind spot. */
+function checkLeases(history: History, options: LeaseOptions): Verdict {
+  const faults = disturbancesOf(history).filter((fault) => !damagesFiles(fault) || hadEffect(fault, history));
+  const verdict = checkUnder(faults, history, options);
+  const damage = faults.find(damagesFiles);
+  if (damage === undefined || verdict.valid !== true) return verdict;
+  const otherFaults = faults.filter((fault) => !damagesFiles(fault));
+  const [excused] = checkUnder(otherFaults, history, options).anomalies;
+  if (excused === undefined) return verdict;
+  const text = `only an earlier ${damage.kind} on ${damage.node ?? 'some node'} excuses a ${excused.kind} anomaly: ${excused.message}`;
+  return {
+    ...verdict,
+    ...blindSpotVerdictFields([...blindSpotsIn(verdict), blindSpot('excused-corruption', text)]),
+  };
+}
+
+function checkUnder(
+  faults: readonly Disturbance[],
   history: History,
   { grace = EXPIRY_GRACE, staleRenewals = false }: LeaseOptions,
 ): Verdict {
   const findings = new Findings(history);
-  const checks = { history, findings, faults: new LeaseFaults(history), grace, staleRenewals };
+  const checks = { history, findings, faults: new LeaseFaults(history, faults), grace, staleRenewals };
   const counts = { granted: 0, ended: 0 };
   for (const [key, operations] of operationsByKey(history, FUNCTIONS)) {
     for (const op of operations) {

@@ -7,7 +7,7 @@ import { internalErrorIn } from '../../../src/core/errors/error-table.ts';
 const MALFORMED = 'database disk image is malformed';
 
 /** Checks a history of faults (`disk/...`), failed maintenance (`maintenance: REASON`) and reads that fail with an error. */
-function verdictOf(steps: readonly string[], options?: ServerErrorsOptions) {
+function verdictOf(steps: readonly string[], options?: ServerErrorsOptions, node?: string) {
   const builder = new HistoryBuilder();
   for (const [time, step] of steps.entries()) {
     if (step.startsWith('maintenance: ')) {
@@ -17,7 +17,7 @@ function verdictOf(steps: readonly string[], options?: ServerErrorsOptions) {
       for (const type of ['invoke', 'info'] as const)
         builder.append({ time, process: 'nemesis', type, f: step, value: { node: 'n1' } });
     } else {
-      builder.append({ time, process: 0, type: 'invoke', f: 'read', value: null });
+      builder.append({ time, process: 0, type: 'invoke', f: 'read', value: null, node });
       builder.append({ time, process: 0, type: 'fail', f: 'read', value: null, error: step });
     }
   }
@@ -56,8 +56,21 @@ test('errors that differ only in their numbers are one anomaly, which quotes the
   expect(counts['internal-error']).toBe(2);
 });
 
-test('a failure that a function test has declared as expected is no anomaly', () => {
-  expect(verdictOf([MALFORMED], { expectsFailures: true }).valid).toBe(true);
+test('a failure that a function test has declared as expected is a blind spot', () => {
+  const options = { expectsFailures: true };
+  expect(verdictOf([MALFORMED], options)).toMatchObject({
+    valid: true,
+    vacuous: [expect.stringContaining(MALFORMED)],
+  });
+  expect(verdictOf(['disk/corrupt', MALFORMED], options).vacuous).toEqual([]);
+});
+
+test.each([
+  ['disk/bit-flip', MALFORMED],
+  ['disk/enospc', 'XX000: could not write init file'],
+])('%s on another node leaves a blind spot', (...steps) => {
+  const spotsOn = (node: string) => Object.values(verdictOf(steps, { clientHost: 'test' }, node).names ?? {});
+  expect(['n1', 'n2', 'test'].map(spotsOn)).toEqual([[], ['excused-corruption'], []]);
 });
 
 test('a run without faults shows each error that the client does not know', () => {

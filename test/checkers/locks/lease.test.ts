@@ -155,3 +155,15 @@ test('a lease lasts for the time to live that the server has granted', () => {
     ['early-expiry'],
   ]);
 });
+
+test.each([
+  ['lease-revived', [at(100, 'revoke'), at(60_000, 'renew')]],
+  ['late-expiry', [alive(20_000), alive(40_000), alive(60_000), gone(61_000)]],
+])('a %s that only damaged files excuse is a blind spot', (kind, ops) => {
+  expect(check(lease(), historyWith(GRANT, ...ops)).anomalies).toMatchObject([{ kind }]);
+  const { valid, names = {} } = check(lease(), historyWith(GRANT, fault('disk/bit-flip'), ...ops));
+  expect([valid, ...Object.entries(names)]).toEqual([
+    true,
+    [expect.stringContaining(kind), 'excused-corruption'],
+  ]);
+});
