@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { encodeEvent, encodeOp } from './encode.ts';
 import type { History } from './history.ts';
 import { type MessageCode, NEMESIS, type Op } from './op.ts';
+import { isRedactionOf } from './placeholders.ts';
 
 const BATCH_LENGTH = 1 << 16;
 
@@ -61,11 +62,12 @@ export function comparableEvent(history: History, i: number): string {
   return encodeComparable(history, i, history.marks(i)?.messageCode);
 }
 
-/** Whether two histories have the same event `i`, apart from incidental details and the wording of Momus's messages. */
+/** Whether two histories have the same event `i`, apart from incidental details, redaction and the wording of Momus's messages. */
 export function isSameEvent(a: History, b: History, i: number): boolean {
   const codeIn = (history: History, other: History) =>
     history.marks(i)?.messageCode ?? impliedCode(history, i, other.marks(i)?.messageCode);
-  return encodeComparable(a, i, codeIn(a, b)) === encodeComparable(b, i, codeIn(b, a));
+  const [first, second] = [encodeComparable(a, i, codeIn(a, b)), encodeComparable(b, i, codeIn(b, a))];
+  return first === second || isRedactionOf(first, second) || isRedactionOf(second, first);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { basename, dirname, join } from 'node:path';
 import type { Validity, Verdict } from '../../checkers/checker.ts';
+import { hasFingerprint } from '../../histories/fingerprint.ts';
 import type { History } from '../../histories/history.ts';
 import { readHistory } from '../../histories/read.ts';
 import { newerVersionError } from '../../histories/stored-version.ts';
@@ -83,6 +84,11 @@ export function openRun(folder: string): RecordedRun {
       return (await readHistory(file, { processes: 'any', tuples: false })).history;
     },
   };
+}
+
+/** Whether a stored history is unchanged since its run was stored. */
+export function isIntactHistory(history: History, record: RunManifest | undefined): boolean {
+  return record !== undefined && hasFingerprint(history, record.redactedFingerprint ?? record.fingerprint);
 }
 
 /** Reads a stored spec. A function test's spec omits some settings, which are filled in here. */

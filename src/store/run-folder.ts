@@ -36,6 +36,7 @@ export const REPORT_FILE = 'report.html';
 export interface RunManifest {
   readonly id: string;
   readonly fingerprint: string;
+  readonly redactedFingerprint?: Outcome['redactedFingerprint'];
   readonly momus: string;
   /** The commit from which Momus was built, if known. */
   readonly commit?: string | undefined;
@@ -209,8 +210,8 @@ export function newerRun(runs: string, id: string): string | undefined {
   return newest === id ? undefined : newest;
 }
 
-function isSameRun(path: string, { fingerprint, spec }: Outcome): boolean {
-  if (fingerprintIn(path) !== fingerprint) return false;
+function isSameRun(path: string, { fingerprint, redactedFingerprint, spec }: Outcome): boolean {
+  if (fingerprintIn(path) !== (redactedFingerprint ?? fingerprint)) return false;
   const text = textIn(join(path, SPEC_FILE));
   return text !== undefined && isSameSpec(text, formatSpec(spec));
 }
@@ -233,7 +234,7 @@ function makeFolder(runs: string, id: string): { path: string; id: string } {
 }
 
 function writeOutcome(path: string, id: string, outcome: KeptOutcome): void {
-  const { valid, verdicts, beyond, endedBy, output, ...others } = outcome;
+  const { valid, verdicts, beyond, endedBy, output, redactedFingerprint, ...others } = outcome;
   const { spec, fingerprint, platform, counts, replay, faults, servers, programs, files } = others;
   const versions = { momus: VERSION, commit: COMMIT, node: process.version, platform, programs };
   const looks = spec.looks === undefined && ({ looks: 'free' } as const);
@@ -241,7 +242,7 @@ function writeOutcome(path: string, id: string, outcome: KeptOutcome): void {
   writeAtomically(join(path, VERDICT_FILE), asJson({ valid, beyond, endedBy, output, verdicts }));
   // A run that is stored again keeps the failure rate of its batch.
   const { rate } = JSON.parse(textIn(join(path, RUN_FILE)) ?? '{}') as Partial<RunManifest>;
-  writeAtomically(join(path, RUN_FILE), asJson({ ...record, files, rate }));
+  writeAtomically(join(path, RUN_FILE), asJson({ ...record, redactedFingerprint, files, rate }));
 }
 
 /** Adds to a finished run the failure rate of the runs that were started with it. */
@@ -262,7 +263,7 @@ export function writeTrail(path: string, trail: DataTrail): void {
 }
 
 /**
- * Returns a stored run's fingerprint. Returns undefined if the run is unreadable or a newer release wrote part of it, so
+ * Returns the fingerprint of a stored history. Returns undefined if the run is unreadable or a newer release wrote part of it, so
  * that it is never overwritten.
  */
 function fingerprintIn(path: string): string | undefined {
@@ -276,7 +277,7 @@ function fingerprintIn(path: string): string | undefined {
       isSupported &&= newerVersionError('history', JSON.parse(first)) === undefined;
       return 'enough';
     });
-    return isSupported ? record.fingerprint : undefined;
+    return isSupported ? (record.redactedFingerprint ?? record.fingerprint) : undefined;
   } catch {
     return undefined;
   }

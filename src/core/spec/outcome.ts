@@ -52,6 +52,8 @@ export interface Outcome {
   readonly faults?: readonly ScriptedFault[] | undefined;
   /** A hash over the history. */
   readonly fingerprint: string;
+  /** The hash of the history as it is stored, if secrets were redacted from it. */
+  readonly redactedFingerprint?: string | undefined;
   /** Statistics of the run: numbers of events, messages and so on. */
   readonly counts: Readonly<Record<string, number>>;
 }

@@ -16,6 +16,7 @@ import { deadlineFor } from '../../../workloads/shared/guarantees.ts';
 import type { Moments } from '../../core/coverage/coverage.ts';
 import type { SabotageLog } from '../../core/faults/sabotage/sabotage.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
+import type { Redaction } from '../../core/function-test/run/task.ts';
 import type { LedgerEvidence } from '../../core/ledger/ledger.ts';
 import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
 import { withHints } from '../../core/spec/hints.ts';
@@ -39,6 +40,7 @@ import { withResultShapeCheck } from './wrong-results.ts';
 /** Results of a run that is not yet judged. */
 export interface UnjudgedRun {
   readonly history: History;
+  readonly redaction?: Redaction | undefined;
   /** Activity of the world: events, messages, simulated time ... */
   readonly counts: Readonly<Record<string, number>>;
   /** The violation that ended the run early, if any. */
@@ -178,4 +180,9 @@ function progressChecker({ workloadOptions, nemeses, spec }: SystemTest): Checke
 function availabilityChecker({ workload, workloadOptions }: SystemTest): Checker[] {
   const isGuaranteed = deadlineFor(workloadOptions, 'availability') !== undefined;
   return isGuaranteed && workload.name !== 'cap' ? [availability({ demanded: true })] : [];
+}
+
+/** Returns a run's fingerprint without judging the run. Redaction does not change it. */
+export function fingerprintOf(performed: UnjudgedRun): string {
+  return fingerprint((performed.redaction?.original ?? performed).history);
 }

@@ -1,6 +1,5 @@
 import { basename, join } from 'node:path';
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
-import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
@@ -15,6 +14,7 @@ import { openRun, type RecordedRun } from '../../store/recorded-run.ts';
 import { VERDICT_FILE, writeTrail } from '../../store/run-folder.ts';
 import { recordedHappenings } from '../../worlds/local/record/happenings.ts';
 import { inputsIn } from '../interleave/trial-runs.ts';
+import { fingerprintOf, type UnjudgedRun } from '../judging/judge.ts';
 import { performTest } from '../perform/perform-test.ts';
 import { compareRuns } from '../stored-runs/compare-runs.ts';
 import { resolveStoredSpec } from '../stored-runs/resolve-stored-spec.ts';
@@ -45,13 +45,15 @@ export async function storedRun(
     throw new UsageError(
       'the run did not replay: the system is not deterministic, or has changed since the run',
     );
-  const { page, history } = replayed ?? (await readBack(folder, resolved, recorded));
+  const { page, history, redaction } = replayed ?? (await readBack(folder, resolved, recorded));
   const { momus: version, node, ...record } = recorded.record;
   const verdict = JSON.parse(textIn(join(folder, VERDICT_FILE)) ?? '{}') as Pick<
     Outcome,
     'valid' | 'verdicts' | 'beyond'
   >;
-  const outcome: Outcome = { ...record, ...verdict, spec: resolved.spec };
+  const stored: Outcome = { ...record, ...verdict, spec: resolved.spec };
+  // Releases up to 0.5.0 stored their verdicts with secrets.
+  const outcome = redaction?.redactOutcome(stored) ?? stored;
   const versions = [
     ['momus', version],
     ['node', node],
@@ -67,6 +69,7 @@ export async function storedRun(
 interface TracedRun {
   readonly page: PageMaker;
   readonly history: History;
+  readonly redaction?: UnjudgedRun['redaction'];
 }
 
 /** Replays a run with tracing. Returns undefined if the replay differs. */
@@ -77,15 +80,18 @@ async function replay(
 ): Promise<TracedRun | undefined> {
   const page = pageFor(resolved);
   const onHappening = allOf([page.trace.onHappening, following?.onHappening]);
-  const trialInputs = resolved.spec.trial && inputsIn(await recorded.history());
-  const { history } = await performTest(resolved, {
+  // Redacted requests cannot be sent again, so the replay then obtains its inputs from further runs.
+  const hasInputs = resolved.spec.trial !== undefined && recorded.record?.redactedFingerprint === undefined;
+  const trialInputs = hasInputs ? inputsIn(await recorded.history()) : undefined;
+  const performed = await performTest(resolved, {
     onHappening,
     halt: following?.halt,
     states: true,
     trialInputs,
   });
-  const { same } = await compareRuns(recorded, history, fingerprint(history));
-  return same ? { page, history } : undefined;
+  const { history, redaction } = performed;
+  const { same } = await compareRuns(recorded, history, fingerprintOf(performed));
+  return same ? { page, history, redaction } : undefined;
 }
 
 /** Builds the page from the events recorded in the run's directory. */

@@ -9,6 +9,7 @@ import type { SnapshotUse } from '../../worlds/hosts/worker-process/protocol.ts'
 import type { WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { type PerformRun, prepareTrial, type TrialInputs, withInputs } from '../interleave/trial-runs.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
+import { performRedacted, secretsOf } from '../secrets/redacted-run.ts';
 import { runWithSnapshots } from '../snapshots/function-tests/run-function-test.ts';
 import { snapshotUseOf } from '../snapshots/use.ts';
 
@@ -18,26 +19,38 @@ export interface FunctionTestListeners extends WorkerListeners {
   readonly trialInputs?: TrialInputs | undefined;
 }
 
-/** Runs a function test in a separate process. */
-export async function performFunctionTest(
+/** Runs a function test in a separate process, and redacts its secrets. */
+export function performFunctionTest(
   test: FunctionTest,
   listeners: FunctionTestListeners,
 ): Promise<TestResult> {
+  return performRedacted(test.spec, listeners, (spec, redacting) =>
+    performWithSecrets({ ...test, spec }, redacting),
+  );
+}
+
+async function performWithSecrets(test: FunctionTest, listeners: FunctionTestListeners): Promise<TestResult> {
   const { trial } = test.spec;
   if (trial === undefined) return performOnce(test, listeners);
   const inputs =
-    listeners.trialInputs ?? (await prepareTrial(trial, interleavedRunsOf(test, listeners.signal)));
+    listeners.trialInputs ??
+    (await prepareTrial(trial, interleavedRunsOf(test, listeners.signal, listeners.onSecrets)));
   const result = await performOnce(test, listeners, { trial, survey: inputs.survey });
   return withInputs(result, inputs, listeners.onEvent);
 }
 
-/** Returns the function that performs the runs of a search of interleavings. */
-export function interleavedRunsOf(test: FunctionTest, signal: AbortSignal | undefined): PerformRun {
+/** Returns the function that performs the runs of a search of interleavings. Their results are not redacted. */
+export function interleavedRunsOf(
+  test: FunctionTest,
+  signal: AbortSignal | undefined,
+  onSecrets?: WorkerListeners['onSecrets'],
+): PerformRun {
   const snapshots = snapshotUseOf(test, true);
   let { spec } = test;
   return async (interleaving) => {
     signal?.throwIfAborted();
     const result = await performOnce({ ...test, spec }, { signal, snapshots }, interleaving);
+    onSecrets?.(secretsOf(spec, result.variables));
     if (result.sharedStarts !== undefined) spec = { ...spec, sharedStarts: result.sharedStarts };
     // Name the traced programs, since a run that restarts to trace one cannot use snapshots.
     if (spec.traced === 'as needed' && result.traced !== undefined) spec = { ...spec, traced: result.traced };

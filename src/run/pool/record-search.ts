@@ -7,9 +7,10 @@ import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { summarizeVerdicts } from '../../report/record/judged.ts';
 import type { Store } from '../../store/store.ts';
-import { outcomeOfSearch, rankOf, searchInterleavings, titleOf } from '../interleave/search.ts';
+import { outcomeOfSearch, rankOf, titleOf } from '../interleave/search.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
 import { interleavedRunsOf } from '../perform/perform-function-test.ts';
+import { searchRedacted } from '../secrets/redacted-search.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { recordRun } from './record-run.ts';
 import { HEARTBEAT, isStopped, type JudgedRun, RUNS_DONE, type RunResult, type RunTask } from './run-task.ts';
@@ -32,7 +33,7 @@ export async function recordSearch(seed: Seed, task: RunTask, store: Store): Pro
   try {
     const resolved = resolveSpec({ ...task.spec, seed }, await registryWith(task.spec)) as FunctionTest;
     const performRun = interleavedRunsOf(resolved, controller.signal);
-    const search = await searchInterleavings(resolved.spec, {
+    const search = await searchRedacted(resolved.spec, {
       parallel: task.search?.parallel,
       perform: (interleaving) => performRun(interleaving).finally(() => Atomics.add(signs, HEARTBEAT, 1)),
       onTrials(count, coverage) {

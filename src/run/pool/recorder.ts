@@ -49,6 +49,11 @@ export class Recorder {
   }
 
   finish(outcome: Outcome, history: History): void {
+    // A live event may have preceded the header that identified its credential, so write the history again.
+    if (outcome.redactedFingerprint !== undefined && this.folder !== undefined) {
+      this.restart();
+      for (const op of history) this.append(op);
+    }
     this.attempt(() => {
       if (this.folder !== undefined) this.id = this.folder.finish(outcome);
       else if (outcome.valid !== true) this.id = this.store.keep(outcome, history);

@@ -1,6 +1,7 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
+import { PLACEHOLDER } from '../../../histories/placeholders.ts';
 import type { DataTrail, FollowedValue } from '../../core/world/data-trail.ts';
 import type { Halt } from '../../core/world/halt.ts';
 import type { HappeningListener } from '../../core/world/happening.ts';
@@ -25,7 +26,8 @@ export function followLostValue(verdicts: readonly Verdict[], history: History):
   const lost = verdicts
     .map(({ anomalies: [first] }) => first && lostWriteOf(first, history))
     .find((write) => write !== undefined && (write.isCertain || mayBeDestroyed));
-  if (lost === undefined) return undefined;
+  // A placeholder occurs in no message or file, so its trail would be wrong.
+  if (lost === undefined || PLACEHOLDER.test(lost.value)) return undefined;
   const observations = new Observations();
   return {
     halt: { at: 0, module: FOLLOWER, task: lost satisfies FollowedValue },

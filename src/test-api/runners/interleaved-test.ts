@@ -3,8 +3,9 @@ import type { TestResult } from '../../core/function-test/run/task.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import { escapeForOutput } from '../../report/escape.ts';
-import { outcomeOfSearch, rankOf, searchInterleavings, titleOf } from '../../run/interleave/search.ts';
+import { outcomeOfSearch, rankOf, titleOf } from '../../run/interleave/search.ts';
 import { interleavedRunsOf, performFunctionTest } from '../../run/perform/perform-function-test.ts';
+import { searchRedacted } from '../../run/secrets/redacted-search.ts';
 import { confirmedOutcome } from '../../run/snapshots/confirm.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
 
@@ -26,7 +27,7 @@ export async function performInterleaved(
 ): Promise<JudgedTest & { readonly further: readonly string[] }> {
   const findings: JudgedTest[] = [];
   let trials = 0;
-  const result = await searchInterleavings(test.spec, {
+  const result = await searchRedacted(test.spec, {
     perform: interleavedRunsOf(test, signal),
     onTrials(count) {
       const reported = Math.floor(trials / PROGRESS_STEP);

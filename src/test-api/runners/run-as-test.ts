@@ -23,6 +23,7 @@ import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
 import { serversText } from '../../report/servers.ts';
+import { performRedacted } from '../../run/secrets/redacted-run.ts';
 import { runWithSnapshots } from '../../run/snapshots/function-tests/run-function-test.ts';
 import { startupUseOf } from '../../run/snapshots/use.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
@@ -86,7 +87,7 @@ export async function runAsTest(
     interleave: test.interleave,
     ...(test.fewSuccesses && { fewSuccesses: true }),
   });
-  const perform = async (one: TestSpec, maySnapshot: boolean): Promise<TestResult> => {
+  const performWithSecrets = async (one: TestSpec, maySnapshot: boolean): Promise<TestResult> => {
     const { script, crash } = one;
     const inWorker = { ...task, world, traced, date, timeLimit, script, crash, slowStart };
     const use = maySnapshot ? startupUseOf(one, test.seeds.at(-1)) : undefined;
@@ -102,6 +103,8 @@ export async function runAsTest(
     if (result.mistake !== undefined) throw new UsageError(result.mistake);
     return result;
   };
+  const perform = (one: TestSpec, maySnapshot: boolean) =>
+    performRedacted(one, {}, (restored) => performWithSecrets(restored, maySnapshot));
   if (spec.interleave !== undefined && isRealWorld(world))
     throw new UsageError(`interleaving needs virtual time, which the ${world} world does not have`);
   const performing =

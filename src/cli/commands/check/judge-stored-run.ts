@@ -1,6 +1,5 @@
 import { type Budget, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { runCheckers, together } from '../../../../checkers/compose.ts';
-import { hasFingerprint } from '../../../../histories/fingerprint.ts';
 import type { History } from '../../../../histories/history.ts';
 import { judgeFunctionTest } from '../../../core/function-test/judging/judge.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
@@ -10,7 +9,7 @@ import { checkersOf, outcomeOf } from '../../../run/judging/judge.ts';
 import { judgeInThread } from '../../../run/judging/judge-in-thread.ts';
 import { isUserError } from '../../../run/perform/describe-error.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
-import { openRun, type RecordedRun } from '../../../store/recorded-run.ts';
+import { isIntactHistory, openRun, type RecordedRun } from '../../../store/recorded-run.ts';
 import type { JudgedFile } from './judge-file.ts';
 
 /** The result of checking a stored history again. If its test cannot be loaded, `verdicts` is empty and `obstacle` says why. */
@@ -27,12 +26,14 @@ export async function judgeStoredRun(folder: string, budget: Budget): Promise<Ju
   const run = openRun(folder);
   const spec = run.spec();
   const history = await run.history();
-  const isIntact = run.record !== undefined && hasFingerprint(history, run.record.fingerprint);
+  const isIntact = isIntactHistory(history, run.record);
   const { verdicts: fresh, obstacle } = isFunctionTest(spec)
     ? recheckFunctionTest(spec, history, run)
     : await recheckSystem(spec, history, run, budget);
+  // The stored verdicts were computed from the real values, so a check of placeholders must not overrule them.
+  const isRedacted = run.record?.redactedFingerprint !== undefined;
   const verdicts = isIntact
-    ? mergeVerdicts(fresh, run.verdicts, isFunctionTest(spec))
+    ? mergeVerdicts(isRedacted ? [] : fresh, run.verdicts, isFunctionTest(spec))
     : [...fresh, ...unverified(run, fresh)];
   const valid = together(verdicts.map((verdict) => verdict.valid));
   const warnings = [

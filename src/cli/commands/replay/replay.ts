@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { together } from '../../../../checkers/compose.ts';
-import { fingerprint } from '../../../../histories/fingerprint.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { anomalyKinds, type Outcome } from '../../../core/spec/outcome.ts';
 import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
@@ -12,6 +11,7 @@ import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { recordOf } from '../../../report/record/record.ts';
 import { diagramOf } from '../../../report/space-time/diagram.ts';
 import { testHeader } from '../../../report/test-header.ts';
+import { fingerprintOf } from '../../../run/judging/judge.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import { performTest } from '../../../run/perform/perform-test.ts';
 import { compareRuns } from '../../../run/stored-runs/compare-runs.ts';
@@ -156,7 +156,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
 
 /** Whether the current program is deterministic: a second run has the same fingerprint. */
 async function isDeterministic(resolved: ResolvedSpec, outcome: Outcome): Promise<boolean> {
-  return fingerprint((await performTest(resolved)).history) === outcome.fingerprint;
+  return fingerprintOf(await performTest(resolved)) === outcome.fingerprint;
 }
 
 /** Handles `momus replay` for a real-time run, which cannot be replayed: starts a new run with the same spec, seed and faults. */

@@ -1,4 +1,3 @@
-import { hasFingerprint } from '../../../../histories/fingerprint.ts';
 import type { History } from '../../../../histories/history.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Outcome } from '../../../core/spec/outcome.ts';
@@ -9,6 +8,7 @@ import { anomaliesIn, isError } from '../../../run/shrink/same-failure.ts';
 import type { ShrinkRunOptions } from '../../../run/shrink/shrink-run.ts';
 import { historyOf, performOne } from '../../../run/shrink/trial-runs.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
+import { isIntactHistory } from '../../../store/recorded-run.ts';
 
 /** A run that has just failed again. */
 export type ReplayedFailure = Awaited<ReturnType<typeof runJudgedInThread>>;
@@ -48,7 +48,7 @@ export async function storedFailure(
   const { verdicts, record } = recorded;
   // If the history is damaged, the caller replays the run to get a new one.
   const history = await recorded.history().catch(() => undefined);
-  if (history === undefined || !hasFingerprint(history, record.fingerprint)) return undefined;
+  if (history === undefined || !isIntactHistory(history, record)) return undefined;
   const replay = async () => {
     const result = await performOne(spec, pool);
     if (result?.state === 'crashed') return replayedFailure(run, resolved);

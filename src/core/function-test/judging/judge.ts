@@ -23,7 +23,8 @@ import { withHints } from '../../spec/hints.ts';
 import type { LastOutput, Outcome } from '../../spec/outcome.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
-import type { TestTask } from '../run/task.ts';
+import type { Redaction, TestTask } from '../run/task.ts';
+import { TESTER } from '../run/tester.ts';
 import { attempts } from './attempts.ts';
 import { evidenceVerdicts } from './evidence.ts';
 import { flawedValues } from './flawed-values.ts';
@@ -35,6 +36,7 @@ import { unreadLines } from './unread-lines.ts';
 /** The parts of a run on which its verdict depends. */
 interface RunRecord {
   readonly history: History;
+  readonly redaction?: Redaction | undefined;
   readonly counts: Readonly<Record<string, number>>;
   /** Verdicts of the checkers that the test called with `check(...)`, and of its ledger. */
   readonly verdicts?: readonly Verdict[] | undefined;
@@ -63,7 +65,12 @@ export function failFastOf({ failFast = false }: Pick<TestTask, 'failFast'>): Fa
 }
 
 /** Judges the run of a function test. The result depends only on the history and the ledger. */
-export function judgeFunctionTest(
+export function judgeFunctionTest(spec: TestSpec, run: RunRecord): Outcome {
+  const outcome = judgeOriginal(spec, run.redaction?.original ?? run);
+  return run.redaction?.redactOutcome(outcome) ?? outcome;
+}
+
+function judgeOriginal(
   spec: TestSpec,
   {
     history,
@@ -92,7 +99,7 @@ export function judgeFunctionTest(
     failures({ ofCheckers: false }),
     promises(),
     crashes(),
-    ...serverErrorsIfAny(recorded, { expectsFailures: true }),
+    ...serverErrorsIfAny(recorded, { expectsFailures: true, clientHost: TESTER }),
     turns(),
     attempts(refused, lenient),
     vacuity({ hasCheckers: (evidence?.checked.length ?? 0) > 0 }),
@@ -176,6 +183,7 @@ function asPerformed(
     ...((isAuto(requested) || traced.length > 0) && { traced }),
     ...(sharedStarts !== undefined && { sharedStarts }),
     ...(images && { images }),
-    ...(variables && { variables }),
+    // A trial also depends on the variables that its test reads after the trial's operation.
+    ...(variables && { variables: { ...(spec.trial && spec.variables), ...variables } }),
   };
 }

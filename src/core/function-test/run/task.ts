@@ -5,7 +5,7 @@ import type { EventListener } from '../../controller/interpreter.ts';
 import type { Moments } from '../../coverage/coverage.ts';
 import type { Sabotage, SabotageLog } from '../../faults/sabotage/sabotage.ts';
 import type { LedgerEvidence } from '../../ledger/ledger.ts';
-import type { LastOutput, ProgramOutput, Servers } from '../../spec/outcome.ts';
+import type { LastOutput, Outcome, ProgramOutput, Servers } from '../../spec/outcome.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
 import type { CrashReport } from '../../world/crash-points.ts';
@@ -128,4 +128,12 @@ export interface TestResult {
   readonly sabotaged?: SabotageLog | undefined;
   /** The error that the test threw. */
   readonly thrown?: ThrownInside | undefined;
+  readonly redaction?: Redaction | undefined;
+}
+
+/** Links a redacted result to its real data, from which its verdict and fingerprint are computed. */
+export interface Redaction {
+  /** Contains secrets, so it must not be stored or shown. */
+  readonly original: TestResult;
+  redactOutcome(outcome: Outcome): Outcome;
 }

@@ -15,7 +15,7 @@ const GRACE_MS = 15_000;
 export async function runInRealTime(
   task: TestTask,
   world: RealWorld,
-  { onEvent, signal }: WorkerListeners = {},
+  { onEvent, onSecrets, signal }: WorkerListeners = {},
   timeZone?: string,
 ): Promise<TestResult> {
   const process = newProcess(timeZone);
@@ -27,6 +27,7 @@ export async function runInRealTime(
   const stopListening = onAbort(signal, stop);
   try {
     const result = await process.request({ type: 'runTest', task: { ...task, world } }, (notification) => {
+      if (notification.type === 'secrets') onSecrets?.(notification.secrets);
       if (notification.type !== 'events') return;
       for (const event of notification.events) {
         history.append(event);

@@ -8,7 +8,9 @@ import { Outputs } from '../../../core/function-test/run/outputs.ts';
 import { TestRun } from '../../../core/function-test/run/test-run.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
 import type { LoadedTest } from '../../../core/function-test/test-file/declared-tests.ts';
+import { Redactor } from '../../../core/secrets/redactor.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
+import { secretsRead } from '../shell/read-secrets.ts';
 import { recordEnvironment } from '../shell/real-environment.ts';
 import {
   errorResponse,
@@ -73,7 +75,10 @@ process.on('message', (message: ParentMessage) => {
   if (message.type === 'stop' || message.type === 'reply') return;
   isRunning = message.type === 'runTest';
   whileBusy(() => handle(message))
-    .then((result): Response => ({ type: 'result', result }), errorResponse)
+    .then(
+      (result): Response => ({ type: 'result', result }),
+      (error) => new Redactor(secretsRead()).redact(errorResponse(error)),
+    )
     .then((response) => (process.connected ? send(response, () => exit(0)) : exit(0)));
 });
 
@@ -96,6 +101,7 @@ async function handle(request: Request): Promise<ResultOf> {
   });
   if (request.type === 'listTests')
     return tests.map(({ act, begin, text, running, mayEnd, ...declared }) => declared);
+  notify({ type: 'secrets', secrets: secretsRead() });
   const { task } = request;
   const test = tests.find(({ name }) => name === task.test) as LoadedTest;
   const started = new StartedPrograms();

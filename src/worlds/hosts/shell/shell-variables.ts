@@ -1,5 +1,6 @@
-import { isSecret, NOT_STORED } from '../../../core/spec/secrets.ts';
+import { NOT_STORED } from '../../../core/spec/secrets.ts';
 import type { UsedVariables } from '../../../core/spec/test-spec.ts';
+import { recordRead } from './read-secrets.ts';
 
 /**
  * A marker that is recorded, as an unset variable, once a run has enumerated its environment. Replays of that run then
@@ -42,7 +43,7 @@ export class ShellVariables {
   read(name: string): string | undefined {
     const value = this.peek(name);
     if (value === undefined && this.recorded.get(name) === NOT_STORED) this.missingSecrets.add(name);
-    this.used.set(name, value === undefined ? null : isSecret(name, value) ? NOT_STORED : value);
+    this.used.set(name, value === undefined ? null : recordRead(name, value));
     return value;
   }
 

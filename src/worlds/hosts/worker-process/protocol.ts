@@ -10,6 +10,7 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { InvariantError, rethrowAssertion } from '../../../core/faults/invariant.ts';
 import type { SabotageLog } from '../../../core/faults/sabotage/sabotage.ts';
 import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
+import type { Secrets } from '../../../core/secrets/redactor.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Hang, Stall } from '../../../core/watchdog/hang.ts';
 import type { CrashReport } from '../../../core/world/crash-points.ts';
@@ -122,6 +123,8 @@ export type Notification =
   | StallNotification
   | { readonly type: 'events'; readonly events: readonly Op[] }
   | { readonly type: 'happenings'; readonly happenings: readonly Happening[] }
+  /** The secrets that the run has read so far. They precede the events that may contain them. */
+  | { readonly type: 'secrets'; readonly secrets: Secrets }
   /** The run starts again; discard its events so far. */
   | { readonly type: 'restarted' }
   /** Data that only the requester interprets, such as the output of a command at a halt (`conversation.ts`). */

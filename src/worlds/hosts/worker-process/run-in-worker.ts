@@ -3,6 +3,7 @@ import { HistoryBuilder } from '../../../../histories/builder.ts';
 import type { History } from '../../../../histories/history.ts';
 import type { TestListeners, TestResult, TestTask } from '../../../core/function-test/run/task.ts';
 import { onAbort } from '../../../core/runtime/on-abort.ts';
+import type { Secrets } from '../../../core/secrets/redactor.ts';
 import type { Stall } from '../../../core/watchdog/hang.ts';
 import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import { INTERNALS_FLAGS } from '../../node/realm/internals.ts';
@@ -20,6 +21,8 @@ export interface WorkerListeners extends TestListeners {
   readonly signal?: AbortSignal | undefined;
   /** Called while the run computes without progress, and with null when it continues. */
   readonly onStall?: ((stall: Stall | null) => void) | undefined;
+  /** Receives the secrets that the run has read, before any event that may contain them. */
+  readonly onSecrets?: ((secrets: Secrets) => void) | undefined;
   /** Extra flags for Node. If this is set, the run gets a dedicated process. */
   readonly nodeFlags?: readonly string[] | undefined;
   /** Receives the messages of the module that runs at the halt, and may reply to them. */
@@ -142,7 +145,17 @@ export async function performInWorker(
 /** Requests a run, forwards its events and collects its history. The result is null if a listener stopped the run. */
 function requestRun<R extends RunTestRequest | RunSpecRequest>(
   request: R,
-  { onEvent, onHappening, onRestart, onMessage, onStall, halt, signal, nodeFlags }: WorkerListeners,
+  {
+    onEvent,
+    onHappening,
+    onRestart,
+    onMessage,
+    onStall,
+    onSecrets,
+    halt,
+    signal,
+    nodeFlags,
+  }: WorkerListeners,
   timeZone = UTC,
 ): Promise<{ readonly history: History; readonly result: ResultOf<R> | null }> {
   const perform = async (process: WorkerHandle) => {
@@ -154,6 +167,7 @@ function requestRun<R extends RunTestRequest | RunSpecRequest>(
         builder = new HistoryBuilder();
         onRestart?.();
       } else if (notification.type === 'stall') onStall?.(notification.stall);
+      else if (notification.type === 'secrets') onSecrets?.(notification.secrets);
       else if (notification.type === 'message')
         onMessage?.(notification.value, (value) => process.reply(value));
       else if (notification.type === 'happenings')

@@ -3,7 +3,9 @@
 
 import { wrapAsHostCode } from '../../../core/determinism/thread-state.ts';
 import type { TestListeners } from '../../../core/function-test/run/task.ts';
+import { Redactor } from '../../../core/secrets/redactor.ts';
 import { projectsHaveChanged } from '../../node/files/project-folders.ts';
+import { forgetSecrets, secretsRead } from '../shell/read-secrets.ts';
 import { declaredIn, mayShareStartup, runInVirtualTime } from '../virtual-time/run-in-virtual-time.ts';
 import { flushBeforeMessages } from './conversation.ts';
 import {
@@ -30,8 +32,9 @@ const sendRaw = process.send!.bind(process);
 const send = (message: WorkerMessage) => void sendRaw(message);
 process.on('message', (message: ParentMessage) => {
   if (message.type === 'reply' || message.type === 'stop') return;
+  forgetSecrets();
   const respond = async () => send({ type: 'result', result: await handle(message) });
-  whileBusy(respond).catch((error) => send(errorResponse(error)));
+  whileBusy(respond).catch((error) => send(new Redactor(secretsRead()).redact(errorResponse(error))));
 });
 
 async function handle(request: Request): Promise<ResultOf> {
@@ -80,6 +83,8 @@ interface SpecPerformer {
 function inBatches(sendBatch: (items: never[]) => void) {
   let items: unknown[] = [];
   const flush = () => {
+    const secrets = secretsRead();
+    if (Object.keys(secrets).length > 0) send({ type: 'secrets', secrets });
     sendBatch(items as never[]);
     items = [];
   };

@@ -15,6 +15,7 @@ import { prepareStack, type Stack } from '../../../compose/stack.ts';
 import { realPathOf } from '../../../node/files/host-folder.ts';
 import { pathsOf } from '../../../node/files/program-paths.ts';
 import { portableInputsOf } from '../../../servers/legacy-host-view.ts';
+import { recordRead } from '../../shell/read-secrets.ts';
 import { PROJECT_DIRECTORY } from '../../shell/shell-variables.ts';
 import { type RunOfServices, startServices } from './start-services.ts';
 import { testCommandsIn, withTemplateSupport } from './template-support.ts';
@@ -88,9 +89,12 @@ async function stackOf(
       fromFolder(warning, parsed.folder),
     ),
     variables: Object.fromEntries(
-      Object.entries(usedVariables).filter(
-        ([name, value]) => !Object.hasOwn(options.env ?? {}, name) && !isSecret(name, value ?? ''),
-      ),
+      Object.entries(usedVariables)
+        .filter(
+          ([name, value]) =>
+            !Object.hasOwn(options.env ?? {}, name) && (value !== null || !isSecret(name, '')),
+        )
+        .map(([name, value]) => [name, value && recordRead(name, value)]),
     ),
   };
   const clashing = project.services.find(({ name }) => name === TESTER);
