@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { type Program, runCode, writeCode } from './code/run-code.ts';
 import { runProgram, withMachine } from './run-program.ts';
@@ -80,6 +80,8 @@ test.runIf(can)(
   'a thread that computes until another one is done lets it go on in the end, and is reported',
   SLOW,
   () => {
+    vi.stubEnv('MOMUS_PREEMPT_AFTER', '2');
+    onTestFinished(() => void vi.unstubAllEnvs());
     const { code, spun } = wait('waitsAndComputes');
     expect(code).toBe(7);
     expect(spun).toEqual(['program']);

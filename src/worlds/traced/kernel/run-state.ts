@@ -3,6 +3,7 @@ import type { Semantics } from '../../../core/world/semantics.ts';
 import { inputsOf, RunInputs } from '../../servers/run-inputs.ts';
 import type { SpinLoopPauses } from '../trace/instructions.ts';
 import { CallBudget } from './time/call-budget.ts';
+import { ComputeLimit } from './time/compute-limit.ts';
 import { type BusyProcess, StallNotice } from './time/stall-notice.ts';
 
 /** The part of a process that a blind spot mentions. */
@@ -20,6 +21,7 @@ export type Death = { readonly signal: number } | { readonly exitCode: number };
 export class RunState {
   readonly waits: SpinLoopPauses = new Map();
   private budget: CallBudget;
+  readonly computeLimit: ComputeLimit;
   readonly stall = new StallNotice();
   /** Whether the servers of a spec test are still starting. Threads do not stall meanwhile. */
   isBooting = false;
@@ -45,6 +47,7 @@ export class RunState {
   constructor(semantics: Semantics, inputs = new RunInputs()) {
     this.inputs = inputs;
     this.budget = new CallBudget(semantics.unlimitedCalls);
+    this.computeLimit = new ComputeLimit(semantics);
   }
 
   /** Lets programs make any number of system calls. */

@@ -46,6 +46,8 @@ export class LinuxThread extends WaitingThread implements Thread {
   private activeHandlers = 0;
   /** The number of preemptions for using CPU time since the last system call. */
   private cpuPreemptions = 0;
+  /** Seconds of CPU time since the last system call, apart from free calls and the yields of a clock loop. */
+  private cpuSeconds = 0;
   /** Consecutive preemptions in a detected spin loop. */
   private loopPreemptions = 0;
   /** The registers at the last trapped pause instruction. */
@@ -221,6 +223,7 @@ export class LinuxThread extends WaitingThread implements Thread {
         this.wasInLoop &&= this.activeHandlers > 0;
         this.isInCall = true;
         const { page, semantics } = process.machine;
+        if (!page.isInClockLoop) this.cpuSeconds = 0;
         const busy = this.busy.atCall(page.isInClockLoop && !semantics.unbrokenClockLoops);
         this.after(this.ranFor(began, busy) + this.drawStall(), this.callStep);
         return;
@@ -257,7 +260,9 @@ export class LinuxThread extends WaitingThread implements Thread {
         continue;
       }
       if (isCpuSecond) {
-        process.machine.runState.stall.sample(process, this.place, this.cpuPreemptions > 0);
+        const { stall, computeLimit } = process.machine.runState;
+        this.cpuSeconds++;
+        stall.sample(process, this.place, this.cpuPreemptions > 0);
         // SIGXCPU counts the whole process's CPU time, so the first signal may hit a thread that has only just resumed.
         const found = this.parkIfSpinning(
           began,
@@ -269,7 +274,8 @@ export class LinuxThread extends WaitingThread implements Thread {
           continue;
         }
         watch ??= new SpinWatch();
-        if (watch.onSecond(process.machine.clockReadsSince(began)) || this.cpuPreemptions > 0) {
+        const spins = watch.onSecond(process.machine.clockReadsSince(began)) || this.cpuPreemptions > 0;
+        if (spins && computeLimit.preempts(this.cpuSeconds)) {
           this.preempt(began);
           return;
         }

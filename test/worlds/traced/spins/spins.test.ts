@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag traced
+import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -56,4 +57,26 @@ test.runIf(can)('an interruption that is pending at a clone does not change the 
       return run(program, 'gettimeofday').calls;
     });
   expect(callsWith(true)).toEqual(callsWith(false));
+});
+
+test.runIf(can)('a computation has the same run on a machine where it takes many CPU seconds', () => {
+  const spun: string[] = [];
+  const slow = withMachine(
+    1,
+    (machine, run) => {
+      const answer = machine.answer.bind(machine);
+      machine.answer = (thread) => {
+        // Each SIGXCPU counts as a CPU second.
+        if (thread.call === CALL.clone)
+          spawn('sh', [
+            '-c',
+            `for i in $(seq 10); do kill -XCPU ${thread.process.realId} || exit; sleep 0.01; done`,
+          ]);
+        return answer(thread);
+      };
+      return run(program, 'sum');
+    },
+    { onSpin: (name) => spun.push(name) },
+  );
+  expect({ ...slow, spun }).toEqual(wait('sum'));
 });

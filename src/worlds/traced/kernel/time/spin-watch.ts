@@ -5,7 +5,7 @@ import type { Process } from '../kernel.ts';
 /** A thread that is preempted this often without a system call is in an endless loop. */
 export const MAX_SPINS = 120;
 
-/** A thread counts as spinning after this many seconds of CPU time without a system call. */
+/** A thread is preempted only after this many SIGXCPU signals in one time slice. The first may come just after the slice began. */
 const SPINS_AFTER = 2;
 
 /** A thread that reads the clock this often per CPU second does little else. */
@@ -15,7 +15,7 @@ const TIGHT_LOOP = 1_000_000;
 const MAX_READS = 50_000_000;
 
 /**
- * Decides when to preempt a thread that makes no system call. CPU time is real, so the preemption point is not reproducible.
+ * Detects a time slice that does not end by itself. `ComputeLimit` decides whether its thread is preempted.
  *
  * Under `Semantics.unbrokenClockLoops`, a tight loop of clock reads advances virtual time and usually ends by itself. Its limit is a
  * number of reads instead of CPU time, so that the result does not depend on the speed of the real machine.

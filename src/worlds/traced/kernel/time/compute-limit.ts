@@ -1,0 +1,36 @@
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { UsageError } from '../../../../core/errors/usage-error.ts';
+import type { Semantics } from '../../../../core/world/semantics.ts';
+
+/** Compiling a large script or hashing a password takes seconds, and several times longer on a slow or busy machine. */
+const DEFAULT_SECONDS = 30;
+
+/** Parses the value of `MOMUS_PREEMPT_AFTER`. Throws a `UsageError` unless it is empty or a positive number. */
+function parseSeconds(given: string | undefined): number {
+  if (given === undefined || given === '') return DEFAULT_SECONDS;
+  if (Number(given) > 0) return Number(given);
+  throw new UsageError(
+    `MOMUS_PREEMPT_AFTER: expected a positive number of seconds, such as 120, but got ${JSON.stringify(given)}`,
+  );
+}
+
+/**
+ * Limits the CPU time for which the threads of a run may compute without a system call. A thread that computes until another thread sets
+ * a flag looks like any other computation, and needs a preemption. But CPU time is real, so that preemption makes the run
+ * nondeterministic. It is therefore a last resort.
+ */
+export class ComputeLimit {
+  private seconds: number;
+
+  constructor({ unbrokenCounterLoops }: Semantics) {
+    // Under these old semantics, ordinary loops over a clock need preemptions.
+    this.seconds = unbrokenCounterLoops ? 0 : parseSeconds(outside(() => process.env.MOMUS_PREEMPT_AFTER));
+  }
+
+  /** Whether to preempt a thread that has computed this long. After one preemption, waiting cannot keep the run deterministic. */
+  preempts(cpuSeconds: number): boolean {
+    if (cpuSeconds < this.seconds) return false;
+    this.seconds = 0;
+    return true;
+  }
+}
