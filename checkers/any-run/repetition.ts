@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import { parseUnsupportedUse } from '../../histories/recorded-texts.ts';
-import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
+import { blindSpot, blindSpotsIn, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { list } from '../history/describe.ts';
 
@@ -38,6 +38,13 @@ export function repetition(): Checker {
         ...eventValues(history, REFUSED).map(unsupportedFeature),
       ]),
   };
+}
+
+/** Returns the texts of the blind spots that explain why a run may not replay. */
+export function nondeterminismIn(verdicts: readonly Verdict[]): string[] {
+  return verdicts
+    .flatMap(blindSpotsIn)
+    .flatMap(({ name, text }) => (name === 'nondeterminism' ? [text] : []));
 }
 
 /**

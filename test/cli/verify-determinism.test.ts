@@ -2,6 +2,9 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { TRACING } from '../suite/requirements.ts';
+import { projectWith } from '../worlds/hosts/project-with.ts';
+import { inShell } from './in-shell.ts';
 import { momus } from './momus.ts';
 import { writeSystem } from './own-system.ts';
 
@@ -45,3 +48,32 @@ for (const [name, answer] of [
     expect(code).toBe(1);
   });
 }
+
+function verifyFunction(body: string): ReturnType<typeof inShell> {
+  const source = `import { test } from 'momus/test'; test('a', async ({ host }) => { ${body} });`;
+  const folder = projectWith([], { 'a.test.mjs': source });
+  return inShell(folder, { MOMUS_PREEMPT_AFTER: '2' }, 'test', 'a.test.mjs', '--verify-determinism');
+}
+
+test('a difference in a function test is not attributed to the state of a module', async () => {
+  const { code, text } = await verifyFunction(
+    `console.log((await import('node:crypto')).generateKeySync('aes', { length: 128 }).export());`,
+  );
+  expect(text).toContain('a source of nondeterminism that Momus does not control');
+  expect(code).toBe(1);
+});
+
+test.runIf(TRACING.isMet())(
+  'a preemption is named as the cause of a difference',
+  { timeout: 300_000 },
+  async () => {
+    const script = `trap 'echo $n; exit 0' USR1; sleep 0.01 && kill -USR1 $$ & while :; do n=$((n + 1)); done`;
+    const { code, text } = await verifyFunction(
+      `await host('a').run('sh', '-c', ${JSON.stringify(script)});`,
+    );
+    expect(text).toMatch(
+      /not deterministic.* sh ran for seconds .* a limitation of Momus.*MOMUS_PREEMPT_AFTER/,
+    );
+    expect(code).toBe(1);
+  },
+);

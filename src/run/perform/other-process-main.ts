@@ -1,5 +1,6 @@
 // The process in which `--verify-determinism` repeats a test.
 import { once } from 'node:events';
+import { nondeterminismIn } from '../../../checkers/any-run/repetition.ts';
 import { jsonOf } from '../../../histories/plain-value.ts';
 import { resolveSpec } from '../../core/spec/resolve.ts';
 import type { Request, WorkerMessage } from '../../worlds/hosts/worker-process/protocol.ts';
@@ -25,7 +26,8 @@ try {
     },
   });
   await send({ type: 'message', value: events });
-  await send({ type: 'result', result: { fingerprint: outcome.fingerprint } });
+  const result = { fingerprint: outcome.fingerprint, nondeterminism: nondeterminismIn(outcome.verdicts) };
+  await send({ type: 'result', result });
 } catch (error) {
   await send({ type: 'error', message: describeError(error), blame: 'momus' });
 }

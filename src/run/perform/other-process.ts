@@ -9,13 +9,15 @@ const ZONES = ['Asia/Kathmandu', 'America/St_Johns'] as const;
 const LANGUAGES = ['tr_TR.UTF-8', 'sv_SE.UTF-8'] as const;
 
 /**
- * Runs a test in another process with a different time zone, locale and date. Resolves to the fingerprint, or to the error
- * that ended the run.
+ * Runs a test in another process with a different time zone, locale and date. Resolves to the fingerprint and the known causes
+ * of nondeterminism, or to the error that ended the run.
  */
 export function runInOtherProcess(
   spec: TestSpec,
   onEvent: (json: string) => void,
-): Promise<{ readonly fingerprint: string } | { readonly error: string }> {
+): Promise<
+  { readonly fingerprint: string; readonly nondeterminism: readonly string[] } | { readonly error: string }
+> {
   const language = LANGUAGES.find((candidate) => candidate !== process.env.LC_ALL) ?? LANGUAGES[0];
   const zone = ZONES.find((candidate) => candidate !== process.env.TZ) ?? ZONES[0];
   return new TestProcess(PROGRAM, [], { TZ: zone, LANG: language, LC_ALL: language })

@@ -1,3 +1,4 @@
+import { nondeterminismIn } from '../../../../checkers/any-run/repetition.ts';
 import { jsonOf } from '../../../../histories/plain-value.ts';
 import { anomalyKinds } from '../../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
@@ -8,10 +9,16 @@ import { runSpec } from '../../../run/perform/run-spec.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** Likely causes of a difference, depending on the process in which the differing run took place. */
+/** Likely causes of a difference between runs of actors, depending on the process in which the differing run took place. */
 const SAME_PROCESS_HINT = 'both runs were in this process: a module may keep state between runs';
 const OTHER_PROCESS_HINT =
   'the second run was in another process, with another time zone, language and date: the program depends on one of these, or on the process itself';
+
+/** Programs on hosts keep no state between runs, and see neither the real time zone nor the real date. */
+const HOSTS_HINT =
+  'each run starts new programs, so the likely cause is a file that changed between the runs, or a source of nondeterminism that Momus does not control; if docs/platforms-and-limits.md does not list it, please report it';
+const PREEMPTION_HINT =
+  'this is a limitation of Momus; if the computation ends by itself, set MOMUS_PREEMPT_AFTER to more CPU seconds than it takes';
 
 /** How a run differs from the first. */
 interface Difference {
@@ -48,17 +55,23 @@ async function isDeterministic(resolved: ResolvedSpec, terminal: Terminal): Prom
   });
   let difference = secondComparison.end(secondRun.outcome);
   let hint = SAME_PROCESS_HINT;
+  let [preemption] = nondeterminismIn([...outcome.verdicts, ...secondRun.outcome.verdicts]);
   if (difference === undefined) {
     const thirdComparison = new Comparison(first, outcome.fingerprint);
-    difference = thirdComparison.end(await runInOtherProcess(spec, thirdComparison.compare));
+    const thirdRun = await runInOtherProcess(spec, thirdComparison.compare);
+    difference = thirdComparison.end(thirdRun);
     hint = OTHER_PROCESS_HINT;
+    if ('nondeterminism' in thirdRun) preemption ??= thirdRun.nondeterminism[0];
   }
+  if (preemption !== undefined) hint = `${preemption}; ${PREEMPTION_HINT}`;
+  else if (resolved.kind === 'function' || outcome.platform !== undefined) hint = HOSTS_HINT;
   if (difference === undefined) {
     const agreed = `three runs of seed ${spec.seed} agree in all ${grouped(first.length)} events`;
     terminal.out(`${paint.green('✓ deterministic')}: ${agreed} · fingerprint ${outcome.fingerprint}`);
     // A function test sets the time zone and language of its programs itself.
     const environmentNote = resolved.kind === 'function' ? '' : ', with another time zone, language and date';
     terminal.out(`  ${paint.dim(`one run was in another process${environmentNote}`)}`);
+    if (preemption !== undefined) terminal.out(wrap(paint.yellow(`! ${hint}`), terminal.width, '  '));
     if (outcome.valid !== true) {
       const verdict = outcome.valid === false ? `invalid (${anomalyKinds(outcome).join(', ')})` : 'unknown';
       const text = `! the verdict of this run is ${verdict}; run it without --verify-determinism for the details`;

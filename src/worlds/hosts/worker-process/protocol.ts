@@ -89,7 +89,7 @@ interface Results {
       readonly wear?: number;
     };
   readonly runSpec: SpecResult;
-  readonly repeat: { readonly fingerprint: string };
+  readonly repeat: { readonly fingerprint: string; readonly nondeterminism: readonly string[] };
 }
 
 export type ResultOf<R extends Request = Request> = Results[R['type']];
