@@ -73,8 +73,8 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   readonly watchers = new Watchers();
   /** The inodes at which `folders` are mounted. */
   readonly mounts = new Set<Inode>();
-  /** Directories in which programs have created, renamed or removed entries. */
-  readonly renamedIn = new WeakSet<Inode>();
+  /** The names that programs have created, renamed or removed, by directory. */
+  readonly renamedIn = new WeakMap<Inode, Set<string>>();
   private nextId = 2;
 
   constructor(options: FileSystemOptions) {
@@ -162,7 +162,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     else this.outer.rename(namings);
     for (const [i, { directory, name, inode }] of namings.entries()) {
       const old = before[i]!;
-      this.renamedIn.add(directory);
+      this.renamedIn.set(directory, (this.renamedIn.get(directory) ?? new Set<string>()).add(name));
       const isMoved = namings.some((other) => other.inode === old);
       if (old !== null && !isMoved) this.watchers.notifyRemoved(old);
       this.watchers.notifyName(directory, name);

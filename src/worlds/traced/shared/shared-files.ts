@@ -1,5 +1,6 @@
 import {
   chmodSync,
+  type Dirent,
   linkSync,
   mkdirSync,
   readdirSync,
@@ -132,10 +133,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     if (first === undefined) return;
     const { path, inode } = first;
     if (inode !== null) this.make(path, inode);
-    else if (second === undefined)
-      this.change([path], 'changed', disk.removing.bind(disk), (real) =>
-        tryLstat(real)?.isDirectory() ? rmdirSync(real) : unlinkSync(real),
-      );
+    else if (second === undefined) this.remove(path);
     else
       this.change([path, second.path], 'moved', disk.renaming.bind(disk), (from, to) =>
         renameSync(from, to!),
@@ -212,6 +210,20 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     });
   }
 
+  private remove(path: string): void {
+    const { disk } = this.machine;
+    this.change([path], 'changed', disk.removing.bind(disk), (real) =>
+      tryLstat(real)?.isDirectory() ? rmdirSync(real) : unlinkSync(real),
+    );
+  }
+
+  private removeTree(path: string): void {
+    const real = this.real(path);
+    if (tryLstat(real)?.isDirectory())
+      for (const name of readdirSync(real)) this.removeTree(join(path, name));
+    this.remove(path);
+  }
+
   private change(
     paths: readonly string[],
     how: FileChangeKind,
@@ -238,23 +250,39 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     this.noteChange(path, to !== undefined ? 0 : how === 'made' ? IN_CREATE : IN_DELETE);
   }
 
-  /** Moves the changes that simulated programs made before the first traced program started to the real disk. */
-  private migrate(dir: Inode): void {
-    if (typeof dir.names === 'function') return;
+  /**
+   * Moves the changes that simulated programs made before the first traced program started to the real disk. `isNew` means that they
+   * created the directory or an ancestor, or moved it here.
+   */
+  private migrate(dir: Inode, isNew = false): void {
+    if (typeof dir.names === 'function' && !isNew) return;
     const names = namesIn(dir);
-    if (this.isInProject(dir) && this.simulated.renamedIn.has(dir))
-      for (const name of readdirSync(this.real(pathOf(dir))))
-        if (!names.has(name)) this.rename([{ directory: dir, name, inode: null }]);
-    for (const inode of names.values()) {
-      const path = pathOf(inode);
-      if (path === '/dev') continue;
-      const exists = tryLstat(this.real(path)) !== null;
-      if (!exists && !this.inMemory.has(inode)) this.make(path, inode);
-      if (isDirectory(inode)) this.migrate(inode);
-      else if (inode.data?.isOwn || (inode.data && !exists)) this.migrateContent(path, inode, inode.data);
-      if (!this.inMemory.has(inode) && !(exists && this.isInProject(inode) && !inode.data?.isOwn))
-        this.redirect(inode, path);
-    }
+    const renamed = this.simulated.renamedIn.get(dir);
+    const isChanged = (name: string): boolean => isNew || renamed?.has(name) === true;
+    // Other entries stay, even if simulated programs do not see them, like the store.
+    if (this.isInProject(dir) && (isNew || renamed !== undefined))
+      for (const entry of readdirSync(this.real(pathOf(dir)), { withFileTypes: true }))
+        if (isChanged(entry.name) && !canHold(entry, names.get(entry.name)))
+          this.removeTree(join(pathOf(dir), entry.name));
+    for (const [name, inode] of names) this.migrateEntry(dir, name, inode, isChanged(name));
+  }
+
+  private migrateEntry(parent: Inode, name: string, inode: Inode, isNew: boolean): void {
+    const path = join(pathOf(parent), name);
+    if (path === '/dev') return;
+    const original = tryLstat(this.real(path));
+    if (original === null && !this.inMemory.has(inode)) this.make(path, inode);
+    // This is a further hard link to a file that has already moved.
+    if (this.shared.has(inode)) return;
+    Object.assign(inode, { parent, name });
+    const { data, mode } = inode;
+    const isInProject = original !== null && this.isInProject(inode);
+    const needsMode = data !== null && isInProject && hasNewMode(inode, original);
+    const needsContent = data !== null && (data.isOwn || original === null || isNew || needsMode);
+    if (isDirectory(inode)) this.migrate(inode, isNew);
+    else if (needsContent) this.migrateContent(path, inode, data);
+    if (needsMode) chmodSync(this.real(path), mode & 0o7777);
+    if (!this.inMemory.has(inode) && (needsContent || !isInProject)) this.redirect(inode, path);
   }
 
   private migrateContent(path: string, inode: Inode, data: FileContent): void {
@@ -302,6 +330,19 @@ export class SharedFiles implements OuterFiles, SharedDisk {
 function timeOf(ms: number): FileTime {
   const seconds = Math.floor(ms / 1e3);
   return { seconds: BigInt(seconds), nanos: BigInt(Math.round((ms - seconds * 1e3) * 1e6)) };
+}
+
+/** Whether a real entry can take the content of the inode that has replaced it. */
+function canHold(entry: Dirent, inode: Inode | undefined): boolean {
+  if (inode === undefined) return false;
+  return isDirectory(inode)
+    ? entry.isDirectory()
+    : entry.isFile() && inode.data !== null && inode.links === 1;
+}
+
+/** Whether a project file no longer has the permissions with which simulated programs first saw it. */
+function hasNewMode({ mode }: Inode, original: Stats): boolean {
+  return (mode & 0o7777) !== (original.mode & 0o100 ? 0o755 : 0o644);
 }
 
 function isSocket({ mode }: Inode): boolean {
