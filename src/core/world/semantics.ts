@@ -146,6 +146,8 @@ export interface Semantics {
   readonly guessesChanges: boolean;
   /** Cached directories, such as the result of `initdb`, are created under fixed flags instead of the run's (`legacy-setup.ts`). */
   readonly fixedSetupMachine: boolean;
+  /** `monitorEventLoopDelay` takes no samples in a simulated process. */
+  readonly omitsLoopDelays: boolean;
   /** Parts of error messages that tested programs receive, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -214,6 +216,7 @@ export const NEWEST: Semantics = {
   omitsRequests: false,
   guessesChanges: false,
   fixedSetupMachine: false,
+  omitsLoopDelays: false,
   wording: [],
 };
 
@@ -305,6 +308,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 7: release 0.5.0.
   () => ({
     omitsWatchDetails: true,
+    omitsLoopDelays: true,
   }),
 ];
 

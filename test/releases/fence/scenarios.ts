@@ -37,6 +37,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   shell: { command: `${FUNCTIONS} shell`, fences: ['ignoresShell'] },
   kills: { command: `${FUNCTIONS} kills`, fences: ['partialKills'] },
   details: { command: './details.test.mjs --seed 1', fences: ['omitsWatchDetails'] },
+  'loop-delays': { command: './loop-delays.test.mjs --seed 1', fences: ['omitsLoopDelays'] },
   clock: { command: './clock.test.mjs --seed 1', fences: ['pastEvents'] },
   disk: { command: './disk.test.mjs --seed 2', fences: ['coarseDisk'] },
   wording: { command: `${FUNCTIONS} wording --world sim`, fences: ['wording'], needs: 'probe' },

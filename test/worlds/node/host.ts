@@ -36,7 +36,7 @@ interface HostRunOptions {
   readonly killAfter?: Nanos;
 }
 
-function startOnHost(file: string, { seed = 1, killAfter = 60 * SECOND }: HostRunOptions = {}) {
+export function startOnHost(file: string, { seed = 1, killAfter = 60 * SECOND }: HostRunOptions = {}) {
   const ran: HostRan = { stdout: '', stderr: '', code: null };
   const random = randomOf(seed);
   const sim = new Simulation({ random });

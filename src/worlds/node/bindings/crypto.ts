@@ -3,6 +3,7 @@ import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { adopt as adoptCopy } from './adopt.ts';
 import type { Owner } from './owner.ts';
 import { withOverrides } from './pass-through.ts';
+import { rootCertificates } from './root-certificates.ts';
 
 /** Virtual durations of thread pool jobs. */
 const RANDOM_JOB_NS = 10_000;
@@ -27,7 +28,7 @@ const BYTE_RETURNING_CLASSES = [
 export function crypto(owner: Owner, real: Binding): Binding {
   const adoptBytes = (value: unknown) => toRealmBuffer(owner, value);
   const adopt = (result: unknown) => adoptCopy(owner.realm, result);
-  const changes: Binding = {};
+  const changes: Binding = rootCertificates(owner, real);
   for (const [name, base] of Object.entries(nativeBases(real)))
     changes[name] = (define: (base: unknown) => unknown) => define(base);
   for (const name of BYTE_RETURNING_CLASSES)

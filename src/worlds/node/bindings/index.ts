@@ -16,7 +16,7 @@ import { fileEvents } from './fs/watch.ts';
 import { httpParser } from './http-parser.ts';
 import { http2 } from './http2.ts';
 import { jsStream } from './js-stream.ts';
-import { errors, serdes, terminal, util, v8 } from './library.ts';
+import { diagnosticsChannel, errors, serdes, terminal, util, v8 } from './library.ts';
 import { caresWrap } from './network/names.ts';
 import { pipe } from './network/pipe.ts';
 import { tcp } from './network/tcp.ts';
@@ -28,9 +28,10 @@ import { credentials } from './process/credentials.ts';
 import { taskQueue, timers } from './process/event-loop.ts';
 import { config, inspector } from './process/inspector.ts';
 import { options } from './process/options.ts';
+import { performance } from './process/performance.ts';
 import { processMethods } from './process/process-methods.ts';
 import { report } from './process/report.ts';
-import { os, performance, signals } from './process/surroundings.ts';
+import { os, signals } from './process/surroundings.ts';
 import { messaging } from './threads/messaging.ts';
 import { worker } from './threads/worker.ts';
 import { tls } from './tls.ts';
@@ -39,6 +40,7 @@ import {
   unsupportedBinding,
   unsupportedClass,
   unsupportedFeatureError,
+  unsupportedFunctions,
 } from './unsupported.ts';
 import { webStorage } from './web-storage.ts';
 import { zlib } from './zlib.ts';
@@ -72,6 +74,7 @@ const SIMULATED: Readonly<Record<string, BindingFactory>> = {
   contextify,
   credentials,
   crypto,
+  diagnostics_channel: diagnosticsChannel,
   encoding_binding: encoding,
   errors,
   http2,
@@ -87,6 +90,8 @@ const SIMULATED: Readonly<Record<string, BindingFactory>> = {
   options,
   os,
   performance,
+  permission: (owner, real) =>
+    withOverrides(real, unsupportedFunctions(owner, { drop: 'process.permission' })),
   process_methods: processMethods,
   serdes,
   report,
@@ -115,10 +120,8 @@ const PASSED_THROUGH = new Set([
   'block_list',
   'cjs_lexer',
   'constants',
-  'diagnostics_channel',
   'icu',
   'mksnapshot',
-  'permission',
   'stream_wrap',
   'string_decoder',
   'symbols',
@@ -128,6 +131,12 @@ const PASSED_THROUGH = new Set([
   'uv',
   'wasm_web_api',
 ]);
+
+/** The names of all bindings that simulated processes can load. */
+export const BINDING_NAMES: readonly string[] = [
+  ...Object.keys({ ...SIMULATED, ...UNUSABLE }),
+  ...PASSED_THROUGH,
+];
 
 /**
  * Implements `internalBinding(name)` for Node's library in a simulated process. No binding gives access to the host.

@@ -4,7 +4,7 @@ import { filesOf } from './fs/process-files.ts';
 import type { Owner } from './owner.ts';
 import { withOverrides } from './pass-through.ts';
 import { MEMORY } from './process/process-methods.ts';
-import { unsupportedClass } from './unsupported.ts';
+import { unsupportedClass, unsupportedFunctions } from './unsupported.ts';
 
 /** `internalBinding('errors')`: reporting of uncaught errors, and formatting of stacks. */
 export function errors(owner: Owner, real: Binding): Binding {
@@ -40,6 +40,7 @@ export function util(owner: Owner, real: Binding): Binding {
       return returnsNames ? name : number;
     },
     sleep() {},
+    shouldAbortOnUncaughtToggle: real.shouldAbortOnUncaughtToggle.slice(),
     // The real function would see the simulator's frames, which are in node_modules, and suppress warnings.
     isInsideNodeModules(depth = 10) {
       const { stack } = new realm.global.Error();
@@ -85,8 +86,8 @@ export function serdes({ realm }: Owner, real: Binding): Binding {
   });
 }
 
-/** `internalBinding('v8')`: constant heap statistics. */
-export function v8(_: Owner, real: Binding): Binding {
+/** `internalBinding('v8')`: constant heap statistics, and no garbage collections. */
+export function v8(owner: Owner, real: Binding): Binding {
   const { heapStatisticsBuffer, heapCodeStatisticsBuffer, heapSpaceStatisticsBuffer } = real;
   const constantCopy = (buffer: Float64Array) => buffer.slice().fill(MEMORY.used);
   return withOverrides(real, {
@@ -96,5 +97,46 @@ export function v8(_: Owner, real: Binding): Binding {
     updateHeapStatisticsBuffer() {},
     updateHeapCodeStatisticsBuffer() {},
     updateHeapSpaceStatisticsBuffer() {},
+    getCppHeapStatistics: () =>
+      adopt(owner.realm, {
+        committed_size_bytes: MEMORY.used,
+        resident_size_bytes: MEMORY.used,
+        used_size_bytes: MEMORY.used,
+        space_statistics: [],
+        type_names: [],
+      }),
+    getHashSeed: () => 0n,
+    GCProfiler: class {
+      private startTime = 0;
+
+      start(): void {
+        this.startTime = Math.floor(owner.clock.wall());
+      }
+
+      stop(): string {
+        const endTime = Math.floor(owner.clock.wall());
+        return JSON.stringify({ version: 1, startTime: this.startTime, statistics: [], endTime });
+      }
+    },
+    ...unsupportedFunctions(owner, {
+      startCpuProfile: 'a profiler',
+      stopCpuProfile: 'a profiler',
+      startHeapProfile: 'a profiler',
+      stopHeapProfile: 'a profiler',
+    }),
+  });
+}
+
+/**
+ * `internalBinding('diagnostics_channel')`: native code publishes nothing. The real binding has one table of channels per thread, which
+ * the processes of many runs would fill.
+ */
+export function diagnosticsChannel(_: Owner, real: Binding): Binding {
+  return withOverrides(real, {
+    subscribers: new Uint32Array(1),
+    getOrCreateChannelIndex: () => 0,
+    linkNativeChannel() {},
+    notifyChannelActive() {},
+    notifyChannelInactive() {},
   });
 }

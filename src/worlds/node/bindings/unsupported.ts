@@ -32,6 +32,17 @@ export function unsupportedClass(owner: ReportingProcess, feature: string): Bind
   };
 }
 
+/** Creates functions that throw an unsupported-feature error. `features` maps the name of each function to its feature. */
+export function unsupportedFunctions(
+  owner: ReportingProcess,
+  features: Readonly<Record<string, string>>,
+): Binding {
+  const refuse = (feature: string) => (): never => {
+    throw unsupportedFeatureError(owner, feature);
+  };
+  return Object.fromEntries(Object.entries(features).map(([name, feature]) => [name, refuse(feature)]));
+}
+
 /** Creates a binding that packages may load, but whose functions and classes throw. */
 export function unsupportedBinding(
   feature: string,

@@ -1,5 +1,6 @@
 import type { Owner } from '../bindings/owner.ts';
 import { withOverrides } from '../bindings/pass-through.ts';
+import { unsupportedFunctions } from '../bindings/unsupported.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
 import { withScope } from './scopes.ts';
@@ -47,6 +48,11 @@ export function contextify(owner: Owner, real: Binding): Binding {
 
   return withOverrides(real, {
     ContextifyScript,
+    ...unsupportedFunctions(owner, { measureMemory: 'vm.measureMemory' }),
+    // The real watchdog would take over Momus's SIGINT.
+    startSigintWatchdog: () => true,
+    stopSigintWatchdog: () => false,
+    watchdogHasPendingSigint: () => false,
     compileFunction(...args: Untyped[]) {
       const [code, filename, line, column, cachedData, producesData, context, ...rest] = args;
       return real.compileFunction(

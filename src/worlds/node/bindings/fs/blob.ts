@@ -20,7 +20,12 @@ export function blob(owner: Owner, real: Binding): Binding {
     return [real.createBlob([bytes], length), length];
   };
   const { Uint8Array: Bytes } = owner.realm.global;
+  // The real table of object URLs would outlive the process, and a later run of the same seed draws the same IDs.
+  const objects = new Map<string, readonly unknown[]>();
   return withOverrides(real, {
+    storeDataObject: (id: string, ...object: unknown[]) => void objects.set(id, object),
+    getDataObject: (id: string) => objects.get(id),
+    revokeObjectURL: (url: string) => void objects.delete(url.replace(/^blob:nodedata:/, '')),
     createBlobFromFilePath: callable(files, fileCall('stat', 1, 'path', create)),
     // Return an `ArrayBuffer` of the program's realm.
     concat: (parts: unknown) => new Bytes(new Uint8Array(real.concat(parts))).buffer,

@@ -3,6 +3,7 @@ import { type Binding, internals, type Untyped } from '../../realm/internals.ts'
 import { filesOf } from '../fs/process-files.ts';
 import type { Owner } from '../owner.ts';
 import { withOverrides } from '../pass-through.ts';
+import { unsupportedFunctions } from '../unsupported.ts';
 import { loadNativeCode } from './native-code.ts';
 
 const { SIGABRT, SIGSEGV } = constants.signals;
@@ -65,6 +66,9 @@ export function processMethods(owner: Owner, real: Binding): Binding {
     _rawDebug: (text: string) => owner.print('stderr', `${text}\n`),
     patchProcessObject() {},
     dlopen: (module: Untyped, file: string) => loadNativeCode(owner, module, file),
+    dlopenBinary: (module: Untyped, file: string) => loadNativeCode(owner, module, file),
+    ...unsupportedFunctions(owner, { execve: 'process.execve' }),
+    resetStdioForTesting() {},
     loadEnvFile(path = '.env') {
       const text = owner.realm.requireBuiltin!('fs').readFileSync(path, 'utf8');
       const { env } = owner.realm.process;

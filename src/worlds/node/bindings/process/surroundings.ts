@@ -32,22 +32,6 @@ export function os(owner: Owner, real: Binding): Binding {
   });
 }
 
-/** `internalBinding('performance')`: virtual time since the process started. */
-export function performance({ clock }: Owner, real: Binding): Binding {
-  const { constants } = real;
-  const milestones = new Float64Array(real.milestones.length);
-  milestones[constants.NODE_PERFORMANCE_MILESTONE_TIME_ORIGIN_TIMESTAMP] = clock.wall() * 1e3;
-  return withOverrides(real, {
-    milestones,
-    observerCounts: new Uint32Array(real.observerCounts.length),
-    now: () => clock.monotonic() / 1e6,
-    loopIdleTime: () => 0,
-    markBootstrapComplete() {},
-    notify() {},
-    uvMetricsInfo: () => [0, 0, 0],
-  });
-}
-
 /** `internalBinding('signal_wrap')`: signal handlers. */
 export function signals(owner: Owner, real: Binding): Binding {
   class Signal implements Handle {
