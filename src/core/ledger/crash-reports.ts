@@ -36,6 +36,21 @@ const SIGNATURES: readonly (readonly [
       return { error, isCertain: /\bAssertionError\b/.test(error) };
     },
   ],
+  // A Python traceback that begins at the top level of a program. A logged traceback begins in the function that caught the error.
+  [
+    /^(?: {2}\+ Exception Group )?Traceback \(most recent call last\):\n[ |]+File .*, in (?:<module>|_run_module_as_main)$(?!(?:\n .*)*\n(?:KeyboardInterrupt|SystemExit)\b)/m,
+    (line, _, after) => ({ error: /^(?: {2}\| )?(\w.*)/m.exec(after)?.[1] ?? line, isCertain: false }),
+  ],
+  // A Python program that does not compile has no traceback.
+  [
+    /^(?:Syntax|Indentation|Tab)Error: (?<=^ {2}File ".*", line \d+\n(?: {4}.*\n){0,2}.*).*/m,
+    (error) => ({ error, isCertain: false }),
+  ],
+  // PHP, .NET, C++, Ruby, and Go's fatal errors and panics at a signal.
+  [
+    /^(?:PHP )?Fatal error: +Uncaught .*|^Unhandled exception\. \S+Exception\b.*|^terminate called after throwing .*|^\S+:\d+:in [`'].*': .* \([A-Z][\w:]*\)$|^(?:fatal error|panic): .*(?=\n(?:\[signal .*)?\n+goroutine \d+ )/m,
+    (error) => ({ error, isCertain: false }),
+  ],
   // A Python traceback that may have been logged, `console.assert`, a panic in a Rust thread, and a parent that names a fatal signal.
   [
     /^AssertionError(: .*)?$|^Assertion failed(: .*)?$|^thread '.*panicked at .*|^Segmentation fault.*|\bterminated by signal (6|11)\b.*/m,
