@@ -15,6 +15,9 @@ const IMPORTS_TEST = /\b(from|import|require\()\s*(['"`])momus\/test\2/;
 /** Matches the export of a system. A system may import `momus/test` for its invariants without being a test file. */
 const EXPORTS_SYSTEM = /^export\s+(const\s+system\b|\{[^}]*\bsystem\s*[,}])/m;
 
+/** Matches the options that can select a real-time world. */
+const SELECTS_WORLD = /\b(world|running)['"]?\s*[:=(]|[{,]\s*(world|running)\s*[,}]/;
+
 const EXPORTS_ANYTHING = /^export\s|\bexports\b/m;
 const RELATIVE_IMPORT = /\b(?:from|import|require\()\s*(['"])(\.\.?\/[^'"]*)\1/g;
 
@@ -39,9 +42,9 @@ export async function declaredTests(
   const cached = cache.get(file);
   if (cached?.stamp === stamp) return cached.tests;
   if (!hasFunctionTests(file)) return undefined;
-  // A real-time-only test may import modules that the simulator cannot load.
+  // A real-time-only test may import modules that the simulator cannot load. No other file may run outside the simulation.
   const tests = await declaredInWorker(file, variables).catch(async (error) => {
-    if (error instanceof InvariantError) throw error;
+    if (error instanceof InvariantError || !matchesWithImports(file, SELECTS_WORLD)) throw error;
     const realTimeTests = await declaredInRealTime(file).catch(() => []);
     if (realTimeTests.some(({ world }) => isRealWorld(world))) return realTimeTests;
     throw error;
@@ -60,11 +63,15 @@ export function hasFunctionTests(file: string): boolean {
   if (EXPORTS_SYSTEM.test(text)) return false;
   if (IMPORTS_TEST.test(text)) return true;
   // A file that exports nothing cannot be a system, so a helper may declare its tests.
-  if (EXPORTS_ANYTHING.test(text)) return false;
+  return !EXPORTS_ANYTHING.test(text) && matchesWithImports(file, IMPORTS_TEST);
+}
+
+/** Whether a pattern occurs in a file, or in the project's files that it imports. */
+function matchesWithImports(file: string, pattern: RegExp): boolean {
   const files = new Set([resolve(file)]);
   for (const importer of files) {
     const source = textOf(importer);
-    if (IMPORTS_TEST.test(source)) return true;
+    if (pattern.test(source)) return true;
     for (const [, , path] of source.matchAll(RELATIVE_IMPORT))
       for (const candidate of sourcesOf(resolve(dirname(importer), path!))) files.add(candidate);
   }

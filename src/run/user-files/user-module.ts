@@ -1,7 +1,9 @@
+import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { statUserPath } from '../../core/runtime/stat-user-path.ts';
 import { importUserModule } from './import-user-module.ts';
+import { missingExport, rejectUnrelated } from './reject-unrelated.ts';
 
 const MODULE = /\.[cm]?[jt]s$/;
 
@@ -15,21 +17,18 @@ export async function exportedBy(
   path: string,
   exportName: 'system' | 'workload' | 'nemesis' | 'checker' = 'system',
 ): Promise<unknown> {
-  const exports: Readonly<Record<string, unknown>> = {
-    ...(await importUserModule(moduleAt(path, exportName))),
-  };
+  const file = moduleAt(path, exportName);
+  const source = await readFile(file, 'utf8').catch(() => null);
+  // The import reports why a file is unreadable.
+  if (source !== null) rejectUnrelated(path, source, exportName);
+  const exports: Readonly<Record<string, unknown>> = { ...(await importUserModule(file)) };
   if (exportName in exports) return exports[exportName];
   // Node may expose a CommonJS module's exports only as properties of the default export.
   const defaultExport = exports.default;
   if (typeof defaultExport === 'object' && defaultExport !== null && exportName in defaultExport)
     return (defaultExport as Readonly<Record<string, unknown>>)[exportName];
-  const example = `write export const ${exportName} = { ... }, or exports.${exportName} = { ... } in CommonJS`;
-  throw new UsageError(`${path}: exports ${namesIn(exports)}, but no "${exportName}"; ${example}`);
-}
-
-function namesIn(exports: Readonly<Record<string, unknown>>): string {
   const names = Object.keys(exports).filter((name) => name !== 'module.exports');
-  return names.length === 0 ? 'nothing' : names.map((name) => `"${name}"`).join(', ');
+  throw missingExport(path, names, exportName);
 }
 
 /** Resolves a path to an importable module. Throws a `UsageError` for anything else. */

@@ -23,27 +23,30 @@ const good = moduleWith();
 /** Each with what is wrong in it, as it is told. Each version of Node has its own words for syntax errors, so those are left out. */
 const MODULES: Readonly<Record<string, readonly [text: string, mistake: string]>> = {
   'syntax.mjs': ['export const system = {\n  name: "x",\n', 'syntax.mjs:3:1: SyntaxError: '],
-  'syntax.cjs': ['const a = 1;\n\n  const b = a +* 2;\n', 'syntax.cjs:3:16: SyntaxError: '],
-  'syntax.ts': ['const a: number = 1;\n\n  const b = a +* 2;\n', 'syntax.ts:3:16: SyntaxError: '],
-  'in-another.mjs': ['import "./deep/wrong.mjs";', 'deep/wrong.mjs:2:7: SyntaxError: '],
+  'syntax.cjs': [
+    'const a = 1;\n\n  const b = a +* 2;\nexports.system = b;',
+    'syntax.cjs:3:16: SyntaxError: ',
+  ],
+  'syntax.ts': ['const a: number = 1;\n\n  const b = a +* 2;\nexport {};', 'syntax.ts:3:16: SyntaxError: '],
+  'in-another.mjs': ['import "./deep/wrong.mjs";\nexport {};', 'deep/wrong.mjs:2:7: SyntaxError: '],
   'package.mjs': [
-    'import "node:fs";\nimport x from "leftpadd";',
+    'import "node:fs";\nimport x from "leftpadd";\nexport {};',
     'package.mjs:2:16: can\'t find package "leftpadd"; npm install leftpadd',
   ],
   'file.mjs': [
-    'import x from "./deep/right";',
+    'import x from "./deep/right";\nexport {};',
     'file.mjs:1:16: no file deep/right (did you mean "right.mjs"?)',
   ],
   'export.mjs': [
-    'import {\n  rihgt } from "./deep/right.mjs";',
+    'import {\n  rihgt } from "./deep/right.mjs";\nexport {};',
     'export.mjs:2:3: "./deep/right.mjs" exports no "rihgt" (did you mean "right"?)',
   ],
   'throws.mjs': [
-    'const f = () => null.x;\n\nf();',
+    'const f = () => null.x;\n\nf();\nexport {};',
     "throws.mjs:1:22: TypeError: Cannot read properties of null (reading 'x')",
   ],
-  'throws.ts': ['interface X {\n  a: 1;\n}\nthrow new Error("no");', 'throws.ts:4:7: Error: no'],
-  'text.mjs': ['throw "boom";', 'text.mjs: threw boom'],
+  'throws.ts': ['interface X {\n  a: 1;\n}\nthrow new Error("no");\nexport {};', 'throws.ts:4:7: Error: no'],
+  'text.mjs': ['throw "boom";\nexport {};', 'text.mjs: threw boom'],
   'empty.mjs': ['', 'empty.mjs: exports nothing, but no "system"'],
   'default.mjs': [
     good.replace('const system =', 'default'),
@@ -86,7 +89,7 @@ const MODULES: Readonly<Record<string, readonly [text: string, mistake: string]>
     'deploy-class.mjs:9:3: deploy returns a class as its program',
   ],
   'never.mjs': [
-    'await new Promise(() => {});',
+    'await new Promise(() => {});\nexport {};',
     'never.mjs: never finishes loading; is there an await at the top level that never resolves?',
   ],
 };
@@ -130,7 +133,7 @@ for (const type of ${JSON.stringify(files)}) {
   seen.push(first === (await load('main.' + type)));
   part('2'); await see();
   own('b'); await see();
-  write('main.' + type, 'const const'); await see().catch((error) => seen.push(error.name));
+  write('main.' + type, 'const const exports'); await see().catch((error) => seen.push(error.name));
   own('c'); await see();
   changes[type] = seen;
 }

@@ -1,3 +1,4 @@
+import { MisuseError } from '../tools/options.ts';
 import type { Suites } from './suites.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the user's packages have no types here
@@ -12,6 +13,18 @@ const noop: Untyped = new Proxy(() => {}, {
   apply: () => noop,
 });
 
+/** Options that start a search. Test runners ignore them. */
+const SEARCH_OPTIONS = ['interleave', 'crashPoints'] as const;
+
+/** Throws if the arguments of a runner's `test` or `describe` request a search, because the file would pass without that search. */
+function rejectSearch(what: string, args: readonly Untyped[]): void {
+  const option = SEARCH_OPTIONS.find((name) => args.some((arg) => typeof arg === 'object' && arg?.[name]));
+  if (option !== undefined)
+    throw new MisuseError(
+      `${what} belongs to another test runner, which ignores the option ${option}; give that option to a test that you declare with import { test } from 'momus/test'`,
+    );
+}
+
 /**
  * Returns a stub for the `test` function of vitest or `node:test`. At the top level, the stub ignores the
  * declaration. Inside a running Momus test it throws, because the nested test's assertions would never run.
@@ -19,8 +32,10 @@ const noop: Untyped = new Proxy(() => {}, {
 function stubTest({ rejectNested }: Suites): Untyped {
   const test: Untyped = new Proxy(() => {}, {
     get: (target, name) => (name in target ? Reflect.get(target, name) : test),
-    apply(_target, _this, [name]) {
-      rejectNested(typeof name === 'string' ? `test "${name}"` : 'a test');
+    apply(_target, _this, args) {
+      const what = typeof args[0] === 'string' ? `test "${args[0]}"` : 'a test';
+      rejectNested(what);
+      rejectSearch(what, args);
       return test;
     },
   });
@@ -31,11 +46,13 @@ function stubTest({ rejectNested }: Suites): Untyped {
 function commonExports(suites: Suites): Record<string, unknown> {
   const { describe, before, after } = suites;
   const test = stubTest(suites);
-  const group = (name: string, ...rest: readonly Untyped[]) =>
+  const group = (name: string, ...rest: readonly Untyped[]) => {
+    rejectSearch(`describe "${name}"`, rest);
     describe(
       name,
       rest.find((arg) => typeof arg === 'function'),
     );
+  };
   const groups = Object.assign(group, { only: group, skip: noop, todo: noop, each: noop });
   return {
     describe: groups,
