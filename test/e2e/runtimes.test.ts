@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag nightly
 // @module-tag e2e
 import { availableParallelism } from 'node:os';
