@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag gate
-import { execFileSync } from 'node:child_process';
+
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -8,7 +8,7 @@ import { openRun } from '../../src/store/recorded-run.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { inShell } from '../cli/in-shell.ts';
 import { momus } from '../cli/momus.ts';
-import { canBuild } from '../worlds/traced/behaviours/build.ts';
+import { canBuild, compile } from '../worlds/traced/behaviours/build.ts';
 import { copyOf } from './copy-of.ts';
 
 const RELEASES = [
@@ -21,9 +21,7 @@ const RELEASES = [
 const canTrace = (await whyNoVirtualTime()) === undefined && canBuild;
 
 function buildAppend(folder: string): void {
-  execFileSync('gcc', ['-static', '-nostdlib', '-fno-stack-protector', '-o', 'append', 'append.c'], {
-    cwd: folder,
-  });
+  compile(join(folder, 'append.c'), join(folder, 'append'), ['-static', '-nostdlib', '-fno-stack-protector']);
 }
 
 async function expectSameRun(folder: string, id: string): Promise<void> {

@@ -1,6 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { compile } from '../../worlds/traced/behaviours/build.ts';
 import type { Scenario } from './scenarios.ts';
 
 const PACKAGES = join(import.meta.dirname, '../../../node_modules');
@@ -33,11 +34,9 @@ export function createProject(project: string, momus: string, { needs, library }
     symlinkSync(join(PACKAGES, name), join(project, 'node_modules', name));
   if (needs === undefined) return;
   const program = needs === 'image' ? 'probe' : needs;
-  execFileSync('gcc', ['-static', ...FREESTANDING, '-o', program, `${program}.c`], { cwd: project });
-  if (library !== undefined)
-    execFileSync('gcc', ['-shared', '-fPIC', ...FREESTANDING, '-o', library, `${program}.c`], {
-      cwd: project,
-    });
+  const source = join(project, `${program}.c`);
+  compile(source, join(project, program), ['-static', ...FREESTANDING]);
+  if (library !== undefined) compile(source, join(project, library), ['-shared', '-fPIC', ...FREESTANDING]);
   if (needs !== 'image') return;
   // The same files give the same digest, so repeated runs do not fill the image cache.
   const fixed = ['--owner=0', '--group=0', '--mode=755', '--mtime=@1700000000'];

@@ -4,13 +4,14 @@ import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { momus } from '../../cli/momus.ts';
 import { project } from '../node/project.ts';
+import { compile } from '../traced/behaviours/build.ts';
 import { smallRoot } from '../traced/small-root.ts';
 
 /** Writes the archive of an image with bash, a few tools, the server `/usr/bin/counter` and these files. Files that begin with `#!` are executable. */
 export function boxArchive(files: Readonly<Record<string, string>>): string {
   const folder = project({});
   const { folder: root } = smallRoot(join(folder, 'root'), {}, ['bash', 'id', 'stat', '../sbin/chroot']);
-  execFileSync('gcc', ['-o', join(root, 'usr/bin/counter'), join(import.meta.dirname, 'counter.c')]);
+  compile(join(import.meta.dirname, 'counter.c'), join(root, 'usr/bin/counter'));
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text);

@@ -1,11 +1,13 @@
 // @module-tag slow
 // @module-tag traced
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { GCC, program, TRACING } from '../../../suite/requirements.ts';
+import { compile } from '../behaviours/build.ts';
 import { runProgram } from '../run-program.ts';
 import { compareWithObjdump } from './oracle.ts';
 
@@ -25,7 +27,7 @@ const BUILDS: Readonly<Record<string, readonly string[]>> = {
 
 function build(name: string): string {
   const path = join(mkdtempSync(join(folder, 'build-')), 'lookalikes');
-  execFileSync('gcc', ['-O1', ...BUILDS[name]!, '-o', path, join(import.meta.dirname, 'lookalikes.c')]);
+  compile(join(import.meta.dirname, 'lookalikes.c'), path, ['-O1', ...BUILDS[name]!]);
   if (name === 'without sections') writeFileSync(path, readFileSync(path).fill(0, 40, 48).fill(0, 58, 64));
   return path;
 }

@@ -1,11 +1,12 @@
 // @module-tag slow
-import { execFileSync } from 'node:child_process';
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { momus } from '../../../cli/momus.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
 import { GCC, TRACING } from '../../../suite/requirements.ts';
+import { compile } from '../behaviours/build.ts';
 
 const temporary = temporaryFolder();
 const canRun = TRACING.isMet() && GCC.isMet();
@@ -14,13 +15,7 @@ const canRun = TRACING.isMet() && GCC.isMet();
 function built(name: string) {
   const project = temporary(name);
   mkdirSync(project);
-  execFileSync('gcc', [
-    '-O2',
-    '-pthread',
-    '-o',
-    join(project, 'store'),
-    join(import.meta.dirname, 'store.c'),
-  ]);
+  compile(join(import.meta.dirname, 'store.c'), join(project, 'store'), ['-O2', '-pthread']);
   return project;
 }
 
@@ -48,7 +43,7 @@ test.runIf(canRun)('a crash at a rare site is found, named and replayed', async 
   expect(sites.at(-1)).toMatch(/^write project\/count in save < compact \[\w+\]$/);
   expect(await momus('replay', 'a.test-store-1', store)).toMatchObject({
     code: 1,
-    out: expect.stringContaining('the same run'),
+    out: expect.stringContaining('✓ the same run'),
   });
 });
 

@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -6,6 +7,7 @@ import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { momus } from '../../../cli/momus.ts';
 import { GCC } from '../../../suite/requirements.ts';
 import { project } from '../../node/project.ts';
+import { compile } from '../behaviours/build.ts';
 
 const can = GCC.isMet() && (await whyNoVirtualTime()) === undefined;
 const source = (name: string) => join(import.meta.dirname, name);
@@ -18,7 +20,7 @@ test.runIf(can).each([
     'app.test.mjs': `import { test } from 'momus/test';
 test('app', ({ host }) => host('a').run('./app', './libvoidstar.so'));`,
   });
-  execFileSync('gcc', ['-shared', '-fPIC', '-o', 'libvoidstar.so', source('stub.c')], { cwd });
+  compile(source('stub.c'), join(cwd, 'libvoidstar.so'), ['-shared', '-fPIC']);
   execFileSync('gcc', ['-o', 'app', source('app.c'), ...flags], { cwd });
   const { code, out } = await momus(
     'test',
