@@ -1,5 +1,5 @@
 // @module-tag slow
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Verdict } from '../../checkers/checker.ts';
@@ -29,7 +29,7 @@ const ofTest = (name: string, ...flags: string[]) => tested(file('db.test.mjs'),
 
 async function expectReplay(run: string): Promise<void> {
   const { code, out } = await momus('replay', run, ...store());
-  expect([code, out]).toEqual([1, expect.stringContaining('the same run')]);
+  expect([code, out]).toEqual([1, expect.stringContaining('✓ the same run')]);
 }
 
 describe('crash points of function tests', () => {
@@ -53,6 +53,11 @@ describe('crash points of function tests', () => {
     const saved = join(temporary('regressions'), 'small.yaml');
     mkdirSync(temporary('regressions'));
     expect((await momus('shrink', run, '--to', saved, ...store())).code).toBe(1);
+    const { out } = await momus('save', run, temporary('after-shrink'), '--runs', '0', '--json', ...store());
+    const [spec, recorded] = readFileSync(JSON.parse(out).file, 'utf8').split('recorded:');
+    expect(spec).toBe(readFileSync(saved, 'utf8'));
+    expect(spec).toContain('script:');
+    expect(recorded).toMatch(/host: db\n +action: truncate \S*data/);
     expect((await momus('regress', temporary('regressions'), '--known', ...store())).code).toBe(0);
   });
 

@@ -4,6 +4,7 @@ import { Survey } from '../../src/core/crash-points/survey.ts';
 import type { Outcome } from '../../src/core/spec/outcome.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import type { CrashPoint, CrashSites } from '../../src/core/world/crash-points.ts';
+import type { Focus } from '../../src/run/crash-points/focus.ts';
 import { searchCrashPoints, type Trial } from '../../src/run/crash-points/search.ts';
 
 const STEPS = 300;
@@ -32,6 +33,7 @@ async function search(
   fails: (step: number) => boolean,
   whatOf = (_: number) => 'a write to log',
   limit = 1_000,
+  focus?: Focus,
 ) {
   const points = pointsOf(STEPS, whatOf, false);
   let runs = 0;
@@ -42,9 +44,19 @@ async function search(
     return { outcome, crash: { points, isCut: false } };
   };
   const spec = { written: true } as TestSpec;
-  const result = await searchCrashPoints(spec, { perform, limit, drawsFileSystem: false });
+  const result = await searchCrashPoints(spec, { perform, limit, focus, drawsFileSystem: false });
   return { ...result, runs };
 }
+
+test('the limit does not hide a saved crash point', async () => {
+  const whatOf = (step: number) => (step > 200 ? 'the rename of snap' : 'a write to log');
+  const saved = { host: 'db', action: 'rename' };
+  const isBuggy = (step: number) => step === 251;
+  expect((await search(isBuggy, whatOf, 6)).failure).toBeUndefined();
+  expect((await search(isBuggy, whatOf, 6, saved)).failure?.spec.crash?.step).toBe(251);
+  expect(await search(() => false, whatOf, 6, saved)).toMatchObject({ failure: undefined, doubt: undefined });
+  expect((await search(() => false, whatOf, 6, { host: 'db' })).doubt).toContain('the limit left out');
+});
 
 test('a long search finds a late failure in a few runs', async () => {
   for (const fails of [(step: number) => step > STEPS, (step: number) => step > 200 && step < 290]) {

@@ -2,6 +2,7 @@ import { Chalk } from 'chalk';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { withStrictMode } from '../../core/spec/resolve.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { BLIND_SPOTS, blindSpotTexts } from '../../report/blind-spots.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from '../../report/formats/suite-case.ts';
@@ -9,13 +10,13 @@ import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
 import { columnAfter, sanitizeName, wrap } from '../../report/layout.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
-import { searchInPool } from '../../run/crash-points/in-pool.ts';
-import { DEFAULT_STATE_LIMIT } from '../../run/crash-points/search.ts';
 import { acrossRuns } from '../../run/judging/across-runs.ts';
 import { describeError, isUserError } from '../../run/perform/describe-error.ts';
 import { otherRuns, performExtraRuns } from '../../run/pool/other-runs.ts';
 import type { RunPool } from '../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
+import { recheck } from '../../run/regress/recheck.ts';
+import { isCrashState, searchAgain } from '../../run/regress/saved-crash.ts';
 import { savedSpecs } from '../../run/stored-runs/saved-specs.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -106,21 +107,16 @@ async function runSavedTest(
   store: Store,
 ): Promise<TriedTest> {
   const { spec } = resolved;
-  const { crash, ...test } = spec;
-  // Any change of the program renumbers its steps, so search for the crash point again instead of replaying it.
-  if (crash?.state !== undefined)
-    return {
-      result: await searchInPool(
-        { ...resolved, spec: test },
-        { pool, store: store.folder, limit: DEFAULT_STATE_LIMIT },
-      ),
-    };
+  const search = { pool, store: store.folder, runs };
+  if (isCrashState(spec)) return { result: await searchAgain(resolved, past.crashPoint, search) };
   const storage = { store: store.folder, keep: 'failures' } as const;
   const savedSeed = { spec, seeds: [spec.seed] };
   const [result] = await performExtraRuns([savedSeed], pool, storage);
   const passesNow = past.anomalies.length > 0 && result?.state === 'judged' && result.outcome.valid === true;
-  if (!passesNow || runs === 0 || !isSimulated(spec.world))
-    return { result: result && acrossRuns([result])[0] };
+  if (!passesNow || !isSimulated(spec.world)) return { result: result && acrossRuns([result])[0] };
+  const { result: moved, doubt } = await recheck(resolved, past, search);
+  if (moved !== undefined) return { result: moved, hasMoved: true };
+  if (runs === 0) return { result: acrossRuns([result])[0], doubt };
   const all = acrossRuns(
     await performExtraRuns([savedSeed, ...otherRuns(spec, past.faults, runs)], pool, storage),
   );
@@ -131,11 +127,11 @@ async function runSavedTest(
     repeatedRun === undefined ||
     (repeatedRun.state === 'judged' && repeatedRun.outcome.fingerprint === result.outcome.fingerprint);
   const results = ended.filter((run) => run !== repeatedRun);
-  return { result, others: { results, asked: runs, repeats, before: past.rate } };
+  return { result, doubt, others: { results, asked: runs, repeats, before: past.rate } };
 }
 
 /**
- * Returns a function that builds the run records of a saved test. The run with the saved seed is replayed from the file,
+ * Returns a function that builds the run records of a saved test. The saved run itself is replayed from the file,
  * other runs by ID.
  */
 function recordFrom(
@@ -144,12 +140,15 @@ function recordFrom(
   { momus }: Terminal,
 ): (run: JudgedRun) => RunRecord {
   const replay = commandForRun('replay', { momus, run: file });
+  const positionsOf = ({ script, crash, branch, steering }: TestSpec): string =>
+    JSON.stringify([script, crash, branch, steering]);
   return ({ outcome, judged, run, seed }) => {
     const location = run === undefined ? {} : store.place(run);
+    const hasMoved = run !== undefined && positionsOf(outcome.spec) !== positionsOf(resolved.spec);
     return recordOf(outcome, judged, {
       momus,
       ...location,
-      ...(seed === resolved.spec.seed && { replay }),
+      ...(seed === resolved.spec.seed && !hasMoved && { replay }),
     });
   };
 }
@@ -180,15 +179,15 @@ function report(suite: Suite, terminal: Terminal): void {
 }
 
 /**
- * Selects the cases to explain: every file that could not be run, but only the first violation, because counterexamples
+ * Selects the cases to explain: every file that has no verdict, but only the first violation, because counterexamples
  * are long.
  */
 function casesToExplain(cases: readonly SuiteCase[]): SuiteCase[] {
-  const ran = cases.filter(({ state, explanation }) => explanation !== '' && !NOT_RUN.has(state));
-  return [...cases.filter(({ state }) => NOT_RUN.has(state)), ...ran.slice(0, 1)];
+  const ran = cases.filter(({ state, explanation }) => explanation !== '' && !NO_VERDICT.has(state));
+  return [...cases.filter(({ state }) => NO_VERDICT.has(state)), ...ran.slice(0, 1)];
 }
 
-const NOT_RUN: ReadonlySet<CaseState> = new Set(['refused', 'crashed']);
+const NO_VERDICT: ReadonlySet<CaseState> = new Set(['refused', 'crashed', 'unknown']);
 
 /** Returns the exit code of the worst result, in the order: failed, crashed, invalid file, unknown. */
 function worstExitCode(suite: Suite): number {

@@ -1,18 +1,24 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { isAimedAtCall } from '../../core/faults/aim.ts';
 import { formatSpec, isSameSpec } from '../../core/spec/file/format.ts';
 import type { FailureRate, PastFailure } from '../../core/spec/past-failure.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { grouped } from '../../core/text/counts.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
+import { locateFailure } from '../../run/regress/recheck.ts';
+import { isCrashState } from '../../run/regress/saved-crash.ts';
 import { pastFailureOf } from '../../run/stored-runs/past-failure-of.ts';
+import { lastBranchOf } from '../../run/stored-runs/positions.ts';
+import { shrunkFileOf } from '../../run/stored-runs/shrunk-spec.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { openRun } from '../../store/recorded-run.ts';
 import { Store } from '../../store/store.ts';
 import { withStoreErrors } from '../../store/store-error.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { SaveFlags } from '../flags/flags.ts';
+import { poolOf } from '../flags/threads.ts';
 import { confirmationOf } from '../reports/confirmation.ts';
 import { warnOfNewerRun } from '../reports/newer-run.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
@@ -23,8 +29,10 @@ import { openSaved } from './replay/open-spec.ts';
 /** `momus save`: writes a run's spec and its failure rate to a directory of regression tests. Returns the exit code. */
 export async function save(run: string, dir: string, flags: SaveFlags, terminal: Terminal): Promise<number> {
   const recorded = isFile(run) ? undefined : openRun(new Store(flags.store).find(run));
-  const { resolved, past: pastFromFile } = await openSaved(recorded?.specFile ?? run);
-  const past = recorded === undefined ? pastFromFile : await pastFailureOf(recorded);
+  const shrunk = recorded && shrunkFileOf(recorded);
+  const { resolved, past: pastFromFile } = await openSaved(shrunk ?? recorded?.specFile ?? run);
+  const known = recorded === undefined || shrunk !== undefined ? pastFromFile : await pastFailureOf(recorded);
+  const past = await withPositions(resolved, known);
   if (isSimulated(resolved.spec.world)) warnOfNewerRun(new Store(flags.store), run, terminal);
   const extraRuns = extraRunLimits(flags, resolved);
   const name = isFile(run) ? basename(run).replace(/\.ya?ml$/, '') : basename(run);
@@ -45,12 +53,28 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   if (usesMeasurement) write(rate);
   const code = isStopped ? EXIT.interrupted : EXIT.valid;
   if (flags.json) {
-    terminal.out(jsonOutput({ file, isNew, anomalies: past.anomalies, rate }));
+    terminal.out(
+      jsonOutput({ file, isNew, isShrunk: shrunk !== undefined, anomalies: past.anomalies, rate }),
+    );
     return code;
   }
   terminal.out(isNew ? `saved in ${file}` : `already saved in ${file}`);
+  if (shrunk !== undefined)
+    terminal.out(`  ${terminal.paint.dim('it is the test that momus shrink found for this run')}`);
   if (isNew && past.anomalies.length > 0) terminal.out(`  ${terminal.paint.dim(rateText(rate))}`);
   return code;
+}
+
+/** Adds the positions that only another run can name: a crash point, and the calls and the branch of an older file. */
+async function withPositions({ spec }: ResolvedSpec, past: PastFailure): Promise<PastFailure> {
+  const faults = spec.script?.faults ?? past.faults ?? [];
+  const isIncomplete = isCrashState(spec)
+    ? past.crashPoint === undefined
+    : (faults.some(isAimedAtCall) && past.calls === undefined) ||
+      (lastBranchOf(spec) !== undefined && past.beforeBranch === undefined);
+  if (!isIncomplete || !isSimulated(spec.world)) return past;
+  const pool = poolOf('1');
+  return { ...past, ...(await locateFailure(spec, pool).finally(() => pool.close())) };
 }
 
 /** Picks the file for a test: the first of `name.yaml`, `name-2.yaml` ... that is unused or already holds the same test. */

@@ -1,4 +1,4 @@
-import type { FailureRate } from '../../core/spec/past-failure.ts';
+import { type FailureRate, runsForSignificance } from '../../core/spec/past-failure.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
 
@@ -11,12 +11,6 @@ export interface Confirmation {
   /** How often the program failed before the change, if that is known. */
   readonly before: FailureRate | undefined;
 }
-
-/**
- * The significance level. Passes prove little if the old, buggy program would pass as many runs with a higher
- * probability than this.
- */
-const SIGNIFICANCE_LEVEL = 0.05;
 
 export function confirmationOf(results: readonly RunResult[], before: FailureRate | undefined): Confirmation {
   const finished = results.filter(({ state }) => state !== 'stopped');
@@ -42,9 +36,9 @@ export function significanceWarning({ runs, failed, before }: Confirmation): str
   if (failed > 0 || before === undefined) return undefined;
   const rate = before.failed / before.runs;
   const passProbability = (1 - rate) ** runs;
-  if (passProbability <= SIGNIFICANCE_LEVEL) return undefined;
+  const runsNeeded = runsForSignificance(before);
+  if (runs >= runsNeeded) return undefined;
   if (rate === 0) return 'the old program hardly ever failed, so the pass proves little';
-  const runsNeeded = Math.ceil(Math.log(SIGNIFICANCE_LEVEL) / Math.log(1 - rate));
   return `the old program would pass ${grouped(runs)} runs in ${Math.round(passProbability * 100)} of 100 cases, so the pass proves little; use --runs ${runsNeeded} for stronger evidence`;
 }
 

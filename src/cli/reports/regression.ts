@@ -6,6 +6,7 @@ import { counted, grouped } from '../../core/text/counts.ts';
 import { remarkLines } from '../../report/blind-spots.ts';
 import type { SuiteCase } from '../../report/formats/suite-case.ts';
 import { formatRunVerdicts, pointers } from '../../report/judged-run.ts';
+import { wrap } from '../../report/layout.ts';
 import { blindSpotFields } from '../../report/record/judged.ts';
 import type { RunRecord } from '../../report/record/record.ts';
 import type { Style } from '../../report/style.ts';
@@ -21,6 +22,10 @@ export type Expectation =
 export interface TriedTest {
   /** The result with the test's own seed. Undefined if the run never started. */
   readonly result: RunResult | undefined;
+  /** Whether `result` is a run in which the saved fault or branch has a new position. */
+  readonly hasMoved?: boolean;
+  /** Why passing runs do not show that the bug is fixed. */
+  readonly doubt?: string | undefined;
   /** The results under other seeds. Present if the test used to fail and now passes with its saved seed. */
   readonly others?: {
     readonly results: readonly RunResult[];
@@ -50,7 +55,13 @@ export function caseOf(file: string, tried: TriedTest, expected: Expectation, wo
   const compared = compare(file, tried, expected, wording);
   const spots = new BlindSpots<null>();
   const judged = [tried.result, ...(tried.others?.results ?? [])].filter((run) => run?.state === 'judged');
-  if (judged.some(({ outcome }) => outcome.valid === false)) return compared;
+  if (judged.some(({ outcome }) => outcome.valid === false))
+    return tried.hasMoved ? { ...compared, found: `${compared.found} at a new position` } : compared;
+  if (tried.doubt !== undefined && (compared.state === 'passed' || compared.kind === NO_LONGER_FAILS)) {
+    const found = 'unknown: the saved failure was not tested';
+    const explanation = wrap(printable(tried.doubt), wording.style.width - 2);
+    return { ...compared, state: 'unknown', found, kind: 'unknown', explanation };
+  }
   for (const { outcome } of judged) spots.add(evidenceOf(outcome.verdicts), null);
   const remarks = remarkLines({ accepted: spots.accepted });
   return {

@@ -38,6 +38,8 @@ export type Aim = {
    * `process/pause` stops only the calling thread, and `disk/eio` fails the call.
    */
   readonly site?: string | undefined;
+  /** With `on: call`, only calls with this `callPattern` count. If they do not come in time, the outcome lists the calls that came. */
+  readonly call?: string | undefined;
   /** Which occurrence of the event, counting from 1. Default: the first. */
   readonly nth?: number | undefined;
   /** The fault strikes after this time (ns) if the event has not happened. Default: `DEFAULT_TRIGGER_WAIT`. */
@@ -55,6 +57,10 @@ export const DEFAULT_TRIGGER_WAIT = 200_000_000;
 export function isAimed(fault: unknown): boolean {
   const { on, site } = (fault ?? {}) as Aim;
   return on !== undefined || site !== undefined;
+}
+
+export function isAimedAtCall({ on }: Aim): boolean {
+  return on === 'call' || on === 'between-calls';
 }
 
 /** Reads the call at which a fault has struck from its outcome. */

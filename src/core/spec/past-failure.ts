@@ -19,8 +19,40 @@ export function runsToConfirm(spec: TestSpec): number {
   return spec.world === 'sim' && !tracesPrograms(spec) ? FAST_RUN_SEEDS : SLOW_RUN_SEEDS;
 }
 
+/** Passes prove little if the old program would pass as many runs with a higher probability than this. */
+const SIGNIFICANCE_LEVEL = 0.05;
+
+/** The number of passing runs that shows a fix of a program with this failure rate. It is infinite if no run has failed. */
+export function runsForSignificance({ failed, runs }: FailureRate): number {
+  if (failed === 0) return Number.POSITIVE_INFINITY;
+  let needed = 0;
+  for (let allPass = 1; allPass > SIGNIFICANCE_LEVEL; allPass *= 1 - failed / runs) needed++;
+  return needed;
+}
+
+/** The patterns of the call at which a fault struck, and of its host's previous call. */
+export interface SavedCall {
+  readonly call: string;
+  readonly after?: string | undefined;
+}
+
+/** The host that crashed, and its step, as in `truncate data`. */
+export interface SavedCrashPoint {
+  readonly host: string;
+  readonly action: string;
+}
+
+/** The meaning of a spec's times and counters when it failed. Releases up to 0.5.0 did not save these fields. */
+export interface Positions {
+  /** One entry for each fault that was aimed at a call, in order; null if no call came in time. */
+  readonly calls?: readonly (SavedCall | null)[] | undefined;
+  readonly crashPoint?: SavedCrashPoint | undefined;
+  /** The fingerprint of the history before the last branch point. */
+  readonly beforeBranch?: string | undefined;
+}
+
 /** Facts about a failed run, as a baseline for comparing a changed program. */
-export interface PastFailure {
+export interface PastFailure extends Positions {
   /** The distinct kinds of anomaly that the run showed. */
   readonly anomalies: readonly string[];
   /** The program's failure rate at that time, if it was measured. */

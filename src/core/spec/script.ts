@@ -14,6 +14,11 @@ export interface Script {
   /** For function tests: the time at which `faults(...)` ends early. Later calls end at once. */
   readonly until?: Nanos | undefined;
   /**
+   * For function tests: whether the faults are injected in each `faults(...)` call that permits them. Their times then count from the
+   * start of the call, without the time that earlier faults have waited for their events.
+   */
+  readonly floating?: boolean | undefined;
+  /**
    * Whether a message's random numbers depend only on its link and its time, so that removing a step from the script affects
    * only that step's consequences. Default: false.
    */

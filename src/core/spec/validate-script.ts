@@ -33,6 +33,7 @@ const RANGES: Readonly<Record<string, z.ZodType>> = { fsync: duration, ppm: z.nu
 
 const AIM = {
   on: z.enum(Object.keys(FAULT_EVENTS)).optional(),
+  call: z.string().optional(),
   site: z.string().optional(),
   optional: z.boolean().optional(),
   only: z.enum(CALL_FAULTS).optional(),
@@ -61,7 +62,7 @@ function schemaOf(kind: FaultKind): z.ZodType {
  * are not known before it runs.
  */
 export function validateScript(
-  { operations = [], faults, until }: Script,
+  { operations = [], faults, until, floating }: Script,
   names: readonly NodeId[] | null,
   clients: number,
   mistakes: SpecErrors,
@@ -74,6 +75,8 @@ export function validateScript(
       ['script', 'until'],
       'until: applies only to function tests; timeLimit sets the duration of the workload and the faults',
     );
+  if (names !== null && floating)
+    mistakes.add(['script', 'floating'], 'floating: applies only to function tests');
   for (const [i, { thread, node }] of operations.entries()) {
     const path = ['script', 'operations', i];
     if (thread >= clients)

@@ -7,6 +7,7 @@ import type { RunPool } from '../pool/run-pool.ts';
 import type { JudgedRun, RunResult } from '../pool/run-task.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { confirmedOutcome, SNAPSHOT_CHECKER } from '../snapshots/confirm.ts';
+import type { Focus } from './focus.ts';
 import { searchCrashPoints } from './search.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -15,6 +16,7 @@ export interface PoolSearchOptions {
   /** The store's directory. */
   readonly store: string;
   readonly limit: number;
+  readonly focus?: Focus | undefined;
   onPlan?(states: number): void;
 }
 

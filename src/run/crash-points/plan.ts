@@ -133,7 +133,7 @@ function isRoundEnd({ point }: PlannedPoint): boolean {
  * Reorders items so that every prefix samples the list evenly. The irrational stride avoids hitting the same step of a loop
  * repeatedly.
  */
-function evenlyOrdered<T>(items: readonly T[]): T[] {
+export function evenlyOrdered<T>(items: readonly T[]): T[] {
   const GOLDEN = 0.618033988749895;
   return items
     .map((item, i) => ({ item, rank: (i * GOLDEN) % 1 }))

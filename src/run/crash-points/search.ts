@@ -4,6 +4,7 @@ import type { CrashPoint, CrashReport } from '../../core/world/crash-points.ts';
 import { FILE_SYSTEMS } from '../../worlds/node/machine/drawn-disk.ts';
 import { LookAhead, type SearchTask } from '../search/look-ahead.ts';
 import { SNAPSHOT_CHECKER } from '../snapshots/confirm.ts';
+import { doubtAbout, type Focus, inFocus, withinLimits } from './focus.ts';
 import {
   type CrashState,
   countStates,
@@ -13,7 +14,6 @@ import {
   type Surveyed,
   siteKeyOf,
   specOf,
-  withinLimit,
   withoutSurvey,
 } from './plan.ts';
 
@@ -33,6 +33,7 @@ export interface SearchOptions<T extends Trial> {
   /** Repeats from time zero a run that continued from a snapshot. Called before the search reports that run. */
   confirm?(spec: TestSpec, trial: T): Promise<T | undefined>;
   readonly limit: number;
+  readonly focus?: Focus | undefined;
   /** Whether the file system is normally chosen by the seed. If so, the search tries each file system, unless the spec names one. */
   readonly drawsFileSystem: boolean;
   /** The number of concurrent runs. It does not change the result. */
@@ -65,6 +66,8 @@ export interface SearchResult<T extends Trial> {
   readonly failure?:
     | { readonly spec: TestSpec; readonly trial?: T | undefined; readonly point?: CrashPoint }
     | undefined;
+  /** Why the points in focus count as unchecked. */
+  readonly doubt?: string | undefined;
   /** The last run that passed. */
   readonly passed?: T | undefined;
   /** The goals and invariants that any run reached. */
@@ -115,12 +118,13 @@ class Search<T extends Trial> {
   }
 
   async run(spec: TestSpec): Promise<SearchResult<T>> {
-    const { limit, onPlan } = this.options;
+    const { limit, focus, onPlan } = this.options;
     const all = mergedPoints(await this.surveys(spec));
     // If the unmodified test already fails, try only its own `losePower()` calls, to identify the failing disk state.
     const candidates =
       this.failedSurvey === undefined ? all : all.filter(({ point }) => 'powerLoss' in point.address);
-    const chosen = this.failure === undefined ? withinLimit(candidates, limit) : [];
+    const focused = focus === undefined ? [] : inFocus(candidates, focus);
+    const chosen = this.failure === undefined ? withinLimits(candidates, focused, limit) : [];
     onPlan?.(countStates(chosen));
     for (const [i, planned] of chosen.entries()) this.positions.set(planned, i);
     await this.tryAll([...mostPromising(chosen), ...chosen]);
@@ -133,7 +137,19 @@ class Search<T extends Trial> {
     const countSites = (some: readonly PlannedPoint[]) =>
       new Set(some.map(({ point }) => siteKeyOf(point))).size;
     const sites = { reached: countSites(all), crashed: countSites(chosen) };
-    return { points, sites, states: countStates(all), results, limit, isCut, failure, passed, reached };
+    const doubt = focus && doubtAbout(focused, this.results, focus);
+    return {
+      points,
+      sites,
+      states: countStates(all),
+      results,
+      limit,
+      isCut,
+      failure,
+      doubt,
+      passed,
+      reached,
+    };
   }
 
   private async surveys(test: TestSpec): Promise<Surveyed[]> {

@@ -37,6 +37,7 @@ export function verdictOf(search: SearchResult<Trial>, history?: History): Verdi
       ? verdict({ valid, notes: [`a crash state does not recover: ${state}`, `${progressNote} before it`] })
       : verdict({ valid, reason: `a crash state has no verdict: ${state}`, notes: [progressNote] });
   }
+  if (search.doubt !== undefined) return verdict({ valid: 'unknown', reason: search.doubt });
   if (points.length === 0)
     return verdict({
       valid: 'unknown',

@@ -95,7 +95,9 @@ export async function recordRun(
     } as const;
     if (task.keep === 'brought') {
       const attachments =
-        outcome.valid === true && repeatable ? {} : { history: encodeHistory(history), logs: logs?.read() };
+        outcome.valid === true && repeatable && !task.bringsHistory
+          ? {}
+          : { history: encodeHistory(history), logs: logs?.read() };
       const judged = summarizeFindings(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
       return { ...common, ...attachments, judged, run: undefined, notKept: undefined };
     }

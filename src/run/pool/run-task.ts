@@ -43,6 +43,8 @@ export interface SeedRuns {
   readonly isTrial?: boolean | undefined;
   /** Whether these runs neither take nor use snapshots. */
   readonly skipsSnapshots?: boolean | undefined;
+  /** With `keep: 'brought'`, whether a passing run returns its history too. */
+  readonly bringsHistory?: boolean | undefined;
   /** With `keep: 'brought'`, whether a returned history comes with the servers' logs. */
   readonly bringsLogs?: boolean | undefined;
   /** Set for an interactive search of interleavings. Its trials then count as finished runs. */

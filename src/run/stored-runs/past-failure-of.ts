@@ -2,15 +2,18 @@ import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
 import { scriptOf } from '../perform/script-of.ts';
+import { positionsIn } from './positions.ts';
 
 /** The failure of a stored run, for comparison with runs of a changed program. */
 export async function pastFailureOf(run: RecordedRun): Promise<PastFailure> {
   const { anomalies, record } = run;
   if (anomalies.length === 0) return { anomalies };
   const spec = run.spec();
+  const history = await run.history();
+  const past = { anomalies, rate: record?.rate, ...positionsIn(history, spec) };
   // A scripted spec already contains its faults.
-  if (spec.script !== undefined) return { anomalies, rate: record?.rate };
+  if (spec.script !== undefined) return past;
   // Use the drawn faults of a function test, since its history also has those that its code injects by itself.
-  const faults = isFunctionTest(spec) ? record?.faults : scriptOf(await run.history(), spec).faults;
-  return { anomalies, rate: record?.rate, faults };
+  const faults = isFunctionTest(spec) ? record?.faults : scriptOf(history, spec).faults;
+  return { ...past, faults };
 }

@@ -1,12 +1,17 @@
 import { anomalyKinds } from '../../../core/spec/outcome.ts';
+import { isSimulated } from '../../../core/world/world.ts';
 import { sanitizeName } from '../../../report/layout.ts';
 import { describeError } from '../../../run/perform/describe-error.ts';
 import { RunPool } from '../../../run/pool/run-pool.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
+import { recheck } from '../../../run/regress/recheck.ts';
+import { isCrashState } from '../../../run/regress/saved-crash.ts';
+import { pastFailureOf } from '../../../run/stored-runs/past-failure-of.ts';
+import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { openSpec } from './open-spec.ts';
+import { openRunOrFile } from './open-spec.ts';
 
 /** Exit code with which `git bisect run` skips a commit. */
 const SKIP = 125;
@@ -17,16 +22,26 @@ const SKIP = 125;
  * load or respond. The recorded history is not compared, since it differs between commits.
  */
 export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
+  // Run in a worker thread, so that a commit with an infinite loop in an actor can be stopped and skipped.
+  const pool = new RunPool({ threads: 1 });
   try {
-    const { spec } = await openSpec(run, flags.store);
-    // Run in a worker thread, so that a commit with an infinite loop in an actor can be stopped and skipped.
-    const pool = new RunPool({ threads: 1 });
+    const store = new Store(flags.store);
+    const { resolved, recorded, past } = await openRunOrFile(run, store);
+    const { spec } = resolved;
     const runs = { spec, seeds: [spec.seed], store: '', keep: 'brought', untilInvalid: false } as const;
-    const [result] = await pool.runInOneThread(runs).finally(() => pool.close());
-    return verdictOf(run, result, terminal);
+    const [result] = await pool.runInOneThread(runs);
+    const mayHaveMoved = result?.state === 'judged' && (result.outcome.valid === true || isCrashState(spec));
+    if (!mayHaveMoved || !isSimulated(spec.world)) return verdictOf(run, result, terminal);
+    const failure = recorded === undefined ? past : await pastFailureOf(recorded);
+    const moved = await recheck(resolved, failure, { pool, store: store.folder, runs: 0 });
+    if (moved.doubt === undefined) return verdictOf(run, moved.result ?? result, terminal);
+    terminal.out(`? ${run}: skipped: ${moved.doubt}`);
+    return SKIP;
   } catch (error) {
     terminal.out(`? ${run}: skipped: ${describeError(error)}`);
     return SKIP;
+  } finally {
+    await pool.close();
   }
 }
 

@@ -20,10 +20,9 @@ interface OpenedRun {
 }
 
 /** Opens a run by its id, its directory or a spec file. */
-export async function openRunOrFile(run: string, store: Store): Promise<OpenedRun> {
+export async function openRunOrFile(run: string, store: Store): Promise<OpenedRun & SavedTest> {
   const recorded = isFile(run) ? undefined : openRun(store.find(run));
-  const { resolved } = await openSaved(recorded?.specFile ?? run);
-  return { resolved, recorded };
+  return { ...(await openSaved(recorded?.specFile ?? run)), recorded };
 }
 
 /** Like `openRunOrFile`, but throws a `UsageError` if the run is in real time. */
@@ -43,7 +42,7 @@ export interface SavedTest {
 
 export async function openSaved(file: string): Promise<SavedTest> {
   const { data, locate } = readStoredSpec(file);
-  const { system, seed, anomalies = [], recorded: { failed, runs, faults } = {} } = data;
+  const { system, seed, anomalies = [], recorded: { failed, runs, faults, ...positions } = {} } = data;
   if (system === undefined) throw new UsageError(`${file}: names no system`);
   if (seed === undefined)
     throw new UsageError(
@@ -53,6 +52,7 @@ export async function openSaved(file: string): Promise<SavedTest> {
     resolved: resolveSpec({ ...data, system, seed }, await registryWith(data), locate),
     past: {
       anomalies,
+      ...positions,
       ...(failed !== undefined && runs !== undefined && { rate: { failed, runs } }),
       faults: faults as readonly ScriptedFault[] | undefined,
     },

@@ -14,12 +14,13 @@ import { testHeader } from '../../../report/test-header.ts';
 import { fingerprintOf } from '../../../run/judging/judge.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import { performTest } from '../../../run/perform/perform-test.ts';
+import { isCrashState } from '../../../run/regress/saved-crash.ts';
 import { compareRuns } from '../../../run/stored-runs/compare-runs.ts';
 import { pastFailureOf } from '../../../run/stored-runs/past-failure-of.ts';
 import { isFile } from '../../../store/plain-file.ts';
 import { openRun, type RecordedRun } from '../../../store/recorded-run.ts';
 import { Store } from '../../../store/store.ts';
-import { exitCode } from '../../exit-codes.ts';
+import { EXIT, exitCode } from '../../exit-codes.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import { warnOfNewerRun } from '../../reports/newer-run.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
@@ -32,6 +33,7 @@ import { checkDebuggerFlags, debuggerFlagIn } from './debugger-flags.ts';
 import { eventLog } from './event-log.ts';
 import { gdbServer } from './gdb.ts';
 import { inspector } from './inspect.ts';
+import { findMovedFailure } from './moved-failure.ts';
 import { hasFinding, type Nearby, nearbyAmong, nearbyText, searchNearby } from './nearby.ts';
 import { openSaved } from './open-spec.ts';
 import { replayPage, showRecorded } from './replay-page.ts';
@@ -122,7 +124,12 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
       : undefined;
   // If only the kernel or the CPU differs, a pass cannot be the result of a fix.
   const isOtherMachine = changes?.software.length === 0 && changes.machine.length > 0;
-  const mayRunMore = repeats && extra.most > 0 && !isInspected;
+  // In a changed program, the numbers of a crash state may mean a crash that the test is not expected to survive.
+  const searchesCrashes =
+    isCrashState(resolved.spec) &&
+    !isOtherMachine &&
+    (passesNow || (compared?.same === false && recorded!.anomalies.length > 0));
+  const mayRunMore = repeats && extra.most > 0 && !isInspected && !searchesCrashes;
   const search = { extra, store, terminal };
   const fix =
     passesNow && mayRunMore && !isOtherMachine ? await confirmFix(resolved, failure, search) : undefined;
@@ -131,6 +138,11 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     nearby = nearbyAmong(fix.results, failure, resolved, search);
   else if (fix === undefined && isFindingGone && mayRunMore)
     nearby = await searchNearby(resolved, failure, search);
+  const seemsFixed = passesNow && !isOtherMachine && (fix === undefined || fix.code === EXIT.valid);
+  const moved =
+    (searchesCrashes || seemsFixed) && repeats && !isInspected
+      ? await findMovedFailure(resolved, failure, { runs: fix?.results.length ?? 0, store, terminal })
+      : undefined;
   if (flags.json) {
     const isPrefixOnly = compared?.same === true && compared.cutShort;
     const comparisonFields = {
@@ -141,6 +153,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
       ...(compared?.same === false && compared),
       ...(changes && { changes: [...changes.software, ...changes.machine] }),
       nearby,
+      moved: moved?.json,
     };
     const { verdicts } = outcome;
     out(jsonOutput({ run, ...comparisonFields, confirmation: fix?.confirmation, ...record, verdicts }));
@@ -148,6 +161,8 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   else if (passesNow && repeats && isInspected)
     out(`  ${paint.yellow('!')} one seed that passes proves little; ${record.commands.replay} tries others`);
   if (nearby !== undefined && !flags.json) out(`\n${nearbyText(nearby, failure, terminal)}`);
+  if (moved !== undefined && !flags.json) out(`\n${moved.text}`);
+  if (moved !== undefined) return moved.code;
   if (fix !== undefined) return fix.code;
   if (nearby?.replay) return exitCode(false);
   const isInconclusive = !repeats || (passesNow && (isInspected || isOtherMachine));

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { formatSpec } from '../../../core/spec/file/format.ts';
 import { anomalyKinds } from '../../../core/spec/outcome.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
@@ -18,6 +19,8 @@ import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { shrinkFunctionTest } from '../../../run/shrink/shrink-function-test.ts';
 import { type ConfirmedRun, shrinkRun } from '../../../run/shrink/shrink-run.ts';
 import { expectSearch, snapshotUseOf } from '../../../run/snapshots/use.ts';
+import { positionsIn } from '../../../run/stored-runs/positions.ts';
+import { keepShrunk } from '../../../run/stored-runs/shrunk-spec.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { Store } from '../../../store/store.ts';
 import { withProjectAsItIs } from '../../../worlds/hosts/worker-process/run-in-worker.ts';
@@ -66,7 +69,9 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const { spec, runs, rows, interrupted, isOverBudget } = search;
   const shrunk = resolveSpec(spec, await registryWith(spec));
   const { outcome, history } = search.confirmed ?? (await runJudgedInThread(shrunk, { snapshots }));
-  smallest.keep(spec, anomalyKinds(outcome), !interrupted && !isOverBudget);
+  const past = { anomalies: anomalyKinds(outcome), ...positionsIn(history, spec) };
+  smallest.keep(spec, past, !interrupted && !isOverBudget);
+  if (recorded !== undefined && outcome.valid === false) keepShrunk(recorded, formatSpec(spec, past));
   const replay = commandForRun('replay', { momus, run: file });
   const record = recordOf(outcome, summarizeVerdicts(outcome.verdicts, history), { momus, replay });
   const script = scriptLinesOf(shrunk);
@@ -127,7 +132,7 @@ async function searchWithProgress(
   const progress = () =>
     `${counted(pool.runsDone, 'run')} tried${sizeNote}; at most ${formatRoughDuration(budget.left)} left`;
   const onSmaller = (spec: TestSpec, kind: string) => {
-    smallest.keep(spec, [kind], false);
+    smallest.keep(spec, { anomalies: [kind] }, false);
     sizeNote = `, the smallest test so far has ${sizeOf(spec)}: ${smallest.file}`;
   };
   const view = { lines: () => [progress()], line: progress };

@@ -2,6 +2,7 @@ import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { printable } from '../../../../histories/text/printable.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { formatSpec } from '../../../core/spec/file/format.ts';
+import type { PastFailure } from '../../../core/spec/past-failure.ts';
 import { quoted } from '../../../core/spec/quoted.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
@@ -32,9 +33,9 @@ export class SmallestFile {
     );
   }
 
-  /** Writes a test that fails with `anomalies`. `isFinal` means that the search has finished. */
-  keep(spec: TestSpec, anomalies: readonly string[], isFinal: boolean): void {
-    const text = formatSpec(spec, { anomalies });
+  /** Writes a failing test. `isFinal` means that the search has finished. */
+  keep(spec: TestSpec, past: PastFailure, isFinal: boolean): void {
+    const text = formatSpec(spec, past);
     withWriteErrors('--to', this.file, () =>
       writeAtomically(
         this.file,

@@ -31,6 +31,7 @@ import { sitesOf, type TriedSites } from '../../world/sites.ts';
 import type { SystemModel } from '../../world/system-model.ts';
 import { isSimulated, type World } from '../../world/world.ts';
 import type { AimedNemesis } from '../tools/backend.ts';
+import { floatingFaults, type Permit } from './floating-faults.ts';
 import { type Staged, stagedFaults } from './staged-faults.ts';
 
 /** Maximum number of file system calls by which a kill is delayed. */
@@ -67,11 +68,10 @@ export async function playFaults(plan: readonly AimedNemesis[], options: FaultsO
   const steerer = canSteer(plan.map(([text]) => parseNemesis(text).name)) ? options.steerer : undefined;
   rejectUnsupported('the script', kindsIn(script), world, policyIn(script));
   const nemesisRandom = steerer?.load(random) ?? random;
-  const combined = any(
-    ...plan.map((aimed, i) =>
-      generatorOf(aimed, options, nemesisRandom.fork(`${i}`), random.fork(`${i}/events`)),
-    ),
+  const planned = plan.map((aimed, i) =>
+    nemesisOf(aimed, options, nemesisRandom.fork(`${i}`), random.fork(`${i}/events`)),
   );
+  const combined = any(...planned.map(({ generator }) => generator));
   const steered = steerer?.steer(combined, () => interpreter.wake()) ?? combined;
   const delayStreams = {
     'process/kill': random.fork('calls'),
@@ -84,7 +84,8 @@ export async function playFaults(plan: readonly AimedNemesis[], options: FaultsO
     ),
   );
   const isStaged = script?.faults.some(({ after }) => after !== undefined) === true;
-  const faults = script === undefined || isStaged ? randomFaults : scripted(script, world.now(), lasts);
+  const faults =
+    script === undefined || isStaged ? randomFaults : scripted(script, planned, world.now(), lasts);
   const interpreter = new Interpreter({ world, concurrency: 0, timeout: 0, random, onEvent });
   const duration = Math.min(lasts, Math.max(0, (script?.until ?? Number.POSITIVE_INFINITY) - world.now()));
   const all = isStaged
@@ -120,17 +121,23 @@ function delayBySyscalls(op: Planned, streams: Readonly<Record<string, RandomStr
 }
 
 /** Returns a generator that injects the scripted faults due in the next `lasts` ns, and ends after that time. */
-function scripted({ faults }: Script, now: Nanos, lasts: Nanos): Generator {
+function scripted(
+  { faults, floating }: Script,
+  permits: readonly Permit[],
+  now: Nanos,
+  lasts: Nanos,
+): Generator {
+  if (floating) return floatingFaults(faults, permits, now, lasts);
   const due = faults.filter(({ at }) => at >= now && at < now + lasts);
   return any(timeline(nemesisMoves(due)), sleep(lasts));
 }
 
-function generatorOf(
+function nemesisOf(
   [text, hosts]: AimedNemesis,
   options: FaultsOptions,
   random: RandomStream,
   events: RandomStream,
-): Generator {
+): Permit & { readonly generator: Generator } {
   const { world } = options;
   const { nodes } = world;
   const { name, parameters } = parseNemesis(text);
@@ -161,7 +168,7 @@ function generatorOf(
   if (!isVirtual && asksForEvents(name, parsed)) throw new UsageError(`faults(...): ${name}: ${NO_EVENTS}`);
   const { peersOf } = world;
   const { semantics } = options;
-  return aimedFaults(
+  const generator = aimedFaults(
     nemesis,
     {
       nodes,
@@ -178,4 +185,8 @@ function generatorOf(
     },
     { isVirtual, isSteered: options.steerer !== undefined, random: events },
   );
+  const ends = () =>
+    links.flatMap((link) => link.split('/')).flatMap((host) => hostsCalled(host, nodes, 'faults'));
+  const isBetween = links.length > 0;
+  return { generator, kinds, hosts: isBetween ? ends : victims, isBetween };
 }

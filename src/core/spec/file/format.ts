@@ -60,8 +60,9 @@ function plainSettings(settings: object, group = ''): Record<string, unknown> {
   );
 }
 
-function plainScript({ operations, faults, until, steady }: Script): unknown {
+function plainScript({ operations, faults, until, steady, floating }: Script): unknown {
   return {
+    ...(floating && { floating }),
     ...(steady && { steady }),
     ...(operations && { operations: operations.map(withFormattedTime) }),
     ...(until !== undefined && { until: formatNanos(until) }),
@@ -85,7 +86,7 @@ function formatNanos(at: Nanos): string {
 
 /** Formats a spec as YAML that parses to the same spec, with the recorded details of its failed run. */
 export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }): string {
-  const { anomalies, rate, faults } = past;
+  const { anomalies, ...recorded } = past;
   const anomalyField = anomalies.length === 0 ? {} : { anomalies };
   // Only the YAML form says `world: auto`. JSON output keeps `world: sim`, because other programs parse it.
   const auto = isAuto(spec) && { world: AUTO, traced: spec.traced };
@@ -94,7 +95,9 @@ export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }
     { lineWidth: 0, aliasDuplicateObjects: false },
   );
   const text = `${VERSION_LINE}${STORED_VERSIONS.spec}\n${plain}`;
-  return rate === undefined && faults === undefined ? text : text + recordedBlock({ rate, faults });
+  return Object.values(recorded).every((value) => value === undefined)
+    ? text
+    : text + recordedBlock(recorded);
 }
 
 /** The first line of the block of recorded details, which comes last in a spec file. */
@@ -126,9 +129,13 @@ function normalize(text: string): string {
 }
 
 /** Formats the block of recorded details. Each fault takes one line, since there may be hundreds. */
-function recordedBlock({ rate, faults = [] }: Pick<PastFailure, 'rate' | 'faults'>): string {
-  const document = new Document({ recorded: { ...rate, faults: faults.map(formatFaultTimes) } });
-  const list = document.getIn(['recorded', 'faults']);
-  if (isSeq(list)) for (const fault of list.items) if (isCollection(fault)) fault.flow = true;
+function recordedBlock({ rate, faults = [], ...positions }: Omit<PastFailure, 'anomalies'>): string {
+  const document = new Document({
+    recorded: { ...rate, ...positions, faults: faults.map(formatFaultTimes) },
+  });
+  for (const name of ['calls', 'faults']) {
+    const list = document.getIn(['recorded', name]);
+    if (isSeq(list)) for (const item of list.items) if (isCollection(item)) item.flow = true;
+  }
   return document.toString({ lineWidth: 0 });
 }

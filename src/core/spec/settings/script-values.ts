@@ -53,6 +53,7 @@ export const script = settings({
     .optional(),
   faults: faults.default([]),
   until: duration.optional(),
+  floating: z.boolean().optional(),
   steady: z.boolean().optional(),
 });
 

@@ -245,12 +245,18 @@ export const SETTINGS = {
   trial: { type: ({ trial }) => trial, inFunctions: true },
   /** Kinds of anomalies that the run showed when it was saved. */
   anomalies: { type: ({ z }) => z.array(z.string()).readonly(), inFunctions: true },
-  /** The faults of the saved run, and the failure rate of other seeds at that time. */
+  /** The faults and positions of the saved run, and the failure rate of other seeds at that time. */
   recorded: {
     type: ({ z, settings, faults }) =>
       settings({
         failed: z.int().min(0).optional(),
         runs: z.int().min(1).optional(),
+        crashPoint: settings({ host: z.string(), action: z.string() }).optional(),
+        beforeBranch: z.string().optional(),
+        calls: z
+          .array(settings({ call: z.string(), after: z.string().optional() }).nullable())
+          .readonly()
+          .optional(),
         faults: faults.optional(),
       }),
     inFunctions: true,

@@ -4,8 +4,10 @@ import {
   DEFAULT_TRIGGER_WAIT,
   FAULT_EVENTS,
   type FaultEvent,
+  isAimedAtCall,
 } from '../../../core/faults/aim.ts';
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
+import { callPattern } from '../../../core/world/call-pattern.ts';
 import type { Machine } from '../machine.ts';
 import type { Simulation } from '../simulation.ts';
 import type { Call } from '../traffic.ts';
@@ -32,7 +34,8 @@ export function performAimed(
   const targets = targetsOf(fault);
   return new Promise((resolve, reject) => {
     let remaining = nth;
-    const strike = (machine?: Machine, place?: CallPlace) => {
+    const calls: string[] = [];
+    const strike = (machine?: Machine, place?: CallPlace | { readonly calls: readonly string[] }) => {
       // A nemesis's default faults set no `within` and are expected to miss sometimes, so their misses are not reported.
       if (fault.within !== undefined && fault.optional !== true) noteAim(sim, on, machine !== undefined);
       if (machine !== undefined) machine.traffic.isHolding = machine.traffic.isHoldingCalls = false;
@@ -60,7 +63,12 @@ export function performAimed(
       const link = [machine.id, call.peer] as const;
       const isBetween = previous?.responses === call.responses && previous.peer !== call.peer;
       if (on === 'between-calls' && !isBetween) return;
-      if (('links' in fault && !includesLink(fault.links ?? [], link)) || !isHit()) return;
+      if ('links' in fault && !includesLink(fault.links ?? [], link)) return;
+      if (fault.call !== undefined) {
+        calls.push(callPattern(placeOf(call, undefined).call));
+        if (calls.at(-1) !== fault.call) return;
+      }
+      if (!isHit()) return;
       if ('links' in fault && fault.only !== undefined && !sim.isSpared) {
         const place = placeOf(call, undefined);
         disturbCall(sim, link, call, fault.only);
@@ -75,18 +83,18 @@ export function performAimed(
     };
     const stop = sim.machines.watch((machine) => {
       if (!targets.has(machine.id)) return () => {};
-      return on === 'call' || on === 'between-calls'
+      return isAimedAtCall({ on })
         ? observeCalls(machine, (call, previous) => onCall(machine, call, previous))
         : observeMachine(machine, (event) => onEvent(machine, event));
     });
     const deadline = sim.at(sim.now + within, () => {
       stop();
-      strike();
+      strike(undefined, fault.call === undefined ? undefined : { calls });
     });
   });
 }
 
-function withPlace(outcome: unknown, place: CallPlace): object {
+function withPlace(outcome: unknown, place: object): object {
   return typeof outcome === 'string' ? { outcome, ...place } : { ...(outcome as object), ...place };
 }
 

@@ -1,0 +1,225 @@
+// @module-tag slow
+// Saved regressions whose crash point, call, site or branch has moved.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { projectWith } from '../worlds/hosts/project-with.ts';
+import { momus } from './momus.ts';
+
+const LONG = { timeout: 600_000 };
+
+const SAVE_AND_ENQUEUE = "await post('db', '/orders/7'); await post('queue', '/jobs/7');";
+
+const FILES = {
+  'store.mjs': `import { createServer } from 'node:http';
+const paths = [];
+createServer(({ method, url }, response) => {
+  if (method === 'POST') paths.push(url);
+  response.end(paths.join());
+}).listen(80);`,
+  'api.mjs': `import * as fs from 'node:fs';
+import { createServer } from 'node:http';
+const post = async (host, path) => (await fetch('http://' + host + path, { method: 'POST' })).text();
+createServer(async ({ url }, response) => {
+  if (url === '/order') { ${SAVE_AND_ENQUEUE} }
+  else if (url === '/files') { fs.mkdirSync('order'); fs.mkdirSync('job'); }
+  else await post('db', '/visits');
+  response.end();
+}).listen(80);`,
+  'a.test.mjs': `import { existsSync } from 'node:fs';
+import { test } from 'momus/test';
+const get = (url) => fetch('http://' + url).then((response) => response.text(), () => '');
+test('orders', { fileSystem: 'ext4' }, async ({ host, faults, always, sleep }) => {
+  for (const name of ['db', 'queue']) await host(name).start('store.mjs');
+  await host('api').start('api.mjs');
+  await sleep(5000 - (Date.now() % 5000));
+  const ended = faults({ for: '2 s', 'kill:interval=10ms,duration=3s': 'api' });
+  await sleep('100 ms');
+  await get('api/order');
+  await ended;
+  const [orders, jobs] = [await get('db'), await get('queue')];
+  const hasFiles = host('api').run(() => !existsSync('order') || existsSync('job'));
+  always('has job', hasFiles && (!orders.includes('order') || (orders + jobs).includes('job')));
+});`,
+};
+
+/** A project with one saved regression. */
+class Project {
+  readonly directory = projectWith([], FILES);
+  file = '';
+
+  path(name: string): string {
+    return join(this.directory, name);
+  }
+
+  async momus(...args: readonly string[]) {
+    const { code, out, err } = await momus(...args, '--store', this.path('.momus'));
+    if (code > 2 && code !== 125) throw new Error(out + err);
+    return { code, out: out.replace(/\s+/g, ' ') };
+  }
+
+  async save(run: string): Promise<void> {
+    this.file = JSON.parse(
+      (await this.momus('save', run, this.path('saved'), '--runs', '0', '--json')).out,
+    ).file;
+  }
+
+  /** Stores the first failure of `momus test`, and returns its ID. */
+  async fail(...flags: readonly string[]): Promise<string> {
+    const { code, out } = await this.momus(
+      'test',
+      this.path('a.test.mjs'),
+      '--no-report',
+      '--threads',
+      '1',
+      ...flags,
+    );
+    expect(code, out).toBe(1);
+    return /replay (a\.test-\S+)/.exec(out)![1]!;
+  }
+
+  async saveSpec(settings: object): Promise<void> {
+    const spec = {
+      system: this.path('a.test.mjs'),
+      workload: 'orders',
+      seed: 1,
+      semantics: 7,
+      anomalies: ['has job'],
+    };
+    writeFileSync(this.path('spec.yaml'), stringify({ ...spec, ...settings }));
+    await this.save(this.path('spec.yaml'));
+  }
+
+  get recorded() {
+    return parse(readFileSync(this.file, 'utf8')).recorded;
+  }
+
+  /** Removes what releases up to 0.5.0 did not save. */
+  keepOnlyNumbers(): void {
+    writeFileSync(this.file, readFileSync(this.file, 'utf8').replace(/^recorded:.*/ms, ''));
+  }
+
+  edit(name: string, from: string, to: string): void {
+    const text = readFileSync(this.path(name), 'utf8');
+    expect(text).toContain(from);
+    writeFileSync(this.path(name), text.replace(from, to));
+  }
+
+  /** Delays the faults, and adds a call before those of the order. */
+  move(): void {
+    this.edit('a.test.mjs', 'const ended', "await sleep('10 s'); const ended");
+    this.edit('a.test.mjs', "sleep('100 ms');", "sleep('100 ms'); await get('api/visit');");
+  }
+
+  fix(): void {
+    this.edit('api.mjs', SAVE_AND_ENQUEUE, "await post('db', '/orders/7?with=job');");
+  }
+
+  async expectRegress(code: number, text: string, ...flags: readonly string[]): Promise<void> {
+    const result = await this.momus('regress', this.path('saved'), '--runs', '0', '--threads', '1', ...flags);
+    expect(result).toEqual({ code, out: expect.stringContaining(text) });
+  }
+}
+
+const killAt = (aim: object) => ({
+  script: { faults: [{ at: '5.05s', kind: 'process/kill', node: 'api', within: '1s', ...aim }] },
+});
+
+test(
+  'a fault finds its call after a change, passes after a fix, and is unknown without the call',
+  LONG,
+  async () => {
+    const project = new Project();
+    await project.saveSpec(killAt({ on: 'call', nth: 2 }));
+    expect(project.recorded.calls).toEqual([
+      { call: 'POST /jobs/# to queue', after: 'POST /orders/# to db' },
+    ]);
+    project.move();
+    await project.expectRegress(1, 'has job at a new position');
+    const stored = readFileSync(project.path('.momus/runs/a.test-orders-1/spec.yaml'), 'utf8');
+    expect(stored).not.toContain('floating');
+    expect((await project.momus('replay', project.file, '--runs', '0')).code).toBe(1);
+    expect((await project.momus('replay', project.file, '--bisect')).code).toBe(1);
+    project.fix();
+    await project.expectRegress(0, '1 passed');
+    project.edit('a.test.mjs', "await get('api/order');", '');
+    await project.expectRegress(2, 'the saved call is gone: POST /jobs/# to queue', '--known');
+    project.edit('a.test.mjs', "3s': 'api'", "3s': 'db'");
+    await project.expectRegress(2, 'no longer fit into a faults(...) call');
+  },
+);
+
+test('a fault that has only a number is tried at every call', LONG, async () => {
+  const project = new Project();
+  await project.saveSpec(killAt({ on: 'call', nth: 2 }));
+  project.keepOnlyNumbers();
+  project.move();
+  await project.expectRegress(1, 'has job at a new position');
+  project.fix();
+  await project.expectRegress(0, '1 passed');
+});
+
+test('a random fault of a run that was not shrunk finds its call', LONG, async () => {
+  const project = new Project();
+  // The nemesis aims only at a host that has made calls.
+  project.edit('a.test.mjs', 'const ended', "await get('api/visit'); const ended");
+  await project.save(await project.fail('--seed', '1', '--runs', '60', '--bail', '--semantics', '7'));
+  project.move();
+  await project.expectRegress(1, 'has job at a new position');
+});
+
+test('a fault finds its site under a new ID, and is unknown without the site', LONG, async () => {
+  const project = new Project();
+  await project.saveSpec(killAt({ site: 'mkdir order [old]' }));
+  await project.expectRegress(2, 'the saved site is gone: mkdir order');
+  project.edit('a.test.mjs', 'api/order', 'api/files');
+  await project.expectRegress(1, 'has job at a new position');
+});
+
+test('a fault at an event is tried at the other occurrences of that event', LONG, async () => {
+  const project = new Project();
+  project.edit('a.test.mjs', 'api/order', 'api/files');
+  await project.saveSpec(killAt({ on: 'write', nth: 1 }));
+  project.edit('api.mjs', "fs.mkdirSync('order');", "fs.mkdirSync('audit'); fs.mkdirSync('order');");
+  await project.expectRegress(1, 'has job at a new position');
+});
+
+test('a crash point during faults is searched again', LONG, async () => {
+  const project = new Project();
+  const run = await project.fail('--seed', '1', '--crash-points');
+  await project.save(run);
+  expect(project.recorded.crashPoint).toEqual({ host: 'api', action: expect.stringContaining('queue') });
+  project.move();
+  await project.expectRegress(1, 'before it sends POST /jobs/7 to queue');
+  expect((await project.momus('replay', run)).code).toBe(1);
+  project.fix();
+  await project.expectRegress(0, '1 passed');
+  project.keepOnlyNumbers();
+  project.edit('a.test.mjs', "3s': 'api'", "3s': 'db'");
+  await project.expectRegress(2, 'the saved crash point is gone');
+});
+
+test(
+  'a branch passes only if the run reaches it unchanged, or if other seeds would show the bug',
+  LONG,
+  async () => {
+    const project = new Project();
+    project.edit('a.test.mjs', 'hasFiles && ', 'false && ');
+    await project.saveSpec({
+      branch: { at: '6s', seed: 2 },
+      script: { faults: [] },
+      recorded: { failed: 9, runs: 10 },
+    });
+    project.edit('a.test.mjs', 'false && ', '');
+    await project.expectRegress(0, '1 passed');
+    project.move();
+    await project.expectRegress(
+      2,
+      'differs before its branch point; other seeds can show a fix with --runs 2',
+    );
+    await project.expectRegress(0, '1 passed', '--runs', '2');
+    project.keepOnlyNumbers();
+    await project.expectRegress(2, 'names its branch only by a time');
+  },
+);
