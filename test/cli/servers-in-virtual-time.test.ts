@@ -12,5 +12,5 @@ test('momus test runs servers that are Node programs in the simulator, and momus
   expect(ran).toMatchObject({ err: '', code: 0 });
   expect(ran.out).toContain('✓ linearizable');
   const again = await momus('replay', 'antietcd-1', '--store', store);
-  expect(again.out).toContain('the same run');
+  expect(again.out).toContain('✓ the same run');
 });

@@ -11,7 +11,7 @@ test('a bug is found, replayed, checked again and saved as a regression', async 
   const short = '--seed 6 --time-limit 8s --settle 2s';
   await project.momus(`test raft ${short}`);
   await project.violation(`test raft --bug stale-leader-read ${short}`);
-  await project.violation(`replay ${run}`);
+  expect(await project.violation(`replay ${run}`)).toContain('✓ the same run');
   await project.violation(`check .momus/runs/${run}/history.jsonl`);
   await project.momus(`save ${run} regressions --runs 2`);
   await project.violation('regress regressions --junit reports/momus.xml --sarif reports/momus.sarif');

@@ -74,6 +74,6 @@ test('it befalls the connections of clients and those between nodes, and of clie
   expect(all.filter(ofClients).length).toBeGreaterThan(50);
   expect(all.filter(ofNodes).length).toBeGreaterThan(50);
   expect(all.filter((outage) => !ofClients(outage) && !ofNodes(outage))).toEqual([]);
-  expect(outages({ clients: false }).every(ofNodes)).toBe(true);
-  expect(outages({ nodes: 1 }).every(ofClients)).toBe(true);
+  expect(new Set(outages({ clients: false }).map(ofNodes))).toEqual(new Set([true]));
+  expect(new Set(outages({ nodes: 1 }).map(ofClients))).toEqual(new Set([true]));
 });

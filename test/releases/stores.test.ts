@@ -64,6 +64,7 @@ describe.each(readdirSync(STORES))('what %s has stored', (release) => {
 
   test('has all its runs, with specs, histories and verdicts', async () => {
     const store = new Store(join(from, 'store'));
+    expect([...store.ids()].sort()).toEqual(readdirSync(join(from, 'store/runs')).sort());
     for (const id of store.ids()) {
       const run = openRun(store.folderOf(id));
       const history = await run.history();
@@ -122,6 +123,8 @@ describe.each(readdirSync(STORES))('what %s has stored', (release) => {
   test("has pages whose runs today's page shows", () => {
     const runs = join(from, 'store/runs');
     const pages = readdirSync(runs).filter((id) => existsSync(join(runs, id, 'report.html')));
+    // Release 0.1.0 had no pages.
+    expect(pages.includes(FAILED)).toBe(release !== '0.1.0');
     for (const id of pages) {
       const [packed] = runsIn(readFileSync(join(runs, id, 'report.html'), 'utf8'));
       const { header, tables } = read(new Uint8Array(gunzipSync(packed!)));

@@ -59,5 +59,5 @@ test('its checkers pass a right broadcast, not vacuously, and accuse one that lo
   expect(delivery).toMatchObject({ property: 'liveness', valid: false });
   expect(delivery!.anomalies[0]!.kind).toBe('delivery-agreement');
   // The messages of node 2 after the one that it lacks show that it lacks it: a log with a gap is out of order.
-  expect(safety!.anomalies.every(({ kind }) => kind === 'fifo-order')).toBe(true);
+  expect(new Set(safety!.anomalies.map(({ kind }) => kind))).toEqual(new Set(['fifo-order']));
 });

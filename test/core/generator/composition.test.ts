@@ -182,6 +182,7 @@ test('concurrentKeys tells the generator of a key only of that key', () => {
     }),
   );
   simulateGenerator(generator, { concurrency: 2 });
+  expect(seen.size).toBeGreaterThan(1);
   expect([...seen].every(([key, keys]) => keys.size === 1 && keys.has(key))).toBe(true);
 });
 

@@ -84,6 +84,7 @@ test('the nodes of an algorithm show their state', async () => {
   const { output } = await enter({}, { spec, history });
   const states = Object.values(JSON.parse(output)) as { runs: unknown; state: { term: number } }[];
   expect(states).toHaveLength(5);
+  expect(states.some(({ state }) => state !== null)).toBe(true);
   expect(states.every(({ state }) => state === null || state.term > 0)).toBe(true);
   const asked = { host: 'n1', expression: 'disk.list().join()' };
   expect(await enter(asked, { spec, history })).toMatchObject({

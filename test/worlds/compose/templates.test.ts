@@ -68,7 +68,7 @@ test.runIf(can)('the generated test runs the templates, finds a planted bug, and
   const [, id = ''] = /momus replay (\S+)/.exec(found.text) ?? [];
   const replayed = await run('replay', id);
   expect(replayed.code).toBe(1);
-  expect(replayed.text).toMatch(/same|identical/);
+  expect(replayed.text).toContain('✓ the same run');
 });
 
 test.runIf(can)('a correct server passes both templates, and quiet periods have no faults', async () => {

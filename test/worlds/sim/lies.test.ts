@@ -70,7 +70,7 @@ test('an equivocator tells some the truth and others the same falsehood', async 
 
 test('who replays says again what was signed before', async () => {
   const { n2 } = await orders(['replay']);
-  expect(n2!.every(isAuthentic)).toBe(true);
+  expect(new Set(n2!.map(isAuthentic))).toEqual(new Set([true]));
   expect(truths(n2!).length).toBeLessThan(160);
   expect(n2!.every(({ signed }, i) => signed.n <= i)).toBe(true);
 });
@@ -111,7 +111,7 @@ test("a liar can't make another's signature, and lies no longer once it is heale
     await world.healAll();
     relayed.length = 0;
     await sleep(world, 500 * MILLISECOND);
-    expect(relayed.slice(1).every(isAuthentic)).toBe(true);
+    expect(new Set(relayed.slice(1).map(isAuthentic))).toEqual(new Set([true]));
   });
 });
 

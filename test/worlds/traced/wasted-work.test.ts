@@ -104,7 +104,7 @@ describe.runIf(canTrace)('a run wastes no CPU time', () => {
     const stopAdopting = adoptOrphans();
     const folder = projectOf('sleep 1 & sleep 1000 & exec sleep 1000');
     const { text } = await inShell(folder, {}, 'test', ...FLAGS).finally(stopAdopting);
-    expect(text).toContain('valid');
+    expect(text).toContain('✓ valid');
     const adopted = readdirSync('/proc/self/task')
       .flatMap((thread) => readFileSync(`/proc/self/task/${thread}/children`, 'latin1').match(/\d+/g) ?? [])
       .map((pid) => readFileSync(`/proc/${pid}/comm`, 'latin1').trim());

@@ -43,7 +43,7 @@ async function expectPassAndReplay(cwd: string, name: string, PATH = process.env
   expect(runs).toHaveLength(SEEDS.length);
   const histories = runs.map((run) => readFileSync(join(cwd, '.momus/runs', run, 'history.jsonl'), 'utf8'));
   for (const fault of ['process/kill', 'disk/lose-unsynced']) expect(histories.join('')).toContain(fault);
-  for (const run of runs) expect((await momus('replay', run)).all).toContain('the same run');
+  for (const run of runs) expect((await momus('replay', run)).all).toContain('✓ the same run');
 }
 
 /** Calls the C# compiler directly, so that no packages are restored. */
