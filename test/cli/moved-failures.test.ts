@@ -185,6 +185,25 @@ test('a fault at an event is tried at the other occurrences of that event', LONG
   await project.expectRegress(1, 'has job at a new position');
 });
 
+test(
+  'a fault that missed its site in the failing run is moved in time, and passes after a fix',
+  LONG,
+  async () => {
+    const project = new Project();
+    project.edit(
+      'api.mjs',
+      "await post('queue'",
+      "await new Promise((go) => setTimeout(go, 1200)); await post('queue'",
+    );
+    await project.saveSpec(killAt({ site: 'mkdir order [old]' }));
+    expect(project.recorded.missedSites).toEqual(['mkdir order [old]']);
+    project.move();
+    await project.expectRegress(1, 'has job at a new position');
+    project.edit('api.mjs', '/orders/7', '/orders/7?with=job');
+    await project.expectRegress(0, '1 passed');
+  },
+);
+
 test('a crash point during faults is searched again', LONG, async () => {
   const project = new Project();
   const run = await project.fail('--seed', '1', '--crash-points');

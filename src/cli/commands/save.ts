@@ -65,12 +65,13 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   return code;
 }
 
-/** Adds the positions that only another run can name: a crash point, and the calls and the branch of an older file. */
+/** Adds the positions that only another run can name: a crash point, and the calls, sites and branch of an older file. */
 async function withPositions({ spec }: ResolvedSpec, past: PastFailure): Promise<PastFailure> {
   const faults = spec.script?.faults ?? past.faults ?? [];
   const isIncomplete = isCrashState(spec)
     ? past.crashPoint === undefined
     : (faults.some(isAimedAtCall) && past.calls === undefined) ||
+      (spec.script?.faults.some(({ site }) => site !== undefined) && past.missedSites === undefined) ||
       (lastBranchOf(spec) !== undefined && past.beforeBranch === undefined);
   if (!isIncomplete || !isSimulated(spec.world)) return past;
   const pool = poolOf('1');

@@ -46,6 +46,8 @@ export interface SavedCrashPoint {
 export interface Positions {
   /** One entry for each fault that was aimed at a call, in order; null if no call came in time. */
   readonly calls?: readonly (SavedCall | null)[] | undefined;
+  /** The sites in the script that the run did not reach, so that the failure does not depend on them. */
+  readonly missedSites?: readonly string[] | undefined;
   readonly crashPoint?: SavedCrashPoint | undefined;
   /** The fingerprint of the history before the last branch point. */
   readonly beforeBranch?: string | undefined;

@@ -1,5 +1,5 @@
 // Finds the saved faults of a test whose calls, sites or times have changed. The functions return a doubt if a fault cannot be tested.
-import { type Aim, callPlaceIn, isAimed, isAimedAtCall } from '../../core/faults/aim.ts';
+import { type Aim, callPlaceIn, isAimedAtCall } from '../../core/faults/aim.ts';
 import { REPAIRS } from '../../core/faults/repair.ts';
 import { type PastFailure, runsToConfirm, type SavedCall } from '../../core/spec/past-failure.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
@@ -25,7 +25,7 @@ type Variant = (aim: Aim, delay?: Nanos) => TestSpec;
 /** Tries each fault of a script at its current position, together with the script's other faults. */
 export async function findScriptedFaults(
   spec: TestSpec,
-  { calls }: PastFailure,
+  { calls, missedSites = [] }: PastFailure,
   probes: Probes,
 ): Promise<string | undefined> {
   const { faults } = spec.script!;
@@ -41,16 +41,23 @@ export async function findScriptedFaults(
   });
   const wasSkipped = isFunction && countFaults(own.run.outcome.faults) < countFaults(faults);
   const doubts: (string | undefined)[] = [];
+  let isTimed = false;
   for (const [i, fault] of faults.entries()) {
     const variant = variantOf(spec, named, i);
     const saved = savedFor(fault);
-    if (fault.site !== undefined) {
+    if (fault.site !== undefined && !missedSites.includes(fault.site)) {
       if (!hasHit(own, { site: fault.site })) doubts.push(await findSite(fault.site, variant, probes));
     } else if (isFunction && isAimedAtCall(fault) && saved !== null) {
       doubts.push(await findCalls(saved && [saved], variant, probes));
-    } else if ((wasSkipped && !(fault.kind in REPAIRS)) || (isFunction && isAimed(fault) && saved !== null))
-      doubts.push(await findTime(fault, variant, probes));
+    } else if (isFunction && !(fault.kind in REPAIRS)) {
+      if (fault.on !== undefined && saved !== null)
+        await probes.try(
+          Array.from({ length: runsFor(spec) }, (_, n) => variant({ on: fault.on, nth: n + 1 })),
+        );
+      isTimed = true;
+    }
   }
+  if (isTimed && wasSkipped) doubts.push(await findTime(variantOf(spec, named, 0), probes));
   if (calls === undefined && atCalls.length > 1)
     doubts.push('the file names several calls only by number, so their combination cannot be found again');
   return doubts.find((doubt) => doubt !== undefined);
@@ -137,16 +144,10 @@ async function findSite(name: string, variant: Variant, probes: Probes): Promise
   );
 }
 
-/** Tries a fault at the first occurrences of its event, or else at several times. */
-async function findTime(
-  { on }: ScriptedFault,
-  variant: Variant,
-  probes: Probes,
-): Promise<string | undefined> {
+/** Tries faults whose times are no longer within a `faults(...)` call. */
+async function findTime(variant: Variant, probes: Probes): Promise<string | undefined> {
   const unchanged = variant({});
-  const specs = Array.from({ length: runsFor(unchanged) }, (_, i) =>
-    on === undefined ? variant({}, i * STEP) : variant({ on, nth: i + 1 }),
-  );
+  const specs = Array.from({ length: runsFor(unchanged) }, (_, i) => variant({}, i * STEP));
   const isTested = ({ run: { outcome } }: Probe): boolean =>
     outcome.valid === true && countFaults(outcome.faults) >= countFaults(unchanged.script!.faults);
   return (await probes.try(specs)).some(isTested) ? undefined : NOT_PERMITTED;

@@ -252,6 +252,7 @@ export const SETTINGS = {
         failed: z.int().min(0).optional(),
         runs: z.int().min(1).optional(),
         crashPoint: settings({ host: z.string(), action: z.string() }).optional(),
+        missedSites: z.array(z.string()).readonly().optional(),
         beforeBranch: z.string().optional(),
         calls: z
           .array(settings({ call: z.string(), after: z.string().optional() }).nullable())
