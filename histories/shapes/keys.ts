@@ -70,13 +70,16 @@ type KeyExtractor = (value: unknown, f: string, isCall: boolean) => Keyed | unde
 /**
  * Whether the values contain keys. Every client invocation must contain a key, and at least one must contain nothing else, as a
  * read does (`[key nil]`). That distinguishes keys from the `[old new]` of a cas, and from registers that hold pairs, whose
- * reads have no argument. Completions must either all have a key, or all omit it.
+ * reads have no argument. Completions must either all have a key, or all omit it. If they have one, some completion must repeat
+ * the key of its invocation or belong to a read; otherwise the pairs are ordinary arguments and results.
  */
 function containsKeys(history: History, extract: KeyExtractor): boolean {
   const { process, type, pair, key } = history.columns;
   let hasKeyOnlyCall = false;
   let repeated = 0;
   let bare = 0;
+  let hasKeyedCompletion = false;
+  let isKeyConfirmed = false;
   for (let i = 0; i < history.length; i++) {
     if (process[i] === NEMESIS || (type[i] === INFO && pair[i]! < 0)) continue;
     const value = history.value(i);
@@ -87,11 +90,17 @@ function containsKeys(history: History, extract: KeyExtractor): boolean {
       if (key[i] !== -1 || keyed === undefined) return false;
       hasKeyOnlyCall ||= isCall && (hasPlaceholder(keyed[1]) || !Array.isArray(value) || value.length === 3);
     } else if (keyed !== undefined) {
-      const [, argument] = extract(history.value(pair[i]!), f, true) ?? [];
+      const [invokedKey, argument] = extract(history.value(pair[i]!), f, true) ?? [];
+      hasKeyedCompletion = true;
+      isKeyConfirmed ||= invokedKey === keyed[0] || isRead(f);
       if (argument === null) repeated++;
     } else if (value !== null) bare++;
   }
-  return hasKeyOnlyCall && (repeated === 0 || bare === 0);
+  return hasKeyOnlyCall && (repeated === 0 || bare === 0) && (isKeyConfirmed || !hasKeyedCompletion);
+}
+
+function isRead(f: string): boolean {
+  return f === 'read' || f === 'get';
 }
 
 /** Whether a value has a null placeholder: the whole value, one of two IDs (`[nil 7]`, in Jepsen's G2 test), or a read (`[[:r :x nil]]`). */
@@ -101,7 +110,7 @@ function hasPlaceholder(value: unknown): boolean {
 
 /** Extracts the key from `[key value]`, or from `[key old new]` for a cas. A read may give only the key. */
 function tupleOf(value: unknown, f: string, isCall: boolean): Keyed | undefined {
-  const namesKey = isCall && (f === 'read' || f === 'get');
+  const namesKey = isCall && isRead(f);
   if (!Array.isArray(value)) return namesKey && isKey(value) ? [value, null] : undefined;
   const [key, ...rest] = value as readonly unknown[];
   if (!isKey(key)) return undefined;
