@@ -65,7 +65,8 @@ async function run(workload: string, variant: Partial<TestSpec>, snapshots?: 'se
   }
   const input = { system: file, workload, seed: 1, ...variant };
   const performed = await performTest(resolveSpec(input, await registryWith(input)), { snapshots });
-  const { history, isFromSnapshot = false, ...result } = performed;
+  // `redaction` holds a closure and a second copy of the other fields.
+  const { history, isFromSnapshot = false, redaction: _, ...result } = performed;
   return { ...result, fingerprint: fingerprint(history), isFromSnapshot };
 }
 

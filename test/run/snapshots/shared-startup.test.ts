@@ -108,7 +108,8 @@ beforeAll(() => {
 async function run(workload: string, seed: Seed, snapshots?: 'boot') {
   const input = { system: file, workload, seed };
   const performed = await performTest(resolveSpec(input, await registryWith(input)), { snapshots });
-  const { history, isFromSnapshot = false, ...result } = performed;
+  // `redaction` holds a closure and a second copy of the other fields.
+  const { history, isFromSnapshot = false, redaction: _, ...result } = performed;
   const events = [...history];
   const draws = events.find(({ type, f }) => type === 'ok' && f === 'draw')?.value as unknown[];
   const { sharedStarts } = result as { sharedStarts?: number };
