@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Chunk, RunReport } from '../../../src/run/campaign/chunk.ts';
 import { StoppedRuns } from '../../../src/run/campaign/stopped-runs.ts';
-import { momus } from '../../cli/momus.ts';
+import { inShell } from '../../cli/in-shell.ts';
 import { project } from '../../worlds/node/project.ts';
 
 test('a stopped run is listed, and is a failure if it has stalled for longer than runs of its test take', () => {
@@ -30,15 +30,11 @@ test('a campaign whose first run never yields ends, and stores that run as a fin
     join(folder, 'c.yaml'),
     `systems: [${join(folder, 'api.test.mjs')}]\nseeds: [7]\nstop: { time: 1s }\n`,
   );
-  const { code, out } = await momus(
-    'campaign',
-    join(folder, 'c.yaml'),
-    '--store',
-    join(folder, '.momus'),
-    '--no-report',
-  );
-  expect(out).toContain('a program on host api never yields');
-  expect(out).toMatch(/replay api\.test-starts-7/);
-  expect(out).toContain('stopped at the time limit');
+  const { code, text } = await inShell(folder, {}, 'campaign', 'c.yaml', '--no-report');
+  expect(text).toContain('a program on host api never yields');
+  expect(text).toMatch(/replay api\.test-starts-7/);
+  expect(text).toContain('stopped at the time limit');
+  // A second notice means that the campaign has waited for the watchdog, and then started the loop again.
+  expect(text.match(/no progress for 10 s/g) ?? []).not.toHaveLength(2);
   expect(code).not.toBe(0);
 });

@@ -29,10 +29,12 @@ export async function runWithSnapshots(
     sharesStartup.set(
       key,
       // The run itself reports the error.
-      mayShareStartupInWorker(task, listeners.signal, timeZone).catch(() => false),
+      mayShareStartupInWorker(task, listeners, timeZone).catch(() => false),
     );
   const mayShare = await sharesStartup.get(key);
   listeners.signal?.throwIfAborted();
+  // The run starts over, so a stall of the startup above has ended.
+  listeners.onStall?.(null);
   // A failure is then also confirmed in a process that has compiled the test.
   if (mayShare) preferForkingProcesses();
   return runInWorker(task, listeners, timeZone, mayShare ? SEEDS : undefined);

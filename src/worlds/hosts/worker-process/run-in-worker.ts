@@ -212,15 +212,18 @@ export function declaredInWorker(
   return inProcess(UTC, (process) => process.request({ type: 'listTests', file, variables }));
 }
 
-/** Whether the seeds of a test may share their startup. The answer may be a false positive. */
+/** Whether the seeds of a test may share their startup. The answer may be a false positive. It runs the startup, which may hang. */
 export function mayShareStartupInWorker(
   task: TestTask,
-  signal: AbortSignal | undefined,
+  { signal, onStall }: Pick<WorkerListeners, 'signal' | 'onStall'>,
   timeZone = UTC,
 ): Promise<boolean> {
   return inProcess(timeZone, (process) => {
     const stopListening = onAbort(signal, () => process.kill());
-    return process.request({ type: 'mayShareStartup', task }).finally(stopListening);
+    const receive: NotificationListener = (notification) => {
+      if (notification.type === 'stall') onStall?.(notification.stall);
+    };
+    return process.request({ type: 'mayShareStartup', task }, receive).finally(stopListening);
   });
 }
 
