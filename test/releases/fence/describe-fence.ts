@@ -2,9 +2,10 @@ import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { NEWEST, type Semantics } from '../../../src/core/world/semantics.ts';
+import { NEWEST, NEWEST_SEMANTICS, type Semantics, semanticsOf } from '../../../src/core/world/semantics.ts';
 import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { EFFORT } from '../../effort.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { project } from '../../worlds/node/project.ts';
 import { canBuild } from '../../worlds/traced/behaviours/build.ts';
@@ -49,6 +50,16 @@ function canRun({ needs, installed }: Scenario): boolean {
 function isPinned({ directory }: FenceRun, scenario: Scenario): boolean {
   const recordedOn = JSON.parse(readFileSync(join(directory, 'machine.json'), 'utf8'));
   return isDeepStrictEqual(recordedOn, machineFor(scenario));
+}
+
+/**
+ * The fields that are flipped. Where the stored history applies, its replay already notices a deleted legacy branch, and a flip only
+ * shows that the run depends on the field. Each commit checks that for the fields of the newest version, and the nightly tier for all.
+ */
+function fieldsToFlip(scenario: Scenario, oldest: FenceRun): Scenario['fences'] {
+  if (EFFORT > 1 || !canRun(scenario) || !isPinned(oldest, scenario)) return scenario.fences;
+  const previous = semanticsOf({ semantics: NEWEST_SEMANTICS - 1, world: 'virtual' });
+  return scenario.fences.filter((field) => !isDeepStrictEqual(previous[field], NEWEST[field]));
 }
 
 /**
@@ -107,7 +118,7 @@ export function describeFence(names: readonly string[]): void {
         });
       }
 
-      for (const field of scenario.fences)
+      for (const field of fieldsToFlip(scenario, runs[0]!))
         test(`the oldest run does not replay if ${field} is flipped`, () => {
           const flipped = replay(scenario, runs[0]!, 'run/spec.yaml', { [field]: NEWEST[field] });
           expect(flipped.fingerprint).not.toBe(unflipped(scenario, runs[0]!).fingerprint);

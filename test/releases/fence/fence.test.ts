@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag randomized
 // @module-tag gate
 import { expect, test } from 'vitest';
 import { NEWEST, NEWEST_SEMANTICS, type Semantics, semanticsOf } from '../../../src/core/world/semantics.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag randomized
 // @module-tag nightly
 import { describeFence } from './describe-fence.ts';
 

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag randomized
 import { describeFence } from './describe-fence.ts';
 
 describeFence(['postgres']);
