@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag e2e
+// @module-tag serial
 import { pathToFileURL } from 'node:url';
 import { execaSync } from 'execa';
 import { expect, test } from 'vitest';

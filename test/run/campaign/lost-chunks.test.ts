@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag serial
 import { mkdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';

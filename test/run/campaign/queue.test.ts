@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag serial
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';

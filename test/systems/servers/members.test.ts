@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag serial
 import { describe, expect, test } from 'vitest';
 import type { Op } from '../../../histories/op.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
