@@ -27,6 +27,7 @@ test('each finding of a campaign gets one page, unless told otherwise', async ()
   );
   expect(pages).toEqual(expect.arrayContaining(ofBoth));
   for (const page of pages) expect(existsSync(page)).toBe(true);
+  writeFileSync(file, 'systems: [{ system: raft, bugs: [stale-leader-read] }]\nseeds: [1]\n');
   const quiet = await momusWithPages(
     'campaign',
     file,

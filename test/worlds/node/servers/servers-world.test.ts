@@ -1,9 +1,11 @@
 // @module-tag slow
+// @module-tag randomized
 // @module-tag node-internals
 import { describe, expect, test } from 'vitest';
 import type { Happening } from '../../../../src/core/world/happening.ts';
 import { SECOND } from '../../../../src/core/world/nanos.ts';
 import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
+import { EFFORT } from '../../../effort.ts';
 import { keyValueSystem } from './key-value.ts';
 import { runServers } from './run-servers.ts';
 
@@ -152,7 +154,7 @@ describe('antietcd in virtual time', () => {
     expect(valid).toContain(false);
   });
 
-  test.each([1, 3, 4])('passes without faults, seed %i', async (seed) => {
+  test.each(EFFORT > 1 ? [1, 3, 4] : [1])('passes without faults, seed %i', async (seed) => {
     const { outcome } = await runServers('antietcd', '', { seed, nodes: 3 });
     expect(outcome.valid).toBe(true);
     expect(outcome.counts.ok).toBeGreaterThan(200);

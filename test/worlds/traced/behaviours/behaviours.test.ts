@@ -1,10 +1,11 @@
 // @module-tag slow
 // @module-tag traced
-import { execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { withMachine } from '../run-program.ts';
 import { build, canBuild } from './build.ts';
@@ -40,12 +41,27 @@ test.each(PROGRAMS)('all behaviours of %s are in its table', (name) => {
   expect(functions.filter((one) => source.match(new RegExp(`\\b${one}\\b`, 'g'))!.length < 2)).toEqual([]);
 });
 
+/** Runs a program on the real kernel, in a directory of its own. Without a behaviour it prints all of them. */
+async function natively(program: string, ...behaviour: string[]): Promise<Record<string, string>> {
+  const cwd = mkdtempSync(join(folder, 'native-'));
+  return behavioursIn((await promisify(execFile)(program, behaviour, { cwd })).stdout);
+}
+
 describe.runIf(unsupported === undefined && canBuild)('the virtual world does what Linux does', () => {
+  let programs: string[];
+  let natives: PromiseSettledResult<Record<string, string>>[];
+
+  // The native runs mostly wait for real timeouts, so they run at once.
+  beforeAll(async () => {
+    programs = PROGRAMS.map((name) => build(name, folder));
+    natives = await Promise.allSettled(programs.map((program) => natively(program)));
+  });
+
   test.each(PROGRAMS)('%s', async (name) => {
-    const program = build(name, folder);
-    const natively = (...behaviour: string[]) =>
-      behavioursIn(execFileSync(program, behaviour, { cwd: folder, encoding: 'utf8' }));
-    const native = natively();
+    const program = programs[PROGRAMS.indexOf(name)]!;
+    const first = natives[PROGRAMS.indexOf(name)]!;
+    if (first.status === 'rejected') throw first.reason;
+    const native = first.value;
     expect(Object.keys(native).length).toBeGreaterThan(3);
     const virtual: Record<string, string> = {};
     for (const behaviour of Object.keys(native)) {
@@ -58,7 +74,7 @@ describe.runIf(unsupported === undefined && canBuild)('the virtual world does wh
       native[behaviour] = REFUSED[behaviour] ?? native[behaviour]!;
       // On a busy machine real time-outs may come late.
       for (let tries = 0; tries < 5 && native[behaviour] !== virtual[behaviour]; tries++)
-        native[behaviour] = REFUSED[behaviour] ?? natively(behaviour)[behaviour]!;
+        native[behaviour] = REFUSED[behaviour] ?? (await natively(program, behaviour))[behaviour]!;
     }
     // The same on each processor.
     const answers = Object.entries(virtual).map(([behaviour, seen]) => `${behaviour}: ${seen}\n`);
