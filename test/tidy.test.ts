@@ -10,7 +10,9 @@ const ALL = [...SOURCES, ...sourceFiles('bench', 'catalogue', 'test', 'scripts')
 /** The directories of `src`, lowest layer first. A layer imports only the layers before it. */
 const LAYERS = ['core', 'worlds', 'systems', 'store', 'report', 'run', 'test-api', 'cli'];
 
-const BASICS = ['src/core/faults', 'src/core/world', 'src/core/errors', 'src/core/text', 'src/core/runtime'];
+const BASICS = ['faults', 'world', 'errors', 'text', 'runtime', 'protocols'].map(
+  (name) => `src/core/${name}`,
+);
 const UNDER_WORLDS = [
   'histories',
   ...BASICS,
