@@ -25,6 +25,8 @@ export interface Contents {
   varyIds?(variant: number): Promise<void>;
   /** Noun phrases for the data that `changes` cannot see, as in `the table audit, which the user app may not read`. */
   readonly unread: readonly string[];
+  /** The tables in which a file was created and then removed or renamed since `begin`, as in an atomic replacement. */
+  readonly transient?: readonly string[];
 }
 
 /** A connection that Momus itself has opened. */

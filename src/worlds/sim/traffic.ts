@@ -1,4 +1,5 @@
 import type { NodeId } from '../../core/faults/fault.ts';
+import type { FileEvent } from '../../core/protocols/disk.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 
 /**
@@ -46,6 +47,12 @@ export interface FileCall {
   readonly resume: (() => void) | undefined;
 }
 
+/** Receives a file operation before it is performed. `owner` is the simulated Node.js process that performs it. */
+export type DiskGate = (
+  event: FileEvent,
+  owner: { readonly program: { readonly cwd: string } } | null,
+) => void;
+
 /** Receives a call, and the machine's previous one. */
 export type CallObserver = (call: Call, previous: Call | undefined) => void;
 
@@ -60,6 +67,8 @@ export class Traffic {
   isHoldingCalls = false;
   /** Called before each change of a file. Returns true to hold the call. */
   fileGate: ((call: FileCall) => boolean) | null = null;
+  /** Like `fileGate`, but also for reads and locks. It is not called while `fileGate` is set. */
+  diskGate: DiskGate | null = null;
   /** The time of the last call to each other machine. */
   private readonly calledAt = new Map<NodeId, Nanos>();
   /** The number of responses that the machine has sent on sockets. */

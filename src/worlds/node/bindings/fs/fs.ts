@@ -10,6 +10,7 @@ import { attributeCalls, STATS_FIELDS } from './attributes.ts';
 import { callable, type FileCalls, fileCall } from './call.ts';
 import { contentCalls } from './contents.ts';
 import { checkCopy, copyFolder, overwrite } from './copy.ts';
+import { reportCall } from './file-gate.ts';
 import { fileHandleClass } from './file-handle.ts';
 import { jobClasses } from './jobs.ts';
 import { nameCalls, removeAll } from './names.ts';
@@ -118,6 +119,7 @@ function lookups(files: ProcessFiles): Binding {
   let lookupCount = 0;
   return {
     existsSync(path: PathArgument) {
+      reportCall(files, 'access', path);
       const exists = findOrNull(path) !== null;
       if (!files.takesTime) return exists;
       // The call must take virtual time, or a program that busy-waits for a file would spin forever.

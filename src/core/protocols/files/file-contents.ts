@@ -1,0 +1,129 @@
+import type { Contents, TableChanges } from '../contents.ts';
+import type { Disk, DiskContext, FileEvent } from '../disk.ts';
+import { isIgnored } from './data-files.ts';
+import { contentOf, MAX_HASHED_BYTES } from './file-content.ts';
+import { childOf, nameOf, parentOf, shapeOf } from './file-names.ts';
+
+/** The most paths whose changes are compared. */
+const MAX_PATHS = 10_000;
+
+/** The state of a path at `begin`. */
+interface Original {
+  readonly disk: Disk;
+  /** Undefined if the path did not exist. */
+  readonly content: unknown;
+}
+
+/** The plain files of a host. It saves each file just before its first change, so its cost depends only on the files that change. */
+export class FileContents implements Contents {
+  private readonly context: DiskContext;
+  /** Undefined before `begin`. */
+  private originals: Map<string, Original> | undefined;
+  /** The paths at which a whole tree may have appeared. */
+  private readonly trees = new Set<string>();
+  private readonly transientTables = new Set<string>();
+  private readonly blindSpots = new Set<string>();
+
+  constructor(context: DiskContext) {
+    this.context = context;
+  }
+
+  get unread(): string[] {
+    return [...this.blindSpots];
+  }
+
+  get transient(): string[] {
+    return [...this.transientTables].sort();
+  }
+
+  async begin(): Promise<void> {
+    this.originals = new Map();
+    for (const set of [this.trees, this.transientTables, this.blindSpots]) set.clear();
+  }
+
+  /** Saves the files that an event may change. */
+  beforeChange({ kind, path, from, disk }: FileEvent): void {
+    const { originals } = this;
+    if (originals === undefined) return;
+    if (kind === 'created') originals.set(path, { disk, content: undefined });
+    const removed = kind === 'remove' ? path : kind === 'rename' ? from : undefined;
+    if (removed !== undefined)
+      for (const inner of this.walk(disk, removed)) {
+        const isNew = this.save(disk, inner)?.content === undefined;
+        if (isNew && disk.entry(inner) !== undefined) this.transientTables.add(this.tableOf(inner));
+      }
+    if (kind === 'rename' || kind === 'copy') {
+      for (const inner of this.walk(disk, path)) this.save(disk, inner);
+      this.trees.add(path);
+    }
+    // One call may create all missing ancestors.
+    let missing = path;
+    while (this.save(disk, missing)?.content === undefined && disk.entry(parentOf(missing)) === undefined) {
+      if (missing === '/') break;
+      missing = parentOf(missing);
+    }
+  }
+
+  async changes(): Promise<Record<string, TableChanges>> {
+    const originals = new Map(this.originals);
+    for (const tree of this.trees) {
+      const disk = originals.get(tree)?.disk;
+      for (const path of disk === undefined ? [] : this.walk(disk, tree))
+        if (!originals.has(path)) originals.set(path, { disk: disk!, content: undefined });
+    }
+    const tables: Record<string, { added: unknown[]; removed: unknown[] }> = {};
+    for (const path of [...originals.keys()].sort()) {
+      if (isIgnored(path) || this.context.isTaken(path)) continue;
+      const { disk, content: before } = originals.get(path)!;
+      const after = this.contentAt(disk, path);
+      if (JSON.stringify(before) === JSON.stringify(after)) continue;
+      const name = nameOf(path, this.context.workingDirectory);
+      const { added, removed } = (tables[this.tableOf(path)] ??= { added: [], removed: [] });
+      if (before !== undefined) removed.push({ path: name, content: before });
+      if (after !== undefined) added.push({ path: name, content: after });
+    }
+    return tables;
+  }
+
+  /** Returns undefined if there are too many paths. */
+  private save(disk: Disk, path: string): Original | undefined {
+    const originals = this.originals!;
+    if (originals.has(path)) return originals.get(path);
+    if (originals.size >= MAX_PATHS)
+      return void this.blindSpots.add(`the changed files after the first ${MAX_PATHS}`);
+    const original = { disk, content: this.context.isTaken(path) ? null : this.contentAt(disk, path) };
+    originals.set(path, original);
+    return original;
+  }
+
+  private contentAt(disk: Disk, path: string): unknown {
+    const entry = disk.entry(path);
+    if (entry !== undefined && entry.size > MAX_HASHED_BYTES)
+      this.blindSpots.add(
+        `the content of ${this.shapeAt(path)}, which is larger than ${MAX_HASHED_BYTES / 2 ** 20} MiB`,
+      );
+    return entry && contentOf(disk, path, entry);
+  }
+
+  /** Lists a path and everything below it. */
+  private walk(disk: Disk, root: string): string[] {
+    const paths = [root];
+    for (const path of paths) {
+      if (paths.length > MAX_PATHS) {
+        this.blindSpots.add(`the files in ${this.shapeAt(root)} after the first ${MAX_PATHS}`);
+        break;
+      }
+      if (disk.entry(path)?.type !== 'directory' || isIgnored(path)) continue;
+      for (const name of disk.list(path).sort()) paths.push(childOf(path, name));
+    }
+    return paths;
+  }
+
+  private shapeAt(path: string): string {
+    return shapeOf(nameOf(path, this.context.workingDirectory));
+  }
+
+  private tableOf(path: string): string {
+    return `files/${this.shapeAt(path).replace(/^\//, '')}`;
+  }
+}

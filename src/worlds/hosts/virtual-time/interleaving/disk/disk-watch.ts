@@ -1,0 +1,62 @@
+import type { Call, CallResult } from '../../../../../core/protocols/call.ts';
+import type { Contents } from '../../../../../core/protocols/contents.ts';
+import { diskDecoder } from '../../../../../core/protocols/disk-registry.ts';
+import { pathsOf } from '../../../../node/files/program-paths.ts';
+import type { Running } from '../../../../node/machine/host.ts';
+import type { Machine } from '../../../../sim/machine.ts';
+import type { Simulation } from '../../../../sim/simulation.ts';
+import type { Release } from '../../../../sim/traffic.ts';
+
+/** A file operation or an SQLite transaction that a program is about to begin. */
+export interface DiskCall {
+  /** Its accesses name files by their paths, and SQLite tables as in `site.db/users`. A name that ends in `*` covers all with that prefix. */
+  readonly call: Call;
+  /** The simulated Node.js process that makes it. */
+  readonly owner: object | null;
+  /** Delays the call. Returns undefined if it cannot be delayed. Valid only during `onCall`. */
+  hold(): Release | undefined;
+  /** Makes the call fail with EIO. Valid only during `onCall`. */
+  fail(): void;
+}
+
+/** Receives the calls of a host. Only SQLite transactions have results. */
+export interface DiskListener {
+  onCall(call: DiskCall): void;
+  onResult(call: Call, result: CallResult): void;
+}
+
+/** Reports the calls that the programs of a host make to its disk, whether they are simulated or traced. */
+export class DiskWatch {
+  /** The state of the host's files and SQLite databases. */
+  readonly contents: Contents;
+
+  constructor(sim: Simulation, host: string, listener: DiskListener) {
+    const machine = sim.machines.get(host)!;
+    // Programs may change their directory with each request, so file names are relative to the one in which they were started.
+    let workingDirectory = startDirectoryOf(sim, machine);
+    let owner: object | null = null;
+    const decoder = diskDecoder({
+      get workingDirectory() {
+        return workingDirectory ?? '/';
+      },
+      onCall: (call, control) =>
+        listener.onCall({ call, owner, hold: () => control.hold(), fail: () => control.fail() }),
+      onResult: (call, result) => listener.onResult(call, result),
+    });
+    this.contents = decoder.contents;
+    machine.traffic.diskGate = (event, caller) => {
+      owner = caller;
+      workingDirectory ??= caller?.program.cwd ?? startDirectoryOf(sim, sim.machines.get(host)!);
+      decoder.onEvent(event);
+    };
+  }
+}
+
+function startDirectoryOf(
+  sim: Simulation,
+  machine: Machine & { running?: Set<Running> },
+): string | undefined {
+  const programs = [...(machine.running ?? [])].map(({ program }) => program);
+  const program = programs.find(({ isCommand }) => !isCommand) ?? programs[0];
+  return program && pathsOf(sim).seen(program.cwd);
+}
