@@ -55,6 +55,9 @@ export const GO = program('go', 'golang-go');
 export const PYTHON_TESTS = provided("CPython's tests (apt-get install libpython3.11-testsuite)", () =>
   succeeds('/usr/bin/python3', '-c', 'import test.test_epoll'),
 );
+export const PYTHON_REDIS = provided('redis-py (apt-get install python3-redis)', () =>
+  succeeds('/usr/bin/python3', '-c', 'import redis'),
+);
 export const SQLITE = program('sqlite3');
 export const ETCD = program('etcd', 'etcd-server');
 export const REDIS = program('redis-server');
@@ -81,6 +84,7 @@ export const REQUIREMENTS: readonly Requirement[] = [
     SQLITE,
     ETCD,
     REDIS,
+    PYTHON_REDIS,
     POSTGRES,
     MICROMAMBA,
     COMPOSE_ORACLE,

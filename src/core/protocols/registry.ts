@@ -1,4 +1,5 @@
 import type { Protocol } from './protocol.ts';
+import { REDIS } from './redis/redis.ts';
 
 /** The network protocols that Momus decodes. */
-export const PROTOCOLS: readonly Protocol[] = [];
+export const PROTOCOLS: readonly Protocol[] = [REDIS];
