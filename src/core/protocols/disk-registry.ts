@@ -1,9 +1,10 @@
 import type { Contents, TableChanges } from './contents.ts';
 import type { DiskContext, DiskDecoder, DiskProtocol } from './disk.ts';
 import { plainFiles } from './files/plain-files.ts';
+import { sqlite } from './sqlite/sqlite.ts';
 
 /** The formats on a host's disk that Momus decodes. Plain files come last, since they take every event. */
-const DISK_PROTOCOLS: readonly DiskProtocol[] = [plainFiles];
+const DISK_PROTOCOLS: readonly DiskProtocol[] = [sqlite, plainFiles];
 
 /** Decodes the file events of one host with all protocols. */
 export function diskDecoder(host: Omit<DiskContext, 'isTaken'>): Omit<DiskDecoder, 'covers'> {

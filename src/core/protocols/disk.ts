@@ -39,6 +39,9 @@ export interface CallControl {
   fail(): void;
 }
 
+/** The kind of a thread's next system call. */
+export type Step = 'sleep' | 'lock' | 'other';
+
 /** A thread of a traced program. It is the same object in all its events. */
 export interface FileThread {
   readonly process: { readonly hasEnded: boolean };
@@ -48,7 +51,7 @@ export interface FileThread {
    */
   readonly holdInRetry: (() => Resume) | undefined;
   /** Calls `listener` once, before the thread sleeps, asks for a lock, or does anything other than write to a file that it has open. */
-  onNextStep(listener: (isSleep: boolean) => void): void;
+  onNextStep(listener: (step: Step) => void): void;
 }
 
 /** A file operation that a program is about to perform. */

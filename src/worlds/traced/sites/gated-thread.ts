@@ -1,5 +1,5 @@
 import { outside } from '../../../core/determinism/thread-state.ts';
-import type { FileThread, Resume } from '../../../core/protocols/disk.ts';
+import type { FileThread, Resume, Step } from '../../../core/protocols/disk.ts';
 import type { DiskGate } from '../../sim/traffic.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import type { Thread } from '../kernel/kernel.ts';
@@ -54,7 +54,7 @@ class GatedThread implements FileThread {
   readonly process: FileThread['process'];
   readonly holdInRetry: (() => Resume) | undefined;
   private readonly thread: StoppedThread;
-  private readonly listeners: ((isSleep: boolean) => void)[] = [];
+  private readonly listeners: ((step: Step) => void)[] = [];
   private refusal: Refusal | undefined;
 
   constructor(thread: StoppedThread) {
@@ -63,21 +63,21 @@ class GatedThread implements FileThread {
     this.holdInRetry = thread.id === thread.process.id ? undefined : () => this.refuseLocks();
   }
 
-  onNextStep(listener: (isSleep: boolean) => void): void {
+  onNextStep(listener: (step: Step) => void): void {
     this.listeners.push(listener);
   }
 
   onCall(gate: DiskGate, call: number, resume: () => void): boolean {
     const { thread, refusal } = this;
     if (!MINOR_CALLS.has(call)) {
-      const isSleep = SLEEPS.has(call);
-      for (const listener of this.listeners.splice(0)) listener(isSleep);
-      if (refusal !== undefined && isSleep) {
+      const step = SLEEPS.has(call) ? 'sleep' : call === CALL.fcntl ? 'lock' : 'other';
+      for (const listener of this.listeners.splice(0)) listener(step);
+      if (refusal !== undefined && step === 'sleep') {
         refusal.resume = resume;
         return true;
       }
       // The thread does not wait for the lock.
-      if (call !== CALL.fcntl) this.refusal = undefined;
+      if (step === 'other') this.refusal = undefined;
     }
     const operation = outside(() => operationOf(thread, call));
     if (operation === undefined) return false;
