@@ -62,6 +62,9 @@ export const SQLITE = program('sqlite3');
 export const ETCD = program('etcd', 'etcd-server');
 export const REDIS = program('redis-server');
 export const POSTGRES = program('/usr/lib/postgresql/*/bin/postgres', 'postgresql');
+export const MONGOD = provided('mongod (micromamba install -c conda-forge mongodb)', () =>
+  succeeds('mongod', '--version'),
+);
 export const MICROMAMBA = provided('micromamba', () => succeeds('micromamba', '--version'));
 export const COMPOSE_ORACLE = provided(
   'MOMUS_COMPOSE_ORACLE, the path of docker-compose (see CONTRIBUTING.md)',
@@ -86,6 +89,7 @@ export const REQUIREMENTS: readonly Requirement[] = [
     REDIS,
     PYTHON_REDIS,
     POSTGRES,
+    MONGOD,
     MICROMAMBA,
     COMPOSE_ORACLE,
   ],

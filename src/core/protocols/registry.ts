@@ -1,5 +1,7 @@
+import { MONGODB } from './mongodb/mongodb.ts';
 import type { Protocol } from './protocol.ts';
 import { REDIS } from './redis/redis.ts';
+import { SMTP } from './smtp/smtp.ts';
 
 /** The network protocols that Momus decodes. */
-export const PROTOCOLS: readonly Protocol[] = [REDIS];
+export const PROTOCOLS: readonly Protocol[] = [REDIS, MONGODB, SMTP];
