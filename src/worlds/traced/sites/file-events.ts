@@ -14,7 +14,7 @@ import {
 } from '../kernel/files/open-flags.ts';
 import { AT_FDCWD, CALL, CALL_NAMES, type CallName, numbersOf } from '../trace/calls.ts';
 import type { Caller } from './call-stack.ts';
-import { fileOf } from './site-of-call.ts';
+import { changedDescriptor } from './site-of-call.ts';
 
 /** The part of a file event that the arguments of a system call determine. */
 export type Operation = Pick<FileEvent, 'kind' | 'name' | 'path' | 'from' | 'range' | 'isWriteOnly'>;
@@ -93,13 +93,8 @@ function onPath(thread: Caller, call: number): Operation | undefined {
   const last = isRead || /^(open|creat|truncate)/.test(name);
   const from = source === undefined ? undefined : absolutePath(thread, source, isAt);
   if (source !== undefined && from === undefined) return undefined;
-  // A directory of the disk may have two names, and the one for its real path is the name that descriptors have.
-  const resolve = (path: string) =>
-    posix.resolve(
-      files
-        .find(path, { last })
-        .path.replace(/^\/node(?=\/(data|home)\b)/, (prefix) => (files.hasRoot ? prefix : '')),
-    );
+  // A file in `/data` is also in `/node/data`. Translating its real path gives the name that its descriptors have.
+  const resolve = (path: string) => posix.resolve(files.seen(files.find(path, { last }).real));
   const isWriteOnly = (flags & (O_WRONLY | O_TRUNC)) !== 0 || call === CALL.creat;
   return { kind, name, path: resolve(written), from: from && resolve(from), isWriteOnly };
 }
@@ -124,8 +119,8 @@ function absolutePath(thread: Caller, index: number, isAt: boolean): string | un
 
 function onDescriptor(thread: Caller, call: number): Operation | undefined {
   const destination = TRANSFERS.get(call);
-  const path =
-    destination === undefined ? fileOf(thread, call) : pathOfDescriptor(thread, thread.int(destination));
+  const fd = destination === undefined ? changedDescriptor(thread, call) : thread.int(destination);
+  const path = fd === null ? null : pathOfDescriptor(thread, fd);
   if (path === null || path.endsWith(' (deleted)')) return undefined;
   const range =
     call === CALL.pwrite64

@@ -87,7 +87,7 @@ function transferOf(thread: Caller, call: number): string | null {
 }
 
 /** The descriptor of the file that a call changes, or null. For io_submit(2), the first request counts. */
-function changedDescriptor(thread: Caller, call: number): number | null {
+export function changedDescriptor(thread: Caller, call: number): number | null {
   if (CHANGES_BY_DESCRIPTOR.has(call)) return thread.int(0);
   if (call !== CALL.io_submit || thread.int(1) < 1) return null;
   const { opcode, fd } = readControlBlock(thread, thread.argument(2));

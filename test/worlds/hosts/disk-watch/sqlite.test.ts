@@ -149,3 +149,19 @@ for name in 'ab': attempt(db, f"INSERT INTO users (name) VALUES ('{name}')"); ti
   expect(lines).toEqual(['write users', 'write users']);
   expect(changes['site.db/users']!.added).toHaveLength(2);
 });
+
+test.runIf(canRun)(
+  'a delayed thread that has no busy handler gets SQLITE_BUSY, which its result shows',
+  async () => {
+    const { output, lines } = await ran(
+      'delete',
+      `
+db = sqlite3.connect('site.db', timeout=0, check_same_thread=False)
+db.execute('SELECT * FROM users').fetchall()
+twice('threads', lambda: attempt(db, 'SELECT * FROM users'))`,
+      holding(2),
+    );
+    expect(output).toEqual(['database is locked', 'ok']);
+    expect(lines).toEqual(['read', 'SQLITE_BUSY: database is locked', 'read']);
+  },
+);
