@@ -1,4 +1,5 @@
 import type { Redis } from 'ioredis';
+import { consumerGroupsIn, READS, readFullStream } from '../../../../core/protocols/redis/data-types.ts';
 import type { Contents } from '../../toolkit.ts';
 import { shortened } from '../shortened.ts';
 import { fieldsOf } from './commands.ts';
@@ -34,11 +35,11 @@ async function valueAt(redis: Redis, key: string, type: string): Promise<unknown
     case 'string':
       return shortened(String((await redis.getBuffer(key))?.toString('latin1')));
     case 'list':
-      return redis.call('LRANGE', key, 0, -1);
+      return redis.call(...READS.list(key));
     case 'set':
-      return ((await redis.call('SMEMBERS', key)) as string[]).sort();
+      return ((await redis.call(...READS.set(key))) as string[]).sort();
     case 'zset':
-      return membersOf(await redis.call('ZRANGE', key, 0, -1, 'WITHSCORES'));
+      return membersOf(await redis.call(...READS.zset(key)));
     case 'hash':
       return hashAt(redis, key);
     case 'stream':
@@ -46,7 +47,7 @@ async function valueAt(redis: Redis, key: string, type: string): Promise<unknown
     case 'array':
       return {
         next: await redis.call('ARNEXT', key),
-        elements: await redis.call('ARSCAN', key, 0, Number.MAX_SAFE_INTEGER),
+        elements: await redis.call(...READS.array(key)),
       };
     default:
       return null;
@@ -64,7 +65,7 @@ function membersOf(reply: unknown): unknown {
 }
 
 async function hashAt(redis: Redis, key: string): Promise<unknown> {
-  const [reply, length] = await Promise.all([redis.call('HGETALL', key), redis.call('HLEN', key)]);
+  const [reply, length] = await Promise.all([redis.call(...READS.hash(key)), redis.call('HLEN', key)]);
   const values = fieldsOf(reply);
   const names = Object.keys(values);
   if (names.length !== length || length === 0) throw new ExpiringFields('a hash still has expired fields');
@@ -79,20 +80,13 @@ async function hashAt(redis: Redis, key: string): Promise<unknown> {
 
 /** Reads a stream with its consumer groups, without times and internal sizes. */
 async function streamAt(redis: Redis, key: string): Promise<unknown> {
-  const reply = await ifSupported(redis.call('XINFO', 'STREAM', key, 'FULL', 'COUNT', 0));
-  if (reply === undefined) return redis.call('XRANGE', key, '-', '+');
-  const { entries, groups, ...info } = fieldsOf(reply);
-  const groupOf = (group: unknown) => {
-    const { name, pending, consumers, ...state } = fieldsOf(group);
-    const deliveries = (pending as unknown[][]).map(([id, consumer, , count]) => [id, { consumer, count }]);
-    const fields = {
-      lastDelivered: state['last-delivered-id'],
-      entriesRead: state['entries-read'],
-      pending: Object.fromEntries(deliveries),
-      consumers: (consumers as unknown[]).map((consumer) => fieldsOf(consumer).name),
-    };
-    return [name, fields];
-  };
+  const reply = await ifSupported(redis.call(...readFullStream(key)));
+  if (reply === undefined) return redis.call(...READS.stream(key));
+  const { entries, ...info } = fieldsOf(reply);
+  const groups = consumerGroupsIn(reply).map(({ name, lastDelivered, entriesRead, pending, consumers }) => {
+    const deliveries = pending.map(({ id, consumer, count }) => [id, { consumer, count }]);
+    return [name, { lastDelivered, entriesRead, pending: Object.fromEntries(deliveries), consumers }];
+  });
   return {
     lastId: info['last-generated-id'],
     maxDeletedId: info['max-deleted-entry-id'],
@@ -100,7 +94,7 @@ async function streamAt(redis: Redis, key: string): Promise<unknown> {
     entries: Object.fromEntries(
       (entries as [string, string[]][]).map(([id, fields]) => [id, shortened(fields.join(' '))]),
     ),
-    groups: Object.fromEntries((groups as unknown[]).map(groupOf)),
+    groups: Object.fromEntries(groups),
   };
 }
 
