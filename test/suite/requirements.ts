@@ -65,6 +65,10 @@ export const POSTGRES = program('/usr/lib/postgresql/*/bin/postgres', 'postgresq
 export const MONGOD = provided('mongod (micromamba install -c conda-forge mongodb)', () =>
   succeeds('mongod', '--version'),
 );
+export const MARIADB = program('/usr/sbin/mariadbd', 'mariadb-server');
+export const PYTHON_DRIVERS = provided('SQL drivers (apt-get install python3-psycopg python3-pymysql)', () =>
+  succeeds('/usr/bin/python3', '-c', 'import psycopg, pymysql'),
+);
 export const MICROMAMBA = provided('micromamba', () => succeeds('micromamba', '--version'));
 export const COMPOSE_ORACLE = provided(
   'MOMUS_COMPOSE_ORACLE, the path of docker-compose (see CONTRIBUTING.md)',
@@ -90,6 +94,8 @@ export const REQUIREMENTS: readonly Requirement[] = [
     PYTHON_REDIS,
     POSTGRES,
     MONGOD,
+    MARIADB,
+    PYTHON_DRIVERS,
     MICROMAMBA,
     COMPOSE_ORACLE,
   ],

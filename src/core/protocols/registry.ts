@@ -1,7 +1,8 @@
 import { MONGODB } from './mongodb/mongodb.ts';
+import { POSTGRES } from './postgres/postgres.ts';
 import type { Protocol } from './protocol.ts';
 import { REDIS } from './redis/redis.ts';
 import { SMTP } from './smtp/smtp.ts';
 
 /** The network protocols that Momus decodes. */
-export const PROTOCOLS: readonly Protocol[] = [REDIS, MONGODB, SMTP];
+export const PROTOCOLS: readonly Protocol[] = [REDIS, MONGODB, SMTP, POSTGRES];

@@ -12,7 +12,11 @@ export interface Account extends Credentials {
 }
 
 /** Logs in with the given credentials. */
-export async function logIn(server: Server, database: string, credentials: Credentials): Promise<PostgresSession> {
+export async function logIn(
+  server: Server,
+  database: string,
+  credentials: Credentials,
+): Promise<PostgresSession> {
   const session = new PostgresSession(server.connect());
   try {
     await session.logIn(database, credentials);
@@ -24,9 +28,14 @@ export async function logIn(server: Server, database: string, credentials: Crede
 }
 
 /** Logs in as a superuser if possible, who sees all rows, and otherwise as the application's user. */
-export async function findAccount(server: Server, login: Login): Promise<{ account: Account; session: PostgresSession }> {
+export async function findAccount(
+  server: Server,
+  login: Login,
+): Promise<{ account: Account; session: PostgresSession }> {
   const { POSTGRES_USER, POSTGRES_PASSWORD } = server.environment;
-  const passwords = [...new Set([login.password, POSTGRES_PASSWORD, ...server.passwords])].filter(Boolean) as string[];
+  const passwords = [...new Set([login.password, POSTGRES_PASSWORD, ...server.passwords])].filter(
+    Boolean,
+  ) as string[];
   let best: { account: Account; session: PostgresSession } | undefined;
   let failure: ServerError | undefined;
   for (const user of new Set([login.user || 'postgres', POSTGRES_USER || 'postgres', 'postgres']))

@@ -54,8 +54,15 @@ export class PostgresContents implements Contents {
     return this.sessions.use(async (session) => {
       const { user, isSuperuser } = this.account!;
       // The position and the locks must precede the snapshot.
-      const log = isSuperuser && this.mayReadWal ? await this.withWal(session.query([WAL_POSITION, IN_USE])) : [];
-      const [state, tables, objects] = await session.query([BEGIN, ...this.settings, STATE, TABLES, LARGE_OBJECTS]);
+      const log =
+        isSuperuser && this.mayReadWal ? await this.withWal(session.query([WAL_POSITION, IN_USE])) : [];
+      const [state, tables, objects] = await session.query([
+        BEGIN,
+        ...this.settings,
+        STATE,
+        TABLES,
+        LARGE_OBJECTS,
+      ]);
       const queries = queriesOf(session, Object.values(DIGESTS));
       await this.baseline.record({ ...queries, tables: tablesIn(tables!, user), mayHaveChanged: () => true });
       await session.query(['commit']);

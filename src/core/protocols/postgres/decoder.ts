@@ -3,7 +3,16 @@ import type { Decoder, DecoderListener } from '../protocol.ts';
 import { ByteQueue, Fields, reasonOf, Undecodable } from '../sql/bytes.ts';
 import { type Query, UNKNOWN } from '../sql/query.ts';
 import { Transaction } from '../sql/transaction.ts';
-import { CANCEL_REQUEST, GSS_REQUEST, listIn, MAX_STARTUP, type Message, PROTOCOL_3, SSL_REQUEST, takeMessage } from './messages.ts';
+import {
+  CANCEL_REQUEST,
+  GSS_REQUEST,
+  listIn,
+  MAX_STARTUP,
+  type Message,
+  PROTOCOL_3,
+  SSL_REQUEST,
+  takeMessage,
+} from './messages.ts';
 import { parametersIn } from './parameters.ts';
 import { Responses } from './responses.ts';
 import { queryOf } from './statements.ts';
@@ -76,11 +85,14 @@ export class PostgresDecoder implements Decoder {
     const fields = new Fields(bytes, 4);
     const code = fields.bigEndian(4);
     if (code === CANCEL_REQUEST) this.phase = 'ended';
-    else if (code === SSL_REQUEST || code === GSS_REQUEST) this.encryption = code === SSL_REQUEST ? 'TLS' : 'GSSAPI encryption';
-    else if (code >>> 16 !== PROTOCOL_3 >>> 16) throw new Undecodable('it uses an unknown version of the protocol');
+    else if (code === SSL_REQUEST || code === GSS_REQUEST)
+      this.encryption = code === SSL_REQUEST ? 'TLS' : 'GSSAPI encryption';
+    else if (code >>> 16 !== PROTOCOL_3 >>> 16)
+      throw new Undecodable('it uses an unknown version of the protocol');
     else {
       const settings = new Map<string, string>();
-      for (let name = fields.string(); name !== ''; name = fields.string()) settings.set(name, fields.string());
+      for (let name = fields.string(); name !== ''; name = fields.string())
+        settings.set(name, fields.string());
       const user = settings.get('user') ?? '';
       this.login = { database: settings.get('database') || user, user };
       this.phase = 'messages';
@@ -114,7 +126,10 @@ export class PostgresDecoder implements Decoder {
     else if (type === 'S') responses.expect({ kind: 'sync' });
     else if (type === 'c' || type === 'f') responses.isCopying = false;
     else if (type === 'P')
-      statements.set(fields.string(), { query: queryOf(fields.string()), types: listIn(fields, () => fields.bigEndian(4)) });
+      statements.set(fields.string(), {
+        query: queryOf(fields.string()),
+        types: listIn(fields, () => fields.bigEndian(4)),
+      });
     else if (type === 'B') {
       const portal = fields.string();
       const { query = UNKNOWN_QUERY, types = [] } = statements.get(fields.string()) ?? {};

@@ -15,7 +15,9 @@ const NAMES = new Set(
   strip strpos subpath substr substring sum tan text time_bucket timeofday timezone to_ascii to_char to_date to_hex to_json to_jsonb to_number
   to_regclass to_regnamespace to_regproc to_regtype to_timestamp to_tsquery to_tsvector transaction_timestamp translate trim trim_scale trunc
   ts_headline ts_rank ts_rank_cd tsrange tstzrange txid_current txid_current_snapshot unaccent unnest upper upper_inc upper_inf uuidv4 uuidv7
-  var_pop var_samp variance version websearch_to_tsquery width_bucket word_similarity any_value similar_to_escape like_escape`.split(/\s+/),
+  var_pop var_samp variance version websearch_to_tsquery width_bucket word_similarity any_value similar_to_escape like_escape`.split(
+    /\s+/,
+  ),
 );
 
 const FAMILIES = /^(pg_|jsonb?_|array_|regexp_|regr_|inet_|uuid_generate_|pgp_|st_|xml|has_\w+_privilege$)/;

@@ -28,7 +28,9 @@ export function takeMessage(queue: ByteQueue, limit = MAX_MESSAGE): Message | un
 
 /** Encodes a message. The type of a startup message is empty, and a number has four bytes. */
 export function message(type: string, ...parts: readonly (string | number | Buffer)[]): Buffer {
-  const body = Buffer.concat(parts.map((part) => (typeof part === 'number' ? int32(part) : Buffer.from(part))));
+  const body = Buffer.concat(
+    parts.map((part) => (typeof part === 'number' ? int32(part) : Buffer.from(part))),
+  );
   return Buffer.concat([Buffer.from(type), int32(body.length + 4), body]);
 }
 

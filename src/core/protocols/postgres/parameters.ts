@@ -5,7 +5,8 @@ import { listIn, valueIn } from './messages.ts';
 /** PostgreSQL counts time from the year 2000. */
 const EPOCH = Date.UTC(2000, 0, 1);
 
-const timestamp = (bytes: Buffer): string => new Date(EPOCH + Number(bytes.readBigInt64BE() / 1000n)).toISOString();
+const timestamp = (bytes: Buffer): string =>
+  new Date(EPOCH + Number(bytes.readBigInt64BE() / 1000n)).toISOString();
 const finite = (value: number): number | string => (Number.isFinite(value) ? value : String(value));
 
 /** The readers of binary values, by the OID of their type. */
@@ -33,7 +34,9 @@ export function parametersIn(fields: Fields, types: readonly number[]): unknown[
   const formats = listIn(fields, () => fields.bigEndian(2));
   return listIn(fields, () => valueIn(fields))
     .slice(0, MAX_PARAMETERS)
-    .map((bytes, i) => (formats[formats.length === 1 ? 0 : i] === 1 ? binary(bytes, types[i]) : bytes && textOrHex(bytes)));
+    .map((bytes, i) =>
+      formats[formats.length === 1 ? 0 : i] === 1 ? binary(bytes, types[i]) : bytes && textOrHex(bytes),
+    );
 }
 
 function binary(bytes: Buffer | null, type = 0): unknown {
@@ -58,7 +61,12 @@ function array(fields: Fields): unknown[] {
 
 /** The digits have base 10,000, and `weight` is the exponent of the first digit. */
 function numeric(bytes: Buffer): string {
-  const [count, weight, sign, scale] = [0, 2, 4, 6].map((at) => bytes.readInt16BE(at)) as [number, number, number, number];
+  const [count, weight, sign, scale] = [0, 2, 4, 6].map((at) => bytes.readInt16BE(at)) as [
+    number,
+    number,
+    number,
+    number,
+  ];
   if (sign < 0) return { 192: 'NaN', 208: 'Infinity' }[bytes[4]!] ?? '-Infinity';
   const digits = (first: number, length: number): string =>
     Array.from({ length: Math.min(length, 60) }, (_, i) => first + i)

@@ -13,7 +13,11 @@ export const POSTGRES: Protocol = {
     if (head.length < 8) return undefined;
     const [length, code] = [head.readUInt32BE(0), head.readUInt32BE(4)];
     const isRequest = code >= CANCEL_REQUEST && code <= GSS_REQUEST;
-    return length >= 8 && length <= MAX_STARTUP && (isRequest || (code >= PROTOCOL_3 && code < PROTOCOL_3 + 10_000));
+    return (
+      length >= 8 &&
+      length <= MAX_STARTUP &&
+      (isRequest || (code >= PROTOCOL_3 && code < PROTOCOL_3 + 10_000))
+    );
   },
   load: loadParser,
   decoder: (listener) => new PostgresDecoder(listener),

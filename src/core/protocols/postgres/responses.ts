@@ -30,7 +30,8 @@ export class Responses {
   }
 
   expect(request: Request): void {
-    if (request.kind !== 'sync' || !this.isCopying) this.requests.set(this.first + this.requests.size, request);
+    if (request.kind !== 'sync' || !this.isCopying)
+      this.requests.set(this.first + this.requests.size, request);
   }
 
   receive({ type, fields }: Message): void {
@@ -78,7 +79,8 @@ export class Responses {
       if (request.kind === 'execute') result = { error: SKIPPED };
     }
     [this.result, this.rows] = [{}, 0];
-    if (this.requests.size === 0) this.transaction.observe(status === 'T' ? 'open' : status === 'E' ? 'failed' : 'idle');
+    if (this.requests.size === 0)
+      this.transaction.observe(status === 'T' ? 'open' : status === 'E' ? 'failed' : 'idle');
   }
 
   private report(request: Request, result: CallResult): void {

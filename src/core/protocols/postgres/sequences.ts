@@ -10,13 +10,19 @@ case when has_sequence_privilege(s.seqrelid, 'usage') and s.seqrelid not in (${L
 from pg_sequence s join pg_class c on c.oid = s.seqrelid where c.relpersistence <> 't' order by s.seqrelid`;
 
 /** Advances the sequences, including those of serial and identity columns. */
-export async function advanceSequences(session: Session, settings: readonly string[], variant: number): Promise<void> {
+export async function advanceSequences(
+  session: Session,
+  settings: readonly string[],
+  variant: number,
+): Promise<void> {
   const [sequences = []] = await session.query([...settings, SEQUENCES]);
   const statements = sequences.flatMap(([oid, increment, min, max, maySet, last, size], i) => {
     if (last === null) return [];
     const step = BigInt(increment!);
     const columnMax = 2n ** (8n * BigInt(size ?? 8) - 1n) - 1n;
-    const rooms = (step > 0n ? [BigInt(max!), columnMax] : [BigInt(min!), -columnMax]).map((end) => (end - BigInt(last!)) / step);
+    const rooms = (step > 0n ? [BigInt(max!), columnMax] : [BigInt(min!), -columnMax]).map(
+      (end) => (end - BigInt(last!)) / step,
+    );
     const count = idsToSkip(variant, i, rooms[0]! < rooms[1]! ? rooms[0]! : rooms[1]!);
     if (count === 0n) return [];
     return maySet === 't'

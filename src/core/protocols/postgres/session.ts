@@ -56,7 +56,11 @@ export class PostgresSession implements Session {
     const result = await this.channel.exchange(request, (bytes): T | ConnectionError | undefined => {
       if (bytes !== null) received.push(bytes);
       try {
-        for (let next = takeMessage(received, MAX_ROW); next !== undefined; next = takeMessage(received, MAX_ROW)) {
+        for (
+          let next = takeMessage(received, MAX_ROW);
+          next !== undefined;
+          next = takeMessage(received, MAX_ROW)
+        ) {
           const error = next.type === 'E' ? errorIn(next.fields) : undefined;
           const result = error === undefined ? read(next) : new ServerError(error.code, error.text);
           if (result !== undefined) return result;
@@ -73,7 +77,8 @@ export class PostgresSession implements Session {
 
 /** Returns the response to an authentication request, if it needs one. */
 function responseTo(request: Fields, { user, password }: Credentials): Buffer | undefined {
-  const md5 = (text: string, salt: Buffer): string => createHash('md5').update(text).update(salt).digest('hex');
+  const md5 = (text: string, salt: Buffer): string =>
+    createHash('md5').update(text).update(salt).digest('hex');
   switch (request.bigEndian(4)) {
     case 0:
     case 12:
@@ -95,7 +100,13 @@ function responseTo(request: Fields, { user, password }: Credentials): Buffer | 
 function scramFinal(challenge: string, password: string): string {
   const [, nonce, salt = '', iterations] = /^r=([^,]*),s=([^,]*),i=(\d+)/.exec(challenge) ?? [];
   const hmac = (key: Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
-  const salted = pbkdf2Sync(password.normalize('NFKC'), Buffer.from(salt, 'base64'), Number(iterations), 32, 'sha256');
+  const salted = pbkdf2Sync(
+    password.normalize('NFKC'),
+    Buffer.from(salt, 'base64'),
+    Number(iterations),
+    32,
+    'sha256',
+  );
   const key = hmac(salted, 'Client Key');
   const start = `c=biws,r=${nonce}`;
   const signature = hmac(createHash('sha256').update(key).digest(), `${SCRAM_FIRST},${challenge},${start}`);

@@ -1,13 +1,22 @@
 import type { FuncCall, Node, RangeVar, SelectStmt, TransactionStmt, WithClause } from 'libpg-query';
 import { ANYTHING } from '../call.ts';
-import { ADVISORY_LOCK, ending, NO_ACCESS, queryReader, SETUP, type Statement, UNKNOWN } from '../sql/query.ts';
+import {
+  ADVISORY_LOCK,
+  ending,
+  NO_ACCESS,
+  queryReader,
+  SETUP,
+  type Statement,
+  UNKNOWN,
+} from '../sql/query.ts';
 import { isHarmless } from './functions.ts';
 
 /** The name that `NOTIFY` writes. */
 const NOTIFICATIONS = 'notifications';
 
 const WITH_TABLES = /^(Select|Insert|Update|Delete|Merge|Copy|Truncate|Lock|DeclareCursor|Explain)Stmt$/;
-const WITHOUT_TABLES = /^(Listen|Unlisten|VariableShow|Fetch|ClosePortal|ConstraintsSet|Vacuum|CheckPoint)Stmt$/;
+const WITHOUT_TABLES =
+  /^(Listen|Unlisten|VariableShow|Fetch|ClosePortal|ConstraintsSet|Vacuum|CheckPoint)Stmt$/;
 
 let parser: typeof import('libpg-query') | undefined;
 
@@ -88,7 +97,10 @@ function visit(value: unknown, outer: Scope, found: Found): void {
 
 function visitWith({ ctes = [], recursive }: WithClause, scope: Scope, found: Found): Scope {
   const names = ctes.map((node) => ('CommonTableExpr' in node ? node.CommonTableExpr.ctename! : ''));
-  const seeing = (count: number): Scope => ({ ...scope, queries: [...scope.queries, ...names.slice(0, count)] });
+  const seeing = (count: number): Scope => ({
+    ...scope,
+    queries: [...scope.queries, ...names.slice(0, count)],
+  });
   for (const [i, node] of ctes.entries()) visit(node, seeing(recursive ? names.length : i), found);
   return seeing(names.length);
 }
@@ -104,13 +116,15 @@ function addTarget(node: Node, { reads, writes }: Found): void {
   const add = (table: RangeVar | undefined, ...sets: readonly Set<string>[]): void => {
     if (table?.relname !== undefined) for (const set of sets) set.add(table.relname);
   };
-  if ('InsertStmt' in node) add(node.InsertStmt.relation, writes, ...(node.InsertStmt.onConflictClause ? [reads] : []));
+  if ('InsertStmt' in node)
+    add(node.InsertStmt.relation, writes, ...(node.InsertStmt.onConflictClause ? [reads] : []));
   else if ('UpdateStmt' in node) add(node.UpdateStmt.relation, reads, writes);
   else if ('DeleteStmt' in node) add(node.DeleteStmt.relation, reads, writes);
   else if ('MergeStmt' in node) add(node.MergeStmt.relation, reads, writes);
   else if ('CopyStmt' in node) add(node.CopyStmt.relation, node.CopyStmt.is_from ? writes : reads);
   else if ('TruncateStmt' in node) {
-    for (const table of node.TruncateStmt.relations ?? []) if ('RangeVar' in table) add(table.RangeVar, writes);
+    for (const table of node.TruncateStmt.relations ?? [])
+      if ('RangeVar' in table) add(table.RangeVar, writes);
     if (node.TruncateStmt.behavior === 'DROP_CASCADE') writes.add(ANYTHING);
   } else if ('ExecuteStmt' in node || 'CreateTableAsStmt' in node) add({ relname: ANYTHING }, reads, writes);
 }

@@ -52,14 +52,26 @@ export function tablesIn(rows: Rows, user: string): PostgresTable[] {
 }
 
 /** The queries of a snapshot, in a session whose transaction is open. */
-export function queriesOf(session: Session, digests: readonly string[]): Pick<Snapshot<PostgresTable>, 'summarize' | 'read'> {
+export function queriesOf(
+  session: Session,
+  digests: readonly string[],
+): Pick<Snapshot<PostgresTable>, 'summarize' | 'read'> {
   return {
     async summarize(tables) {
       const results = await session.query(
-        tables.map(({ source }) => `select ${BUCKET}, count(*), ${digests.join()} from only ${source} momus_row group by 1`),
+        tables.map(
+          ({ source }) =>
+            `select ${BUCKET}, count(*), ${digests.join()} from only ${source} momus_row group by 1`,
+        ),
       );
       return results.map(
-        (rows) => new Map(rows.map(([bucket, count, ...sums]) => [bucket!, { count: Number(count), digests: sums as string[] }])),
+        (rows) =>
+          new Map(
+            rows.map(([bucket, count, ...sums]) => [
+              bucket!,
+              { count: Number(count), digests: sums as string[] },
+            ]),
+          ),
       );
     },
     async read(parts) {

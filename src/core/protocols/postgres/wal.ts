@@ -23,7 +23,15 @@ where d.datname = current_database()`;
 
 /** Reads the result of `WAL_POSITION`. */
 export function positionIn([row]: Rows): WalPosition | undefined {
-  return row && { lsn: row[0]!, file: row[1]!, offset: Number(row[2]), pageSize: Number(row[3]), database: Number(row[4]) };
+  return (
+    row && {
+      lsn: row[0]!,
+      file: row[1]!,
+      offset: Number(row[2]),
+      pageSize: Number(row[3]),
+      database: Number(row[4]),
+    }
+  );
 }
 
 /** Selects the log since a position, if all of it has been written to one segment file. Requires a superuser. */
@@ -41,7 +49,8 @@ export function filesIn([row]: Rows, { offset, pageSize, database }: WalPosition
   const bytes = Buffer.from(row?.[1] ?? '', 'base64');
   if (row === undefined || bytes.length !== Number(row[0])) return undefined;
   const pages = [bytes.subarray(0, pageSize - (offset % pageSize))];
-  for (let at = pages[0]!.length; at < bytes.length; at += pageSize) pages.push(bytes.subarray(at + PAGE_HEADER, at + pageSize));
+  for (let at = pages[0]!.length; at < bytes.length; at += pageSize)
+    pages.push(bytes.subarray(at + PAGE_HEADER, at + pageSize));
   const records = Buffer.concat(pages);
   const oid = Buffer.alloc(4);
   oid.writeUInt32LE(database);

@@ -89,14 +89,17 @@ export class Baseline {
       const { table, buckets = [] } = parts[i]!;
       for (const [, row] of rows) count(table.name, row, 1);
       for (const bucket of buckets)
-        for (const row of this.tables.get(table.key)!.buckets.get(bucket)?.rows ?? []) count(table.name, row, -1);
+        for (const row of this.tables.get(table.key)!.buckets.get(bucket)?.rows ?? [])
+          count(table.name, row, -1);
     }
     const keys = new Set(snapshot.tables.map(({ key }) => key));
     const blocked = new Set(snapshot.tables.flatMap(({ name, obstacle }) => (obstacle ? [name] : [])));
     for (const [key, { name, buckets }] of this.tables)
       if (!keys.has(key) && !blocked.has(name))
         for (const { rows } of buckets.values()) for (const row of rows) count(name, row, -1);
-    const changes = [...counts].map(([name, rows]) => [name, { added: rowsOf(rows, 1), removed: rowsOf(rows, -1) }] as const);
+    const changes = [...counts].map(
+      ([name, rows]) => [name, { added: rowsOf(rows, 1), removed: rowsOf(rows, -1) }] as const,
+    );
     return Object.fromEntries(
       changes
         .filter(([, { added, removed }]) => added.length + removed.length > 0)
@@ -119,7 +122,9 @@ export class Baseline {
     const { buckets } = this.tables.get(key)!;
     return [...new Set([...buckets.keys(), ...current.keys()])].filter((bucket) => {
       const [before, after] = [buckets.get(bucket), current.get(bucket)];
-      return before?.count !== after?.count || !after!.digests.some((digest) => before!.digests.includes(digest));
+      return (
+        before?.count !== after?.count || !after!.digests.some((digest) => before!.digests.includes(digest))
+      );
     });
   }
 }
@@ -136,7 +141,9 @@ function parseExactly(json: string): unknown {
   const exact = json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/gi, (token) => {
     if (token.length < 16 || /["e]/i.test(token)) return token;
     const digits = token.includes('.') ? token.replace(/\.?0*$/, '') : token;
-    const isExact = digits.includes('.') ? String(Number(digits)) === digits : Number.isSafeInteger(Number(digits));
+    const isExact = digits.includes('.')
+      ? String(Number(digits)) === digits
+      : Number.isSafeInteger(Number(digits));
     return isExact ? token : `"${digits}"`;
   });
   return JSON.parse(exact);

@@ -73,12 +73,14 @@ function withoutLongLists(tokens: readonly Token[]): Token[] {
   const kept: Token[] = [];
   let list: { start: number; isReturned: boolean; length: number; depth: number; commas: number } | undefined;
   const endList = (): void => {
-    if (list !== undefined && list.commas > 0 && list.length >= LONG_LIST) kept.splice(list.start, Infinity, ELLIPSIS);
+    if (list !== undefined && list.commas > 0 && list.length >= LONG_LIST)
+      kept.splice(list.start, Infinity, ELLIPSIS);
     list = undefined;
   };
   for (const token of tokens) {
     const word = token.kind === 'word' || token.kind === 'symbol' ? token.text.toLowerCase() : '';
-    if (list?.depth === 0 && (word === 'from' || (list.isReturned && (word === ')' || word === ';')))) endList();
+    if (list?.depth === 0 && (word === 'from' || (list.isReturned && (word === ')' || word === ';'))))
+      endList();
     kept.push(token);
     if (word === 'select' || word === 'returning')
       list = { start: kept.length, isReturned: word === 'returning', length: 0, depth: 0, commas: 0 };
