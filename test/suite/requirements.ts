@@ -69,6 +69,9 @@ export const MARIADB = program('/usr/sbin/mariadbd', 'mariadb-server');
 export const PYTHON_DRIVERS = provided('SQL drivers (apt-get install python3-psycopg python3-pymysql)', () =>
   succeeds('/usr/bin/python3', '-c', 'import psycopg, pymysql'),
 );
+export const PYMONGO = provided('PyMongo (apt-get install python3-pymongo)', () =>
+  succeeds('/usr/bin/python3', '-c', 'import pymongo'),
+);
 export const MICROMAMBA = provided('micromamba', () => succeeds('micromamba', '--version'));
 export const COMPOSE_ORACLE = provided(
   'MOMUS_COMPOSE_ORACLE, the path of docker-compose (see CONTRIBUTING.md)',
@@ -96,6 +99,7 @@ export const REQUIREMENTS: readonly Requirement[] = [
     MONGOD,
     MARIADB,
     PYTHON_DRIVERS,
+    PYMONGO,
     MICROMAMBA,
     COMPOSE_ORACLE,
   ],

@@ -4,10 +4,10 @@ import { callOf } from '../../../../src/core/protocols/mongodb/commands.ts';
 import { MONGODB } from '../../../../src/core/protocols/mongodb/mongodb.ts';
 import { encodeCommand } from '../../../../src/core/protocols/mongodb/wire.ts';
 import { temporaryDirectory } from '../../../../src/core/runtime/temporary-directory.ts';
-import { MONGOD } from '../../../suite/requirements.ts';
+import { MONGOD, PYMONGO } from '../../../suite/requirements.ts';
 import { testSplitting } from '../decoder-properties.ts';
 import { type Conversation, channelTo, decode, recordingProxy } from '../loopback.ts';
-import { startServer } from '../server-process.ts';
+import { runPython, startServer } from '../server-process.ts';
 
 await MONGODB.load!();
 
@@ -154,5 +154,35 @@ test.runIf(MONGOD.isMet())(
     await begin({ MONGO_INITDB_ROOT_USERNAME: 'root' }, ['wrong', 'secret']);
     await begin({}, ['wrong', 'old']);
     await expect(begin({}, ['wrong'])).rejects.toThrow('authentication');
+  },
+);
+
+test.runIf(MONGOD.isMet() && PYMONGO.isMet())(
+  'decodes the calls of PyMongo',
+  { tags: ['slow'], timeout: 120_000 },
+  async () => {
+    const directory = temporaryDirectory('mongodb');
+    const server = await startServer('mongod', (port) => [
+      '--port',
+      port,
+      '--dbpath',
+      directory.path,
+      '--nounixsocket',
+    ]);
+    const proxy = await recordingProxy(server.port);
+    onTestFinished(async () => {
+      proxy.close();
+      await server.stop();
+      directory.remove();
+    });
+    await runPython(`
+import pymongo
+users = pymongo.MongoClient('127.0.0.1', ${proxy.port}).app.users
+users.insert_many([{'_id': 1}, {'_id': 2}])
+list(users.find({'_id': 2}))`);
+    expect(proxy.conversations.flatMap((one) => decode(MONGODB, one, () => 7).calls)).toMatchObject([
+      { text: 'users.insert [{"_id":1},{"_id":2}]', result: { rows: 2 } },
+      { text: 'users.find {"_id":2}', result: { rows: 1 } },
+    ]);
   },
 );
