@@ -53,6 +53,11 @@ export class Baseline {
     return [...this.obstacles].map(([name, obstacle]) => `the table ${name}, ${obstacle}`);
   }
 
+  /** The number of rows that a table had. */
+  sizeOf({ key }: Table): number {
+    return [...(this.tables.get(key)?.buckets.values() ?? [])].reduce((sum, { count }) => sum + count, 0);
+  }
+
   async record<T extends Table>(snapshot: Snapshot<T>): Promise<void> {
     for (const collection of [this.obstacles, this.unknown, this.tables]) collection.clear();
     const readable = this.readable(snapshot.tables);
@@ -60,9 +65,9 @@ export class Baseline {
     for (const [i, { name, key }] of readable.entries()) {
       const buckets: Remembered['buckets'] = new Map();
       for (const [bucket, summary] of summaries[i]!) buckets.set(bucket, { ...summary, rows: [] });
-      if ([...buckets.values()].reduce((sum, { count }) => sum + count, 0) > MAX_ROWS)
-        this.obstacles.set(name, `which has more than ${MAX_ROWS} rows`);
       this.tables.set(key, { name, buckets });
+      if (this.sizeOf(readable[i]!) > MAX_ROWS)
+        this.obstacles.set(name, `which has more than ${MAX_ROWS} rows`);
     }
     for (const name of this.obstacles.keys()) this.unknown.add(name);
     const filled = readable.filter(({ name }, i) => !this.unknown.has(name) && summaries[i]!.size > 0);
