@@ -9,7 +9,7 @@ import { isUserError } from '../../run/perform/describe-error.ts';
 import { registry } from '../../run/registry.ts';
 import { hasFunctionTests } from '../../run/user-files/declared-tests.ts';
 import { isPath } from '../../run/user-files/user-module.ts';
-import { SERVER_PROGRAMS } from '../../worlds/hosts/installed-programs/servers.ts';
+import { SERVERS } from '../../worlds/hosts/installed-programs/servers.ts';
 import { debianPackages } from '../../worlds/servers/packages.ts';
 import type { ContainerFeatures } from '../container/privileges.ts';
 import {
@@ -117,7 +117,9 @@ function functionTestNeeds(file: string, world: string, traced: NamedTest['trace
   if (world !== 'sim') return [...common, { packages }];
   if (traced === 'as needed') {
     const reasons = programs.map(({ name }) => name);
-    const hasEmulators = reasons.every((name) => Object.hasOwn(SERVER_PROGRAMS, name));
+    const hasEmulators = reasons.every(
+      (name) => Object.hasOwn(SERVERS, name) && !SERVERS[name]!.lacksEmulator,
+    );
     return [...common, { traces: true, packages, reasons, hasEmulators }];
   }
   // A stored run lists the programs that were traced, and replays only if they are traced again.
@@ -177,7 +179,9 @@ function knownPrograms(): PackageTable {
       .filter(({ binary, source }) => source === undefined && !/^(node|\/.*)$/.test(binary))
       .map((program) => [program.binary, program.package]),
     ...Object.entries(COMMON_PROGRAMS),
-    ...Object.entries(SERVER_PROGRAMS).map(([name, program]) => [name, program.package]),
+    ...Object.entries(SERVERS)
+      .filter(([, { program }]) => program.source === undefined)
+      .map(([name, { program }]) => [name, program.package]),
   ]);
   return cachedPrograms!;
 }

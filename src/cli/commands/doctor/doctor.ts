@@ -2,6 +2,7 @@ import { requirementsOf } from '../../../core/spec/requirements.ts';
 import type { NpmPackage, ServerBinary } from '../../../core/world/process-deployment.ts';
 import { table } from '../../../report/layout.ts';
 import { imageSupport } from '../../../worlds/compose/images/support.ts';
+import { SERVERS } from '../../../worlds/hosts/installed-programs/servers.ts';
 import { deadRuns, describeLeftovers } from '../../../worlds/local/dead-runs.ts';
 import { install } from '../../../worlds/local/debian/install.ts';
 import {
@@ -41,14 +42,13 @@ export async function doctor(
   flags: DoctorFlags,
   terminal: Terminal,
 ): Promise<number> {
-  const systems = names.length === 0 ? builtInSystems('linux') : await namedSystems(names, 'linux');
+  const systems = await requirementsFor(names);
   // Check an unprivileged user's capabilities in the same environment that tests would run in.
   if (!flags.install) becomeRoot();
   const examine = async () => {
-    const servers = systems.map(async (system): Promise<Server> => {
-      const { binaries, npm, user } = requirementsOf(system);
+    const servers = systems.map(async ({ name, binaries, npm, user }): Promise<Server> => {
       return {
-        system: system.name,
+        system: name,
         binaries: await Promise.all(binaries.map((binary) => examineBinary(binary, user))),
         npm: npm.map(examinePackage),
       };
@@ -121,6 +121,19 @@ export async function doctor(
     terminal.out(`  ${terminal.momus} doctor --clean removes it`);
   }
   return ok ? EXIT.valid : EXIT.invalid;
+}
+
+/** The requirements of the named systems, or of all. A name may also be that of a database which only `host.start` runs. */
+async function requirementsFor(names: readonly string[]) {
+  const builtIn = builtInSystems('linux');
+  const databases = Object.entries(SERVERS).flatMap(([name, { program, user, lacksEmulator }]) =>
+    lacksEmulator && names.includes(name) && !builtIn.some((system) => system.name === name)
+      ? [{ name, binaries: [program], npm: [], user }]
+      : [],
+  );
+  const others = names.filter((name) => !databases.some((database) => database.name === name));
+  const systems = names.length === 0 ? builtIn : await namedSystems(others, 'linux');
+  return [...systems.map((system) => ({ ...requirementsOf(system), name: system.name })), ...databases];
 }
 
 /** Installs missing programs with apt-get, and missing npm packages next to Momus. */

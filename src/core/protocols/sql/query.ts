@@ -2,7 +2,7 @@ import { type Access, ANYTHING, type Call } from '../call.ts';
 import { describe } from './text.ts';
 import type { Dialect } from './tokens.ts';
 
-/** What one statement does. */
+/** The accesses of one statement, and its effect on the transaction. */
 export interface Statement extends Access {
   /** `recover` is a rollback to a savepoint. */
   readonly control?: 'begin' | 'commit' | 'rollback' | 'recover' | undefined;

@@ -1,6 +1,8 @@
+import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { POSTGRES, postgresFlags } from '../../servers/postgres.ts';
+import { type Flavor, makeMysqlDatabase, mysqlFlags } from './mysql-servers.ts';
 import { makeDatabase } from './new-database.ts';
 
 /** Directories of a host, as its programs see them. */
@@ -19,6 +21,8 @@ export interface ServerDirectories {
  */
 export interface ServerRecipe {
   readonly program: ServerBinary;
+  /** Set if the server has no emulator. Its name may then also be that of another program, such as its client. */
+  readonly lacksEmulator?: true;
   /** Text that the server prints once it accepts requests. */
   readonly ready: string;
   /** The Unix user in real time, for a server that refuses to run as root. */
@@ -69,7 +73,82 @@ export const SERVERS: Readonly<Record<string, ServerRecipe>> = {
     files: { 'mosquitto.conf': 'listener 1883\nallow_anonymous true\n' },
     args: ({ home }) => ['-c', join(home, 'mosquitto.conf')],
   },
+  // MariaDB also installs a `mysqld`, but no `ibd2sdi`.
+  mysql: mysqlRecipe('mysql', {
+    binary: 'mysqld',
+    beside: ['../bin/ibd2sdi'],
+    package: 'mysql-server',
+    source: 'conda-forge',
+    version: ['mysqld', '--version'],
+  }),
+  mariadb: mysqlRecipe('mariadb', {
+    binary: 'mariadbd',
+    beside: ['../bin/mariadb-install-db'],
+    package: 'mariadb-server',
+    version: ['mariadbd', '--version'],
+  }),
+  mongodb: {
+    program: {
+      binary: 'mongod',
+      package: 'mongodb',
+      source: 'conda-forge',
+      version: ['mongod', '--version'],
+    },
+    lacksEmulator: true,
+    // The first letter is omitted because its case depends on the MongoDB version.
+    ready: 'aiting for connections',
+    setup(_, { data }) {
+      const creates = join(data, 'mongodb');
+      return { command: ['sh', '-c', 'mkdir -p "$0"', creates], creates, uses: [] };
+    },
+    args: ({ data }) => [
+      ...['--dbpath', join(data, 'mongodb'), '--bind_ip_all', '--nounixsocket'],
+      ...['--wiredTigerCacheSizeGB', '0.25', '--setParameter', 'diagnosticDataCollectionEnabled=false'],
+    ],
+  },
 };
+
+function mysqlRecipe(flavor: Flavor, program: ServerBinary): ServerRecipe {
+  return {
+    program,
+    lacksEmulator: true,
+    ready: 'ready for connections',
+    user: 'nobody',
+    setup(binary, { data }, env) {
+      const creates = join(data, flavor);
+      return { command: makeMysqlDatabase(flavor, binary, creates, env), creates, uses: [binary] };
+    },
+    args: ({ data, sockets }) => mysqlFlags(flavor, join(data, flavor), sockets),
+  };
+}
+
+/** A program as a test names it. */
+interface NamedProgram {
+  readonly file: string;
+  readonly args: readonly string[];
+  /** Set for `host.run`. */
+  readonly isCommand?: boolean | undefined;
+}
+
+/** Matches an argument that only the client programs `mysql` and `mariadb` take. */
+const CLIENT_ARGUMENT =
+  /^(?!--)|^--(host|user|password|database|execute|protocol|defaults-|no-defaults|login-path|version$|help$)/;
+
+/**
+ * Returns the server that a test starts, if it starts one. `mysql` and `mariadb` are the client programs if the test runs them as commands
+ * or passes a client's argument. With `directory`, it reads the real disk, and a file there takes precedence over a server without an emulator.
+ */
+export function serverFor(
+  { file, args, isCommand }: NamedProgram,
+  directory?: string,
+): ServerRecipe | undefined {
+  const server = Object.hasOwn(SERVERS, file) ? SERVERS[file] : undefined;
+  if (!server?.lacksEmulator) return server;
+  const isClient = isCommand || (file !== 'mongodb' && args.some((arg) => CLIENT_ARGUMENT.test(arg)));
+  const isFile =
+    directory !== undefined && statSync(join(directory, file), { throwIfNoEntry: false })?.isFile();
+  return isClient || isFile ? undefined : server;
+}
 
 /** The executable of each server. */
 export const SERVER_PROGRAMS: Readonly<Record<string, ServerBinary>> = Object.fromEntries(

@@ -26,7 +26,8 @@ export class StartedPrograms {
   addCommand(name: string, [program, firstArgument]: readonly string[], folder: string): void {
     const server = own(SERVER_PROGRAMS, name);
     const path = server && locateBinary(server);
-    if (path) this.started.set(path, versionOf(server));
+    // A client may have the name of its server.
+    if (path && (program ?? path) === path) this.started.set(path, versionOf(server));
     else if (program !== undefined) {
       this.add(program);
       if (firstArgument !== undefined && /\.\w+$/.test(firstArgument))

@@ -12,7 +12,7 @@ import type { Host, HostListener, Running } from '../../node/machine/host.ts';
 import type { ProcessEnd } from '../../node/process/process-end.ts';
 import { exitCodeText, refusalsText } from '../../servers/unexpected-exit.ts';
 import type { Simulation } from '../../sim/simulation.ts';
-import { SERVER_PROGRAMS } from '../installed-programs/servers.ts';
+import { serverFor } from '../installed-programs/servers.ts';
 import { Commands } from './commands.ts';
 import type { StartedServer } from './launcher.ts';
 import { serverText } from './server-text.ts';
@@ -117,7 +117,7 @@ export class ProgramStates {
 
   /** Whether a program is a named server, such as `postgres`, that is not ready yet. Its startup output is the same in every run. */
   isStartingServer(running: Running): boolean {
-    return this.waiting.has(running) && Object.hasOwn(SERVER_PROGRAMS, running.program.file);
+    return this.waiting.has(running) && serverFor(running.program) !== undefined;
   }
 
   /** Calls back once all programs that now run on a host are ready. */

@@ -5,7 +5,7 @@ import type { Process } from '../../node/process/process.ts';
 import { inputsOf } from '../../servers/run-inputs.ts';
 import type { Simulation } from '../../sim/simulation.ts';
 import { runStateOf } from '../../traced/kernel/run-state.ts';
-import { SERVER_PROGRAMS } from '../installed-programs/servers.ts';
+import { serverFor } from '../installed-programs/servers.ts';
 
 /** The functions of the backend that do not end the startup. */
 const PASSIVE: ReadonlySet<string> = new Set([
@@ -107,7 +107,7 @@ export class Startup {
     done: (result: T) => void,
   ): (result: T) => void {
     const program = JSON.stringify([file, args, folder]);
-    if (this.started.has(program) && !Object.hasOwn(SERVER_PROGRAMS, file)) this.end();
+    if (this.started.has(program) && serverFor({ file, args }) === undefined) this.end();
     this.started.add(program);
     return this.onCall(isListening, done);
   }

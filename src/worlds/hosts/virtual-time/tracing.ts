@@ -1,11 +1,10 @@
 import { relative, resolve } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import type { TestTask } from '../../../core/function-test/run/task.ts';
-import { own } from '../../../core/world/own.ts';
 import { locateBinary } from '../../local/programs/required.ts';
 import type { Refusal } from '../../node/process/process-end.ts';
 import type { ProgramToRun } from '../../node/process/program.ts';
-import { SERVER_PROGRAMS } from '../installed-programs/servers.ts';
+import { serverFor } from '../installed-programs/servers.ts';
 import { fileAt } from '../installed-programs/test-path.ts';
 import { nodeProgram } from './simulated/node-program.ts';
 import type { TracedLauncher } from './traced/traced-launcher.ts';
@@ -66,13 +65,13 @@ export class Tracing {
     if (program.input !== undefined) return true;
     return outside(() => {
       const name = nameOf(program);
-      const server = own(SERVER_PROGRAMS, program.file);
+      const server = serverFor(program, program.cwd);
       // A stored spec may name a program by its path on another machine, so do not rely on the list, and check the program again.
       // Servers are not checked again, because the spec lists a server exactly if the real server ran, and not its emulator.
       const isNeeded =
         server === undefined
           ? cannotBeSimulated(program)
-          : asked === 'as needed' && locateBinary(server) !== null;
+          : server.lacksEmulator || (asked === 'as needed' && locateBinary(server.program) !== null);
       const isTraced = this.listedNames.has(name) || isNeeded;
       if (isTraced) this.names.add(name);
       return isTraced;
@@ -87,7 +86,7 @@ export class Tracing {
  */
 export function nameOf(program: ProgramToRun): string {
   const { file, cwd } = program;
-  if (Object.hasOwn(SERVER_PROGRAMS, file)) return file;
+  if (outside(() => serverFor(program, cwd)) !== undefined) return file;
   const found = outside(() => nodeProgram(program));
   return typeof found === 'string' ? file : relative(cwd, found.file);
 }

@@ -2,19 +2,21 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { UsageError } from '../../../../core/errors/usage-error.ts';
 import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts';
-import { own } from '../../../../core/world/own.ts';
 import type { NodeLocation } from '../../../../core/world/process-deployment.ts';
 import type { HostProgram } from '../../../local/hosts/program.ts';
 import { installInstructions } from '../../../local/programs/missing.ts';
 import { requireReadablePrograms } from '../../../local/programs/readable.ts';
 import { locateBinary } from '../../../local/programs/required.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
-import { SERVERS, type ServerRecipe } from '../../installed-programs/servers.ts';
+import { type ServerRecipe, serverFor } from '../../installed-programs/servers.ts';
 import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
 import { testSearchPath } from '../../installed-programs/test-path.ts';
 
+/** `isCommand` is set for `host.run`. */
+export type Requested = ProgramToStart & { readonly isCommand?: true };
+
 /** Resolves the program for `start(...)`: a known server, a file next to the test, or any installed program. */
-export function programFor(requested: ProgramToStart, started: StartedPrograms): HostProgram {
+export function programFor(requested: Requested, started: StartedPrograms): HostProgram {
   try {
     return resolveProgram(requested, started);
   } catch (error) {
@@ -23,9 +25,9 @@ export function programFor(requested: ProgramToStart, started: StartedPrograms):
   }
 }
 
-function resolveProgram(requested: ProgramToStart, started: StartedPrograms): HostProgram {
+function resolveProgram(requested: Requested, started: StartedPrograms): HostProgram {
   const { file, args, env, folder } = requested;
-  const server = own(SERVERS, file);
+  const server = serverFor(requested, folder);
   if (server !== undefined) {
     started.addCommand(file, [], folder);
     return serverProgram(server, requested);

@@ -9,7 +9,7 @@ import { type LinuxProvider, linuxProvider } from '../../../local/hosts/provider
 import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
 import { currentRun } from '../current-run.ts';
 import type { HostProvider, HostsListener } from '../host-provider.ts';
-import { programFor } from './program-for.ts';
+import { programFor, type Requested } from './program-for.ts';
 
 /** Creates the provider of hosts on this machine, with support for Compose services. */
 export async function openLinuxProvider(
@@ -20,7 +20,7 @@ export async function openLinuxProvider(
 ): Promise<HostProvider> {
   const here = () => currentRun.getStore()?.here();
   let mustNoteStub = existsSync(ANTITHESIS_LIBRARY);
-  const resolveProgram = (requested: ProgramToStart) => {
+  const resolveProgram = (requested: Requested) => {
     if (mustNoteStub) hosts.noteSdkStub();
     mustNoteStub = false;
     return programFor(requested, started);
@@ -45,7 +45,7 @@ export async function openLinuxProvider(
     return composed.names;
   };
   const execute: HostProvider['execute'] = async (host, program) => {
-    if (!services.has(host)) return hosts.runToEnd(host, resolveProgram(program));
+    if (!services.has(host)) return hosts.runToEnd(host, resolveProgram({ ...program, isCommand: true }));
     const { commandIn } = await import('./compose.ts');
     return hosts.runToEnd(host, commandIn(program));
   };

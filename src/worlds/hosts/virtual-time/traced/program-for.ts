@@ -8,7 +8,7 @@ import { portablePath } from '../../../traced/environment.ts';
 import type { SetupTarget } from '../../../traced/setup-directory.ts';
 import { SHARED_HOME, type TracedProgram } from '../../../traced/traced-host.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
-import { SERVERS } from '../../installed-programs/servers.ts';
+import { serverFor } from '../../installed-programs/servers.ts';
 import { FAST_START, installServer } from './servers.ts';
 
 /** The defaults of the programs that a test starts on a host. */
@@ -44,7 +44,7 @@ export function programFor(
       ...env,
     },
   };
-  const server = own(SERVERS, file);
+  const server = serverFor(requested, cwd);
   if (server !== undefined) {
     const binary = locateBinary(server.program);
     if (binary === null) return installInstructions([server.program]);

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { Recording } from '../../../../core/function-test/run/recording.ts';
-import { own } from '../../../../core/world/own.ts';
 import type { TestCommand, TestSuite } from '../../../../core/world/test-commands.ts';
 import type { Host, HostListener, Running } from '../../../node/machine/host.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
@@ -15,7 +14,7 @@ import type { Scheduling } from '../../../traced/schedule/scheduling.ts';
 import type { TracedRun } from '../../../traced/snapshot/traced-run.ts';
 import { pinToCore } from '../../../traced/trace/core.ts';
 import type { TracedHost } from '../../../traced/traced-host.ts';
-import { SERVER_PROGRAMS } from '../../installed-programs/servers.ts';
+import { serverFor } from '../../installed-programs/servers.ts';
 import type { ContainerContext, Launcher, LauncherOptions, StartListener } from '../launcher.ts';
 import { withFirstStart } from './first-start.ts';
 import { hostSetupFor } from './legacy-host-setup.ts';
@@ -92,8 +91,9 @@ export class TracedLauncher implements Launcher, TracedRun {
       else {
         if (root === undefined)
           outside(() => this.options.started.addCommand(program.file, found.command, program.cwd));
-        const server =
-          root === undefined ? own(SERVER_PROGRAMS, program.file) : outside(() => programText(found, files));
+        const server = outside(() =>
+          root === undefined ? serverFor(program, program.cwd)?.program : programText(found, files),
+        );
         listener.begun(traced.run({ ...found, isCommand: program.isCommand, input: program.input }), server);
       }
     });
