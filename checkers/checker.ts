@@ -34,6 +34,10 @@ export interface Anomaly {
   readonly kind: string;
   /** Distinguishes anomalies of one kind that different bugs cause. A campaign reports each subtype as a finding of its own. */
   readonly subtype?: string | undefined;
+  /** The tables, keys or files on which the calls of a trial conflict. It distinguishes the bugs of one subtype. */
+  readonly conflict?: string | undefined;
+  /** The subtypes that earlier releases may have given this anomaly, so that their known findings stay known. */
+  readonly formerSubtypes?: readonly string[] | undefined;
   /** An explanation in one or a few sentences. Its wording may change in any release. */
   readonly message: string;
   /** The message split into text and references to operations, which reports turn into links. */

@@ -68,7 +68,7 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function pathTo(path: string, key: string): string {
+export function pathTo(path: string, key: string): string {
   return path === '' ? key : `${path}.${key}`;
 }
 
@@ -166,7 +166,7 @@ export function without<T>(values: readonly T[], removed: readonly unknown[]): T
 }
 
 /** Finds a maximum bipartite matching by augmenting paths (Kuhn 1955). Maps each matched right vertex to its left vertex. */
-function maximumMatching(edges: readonly (readonly number[])[]): Map<number, number> {
+export function maximumMatching(edges: readonly (readonly number[])[]): Map<number, number> {
   const partners = new Map<number, number>();
   const augment = (left: number, visited: Set<number>): boolean => {
     const free = edges[left]!.find((right) => !partners.has(right));

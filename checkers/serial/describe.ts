@@ -1,9 +1,16 @@
 // Writes the bug report of a trial that no serial run explains.
 
 import { describeDifference, shown } from '../comparison/describe-difference.ts';
-import { generalPath } from './comparable.ts';
-import { isInterrupted, type Match, type TrialDifference } from './match.ts';
-import type { Observation, ObservedCall, Reference, Response, TrialOutcome } from './outcome.ts';
+import type { Match, TrialDifference } from './mismatch.ts';
+import {
+  DISK,
+  isInterrupted,
+  type Observation,
+  type ObservedCall,
+  type Reference,
+  type Response,
+  type TrialOutcome,
+} from './outcome.ts';
 
 const MAX_DIFFERENCES = 5;
 const MAX_CALLS = 24;
@@ -14,9 +21,9 @@ export function describeInterruption({ calls }: TrialOutcome): string {
   const disturbed = calls.find((call) => call.disturbance !== undefined);
   if (disturbed === undefined) return 'the call to interrupt was never made';
   const { from, to, text, disturbance, hasExited } = disturbed;
-  const call = to === 'disk' ? `"${cut(text, 60)}"` : `"${cut(text, 60)}" to ${to}`;
+  const call = to === DISK ? `"${cut(text, 60)}"` : `"${cut(text, 60)}" to ${to}`;
   if (disturbance === 'kill')
-    return `${from} was killed before ${to === 'disk' ? 'its call' : 'it sent'} ${call}`;
+    return `${from} was killed before ${to === DISK ? 'its call' : 'it sent'} ${call}`;
   const exit = hasExited ? `, and ${from} exited and was restarted` : '';
   return `${from}'s call ${call} ${disturbance === 'failed-call' ? 'failed' : 'lost its response'}${exit}`;
 }
@@ -27,7 +34,7 @@ export function reportLines(outcome: TrialOutcome, references: readonly Referenc
   const orders = references.filter(
     ({ order }, i) =>
       references.findIndex((other) => other.order === order) === i &&
-      (isInterrupted(outcome) || order.length === 2),
+      (isInterrupted(outcome) || order.length === participants.length),
   );
   const differences = match.mismatches
     .filter(({ order }, i) => i === 0 || orders.some((other) => other.order === order))
@@ -36,8 +43,6 @@ export function reportLines(outcome: TrialOutcome, references: readonly Referenc
       `differences from ${orderName(order, outcome)}:`,
       ...differenceLines(differences),
     ]);
-  const [nearest] = match.mismatches[0]?.differences ?? [];
-  const accepted = nearest?.path ?? `${match.unhandled[0]!.route}.status`;
   return [
     '',
     ...participants.map(({ label, number, text }) => `${label} (operation ${number}): ${text}`),
@@ -46,16 +51,13 @@ export function reportLines(outcome: TrialOutcome, references: readonly Referenc
     ...responseLines(isInterrupted(outcome) ? 'this run' : 'concurrently', observations, outcome),
     ...differences,
     ...callLines(outcome.calls),
-    '',
-    'if a difference is harmless, accept its path or a prefix of it in the options of the test:',
-    `  accept: { ${JSON.stringify(`difference:${generalPath(accepted)}`)}: "the reason" }`,
   ].map((line) => cut(line, MAX_LINE));
 }
 
 function orderName(order: string, outcome: TrialOutcome): string {
   if (isInterrupted(outcome)) return order === '' ? 'a run without A' : 'a run that completes A';
   return order === ''
-    ? 'a run without A and B'
+    ? `a run without ${outcome.participants.map(({ label }) => label).join(' and ')}`
     : order.length === 1
       ? `${order} alone`
       : [...order].join(' then ');
@@ -83,7 +85,7 @@ function responseText({ status, body = null, error }: Response): string {
 function differenceLines(all: readonly TrialDifference[]): string[] {
   // If a response has another status or is missing, its other differences add nothing.
   const responseOf = ({ path }: TrialDifference) =>
-    /^(.*?)\.(?:status|error|location|body)\b/.exec(path)?.[1];
+    /^(.*?)\.(?:status|error|location|headers|body)\b/.exec(path)?.[1];
   const decisive = ['error', 'status'].flatMap((field) =>
     all.filter((one) => one.isVisible && one.path === `${responseOf(one)}.${field}`),
   );
@@ -113,14 +115,14 @@ function differenceText(difference: TrialDifference): string {
 
 const DISTURBANCES = {
   held: 'delayed',
-  released: 'now sent',
+  released: 'continues',
   kill: 'killed before',
   'failed-call': 'fails',
   'lost-response': 'response lost',
 } as const;
 
 /** Lists the calls in the order in which they were sent. In a long list, only the writes and the calls near the disturbance remain. */
-function callLines(all: readonly ObservedCall[]): string[] {
+export function callLines(all: readonly ObservedCall[]): string[] {
   const calls = all.filter(
     (call) => !call.isLate || call.effect !== 'none' || call.disturbance !== undefined,
   );
@@ -130,9 +132,12 @@ function callLines(all: readonly ObservedCall[]): string[] {
     Math.min(calls.length, ...disturbed.map((other) => Math.abs(other - i))) /
     (calls[i]!.effect === 'none' ? 1 : 8);
   const kept = new Set([...calls.keys()].sort((a, b) => distanceOf(a) - distanceOf(b)).slice(0, MAX_CALLS));
-  const lines = calls.flatMap(({ by = ' ', from, to, text, disturbance }, i) => {
+  const lines = calls.flatMap(({ by = ' ', from, to, text, disturbance, heldAt }, i) => {
     if (!kept.has(i)) return i === 0 || kept.has(i - 1) ? ['  …'] : [];
-    const remark = disturbance === undefined ? '' : `[${DISTURBANCES[disturbance]}] `;
+    const remark =
+      disturbance === undefined
+        ? ''
+        : `[${heldAt === undefined ? '' : `${heldAt} `}${DISTURBANCES[disturbance]}] `;
     return [`  ${by}  ${cut(`${from} → ${to}  ${remark}${text}`, 88)}`];
   });
   return ['', 'calls, in order:', ...lines];

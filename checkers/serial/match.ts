@@ -2,41 +2,41 @@
 // sequential model, as in Line-Up (Burckhardt et al. 2010).
 
 import { type Difference, fieldsOf, isWithin } from '../comparison/differences.ts';
-import { comparable, differencesOf, generalPath, nameOf, type Setting } from './comparable.ts';
+import { generatedWordsIn, shapeOf } from '../comparison/generated-values.ts';
+import { abortedIn, RETRYABLE } from './aborts.ts';
+import { compare, emptyComparison, merge } from './compare.ts';
+import { legacyMatchOf } from './legacy-match.ts';
+import type { Match, Mismatch, TrialDifference } from './mismatch.ts';
+import { type Model, modelsOf } from './model.ts';
 import {
+  isInterrupted,
   isSuccess,
   type Label,
-  NO_RESPONSE,
-  type Participant,
+  type Observation,
   type Reference,
+  type Response,
   type TrialOutcome,
 } from './outcome.ts';
+import { generalPath, nameOf } from './paths.ts';
+import { findConflict } from './renaming.ts';
+import { expiringRows, untouchedRows, type View, viewOf } from './view.ts';
 
-/** The statuses with which a server asks a client to try again. */
-const RETRYABLE: readonly (number | undefined)[] = [409, 412, 423, 425, 429, 503];
-
-/** A difference in one of a trial's observations. */
-export interface TrialDifference extends Difference {
-  readonly isAfterRetry: boolean;
-  /** Whether a client or another host can see it. Otherwise it is only in a database. */
-  readonly isVisible: boolean;
+/** The comparison of a trial with one serial run, without the responses of `skipped`. */
+interface Candidate extends Mismatch {
+  readonly reference: Reference;
+  readonly skipped: readonly Label[];
+  readonly accepted: ReadonlySet<string>;
+  readonly fields: ReadonlySet<string>;
 }
 
-export interface Mismatch {
-  readonly order: string;
-  readonly differences: readonly TrialDifference[];
-}
-
-export interface Match {
-  /** The differences from the nearest run of each order that could explain the trial, nearest first. Empty if one does explain it. */
-  readonly mismatches: readonly Mismatch[];
-  /** If a serial run explains the trial: the operations that failed with an unhandled error, without an effect. */
-  readonly unhandled: readonly Participant[];
-  /** The fields that were compared, and those that were ignored because they differ between serial runs. */
-  readonly compared: readonly string[];
-  readonly volatile: readonly string[];
-  /** The accepted paths that hid a difference. */
-  readonly accepted: readonly string[];
+/** The facts that are the same for all comparisons of one trial. */
+interface Setting {
+  readonly outcome: TrialOutcome;
+  readonly views: readonly View[];
+  readonly known: ReadonlySet<string>;
+  readonly volatile: ReadonlySet<string>;
+  readonly temporary: ReadonlySet<string>;
+  readonly acceptedPaths: readonly string[];
 }
 
 /** Compares a trial with its references. `acceptedPaths` are the fields whose differences the test accepts. */
@@ -45,30 +45,20 @@ export function matchOf(
   references: readonly Reference[],
   acceptedPaths: readonly string[],
 ): Match {
-  const known = new Set([outcome, ...references].flatMap((run) => run.known));
-  const setting = { ...outcome, known };
-  const volatile = volatileFields(references, setting);
-  const compareWith = (reference: Reference, skipped: readonly Label[], accepted = new Set<string>()) => {
-    const ignores = ({ kind, path }: Pick<Difference, 'kind' | 'path'>) =>
-      volatile.has(`${kind} ${generalPath(path)}`) || isAccepted(path, accepted);
-    const differences = outcome.observations.flatMap((actual, i) => {
-      const expected = reference.observations[i]!;
-      const tables = Object.keys({ ...actual.tables, ...expected.tables });
-      return differencesOf(actual, expected, i === 0 ? skipped : [], setting, ignores).map((difference) => ({
-        ...difference,
-        isAfterRetry: i > 0,
-        isVisible: !tables.some((table) => isWithin(difference.path, table)),
-      }));
-    });
-    return { order: reference.order, differences, reference, skipped, accepted };
-  };
-  const isAccepted = (path: string, used: Set<string>) => {
-    const prefix = acceptedPaths.find((accepted) => isWithin(generalPath(path), generalPath(accepted)));
-    return prefix !== undefined && Boolean(used.add(prefix));
-  };
-  const candidates = references
-    .flatMap((reference) =>
-      skippedResponses(outcome, reference).map((skipped) => compareWith(reference, skipped)),
+  if (outcome.mode === undefined) return legacyMatchOf(outcome, references, acceptedPaths);
+  const { participants, observations } = outcome;
+  const runs = [outcome, ...references.filter(({ hasOtherSeed }) => !hasOtherSeed)];
+  const known = new Set(runs.flatMap((run) => [...run.known, ...run.observations.flatMap(replacedWords)]));
+  const { models, volatile } = modelsOf(references, participants, known);
+  const temporary = new Set(references.flatMap((reference) => reference.temporary ?? []));
+  const views = observations.map((observation) => viewOf(observation, participants));
+  const setting = { outcome, views, known, volatile, temporary, acceptedPaths };
+  const aborted = abortedIn(outcome, references);
+  const candidates = models
+    .flatMap((model) =>
+      skippedResponses(outcome, model.reference, aborted).map((skipped) =>
+        compareWith(model, skipped, setting),
+      ),
     )
     .sort(
       (a, b) =>
@@ -78,54 +68,48 @@ export function matchOf(
     );
   const best = candidates[0]!;
   const isExplained = best.differences.length === 0;
-  const unhandled = outcome.participants.filter(({ label }) => {
-    const { status = 0 } = outcome.observations[0]!.responses[label] ?? {};
-    const path = `${nameOf(label, outcome.participants)}.status`;
+  const accepted = new Set(best.accepted);
+  const unhandled = participants.filter(({ label }) => {
+    const { status = 0 } = observations[0]!.responses[label] ?? {};
     const isNew = status !== best.reference.observations[0]!.responses[label]?.status;
     const isError = status >= 500 && !RETRYABLE.includes(status) && isNew;
-    return isExplained && !isInterrupted(outcome) && isError && !isAccepted(path, best.accepted);
+    const path = `${nameOf(label, participants)}.status`;
+    return isExplained && !isInterrupted(outcome) && isError && !isAccepted(path, acceptedPaths, accepted);
   });
-  const ignored = [...new Set([...volatile].map((entry) => entry.slice(entry.indexOf(' ') + 1)))];
-  const fields = outcome.observations.flatMap((actual, i) => [
-    ...fieldsOf(comparable(actual, best.reference.observations[i]!, best.skipped, setting)[0]),
-  ]);
+  const ignored = [...volatile].filter((entry) => !entry.startsWith('order '));
   return {
     mismatches: (isExplained ? [] : candidates)
       .filter(({ order }, i) => candidates.findIndex((other) => other.order === order) === i)
       .map(({ order, differences }) => ({ order, differences })),
     unhandled,
-    compared: [...new Set(fields.map(generalPath))].filter((path) => !volatile.has(`value ${path}`)),
-    volatile: ignored,
-    accepted: [...best.accepted],
+    compared: [...new Set([...best.fields].map(generalPath))].filter(
+      (path) => !volatile.has(`value ${path}`),
+    ),
+    volatile: [...new Set(ignored.map((entry) => entry.slice(entry.indexOf(' ') + 1)))],
+    accepted: [...accepted],
+    harmless: isExplained ? harmlessTables(outcome, best.reference, temporary) : [],
   };
 }
 
-/** Whether a trial interrupts one operation. Otherwise it runs two at once. */
-export function isInterrupted({ participants }: Pick<TrialOutcome, 'participants'>): boolean {
-  return participants.length === 1;
+/** The generated words of the rows that existed before the trial. */
+function replacedWords({ tables }: Observation): string[] {
+  return generatedWordsIn(JSON.stringify(Object.values(tables).map(({ removed }) => removed)));
 }
 
-/** The operations of a trial that have failed in a way that allows them to have had no effect. */
-export function abortedIn(outcome: TrialOutcome): Label[] {
-  const { responses } = outcome.observations[0]!;
-  const isAborted = ({ label, isRead }: Participant) => {
-    const response = responses[label];
-    if (isSuccess(response)) return false;
-    if (isInterrupted(outcome)) return true;
-    // A request that hangs has not been rejected. A read that finds nothing has seen a state, which must be a serial one.
-    if (response?.error === NO_RESPONSE) return false;
-    const { status = 500 } = response ?? {};
-    return !isRead || status >= 500 || RETRYABLE.includes(status);
-  };
-  return outcome.participants.filter(isAborted).map(({ label }) => label);
+function isAccepted(path: string, acceptedPaths: readonly string[], used: Set<string>): boolean {
+  const prefix = acceptedPaths.find((accepted) => isWithin(generalPath(path), generalPath(accepted)));
+  return prefix !== undefined && Boolean(used.add(prefix));
 }
 
 /**
  * Lists the ways to compare a trial with a reference, each as the responses to leave out. An operation that the reference lacks must
  * have been aborted. An aborted operation may have failed with any error, and an interrupted one may have taken effect.
  */
-function skippedResponses(outcome: TrialOutcome, { order, observations }: Reference): Label[][] {
-  const aborted = abortedIn(outcome);
+function skippedResponses(
+  outcome: TrialOutcome,
+  { order, observations }: Reference,
+  aborted: readonly Label[],
+): (readonly Label[])[] {
   const missing = outcome.participants.map(({ label }) => label).filter((label) => !order.includes(label));
   if (missing.some((label) => !aborted.includes(label))) return [];
   if (isInterrupted(outcome)) return [aborted];
@@ -133,29 +117,93 @@ function skippedResponses(outcome: TrialOutcome, { order, observations }: Refere
   return failed.length > missing.length ? [missing, failed] : [missing];
 }
 
-/**
- * Learns the fields that differ between serial runs of the same order, each as `KIND PATH`. Runs with different statuses took different
- * paths through the service, so their differences are not noise.
- */
-function volatileFields(references: readonly Reference[], setting: Setting): Set<string> {
-  const volatile = new Set<string>();
-  const keyOf = ({ kind, path }: Pick<Difference, 'kind' | 'path'>) => `${kind} ${generalPath(path)}`;
-  const firstOfFamily = new Map<string, Reference>();
-  for (const reference of references) {
-    const { order, restarts, observations } = reference;
-    const statuses = observations.map(({ responses, reads }) =>
-      Object.values({ ...responses, ...reads }).map((one) => [one.status, isSuccess(one)]),
-    );
-    const family = JSON.stringify([order, restarts, statuses]);
-    const first = firstOfFamily.get(family);
-    if (first === undefined) firstOfFamily.set(family, reference);
-    // The second pass finds the renamings that conflict, which show only once all else is equal.
-    for (let pass = 0; first !== undefined && pass < 2; pass++)
-      for (const [i, observation] of observations.entries()) {
-        const ignores = (difference: Pick<Difference, 'kind' | 'path'>) => volatile.has(keyOf(difference));
-        for (const difference of differencesOf(observation, first.observations[i]!, [], setting, ignores))
-          volatile.add(keyOf(difference));
-      }
+function compareWith({ reference, views }: Model, skipped: readonly Label[], setting: Setting): Candidate {
+  const { outcome, known, volatile, temporary, acceptedPaths } = setting;
+  const accepted = new Set<string>();
+  const fields = new Set<string>();
+  const ignores = ({ kind, path }: Pick<Difference, 'kind' | 'path'>) =>
+    volatile.has(`${kind} ${generalPath(path)}`) || isAccepted(path, acceptedPaths, accepted);
+  const all = emptyComparison();
+  const differences: TrialDifference[] = [];
+  const tables = new Set<string>();
+  const isVisible = (path: string) => ![...tables].some((table) => isWithin(path, table));
+  for (const [i, own] of outcome.observations.entries()) {
+    const other = reference.observations[i]!;
+    const [actual, expected] = [{ ...setting.views[i] }, { ...views[i] }];
+    const omit = (name: string) => [actual, expected].map((view) => delete view[name]);
+    for (const { label } of outcome.participants)
+      if (!own.responses[label] || (i === 0 && skipped.includes(label)))
+        omit(nameOf(label, outcome.participants));
+    for (const name of Object.keys({ ...own.reads, ...other.reads }))
+      if (!Object.hasOwn(own.reads, name) || !Object.hasOwn(other.reads, name)) omit(name);
+    for (const host of Object.keys({ ...own.requests, ...other.requests }))
+      for (const view of [actual, expected]) view[`requests.${host}`] ??= [];
+    for (const table of Object.keys({ ...own.tables, ...other.tables })) {
+      tables.add(table);
+      actual[table] = [...((actual[table] ?? []) as unknown[]), ...untouchedRows(table, own, other)];
+      expected[table] = [...((expected[table] ?? []) as unknown[]), ...untouchedRows(table, other, own)];
+      if (temporary.has(table)) omit(table);
+    }
+    for (const name of Object.keys(actual))
+      [actual[name], expected[name]] = withoutValidators(actual[name], expected[name]);
+    const tolerance = Math.max(own.time!, other.time!);
+    const rules = { known, now: outcome.now, shift: outcome.now - reference.now!, tolerance, ignores };
+    const comparison = compare(actual, expected, '', rules);
+    for (const one of comparison.differences)
+      differences.push({ ...one, isAfterRetry: i > 0, isVisible: isVisible(one.path) });
+    merge(all, comparison);
+    fieldsOf(actual, '', fields);
   }
-  return volatile;
+  const isVolatile = (path: string) => volatile.has(`value ${generalPath(path)}`);
+  // Renamings are unreliable if the values also differ in other ways.
+  const conflict =
+    differences.length === 0 && findConflict(all, isVolatile) !== undefined
+      ? findConflict(all, (path) => ignores({ path, kind: 'value' }))
+      : undefined;
+  if (conflict !== undefined) {
+    const { path, word, hole } = conflict;
+    differences.push({
+      path,
+      kind: 'identity',
+      actual: word,
+      expected: hole.samples[0],
+      isAfterRetry: false,
+      isVisible: isVisible(path),
+    });
+  }
+  return { order: reference.order, differences, reference, skipped, accepted, fields };
+}
+
+/** The validators of a response follow from its body, so they add nothing if the bodies differ, even in an ignored field. */
+function withoutValidators(actual: unknown, expected: unknown): [unknown, unknown] {
+  const [a, b] = [actual, expected] as (Response | undefined)[];
+  if (!a?.headers || !b?.headers || JSON.stringify(a.body) === JSON.stringify(b.body))
+    return [actual, expected];
+  const reduced = ({ headers: { etag: _, 'last-modified': __, ...headers } = {}, ...rest }: Response) => ({
+    ...rest,
+    headers,
+  });
+  return [reduced(a), reduced(b)];
+}
+
+/** The tables whose expiring rows or temporary files differ. No client has seen that difference, or the trial would have no match. */
+function harmlessTables(
+  { observations }: TrialOutcome,
+  reference: Reference,
+  temporary: ReadonlySet<string>,
+): string[] {
+  const tables = observations.flatMap((own, i) => {
+    const other = reference.observations[i]!;
+    const contentsOf = (table: string, observation: Observation) =>
+      temporary.has(table)
+        ? (observation.tables[table]?.added.length ?? 0)
+        : expiringRows(table, observation)
+            .map((row) => JSON.stringify(row).replace(/[\w+/=-]{8,}/g, shapeOf))
+            .sort()
+            .join();
+    return Object.keys({ ...own.tables, ...other.tables }).filter(
+      (table) => contentsOf(table, own) !== contentsOf(table, other),
+    );
+  });
+  return [...new Set(tables)];
 }

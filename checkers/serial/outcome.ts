@@ -1,5 +1,8 @@
 // The data that a trial of `--interleave` records. Plain JSON.
 
+import type { Call, CallResult } from '../../src/core/protocols/call.ts';
+import type { TableChanges } from '../../src/core/protocols/contents.ts';
+
 /** The `f` of the event whose value is a `TrialOutcome`. */
 export const OUTCOME_EVENT = 'trial/outcome';
 /** The `f` of the event whose value has the `references` of the trial. */
@@ -17,6 +20,8 @@ export type Label = 'A' | 'B';
 export interface Response {
   readonly status?: number;
   readonly location?: string;
+  /** The headers that describe the result, by their names in lower case. */
+  readonly headers?: Readonly<Record<string, string>>;
   readonly body?: unknown;
   /** Why there is no response. */
   readonly error?: string;
@@ -33,12 +38,6 @@ export interface Participant {
   readonly isRead: boolean;
 }
 
-/** The rows that a table has gained and lost since the trial began. An update is both. */
-export interface TableChanges {
-  readonly added: readonly unknown[];
-  readonly removed: readonly unknown[];
-}
-
 /** The responses of some operations, and the state of the system once it has settled after them. */
 export interface Observation {
   readonly responses: Readonly<Partial<Record<Label, Response>>>;
@@ -48,18 +47,26 @@ export interface Observation {
   readonly tables: Readonly<Record<string, TableChanges>>;
   /** The requests that other hosts have accepted since the trial began, by host. */
   readonly requests: Readonly<Record<string, readonly unknown[]>>;
+  /** The time since the operations began, in ms. */
+  readonly time?: number;
 }
 
-/** A call that a program made to another program or to its disk. */
-export interface ObservedCall {
+/** The `to` of a call that a program makes to its disk, and to Node's thread pool. */
+export const DISK = 'disk';
+export const THREAD_POOL = 'thread pool';
+
+/** A call between two hosts, or within one. */
+export interface HostCall extends Call {
+  readonly from: string;
+  /** A host, `DISK` or `THREAD_POOL`. */
+  readonly to: string;
+  readonly result?: CallResult | undefined;
+}
+
+/** A call in a trial. In a trial of release 0.5.0 it has no pattern and no accesses. */
+export interface ObservedCall extends HostCall {
   /** The operation that caused it, if that is known. */
   readonly by?: Label | undefined;
-  readonly from: string;
-  /** A host, or `disk`. */
-  readonly to: string;
-  readonly text: string;
-  /** `uncommitted` is a write inside a transaction. The `COMMIT` of such writes is a `write`. */
-  readonly effect: 'none' | 'uncommitted' | 'write';
   /** The time since the operations began, in ns. */
   readonly time: number;
   /** Set if all operations had ended. */
@@ -70,30 +77,53 @@ export interface ObservedCall {
   readonly isShared?: true | undefined;
   /** The trial's action at this call. */
   readonly disturbance?: 'held' | 'released' | 'kill' | 'failed-call' | 'lost-response' | undefined;
+  /** The part of a held call that was delayed, unless it was the request. */
+  readonly heldAt?: 'response' | 'commit' | undefined;
   /** Set if the program exited when this call failed, and was restarted. */
   readonly hasExited?: true | undefined;
 }
 
 export interface TrialOutcome {
+  /**
+   * - `pair`: two operations run at once.
+   * - `background`: one operation runs at once with background work, such as a job or a webhook.
+   * - `interruption`: a call of one operation fails.
+   * - `burst`: many copies of one operation run at once. The response is that of a copy that hangs, if there is one.
+   * - absent in a trial of release 0.5.0.
+   */
+  readonly mode?: 'pair' | 'background' | 'interruption' | 'burst';
   readonly participants: readonly Participant[];
   /** After the operations. A trial with one operation has a second observation, after a retry. */
   readonly observations: readonly Observation[];
   readonly calls: readonly ObservedCall[];
   /** The words in the observations that look generated, but existed before the trial. */
   readonly known: readonly string[];
-  /** The date of the trial, in ms since 1970. */
+  /** The date at which the operations began, in ms since 1970. */
   readonly now: number;
   /** The hosts whose databases were read, and descriptions of the data that could not be read. */
   readonly databases: readonly string[];
   readonly unread: readonly string[];
+  /** The tables of files in which a file was created and then removed or renamed. */
+  readonly temporary?: readonly string[];
 }
 
 /** A serial run without faults, from the same state as a trial. */
-export interface Reference extends Pick<TrialOutcome, 'observations' | 'known'> {
+export interface Reference
+  extends Pick<TrialOutcome, 'observations' | 'known' | 'temporary'>,
+    Partial<Pick<TrialOutcome, 'now'>> {
   /** The operations that it ran, as in `BA`. It may be empty. */
   readonly order: string;
   /** The host that was restarted while it was idle, so that the loss of its memory alone is no difference. */
   readonly restarts?: string | undefined;
+  /** Distinguishes runs of one order that began or ended at other moments, so that their differences are not noise. */
+  readonly timing?: string | undefined;
+  /** Set if the whole test ran under another seed. Such a run explains no trial, but shows the values of generators inside a process. */
+  readonly hasOtherSeed?: true | undefined;
+}
+
+/** Whether a trial interrupts its operation. */
+export function isInterrupted({ mode, participants }: Pick<TrialOutcome, 'mode' | 'participants'>): boolean {
+  return mode === undefined ? participants.length === 1 : mode === 'interruption';
 }
 
 /** Whether a response reports success. GraphQL and many RPC protocols report errors with the status 200. */

@@ -4,10 +4,21 @@ import type { Anomaly, Verdict } from '../checker.ts';
 import { isWithin } from '../comparison/differences.ts';
 import { escapeVerdict } from '../compose.ts';
 import { count } from '../history/describe.ts';
-import { nameOf } from './comparable.ts';
-import { describeInterruption, reportLines } from './describe.ts';
-import { isInterrupted, type Match, matchOf, type TrialDifference } from './match.ts';
-import { isSuccess, OUTCOME_EVENT, REFERENCES_EVENT, type Reference, type TrialOutcome } from './outcome.ts';
+import { conflictOf } from './conflicts.ts';
+import { callLines, describeInterruption, reportLines } from './describe.ts';
+import { matchOf } from './match.ts';
+import type { Match, TrialDifference } from './mismatch.ts';
+import {
+  isInterrupted,
+  isSuccess,
+  NO_RESPONSE,
+  OUTCOME_EVENT,
+  REFERENCES_EVENT,
+  type Reference,
+  type TrialOutcome,
+  UNAVAILABLE_EVENT,
+} from './outcome.ts';
+import { generalPath, nameOf } from './paths.ts';
 
 /** The checker's name in the verdicts of trials and of whole searches. */
 export const SERIAL_CHECKER = 'serial-runs';
@@ -31,10 +42,15 @@ export function serialVerdict(history: History, acceptedPaths: readonly string[]
   const outcome = lastValueOf<TrialOutcome>(history, OUTCOME_EVENT);
   const { references = [] } = lastValueOf<{ references: Reference[] }>(history, REFERENCES_EVENT) ?? {};
   const verdict = { checker: SERIAL_CHECKER, anomalies: [], counts: {}, vacuous: [] };
-  if (outcome === undefined || references.length === 0)
-    return { ...verdict, valid: 'unknown', reason: 'the trial did not finish, so it was not compared' };
-  const match = matchOf(outcome, references, acceptedPaths);
-  const anomaly = anomalyOf(outcome, references, match);
+  if (outcome === undefined || (references.length === 0 && outcome.mode !== 'burst')) {
+    const reason = lastValueOf<string | null>(history, UNAVAILABLE_EVENT);
+    return {
+      ...verdict,
+      valid: 'unknown',
+      reason: reason ?? 'the trial did not finish, so it was not compared',
+    };
+  }
+  const { match, anomaly } = judgeTrial(outcome, references, acceptedPaths);
   const begin = lastEvent(history, TRIAL_EVENT);
   const invocations = [...history.type.keys()].filter(
     (i) => i > begin && history.type[i] === INVOKE && history.process[i] !== NEMESIS,
@@ -43,10 +59,70 @@ export function serialVerdict(history: History, acceptedPaths: readonly string[]
     ...verdict,
     valid: anomaly === undefined,
     anomalies: anomaly ? [{ ...anomaly, ops: invocations.slice(0, outcome.participants.length) }] : [],
-    compared: { count: match.compared.length, unit: 'field' },
-    notes: [`compared with ${count(references.length, 'serial run')} from the same state`],
-    details: { isVisible: isVisible(match), isInState: isInState(match, outcome), volatile: match.volatile },
+    ...(references.length > 0 && {
+      compared: { count: match.compared.length, unit: 'field' },
+      notes: [`compared with ${count(references.length, 'serial run')} from the same state`],
+    }),
+    details: {
+      isVisible: isVisible(match),
+      isInState: isInState(match, outcome),
+      volatile: match.volatile,
+      ...(anomaly &&
+        outcome.mode !== 'burst' && { accept: narrowestAccept(outcome, references, match, acceptedPaths) }),
+    },
   });
+}
+
+const NOTHING_COMPARED: Match = {
+  mismatches: [],
+  unhandled: [],
+  compared: [],
+  volatile: [],
+  accepted: [],
+  harmless: [],
+};
+
+/** Compares a trial with its serial runs, and returns its violation if it has one. */
+export function judgeTrial(
+  outcome: TrialOutcome,
+  references: readonly Reference[],
+  acceptedPaths: readonly string[],
+): { readonly match: Match; readonly anomaly: Omit<Anomaly, 'ops'> | undefined } {
+  if (outcome.mode === 'burst') return { match: NOTHING_COMPARED, anomaly: hangOf(outcome) };
+  const match = matchOf(outcome, references, acceptedPaths);
+  return { match, anomaly: anomalyOf(outcome, references, match) };
+}
+
+/** The fewest and deepest paths under which a serial run explains the trial. Empty if no such paths were found. */
+function narrowestAccept(
+  outcome: TrialOutcome,
+  references: readonly Reference[],
+  match: Match,
+  acceptedPaths: readonly string[],
+): string[] {
+  // A missing or a further row hides more than a different value does.
+  const widthOf = ({ differences }: Match['mismatches'][number]) =>
+    new Set(differences.map(({ path }) => generalPath(path))).size +
+    10 * differences.filter(({ kind, isVisible }) => kind === 'presence' || isVisible).length;
+  const choices = [
+    ...match.mismatches
+      .toSorted((a, b) => widthOf(a) - widthOf(b))
+      .map(({ differences }) => differences.map(({ path }) => generalPath(path))),
+    match.unhandled.map(({ route }) => `${route}.status`),
+  ];
+  const explains = (paths: readonly string[]) =>
+    paths.length > 0 && judgeTrial(outcome, references, [...acceptedPaths, ...paths]).anomaly === undefined;
+  return [...new Set(choices.find(explains))];
+}
+
+function hangOf({ participants: [a], observations, calls }: TrialOutcome): Omit<Anomaly, 'ops'> | undefined {
+  if (observations[0]!.responses.A?.error !== NO_RESPONSE) return undefined;
+  return {
+    kind: 'race',
+    subtype: `${a!.route} in a burst`,
+    message: `When many copies of ${a!.route} run at once, some never get a response. They may wait for each other, as for the connections of a pool.`,
+    stack: ['', `A (operation ${a!.number}): ${a!.text}`, ...callLines(calls)],
+  };
 }
 
 /** Whether a client or another host can distinguish the trial from every serial run. */
@@ -55,36 +131,55 @@ function isVisible({ mismatches }: Match): boolean {
 }
 
 /** Whether the state differs from that of every serial run. Otherwise only the responses do, as when both of two deletions succeed. */
-function isInState({ mismatches }: Match, { participants }: TrialOutcome): boolean {
+export function isInState({ mismatches }: Match, { participants }: TrialOutcome): boolean {
   const names = participants.map(({ label }) => nameOf(label, participants));
   const isInResponse = ({ path }: TrialDifference) => names.some((name) => isWithin(path, name));
   return !mismatches.some(({ differences }) => differences.every(isInResponse));
 }
 
-/** Returns the violation of a trial, if it has one. Its subtype is the same for all trials that show the same bug. */
-export function anomalyOf(
+/** Returns the violation of a trial, if it has one. */
+function anomalyOf(
   outcome: TrialOutcome,
   references: readonly Reference[],
   match: Match,
 ): Omit<Anomaly, 'ops'> | undefined {
   const { mismatches, unhandled } = match;
   if (mismatches.length === 0 && unhandled.length === 0) return undefined;
-  const stack = reportLines(outcome, references, match);
+  const conflict = conflictOf(outcome).data;
+  const evidence = { stack: reportLines(outcome, references, match), ...(conflict && { conflict }) };
   const routes = [...new Set(outcome.participants.map(({ route }) => route))].sort();
-  const both = routes.length === 1 ? `${routes[0]} twice` : routes.join(' and ');
+  const both =
+    outcome.mode === 'background'
+      ? `${routes[0]} and background work`
+      : routes.length === 1
+        ? `${routes[0]} twice`
+        : routes.join(' and ');
   const who = isVisible(match)
     ? 'Clients can see the difference.'
-    : 'Only the database shows the difference.';
+    : 'Only the stored data shows the difference.';
   if (mismatches.length === 0) {
-    const message = `Running ${both} concurrently makes one of them fail with an unhandled error. It has no effect, so the state is that of a serial run.`;
-    return { kind: 'unhandled-conflict', subtype: both, message, stack };
+    const effect =
+      outcome.unread.length === 0
+        ? 'It has no effect, so the state is that of a serial run.'
+        : `Its effect is unknown, because Momus cannot read ${outcome.unread[0]}.`;
+    const message = `Running ${both} concurrently makes one of them fail with an unhandled error. ${effect}`;
+    return { kind: 'unhandled-conflict', subtype: both, formerSubtypes: [both], message, ...evidence };
   }
   if (!isInterrupted(outcome)) {
     const message = `Running ${both} concurrently gives a result that no serial order gives. ${who}`;
-    return { kind: 'race', subtype: isVisible(match) ? both : `${both}, in the database`, message, stack };
+    const formerSubtypes = [both, `${both}, in the database`];
+    return {
+      kind: 'race',
+      subtype: formerSubtypes[isVisible(match) ? 0 : 1],
+      formerSubtypes,
+      message,
+      ...evidence,
+    };
   }
   const { responses, tables, requests } = outcome.observations[0]!;
   const done = [...Object.keys(tables), ...Object.keys(requests).map((host) => `requests.${host}`)].sort();
+  const subtypeOf = (changed: readonly string[]) =>
+    changed.length === 0 ? routes[0]! : `${routes[0]}, after changing ${changed.join(', ')}`;
   const isOnlyRetry = mismatches.some(({ differences }) =>
     differences.every(({ isAfterRetry }) => isAfterRetry),
   );
@@ -93,10 +188,16 @@ export function anomalyOf(
     : isSuccess(responses.A)
       ? `${routes[0]} has reported success, but its effect differs from that of a serial run`
       : `${routes[0]} is neither done nor undone`;
+  // Release 0.5.0 read no files, and only some databases.
+  const formerlyRead = [
+    done.filter((name) => !name.includes('/')),
+    done.filter((name) => name.startsWith('requests.')),
+  ];
   return {
     kind: 'half-done',
-    subtype: done.length === 0 ? routes[0]! : `${routes[0]}, after changing ${done.join(', ')}`,
+    subtype: subtypeOf(done),
+    formerSubtypes: [...new Set([done, ...formerlyRead].map(subtypeOf))],
     message: `After an interruption, ${problem}: ${describeInterruption(outcome)}. ${who}`,
-    stack,
+    ...evidence,
   };
 }

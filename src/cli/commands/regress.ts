@@ -140,8 +140,8 @@ function recordFrom(
   { momus }: Terminal,
 ): (run: JudgedRun) => RunRecord {
   const replay = commandForRun('replay', { momus, run: file });
-  const positionsOf = ({ script, crash, branch, steering }: TestSpec): string =>
-    JSON.stringify([script, crash, branch, steering]);
+  const positionsOf = ({ script, crash, branch, steering, trial }: TestSpec): string =>
+    JSON.stringify([script, crash, branch, steering, trial]);
   return ({ outcome, judged, run, seed }) => {
     const location = run === undefined ? {} : store.place(run);
     const hasMoved = run !== undefined && positionsOf(outcome.spec) !== positionsOf(resolved.spec);

@@ -41,3 +41,9 @@ export interface Delivery {
   /** Deliveries with the same key take effect once. */
   readonly idempotencyKey?: string | undefined;
 }
+
+/** The fields of a call that decide what it conflicts with, and its two hosts. */
+export interface CallAccess extends Access, Pick<Call, 'pattern' | 'effect'> {
+  readonly from: string;
+  readonly to: string;
+}

@@ -1,3 +1,4 @@
+import { HTTP } from './http/http.ts';
 import { MONGODB } from './mongodb/mongodb.ts';
 import { MYSQL } from './mysql/mysql.ts';
 import { POSTGRES } from './postgres/postgres.ts';
@@ -6,4 +7,4 @@ import { REDIS } from './redis/redis.ts';
 import { SMTP } from './smtp/smtp.ts';
 
 /** The network protocols that Momus decodes. */
-export const PROTOCOLS: readonly Protocol[] = [REDIS, MONGODB, SMTP, POSTGRES, MYSQL];
+export const PROTOCOLS: readonly Protocol[] = [HTTP, REDIS, MONGODB, SMTP, POSTGRES, MYSQL];

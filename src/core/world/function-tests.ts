@@ -43,6 +43,8 @@ export interface DeclaredTest {
   readonly crashPoints?: true | number | undefined;
   /** Whether its operations are interleaved; a number limits the trials. */
   readonly interleave?: true | number | undefined;
+  /** How long an interrupted system may take to recover. */
+  readonly recoveryTime?: Nanos | undefined;
   readonly mark?: Mark | undefined;
 }
 

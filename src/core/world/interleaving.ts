@@ -1,8 +1,27 @@
 import type { NodeId } from '../faults/fault.ts';
-import type { Nanos } from './nanos.ts';
+import type { CallAccess } from '../protocols/call.ts';
+import type { Login } from '../protocols/contents.ts';
+import { MINUTE, type Nanos } from './nanos.ts';
 
 /** The default number of trials of `--interleave`. */
 export const DEFAULT_TRIALS = 100;
+
+/** How long a system gets to recover from an interruption before that is reported, unless the test sets `recoveryTime`. */
+export const DEFAULT_RECOVERY_TIME: Nanos = 15 * MINUTE;
+
+/**
+ * - `serial`: runs the operations of `order` one at a time.
+ * - `hold`, `hold-response` and `hold-commit`: delay a call of the first operation of `order`, its response, or its commit inside the
+ *   database. Meanwhile the second operation runs, or else background work.
+ * - `hold-background`: delays a call of background work while A runs.
+ * - `random`: starts both operations at once. A variant also delays their calls at random.
+ * - `burst`: starts many copies of A at once.
+ * - `kill`, `failed-call` and `lost-response`: interrupt A at a call.
+ */
+export const TRIAL_KINDS = [
+  ...(['serial', 'hold', 'hold-response', 'hold-commit', 'hold-background', 'random', 'burst'] as const),
+  ...(['kill', 'failed-call', 'lost-response'] as const),
+] as const;
 
 /** One run of an `--interleave` search. The test runs until it begins operation A, and is then suspended for good. */
 export interface Trial {
@@ -11,22 +30,35 @@ export interface Trial {
   /** The number of operation B, which may be A's. Without B, the trial ends with a retry of A. */
   readonly with?: number | undefined;
   /**
-   * - `serial`: runs the operations of `order` one at a time.
-   * - `hold`: delays a call of the first operation of `order` while the second runs.
-   * - `random`: starts both at once, and delays their calls at random.
-   * - the others interrupt A at a call.
+   * The names of A and B, by which they are found once the test has changed: `POST /orders` for the first operation with that route, and
+   * `POST /orders #2` for the second. Release 0.5.0 stored only numbers.
    */
-  readonly kind: 'serial' | 'hold' | 'random' | 'kill' | 'failed-call' | 'lost-response';
+  readonly names?: readonly string[] | undefined;
+  readonly kind: (typeof TRIAL_KINDS)[number];
   /** The labels of the operations, as in `BA`. */
   readonly order: string;
-  /** The number of the call to delay or interrupt, counting from 1. */
+  /** The signature of the call to delay or interrupt, and its number among the calls with that signature, counting from 1. */
+  readonly at?: string | undefined;
   readonly call?: number | undefined;
+  /** How long a call is delayed before the second operation begins, or in all if there is none. */
+  readonly delay?: Nanos | undefined;
+  /** How long a serial run waits before its operations, so that they follow some background work. */
+  readonly start?: Nanos | undefined;
   /** Selects other random numbers, clocks and database sequences. */
   readonly variant?: number | undefined;
   /** The host that a serial run restarts after its operations. */
   readonly restarts?: NodeId | undefined;
   /** How long the system may settle before it is observed. */
   readonly settle: Nanos;
+  /** Replaces `settle` before the first observation. */
+  readonly recovery?: Nanos | undefined;
+  /** Set if a serial run only lists the calls of its operations and of background work. */
+  readonly isProbe?: true | undefined;
+}
+
+/** Whether release 0.5.0 stored a trial. It counted other calls and read less state, so the trial replays with that release's code. */
+export function isLegacyTrial({ names }: Trial): boolean {
+  return names === undefined;
 }
 
 /** An HTTP request, ready to be sent again. All text is Latin-1. */
@@ -69,11 +101,18 @@ export interface TestOperation {
 export interface DatabaseLogin {
   /** Identifies the database, whichever client logs in. */
   readonly key: string;
-  readonly protocol: 'postgres' | 'redis';
+  /** The name of its `Protocol`. */
+  readonly protocol: string;
   readonly host: NodeId;
   /** The port is 0 for a Unix socket. */
   readonly address: string;
   readonly port: number;
+  readonly login: Login;
+}
+
+/** A `DatabaseLogin` of release 0.5.0. */
+export interface LegacyLogin extends Omit<DatabaseLogin, 'protocol' | 'login'> {
+  readonly protocol: 'postgres' | 'redis';
   /** For PostgreSQL one list, with the user and the database. For Redis, the commands `AUTH` and `SELECT`. */
   readonly login: readonly (readonly string[])[];
 }
@@ -81,13 +120,23 @@ export interface DatabaseLogin {
 /** The facts about a test that its undisturbed run has shown. */
 export interface TestSurvey {
   readonly operations: readonly TestOperation[];
-  readonly databases: readonly DatabaseLogin[];
+  readonly databases: readonly (DatabaseLogin | LegacyLogin)[];
+  /** The calls of each operation, by its number. Only the planner needs them. */
+  readonly calls?: Readonly<Record<number, readonly CallAccess[]>> | undefined;
+  /** Descriptions of the requests that cannot be sent again. */
+  readonly skipped?: readonly string[] | undefined;
 }
 
 /** The role of a run in an `--interleave` search: to survey the test, or to perform a trial. */
-export type Interleaving =
+export type Interleaving = (
   | { readonly trial?: undefined; readonly survey?: undefined }
-  | { readonly trial: Trial; readonly survey: TestSurvey };
+  | { readonly trial: Trial; readonly survey: TestSurvey }
+) & {
+  /** Set for the runs that a trial of release 0.5.0 needs. */
+  readonly isLegacy?: boolean | undefined;
+  /** Set if the whole test runs under another seed. */
+  readonly hasOtherSeed?: boolean | undefined;
+};
 
 /** How far a run has come on its way to a trial. */
 export interface TrialProgress {

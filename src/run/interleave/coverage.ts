@@ -8,28 +8,31 @@ import type { TestResult } from '../../core/function-test/run/task.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
-import type { TestOperation } from '../../core/world/interleaving.ts';
-import type { Scenario } from './plan.ts';
+import type { TestSurvey, Trial } from '../../core/world/interleaving.ts';
+import type { Scenario } from './choose-scenarios.ts';
 import type { Turn } from './scenario.ts';
 
 /** The most names in one sentence. The verdict's details have all of them. */
 const MAX_NAMED = 6;
 
-/** The files that SQLite writes beside a database. */
-const SQLITE_JOURNAL = /-(wal|journal)$/;
+/** The number of trials that a scenario is expected to have, until the search has begun some. */
+const USUAL_TRIALS = 4;
 
-/** Returns the reason why a test cannot be interleaved, if there is one. `chosen` are the scenarios that the spec selects. */
+/** Returns the reason why a test cannot be interleaved, if there is one. */
 export function unsearchable(
   { survey, faultsBegan }: TestResult,
-  all: readonly Scenario[],
-  chosen: readonly Scenario[],
+  scenarios: readonly Scenario[],
+  trial: Trial | undefined,
 ): string | undefined {
   if (faultsBegan.length > 0)
     return 'the test calls faults(...), but interleaving needs a sequential test without faults';
+  if (scenarios.length > 0) return undefined;
+  if (trial !== undefined) return 'the test no longer has the operations of this trial';
+  if (survey!.skipped?.length)
+    return `the test has no operation to interleave: Momus cannot send ${survey!.skipped[0]}`;
   if (survey!.operations.length === 0)
     return 'the test has no operation to interleave: it sends no HTTP/1 request without TLS; wrap other calls in record(...)';
-  if (all.length === 0) return 'the test has no operation to interleave: all of its operations only read';
-  return chosen.length === 0 ? 'the test no longer has the operations of this trial' : undefined;
+  return 'the test has no operation to interleave: all of its operations only read';
 }
 
 /** Collects the evidence of a search: what it has tried and compared, and what it has left out. */
@@ -38,16 +41,19 @@ export class Coverage {
   trials = 0;
   /** The number of trials that did not reach their operations or their call. */
   private missed = 0;
-  private readonly operations: readonly TestOperation[];
-  private readonly scenarios: number;
+  private readonly survey: TestSurvey;
+  /** The scenarios of the plan that have not had a turn. */
+  private readonly unbegun: Set<Scenario>;
+  private readonly hasOtherScenarios: boolean;
   private readonly spec: TestSpec;
   /** The number of trials that remain, for each scenario that has had a turn. */
-  private readonly remaining = new Map<Scenario, number>();
+  private readonly remaining = new Map<Scenario, Pick<Turn, 'planned' | 'others'>>();
   private readonly tried = new Set<Scenario>();
   private interruptions = 0;
   private readonly compared = new Set<string>();
   private readonly ignored = new Set<string>();
   private readonly accepted = new Set<string>();
+  private readonly harmless = new Set<string>();
   private readonly databases = new Set<string>();
   private readonly unread = new Set<string>();
   /** The routes whose effect nothing shows, and those that never succeeded. */
@@ -58,21 +64,30 @@ export class Coverage {
   private readonly ofUndisturbed: ReadonlySet<string>;
 
   constructor(
-    operations: readonly TestOperation[],
-    scenarios: number,
+    survey: TestSurvey,
+    scenarios: readonly Scenario[],
     { spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'>,
   ) {
     this.ofUndisturbed = new Set(verdicts.flatMap(blindSpotsIn).map(({ name }) => name));
-    this.operations = operations;
-    this.scenarios = scenarios;
+    this.survey = survey;
+    this.unbegun = new Set(scenarios.filter(({ isPlanned }) => isPlanned));
+    this.hasOtherScenarios = scenarios.length > this.unbegun.size;
     this.spec = spec;
   }
 
-  add(scenario: Scenario, { performed, missed, remaining, matches, blindSpots, unread, alone }: Turn): void {
+  /** An estimate of the number of trials in the plan. */
+  get expectedTrials(): number {
+    const known = this.trials + this.left('planned');
+    return Math.round(known + this.unbegun.size * (known === 0 ? USUAL_TRIALS : known / this.remaining.size));
+  }
+
+  add(scenario: Scenario, turn: Turn): void {
+    const { performed, missed, planned, others, matches, blindSpots, unread, serial } = turn;
     const tried = performed - missed;
     this.trials += performed;
     this.missed += missed;
-    this.remaining.set(scenario, remaining);
+    this.unbegun.delete(scenario);
+    this.remaining.set(scenario, { planned, others });
     if (tried > 0) this.tried.add(scenario);
     if (scenario.with === undefined) this.interruptions += tried;
     for (const spot of blindSpots) if (!this.ofUndisturbed.has(spot.name)) this.ofTrials.set(spot.name, spot);
@@ -80,18 +95,21 @@ export class Coverage {
       for (const path of match.compared) this.compared.add(path);
       for (const path of match.volatile) this.ignored.add(path);
       for (const path of match.accepted) this.accepted.add(path);
+      for (const table of match.harmless) this.harmless.add(table);
     }
-    const { route, hasSucceeded } = this.operations.find(({ number }) => number === scenario.operation)!;
-    const [state] = alone?.observations ?? [];
+    const { route, hasSucceeded } = this.survey.operations.find(
+      ({ number }) => number === scenario.operation,
+    )!;
+    const [state] = serial?.observations ?? [];
     if (hasSucceeded)
       this.failing.set(route, (this.failing.get(route) ?? true) && !isSuccess(state?.responses.A));
-    if (alone === undefined || tried === 0) return;
-    for (const host of alone.databases) this.databases.add(host);
-    for (const description of [...alone.unread, ...unread]) this.unread.add(description);
-    for (const { from, to, text } of alone.calls)
-      if (to === 'disk' && SQLITE_JOURNAL.test(text)) this.unread.add(`the SQLite database on ${from}`);
+    if (serial === undefined || tried === 0) return;
+    for (const host of serial.databases) this.databases.add(host);
+    for (const description of [...serial.unread, ...unread]) this.unread.add(description);
     const hasReads = Object.values(state!.reads).some(isSuccess);
-    if (!hasReads && alone.databases.length === 0) this.unobserved.add(route);
+    const hasEffects = Object.keys({ ...state!.tables, ...state!.requests }).length > 0;
+    const isRead = serial.participants[0]!.isRead;
+    if (!hasReads && !hasEffects && !isRead && serial.databases.length === 0) this.unobserved.add(route);
   }
 
   verdict(): Verdict {
@@ -105,10 +123,12 @@ export class Coverage {
       'responses',
       'reads',
       'requests to other hosts',
+      'files',
       ...[...databases].map((host) => `the database on ${host}`),
     ];
     const notes = [
-      `tried ${operations} of ${counted(this.operations.length, 'operation')}: ${counted(counts.interleavings, 'interleaving')} of ${counted(pairs, 'pair')}, and ${counted(interruptions, 'interruption')}`,
+      `tried ${operations} of ${counted(this.survey.operations.length, 'operation')}: ${counted(counts.interleavings, 'interleaving')} of ${counted(pairs, 'pair')}, and ${counted(interruptions, 'interruption')}`,
+      ...(this.isPlanComplete ? [this.describePlan()] : []),
       ...(missed === 0
         ? []
         : [`did not count ${counted(missed, 'trial')} whose call was not made, or was synchronous`]),
@@ -118,29 +138,49 @@ export class Coverage {
         : [
             `ignored ${counted(ignored.size, 'field')} whose values differ between serial runs: ${some(ignored)}`,
           ]),
+      ...(this.harmless.size === 0
+        ? []
+        : [`no client saw the differences in expiring data and temporary files: ${some(this.harmless)}`]),
       ...[...this.accepted].map(
         (path) => `accepted differences in ${path}: ${spec.accept![`difference:${path}`]}`,
       ),
     ];
+    const reason =
+      trials === 0
+        ? 'no operation could be interleaved or interrupted'
+        : spec.trial !== undefined && !this.isPlanComplete
+          ? 'the bug of this trial may have moved, and the search for it did not finish; search again with momus test --interleave'
+          : undefined;
     return escapeVerdict({
       checker: SERIAL_CHECKER,
-      ...(trials === 0
-        ? { valid: 'unknown', reason: 'no operation could be interleaved or interrupted' }
-        : { valid: true }),
+      ...(reason === undefined ? { valid: true } : { valid: 'unknown', reason }),
       anomalies: [],
       counts,
       notes,
       ...blindSpotVerdictFields(this.blindSpots()),
-      details: { compared: [...compared], ignored: [...ignored] },
+      details: { compared: [...compared], ignored: [...ignored], isPlanComplete: this.isPlanComplete },
     });
   }
 
+  private left(kind: 'planned' | 'others'): number {
+    return [...this.remaining.values()].reduce((sum, counts) => sum + counts[kind], 0);
+  }
+
+  private get isPlanComplete(): boolean {
+    return this.unbegun.size === 0 && this.left('planned') === 0;
+  }
+
+  private describePlan(): string {
+    const hasMore =
+      this.trials >= this.spec.interleave! && (this.hasOtherScenarios || this.left('others') > 0);
+    return `completed the plan${hasMore ? '; a higher limit also tries repeated operations and calls without a conflict' : ''}`;
+  }
+
   private blindSpots(): BlindSpot[] {
-    const left = [...this.remaining.values()].reduce((sum, count) => sum + count, 0);
-    const unbegun = this.scenarios - this.remaining.size;
+    const [left, unbegun] = [this.left('planned'), this.unbegun.size];
     const untried = [
       ...(left > 0 ? [counted(left, 'trial')] : []),
-      ...(unbegun > 0 ? [`all trials of ${unbegun} of the ${this.scenarios} pairs and operations`] : []),
+      ...(unbegun > 0 ? [`all trials of ${counted(unbegun, 'scenario')}`] : []),
     ];
     const failing = [...this.failing].flatMap(([route, hasFailed]) => (hasFailed ? [route] : []));
     const limit = this.spec.interleave!;
@@ -148,13 +188,16 @@ export class Coverage {
       untried.length > 0 &&
         blindSpot(
           'untried-interleavings',
-          `the limit of ${counted(limit, 'trial')} left out ${untried.join(' and ')}; raise it with --interleave=${4 * limit} or the test option`,
+          `the limit of ${counted(limit, 'trial')} left out ${untried.join(' and ')} of the plan; raise it with --interleave=${4 * limit} or the test option`,
         ),
       failing.length > 0 &&
         blindSpot(
           'unrepeatable-operations',
           `${some(failing)} succeeded in the test, but not when Momus performed it, so it was not tried`,
         ),
+      ...(this.survey.skipped ?? []).map((request) =>
+        blindSpot('unrepeatable-operations', `Momus cannot send ${request}`),
+      ),
       this.unobserved.size > 0 &&
         blindSpot(
           'uncompared-state',

@@ -1,40 +1,40 @@
 import { blindSpotsIn } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot } from '../../../checkers/checker.ts';
-import { shapeOf } from '../../../checkers/comparison/generated-values.ts';
-import { type Match, matchOf } from '../../../checkers/serial/match.ts';
+import { conflictOf, signatureOf } from '../../../checkers/serial/conflicts.ts';
+import type { Match } from '../../../checkers/serial/mismatch.ts';
 import {
   isSuccess,
+  type Label,
   type ObservedCall,
   type TrialOutcome,
   UNAVAILABLE_EVENT,
 } from '../../../checkers/serial/outcome.ts';
-import { anomalyOf, SERIAL_CHECKER } from '../../../checkers/serial/serial.ts';
+import { generalPath } from '../../../checkers/serial/paths.ts';
+import { SERIAL_CHECKER } from '../../../checkers/serial/serial.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import { acceptedPaths } from '../../core/spec/accept.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { TestSurvey, Trial } from '../../core/world/interleaving.ts';
 import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { symptomsOf } from '../campaign/findings/symptoms.ts';
-import { interleavingsOf, interruptionsOf, type Scenario, type Step, type Steps } from './plan.ts';
-import {
-  serialTrial,
-  type TrialInputs,
-  type TrialRun,
-  type TrialRuns,
-  VARIANTS,
-  withInputs,
-} from './trial-runs.ts';
+import type { Scenario } from './choose-scenarios.ts';
+import { disturbancesOf, interleavingsOf, type Step, type Steps } from './choose-steps.ts';
+import { type Explanation, explain, type TrialInputs } from './explain.ts';
+import { withInputs } from './inputs.ts';
+import { namesOf } from './operation-names.ts';
+import { serialTrial, type TrialRun, type TrialRunner } from './trial-runner.ts';
 
-/** How long a system may take to recover from an interruption. */
-const RECOVERY_TIME: Nanos = 2 * MINUTE;
+/** How long a probe watches for the background work of an operation, and for periodic jobs. */
+const PROBE_TIME: Nanos = 2 * MINUTE;
 
-/** The most trials of a scenario in one turn, once its likely trials are done. */
-const TURN = 6;
+/** The most trials of a scenario in one turn. Every scenario of the plan has a turn before any has its second. */
+const TURN = 3;
 
 /** A trial that did not pass. */
 export interface Finding {
-  /** Identifies the bug, whichever trial shows it. */
-  readonly key: string;
+  /** Trials that share one of these keys show the same bug. */
+  readonly keys: readonly string[];
   /** The verdict of the trial from a snapshot. Its spec replays the trial. */
   readonly outcome: Outcome;
   readonly inputs: TrialInputs;
@@ -43,149 +43,226 @@ export interface Finding {
 /** The result of one turn of a scenario. */
 export interface Turn {
   /** The number of trials that ran. */
-  readonly performed: number;
+  performed: number;
   /** The number of trials that did not reach their operations or their call. */
-  readonly missed: number;
-  /** The number of trials that remain. */
-  readonly remaining: number;
-  readonly findings: readonly Finding[];
+  missed: number;
+  /** The numbers of trials that remain in the plan, and beyond it. */
+  planned: number;
+  others: number;
+  readonly findings: Finding[];
   /** The comparisons of the trials that passed. */
-  readonly matches: readonly Match[];
+  readonly matches: Match[];
   /** The blind spots of its runs. */
-  readonly blindSpots: readonly BlindSpot[];
+  readonly blindSpots: BlindSpot[];
   /** Descriptions of the data that its trials could not read. */
-  readonly unread: readonly string[];
-  /** The outcome of the operation alone. Undefined if that run did not finish. */
-  readonly alone: TrialOutcome | undefined;
+  readonly unread: string[];
+  /** The outcome of a serial run that begins with operation A. Undefined if that run did not finish. */
+  serial: TrialOutcome | undefined;
 }
 
-/** Why a trial has no matching serial run: it has a finding, or the test did not reach its operations. */
-type Problem = 'failed' | 'unavailable';
+/** The facts that all scenarios of a search share. */
+export interface SearchContext {
+  readonly spec: TestSpec;
+  readonly survey: TestSurvey;
+  readonly runner: TrialRunner;
+  readonly recoveryTime: Nanos;
+}
 
 /** Performs the trials of one scenario, a few at a time. */
 export class ScenarioSearch {
   readonly scenario: Scenario;
-  private readonly spec: TestSpec;
-  private readonly runs: TrialRuns;
-  private remaining: Step[] | undefined;
-  private settle = RECOVERY_TIME;
+  private readonly context: SearchContext;
+  private remaining: { planned: Step[]; others: Step[] } | undefined;
+  private settle: Nanos = 0;
+  private serial: TrialOutcome | undefined;
+  private turn!: Turn;
+  /** The keys of the scenario's findings, and the paths in which they differ from serial runs. */
   private readonly reported = new Set<string>();
-  private readonly findings: Finding[] = [];
-  private readonly blindSpots: BlindSpot[] = [];
+  private readonly wrongPaths = new Set<string>();
 
-  constructor(scenario: Scenario, spec: TestSpec, runs: TrialRuns) {
+  constructor(scenario: Scenario, context: SearchContext) {
     this.scenario = scenario;
-    this.spec = spec;
-    this.runs = runs;
+    this.context = context;
   }
 
   async takeTurn(): Promise<Turn> {
-    const alone = await this.alone(this.scenario.operation, 'A');
-    const steps = this.remaining === undefined ? await this.plan(alone) : undefined;
-    this.remaining ??= [...steps!.rest];
-    const tried = steps?.likely ?? this.remaining.splice(0, TURN);
-    const matches: Match[] = [];
-    const unread: string[] = [];
-    let missed = 0;
-    for (const step of tried) {
-      const run = await this.runs.run({ ...this.scenario, ...step, settle: this.settle });
-      const result = await this.explain(run);
-      if (result === 'failed') continue;
-      unread.push(...(run.outcome?.unread ?? []));
-      if (result === 'unavailable' || !hasReachedCall(run)) missed++;
-      else matches.push(result);
+    const lists = { findings: [], matches: [], blindSpots: [], unread: [] };
+    const turn: Turn = { performed: 0, missed: 0, planned: 0, others: 0, serial: undefined, ...lists };
+    this.turn = turn;
+    if (this.remaining === undefined) {
+      const { planned, others } = await this.chooseSteps();
+      this.remaining = this.scenario.isPlanned
+        ? { planned: [...planned], others: [...others] }
+        : { planned: [], others: [...planned, ...others] };
     }
-    return {
-      performed: tried.length,
-      missed,
-      remaining: this.remaining.length,
-      findings: this.findings.splice(0),
-      matches,
-      blindSpots: this.blindSpots.splice(0),
-      unread,
-      alone,
-    };
+    const { planned, others } = this.remaining;
+    const steps = planned.length > 0 ? planned : others;
+    while (steps.length > 0 && turn.performed < TURN) {
+      turn.performed++;
+      if (!(await this.perform(steps.shift()!))) continue;
+      // The other trials of the plan most likely show the same bug, unless they look for another kind of bug.
+      const isAnotherKind = ({ kind }: Step) => kind === 'burst' || kind === 'hold-background';
+      others.unshift(...planned.filter((step) => !isAnotherKind(step)));
+      planned.splice(0, planned.length, ...planned.filter(isAnotherKind));
+      break;
+    }
+    return Object.assign(turn, { planned: planned.length, others: others.length, serial: this.serial });
   }
 
-  /** Lists no trials unless each operation succeeds when it runs first. */
-  private async plan(alone: TrialOutcome | undefined): Promise<Steps> {
-    const { operation, with: other } = this.scenario;
-    const none = { likely: [], rest: [] };
-    if (!isSuccess(alone?.observations[0]?.responses.A)) return none;
-    const background = new Set((await this.alone(operation, ''))?.calls.map(shapeOfCall));
-    const isBackground = (call: ObservedCall) => background.has(shapeOfCall(call));
-    if (other === undefined) return interruptionsOf(alone!.calls, isBackground);
-    const own = alone!.calls.filter(
-      (call) => !call.isLate || (call.effect !== 'none' && !isBackground(call)),
+  private trialOf({ operation, with: other }: Pick<Trial, 'operation' | 'with'>, settle: Nanos) {
+    const names = namesOf([operation, other], this.context.survey.operations);
+    return { operation, ...(other !== undefined && { with: other }), names, settle };
+  }
+
+  /** Lists no trials unless operation A succeeds or writes when it runs first. */
+  private async chooseSteps(): Promise<Steps> {
+    const { operation, with: other, probes, newCalls = new Set() } = this.scenario;
+    const none = { planned: [], others: [] };
+    let [probe, idle]: (readonly ObservedCall[])[] = [[], []];
+    let lastWork = 0;
+    for (const number of new Set(probes)) {
+      this.serial = await this.probe(number, 'A');
+      probe = this.serial?.calls ?? [];
+      idle = (probe.some(({ isLate }) => isLate) && (await this.probe(number, ''))?.calls) || [];
+      const periodic = new Set(idle.map(signatureOf));
+      const work = probe.filter(
+        (call) => call.isLate && call.effect !== 'none' && !periodic.has(signatureOf(call)),
+      );
+      lastWork = Math.max(lastWork, work.at(-1)?.time ?? 0);
+    }
+    // Two operations have twice the background work.
+    this.settle = Math.min(PROBE_TIME, (2 + Math.ceil((2 * lastWork) / SECOND)) * SECOND);
+    if (other === undefined)
+      return isEffective(this.serial, 'A') ? disturbancesOf(probe!, idle!, newCalls) : none;
+    const inOrder = (order: string) =>
+      this.serialRun(serialTrial(this.trialOf(this.scenario, this.settle), order));
+    const forward = await inOrder('AB');
+    this.serial = forward;
+    if (!isEffective(forward, 'A')) return none;
+    const backward = other === operation ? undefined : await inOrder('BA');
+    const sideOf = (outcome: TrialOutcome, label: Label) => ({
+      own: callsOf(outcome, label),
+      all: outcome.calls,
+    });
+    const seenOf = (label: Label) => [forward, backward].flatMap((outcome) => callsOf(outcome, label));
+    const seen =
+      other === operation
+        ? { A: [], B: [...seenOf('A'), ...seenOf('B')] }
+        : { A: seenOf('A'), B: seenOf('B') };
+    if (other !== operation && !isEffective(forward, 'B') && !isEffective(backward, 'B')) return none;
+    return interleavingsOf(
+      { A: sideOf(forward!, 'A'), ...(isEffective(backward, 'B') && { B: sideOf(backward!, 'B') }) },
+      seen,
     );
-    // Wait twice as long as the operation's own background work takes, since two operations have twice the work.
-    const lastWork = own.findLast(({ isLate }) => isLate)?.time ?? 0;
-    this.settle = Math.min(RECOVERY_TIME, (2 + Math.ceil((2 * lastWork) / SECOND)) * SECOND);
-    if (other === operation) return interleavingsOf({ A: alone!.calls });
-    const reversed = await this.serial({ ...this.scenario, settle: this.settle }, 'BA');
-    if (!isSuccess(reversed?.observations[0]?.responses.B)) return none;
-    return interleavingsOf({ A: alone!.calls, B: reversed!.calls });
   }
 
-  private alone(operation: number, order: string): Promise<TrialOutcome | undefined> {
-    return this.serial({ operation, settle: RECOVERY_TIME }, order);
+  private probe(operation: number, order: string): Promise<TrialOutcome | undefined> {
+    return this.serialRun(serialTrial(this.trialOf({ operation }, PROBE_TIME), order, { isProbe: true }));
   }
 
-  private async serial(...args: Parameters<typeof serialTrial>): Promise<TrialOutcome | undefined> {
-    const run = await this.runs.run(serialTrial(...args));
-    return this.problemOf(run) === undefined ? run.outcome : undefined;
+  private async serialRun(trial: Trial): Promise<TrialOutcome | undefined> {
+    const run = await this.context.runner.run(trial);
+    return this.hasPassed(run) ? run.outcome : undefined;
   }
 
-  /** Compares a trial with more and more serial runs. Returns the comparison once one explains it. */
-  private async explain(run: TrialRun): Promise<Match | Problem> {
-    const own = this.problemOf(run);
-    if (own !== undefined) return own;
-    for (let variants = 1; ; variants = variants === 1 ? 2 : VARIANTS) {
-      const serialRuns = await this.runs.serialRunsFor(run, variants);
-      for (const serial of serialRuns) {
-        const problem = this.problemOf(serial);
-        if (problem !== undefined) return problem;
-      }
-      const inputs = this.runs.inputsFrom(serialRuns);
-      const match = matchOf(run.outcome!, inputs.references, acceptedPaths(this.spec.accept));
-      const anomaly = anomalyOf(run.outcome!, inputs.references, match);
-      if (anomaly === undefined) return match;
-      if (this.reported.has(`${anomaly.kind} ${anomaly.subtype}`)) return 'failed';
-      if (variants < VARIANTS) continue;
-      this.report(this.judge(run, inputs), inputs);
-      return 'failed';
+  /** Performs a trial. Returns true if it has shown a wrong result. */
+  private async perform(step: Step): Promise<boolean> {
+    const { turn } = this;
+    const { spec, runner, recoveryTime } = this.context;
+    const run = await runner.run({ ...this.trialOf(this.scenario, this.settle), ...step });
+    if (!this.hasPassed(run)) return false;
+    const { trial } = run;
+    turn.unread.push(...run.outcome!.unread);
+    const explanation = await explain(run, {
+      ...{ runner, recoveryTime, acceptedPaths: acceptedPaths(spec.accept) },
+      onRun: (other) => this.hasPassed(other),
+      isReported: (one) => this.isReported(one),
+    });
+    const hasReachedCall =
+      trial.at === undefined || run.outcome!.calls.some(({ disturbance }) => disturbance !== undefined);
+    if (explanation?.anomaly === undefined) {
+      if (explanation !== undefined && hasReachedCall) turn.matches.push(explanation.match);
+      else turn.missed++;
+      return false;
     }
+    if (this.isReported(explanation)) return false;
+    const inputs = {
+      survey: runner.survey,
+      references: explanation.references,
+      trial: explanation.run.trial,
+    };
+    this.report(this.judge(trial, explanation.run, inputs), inputs, keysOf(explanation));
+    for (const path of wrongPathsOf(explanation.match)) this.wrongPaths.add(path);
+    return explanation.match.mismatches.length > 0;
+  }
+
+  /** A scenario shows a second bug only if other data goes wrong. */
+  private isReported(explanation: Explanation): boolean {
+    const { match } = explanation;
+    const isSameDamage = match.mismatches.some(({ differences }) => {
+      const stored = differences.filter(({ isVisible }) => !isVisible);
+      return this.wrongPaths.size > 0 && stored.every(({ path }) => this.wrongPaths.has(dataOf(path)));
+    });
+    return isSameDamage || keysOf(explanation).some((key) => this.reported.has(key));
   }
 
   /** Judges a run without any comparison. Reports it if it has failed, as by a crash. */
-  private problemOf(run: TrialRun): Problem | undefined {
-    const inputs = this.runs.inputsFrom([]);
-    const outcome = this.judge(run, inputs);
+  private hasPassed(run: TrialRun): boolean {
+    if (run.result === undefined) return true;
+    const inputs = { survey: this.context.runner.survey, references: [], trial: run.trial };
+    const outcome = this.judge(run.trial, run, inputs);
     const others = outcome.verdicts.filter(({ checker }) => checker !== SERIAL_CHECKER);
-    this.blindSpots.push(...others.flatMap(blindSpotsIn));
-    if (run.outcome !== undefined && others.every(({ valid }) => valid === true)) return undefined;
-    if (outcome.valid !== false && run.result.history.fCode(UNAVAILABLE_EVENT) >= 0) return 'unavailable';
-    this.report(outcome, inputs);
-    return 'failed';
+    const blindSpots = others.flatMap(blindSpotsIn);
+    this.turn.blindSpots.push(...blindSpots);
+    if (run.outcome !== undefined && others.every(({ valid }) => valid === true)) {
+      if (run.trial.kind === 'serial' && blindSpots.length === 0) run.result = undefined;
+      return true;
+    }
+    const isUnavailable = outcome.valid !== false && run.result.history.fCode(UNAVAILABLE_EVENT) >= 0;
+    if (!isUnavailable) this.report(outcome, inputs, []);
+    else if (run.trial.kind !== 'serial') this.turn.missed++;
+    return false;
   }
 
-  private judge({ trial, result }: TrialRun, inputs: TrialInputs): Outcome {
-    const { interleave: _, ...spec } = this.spec;
-    return judgeFunctionTest({ ...spec, trial }, withInputs(result, inputs));
+  private judge(trial: Trial, { result }: TrialRun, inputs: TrialInputs): Outcome {
+    const { interleave: _, ...spec } = this.context.spec;
+    return judgeFunctionTest({ ...spec, trial }, withInputs(result!, inputs));
   }
 
-  private report(outcome: Outcome, inputs: TrialInputs): void {
-    const key = symptomsOf(outcome)[0]?.key ?? outcome.verdicts.map(({ reason }) => reason).join();
-    if (!this.reported.has(key)) this.findings.push({ key, outcome, inputs });
-    this.reported.add(key);
+  private report(outcome: Outcome, inputs: TrialInputs, callKeys: readonly string[]): void {
+    const keys = [
+      symptomsOf(outcome)[0]?.key ?? outcome.verdicts.map(({ reason }) => reason).join(),
+      ...callKeys,
+    ];
+    if (!keys.some((key) => this.reported.has(key))) this.turn.findings.push({ keys, outcome, inputs });
+    for (const key of keys) this.reported.add(key);
   }
 }
 
-/** Whether a trial has delayed or interrupted its call. A synchronous call cannot be delayed. */
-function hasReachedCall({ trial, outcome }: TrialRun): boolean {
-  return trial.call === undefined || outcome!.calls.some(({ disturbance }) => disturbance !== undefined);
+function callsOf(outcome: TrialOutcome | undefined, label: Label): ObservedCall[] {
+  return outcome?.calls.filter(({ by }) => by === label) ?? [];
 }
 
-function shapeOfCall({ from, to, text }: ObservedCall): string {
-  return `${from} ${to} ${shapeOf(text)}`;
+/** Whether an operation has succeeded, or has written although it was rejected. */
+function isEffective(outcome: TrialOutcome | undefined, label: Label): boolean {
+  return (
+    isSuccess(outcome?.observations[0]?.responses[label]) ||
+    callsOf(outcome, label).some(({ effect }) => effect === 'write')
+  );
+}
+
+/** Findings with the same conflicting calls are one bug, whichever operations show it. */
+function keysOf({ run, anomaly }: Explanation): string[] {
+  const { calls } = conflictOf(run.outcome!);
+  const subtype = [anomaly!.kind, anomaly!.subtype, anomaly!.conflict].join('\n');
+  return calls.length < 2 ? [subtype] : [subtype, [anomaly!.kind, ...calls].join('\n')];
+}
+
+function wrongPathsOf({ mismatches }: Match): string[] {
+  return mismatches.flatMap(({ differences }) => differences.map(({ path }) => dataOf(path)));
+}
+
+/** The table of a path. */
+function dataOf(path: string): string {
+  return generalPath(path).split('[]')[0]!;
 }

@@ -6,20 +6,26 @@ import type { TestResult } from '../../core/function-test/run/task.ts';
 import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { DEFAULT_RECOVERY_TIME } from '../../core/world/interleaving.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import { LookAhead } from '../search/look-ahead.ts';
+import { scenariosLike, scenariosOf } from './choose-scenarios.ts';
 import { Coverage, unsearchable } from './coverage.ts';
-import { scenariosOf } from './plan.ts';
 import { type Finding, ScenarioSearch, type Turn } from './scenario.ts';
-import { type PerformRun, TrialRuns } from './trial-runs.ts';
+import { type PerformRun, TrialRunner } from './trial-runner.ts';
+
+/** The search for the bug of a stored trial may exceed its limit by this factor, since only a complete plan shows a fix. */
+const RECHECK_FACTOR = 10;
 
 export interface InterleaveOptions {
   readonly perform: PerformRun;
   /** The number of scenarios that run at once. It does not change the result. */
   readonly parallel?: number | undefined;
+  readonly recoveryTime?: Nanos | undefined;
   /** Called once for each distinct finding, as soon as it is certain. */
   onFinding(finding: Finding): Promise<void>;
   /** Called after some more trials, with the evidence so far. */
-  onTrials?(count: number, coverage: Pick<Coverage, 'verdict'>): void;
+  onTrials?(count: number, coverage: Pick<Coverage, 'verdict' | 'expectedTrials'>): void;
 }
 
 export interface InterleaveResult {
@@ -44,7 +50,7 @@ export function isInterleaveSearch({
   );
 }
 
-/** Runs the operations of a sequential test concurrently and interrupted. With `spec.trial`, it tries only that trial's operations. */
+/** Runs the operations of a sequential test concurrently and interrupted. With `spec.trial`, it only looks for that trial's bug. */
 export async function searchInterleavings(
   spec: TestSpec,
   options: InterleaveOptions,
@@ -52,34 +58,49 @@ export async function searchInterleavings(
   const { trial, ...test } = spec;
   const undisturbed = await options.perform({});
   const outcome = judgeFunctionTest(test, undisturbed);
-  const { operations } = undisturbed.survey!;
-  const all = scenariosOf(operations);
-  const scenarios = all.filter(
-    (one) => trial === undefined || (one.operation === trial.operation && one.with === trial.with),
-  );
-  const problem = unsearchable(undisturbed, all, scenarios);
+  const survey = undisturbed.survey!;
+  const limit = spec.interleave! * (trial === undefined ? 1 : RECHECK_FACTOR);
+  const scenarios = trial === undefined ? scenariosOf(survey, limit) : scenariosLike(trial, survey);
+  const problem = unsearchable(undisturbed, scenarios, trial);
   if (outcome.valid !== true || problem !== undefined) {
     const reason = problem ?? 'nothing was interleaved, because the test itself does not pass';
     const verdict = { checker: SERIAL_CHECKER, anomalies: [], counts: {}, vacuous: [], reason };
     return { undisturbed, outcome, verdict: { ...verdict, valid: 'unknown' } };
   }
-  const runs = new TrialRuns(undisturbed.survey!, options.perform);
-  const searches = scenarios.map((scenario) => new ScenarioSearch(scenario, test, runs));
-  const coverage = new Coverage(operations, searches.length, { spec, verdicts: outcome.verdicts });
+  const runner = new TrialRunner(survey, options.perform);
+  const context = { spec: test, survey, runner, recoveryTime: options.recoveryTime ?? DEFAULT_RECOVERY_TIME };
+  const coverage = new Coverage(survey, scenarios, { spec, verdicts: outcome.verdicts });
   const lookAhead = new LookAhead<Turn>(options.parallel);
   const reported = new Set<string>();
-  const queue = searches.map((search, i) => ({ id: String(i), search, perform: () => search.takeTurn() }));
+  const tasks = scenarios.map((scenario, i) => {
+    const search = new ScenarioSearch(scenario, context);
+    return { id: String(i), scenario, perform: () => search.takeTurn() };
+  });
+  const plan = tasks.filter(({ scenario }) => scenario.isPlanned);
+  const unplanned = tasks.filter(({ scenario }) => !scenario.isPlanned);
+  const others: typeof tasks = [];
   try {
-    while (queue.length > 0 && coverage.trials < spec.interleave!) {
-      const task = queue.shift()!;
-      const turn = await lookAhead.take(task, queue);
-      coverage.add(task.search.scenario, turn);
+    while (coverage.trials < limit) {
+      // Beyond the plan, further trials of its scenarios alternate with new scenarios.
+      if (plan.length === 0 && unplanned.length > 0) others.push(unplanned.shift()!);
+      const task = plan.shift() ?? others.shift();
+      if (task === undefined) break;
+      const turn = await lookAhead.take(task, [...plan, ...others]);
+      coverage.add(task.scenario, turn);
       options.onTrials?.(turn.performed, coverage);
-      if (turn.remaining > 0) queue.push(task);
+      // The numbers of an old trial select many scenarios, and their plans are enough.
+      const goesOn = turn.others > 0 && (trial === undefined || trial.names !== undefined);
+      if (turn.planned > 0) plan.push(task);
+      else if (goesOn) others.push(task);
       for (const finding of turn.findings) {
-        if (!reported.has(finding.key)) await options.onFinding(finding);
-        reported.add(finding.key);
+        if (!finding.keys.some((key) => reported.has(key))) await options.onFinding(finding);
+        for (const key of finding.keys) reported.add(key);
       }
+      if (
+        trial !== undefined &&
+        (reported.size > 0 || (plan.length === 0 && coverage.trials >= spec.interleave!))
+      )
+        break;
     }
   } finally {
     await lookAhead.drain();

@@ -13,7 +13,7 @@ import { textIn } from '../../store/plain-file.ts';
 import { openRun, type RecordedRun } from '../../store/recorded-run.ts';
 import { VERDICT_FILE, writeTrail } from '../../store/run-folder.ts';
 import { recordedHappenings } from '../../worlds/local/record/happenings.ts';
-import { inputsIn } from '../interleave/trial-runs.ts';
+import { inputsIn } from '../interleave/inputs.ts';
 import { fingerprintOf, type UnjudgedRun } from '../judging/judge.ts';
 import { performTest } from '../perform/perform-test.ts';
 import { compareRuns } from '../stored-runs/compare-runs.ts';

@@ -1,13 +1,17 @@
+import { UNAVAILABLE_EVENT } from '../../../checkers/serial/outcome.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
+import { acceptedPaths } from '../../core/spec/accept.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import type { Counts, TestWorld } from '../../core/world/function-tests.ts';
-import type { Interleaving } from '../../core/world/interleaving.ts';
+import { DEFAULT_RECOVERY_TIME, type Interleaving, isLegacyTrial } from '../../core/world/interleaving.ts';
 import { isRealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { runInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
 import type { SnapshotUse } from '../../worlds/hosts/worker-process/protocol.ts';
 import type { WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
-import { type PerformRun, prepareTrial, type TrialInputs, withInputs } from '../interleave/trial-runs.ts';
+import type { TrialInputs } from '../interleave/explain.ts';
+import { prepareTrial, withEvent, withInputs } from '../interleave/inputs.ts';
+import type { PerformRun } from '../interleave/trial-runner.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 import { performRedacted, secretsOf } from '../secrets/redacted-run.ts';
 import { runWithSnapshots } from '../snapshots/function-tests/run-function-test.ts';
@@ -34,8 +38,18 @@ async function performWithSecrets(test: FunctionTest, listeners: FunctionTestLis
   if (trial === undefined) return performOnce(test, listeners);
   const inputs =
     listeners.trialInputs ??
-    (await prepareTrial(trial, interleavedRunsOf(test, listeners.signal, listeners.onSecrets)));
-  const result = await performOnce(test, listeners, { trial, survey: inputs.survey });
+    (await prepareTrial(trial, interleavedRunsOf(test, listeners.signal, listeners.onSecrets), {
+      acceptedPaths: acceptedPaths(test.spec.accept),
+      recoveryTime: test.declared.recoveryTime ?? DEFAULT_RECOVERY_TIME,
+    }));
+  if (typeof inputs === 'string')
+    return withEvent(await performOnce(test, listeners), UNAVAILABLE_EVENT, inputs, listeners.onEvent);
+  const interleaving = {
+    trial: inputs.trial ?? trial,
+    survey: inputs.survey,
+    isLegacy: isLegacyTrial(trial),
+  };
+  const result = await performOnce(test, listeners, interleaving);
   return withInputs(result, inputs, listeners.onEvent);
 }
 
@@ -49,6 +63,11 @@ export function interleavedRunsOf(
   let { spec } = test;
   return async (interleaving) => {
     signal?.throwIfAborted();
+    if (interleaving.hasOtherSeed) {
+      const { sharedStarts: _, ...own } = spec;
+      const other = { ...own, seed: `${spec.seed}~` };
+      return performOnce({ ...test, spec: other }, { signal, snapshots }, interleaving);
+    }
     const result = await performOnce({ ...test, spec }, { signal, snapshots }, interleaving);
     onSecrets?.(secretsOf(spec, result.variables));
     if (result.sharedStarts !== undefined) spec = { ...spec, sharedStarts: result.sharedStarts };

@@ -21,7 +21,7 @@ export function otherRuns(
   runs: number,
 ): SeededTest[] {
   const seeds = (count: number): Seed[] => seedsFrom(spec.seed, count + 1).slice(1);
-  // A change of the program renumbers its calls, so search the trial's operations again.
+  // The bug may have moved to another call, so search the trial's operations again.
   if (spec.trial !== undefined)
     return [{ spec: { ...spec, interleave: DEFAULT_TRIALS }, seeds: seeds(runs) }];
   const { script, ...unscripted } = spec;

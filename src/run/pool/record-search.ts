@@ -35,6 +35,7 @@ export async function recordSearch(seed: Seed, task: RunTask, store: Store): Pro
     const performRun = interleavedRunsOf(resolved, controller.signal);
     const search = await searchRedacted(resolved.spec, {
       parallel: task.search?.parallel,
+      recoveryTime: resolved.declared.recoveryTime,
       perform: (interleaving) => performRun(interleaving).finally(() => Atomics.add(signs, HEARTBEAT, 1)),
       onTrials(count, coverage) {
         if (task.search !== undefined) Atomics.add(signs, RUNS_DONE, count);

@@ -9,7 +9,7 @@ import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Judged } from '../../report/record/judged.ts';
 import type { Logs } from '../../store/run-folder.ts';
 import type { RunCoverage } from '../explore/run-coverage.ts';
-import type { TrialInputs } from '../interleave/trial-runs.ts';
+import type { TrialInputs } from '../interleave/explain.ts';
 import type { MutantFate } from '../mutate/fate.ts';
 import type { Survey } from '../mutate/survey.ts';
 import type { Blame } from '../perform/describe-error.ts';

@@ -2,6 +2,7 @@
 import { type PastFailure, type Positions, runsForSignificance } from '../../core/spec/past-failure.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { DEFAULT_TRIALS } from '../../core/world/interleaving.ts';
 import { seedsFrom } from '../../core/world/random.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
@@ -34,8 +35,8 @@ export async function recheck(
   options: RecheckOptions,
 ): Promise<Recheck> {
   const { spec } = resolved;
-  // The run of a trial finds its own operations and calls.
-  if (spec.trial !== undefined) return {};
+  // Each run of a trial under another seed searches for its bug.
+  if (spec.trial !== undefined) return options.runs > 0 ? {} : searchForTrial(spec, options);
   if (isCrashState(spec)) return { result: await searchAgain(resolved, past.crashPoint, options) };
   const probes = new Probes(options.pool, options.store);
   const faultDoubt = await (spec.script === undefined ? findRecordedFaults : findScriptedFaults)(
@@ -47,6 +48,12 @@ export async function recheck(
   if (probes.decisive !== undefined) return { result: probes.decisive };
   if (faultDoubt === undefined) return { doubt: branchDoubt };
   return { doubt: `${faultDoubt}; search again with momus test, and replace or delete this regression` };
+}
+
+async function searchForTrial(spec: TestSpec, { pool, store }: RecheckOptions): Promise<Recheck> {
+  const search = { spec: { ...spec, interleave: DEFAULT_TRIALS }, seeds: [spec.seed] };
+  const [result] = await pool.run({ ...search, store, keep: 'failures', untilInvalid: false });
+  return result?.state === 'judged' && result.outcome.valid === true ? {} : { result };
 }
 
 /** Branches again from the saved moment. If the run no longer reaches the same state, only the old failure rate can justify a pass. */

@@ -26,7 +26,10 @@ export async function searchRedacted(spec: TestSpec, options: InterleaveOptions)
         return options.onFinding({ ...finding, outcome });
       },
       onTrials: (count, coverage) =>
-        options.onTrials?.(count, { verdict: () => redactor.redact(coverage.verdict()) }),
+        options.onTrials?.(count, {
+          verdict: () => redactor.redact(coverage.verdict()),
+          expectedTrials: coverage.expectedTrials,
+        }),
     });
     const redacted = redactResult(undisturbed, redactor);
     return {

@@ -29,6 +29,7 @@ export async function performInterleaved(
   let trials = 0;
   const result = await searchRedacted(test.spec, {
     perform: interleavedRunsOf(test, signal),
+    recoveryTime: test.declared.recoveryTime,
     onTrials(count) {
       const reported = Math.floor(trials / PROGRESS_STEP);
       trials += count;

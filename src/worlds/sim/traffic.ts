@@ -69,6 +69,8 @@ export class Traffic {
   fileGate: ((call: FileCall) => boolean) | null = null;
   /** Like `fileGate`, but also for reads and locks. It is not called while `fileGate` is set. */
   diskGate: DiskGate | null = null;
+  /** Called when a job of Node's thread pool has ended. Returns true if it calls `finish` later. */
+  jobGate: ((name: string, owner: object, finish: () => void) => boolean) | null = null;
   /** The time of the last call to each other machine. */
   private readonly calledAt = new Map<NodeId, Nanos>();
   /** The number of responses that the machine has sent on sockets. */

@@ -52,10 +52,12 @@ export interface TestOptions<P extends Counts = Counts> {
    */
   readonly crashPoints?: boolean | number;
   /**
-   * Runs each operation of a sequential test twice at once, together with its neighbours, and interrupted, and compares the results with
+   * Runs each operation of a sequential test twice at once, together with the operations that conflict with it, and interrupted, and compares the results with
    * serial runs, as `--interleave` does. A number limits the trials; the default is 100.
    */
   readonly interleave?: boolean | number;
+  /** How long `interleave` waits for an interrupted system to recover, before it reports that. Default: 15 minutes. */
+  readonly recoveryTime?: Time;
   /**
    * Whether groups of up to 16 seeds share the test's startup, that is, its initial `start` and `run` calls. By default, they do
    * if the startup is slow. Use `false` to search for races during startup.
@@ -84,6 +86,7 @@ const OPTIONS = [
   'fileSystem',
   'crashPoints',
   'interleave',
+  'recoveryTime',
   'slowStart',
   'parameters',
   'serialTransactions',
@@ -236,6 +239,7 @@ function readOptions(options: TestOptions, name: string): Omit<DeclaredTest, 'na
     parameters,
     crashPoints: crashPoints === false ? undefined : crashPoints,
     interleave: interleave === false ? undefined : interleave,
+    recoveryTime: options.recoveryTime === undefined ? undefined : timeOf(options.recoveryTime) * 1e6,
     slowStart: slowStart === undefined ? undefined : Boolean(slowStart),
     strict: strict === undefined ? undefined : Boolean(strict),
     accept: options.accept && findOptionsError(options) === undefined ? { ...options.accept } : undefined,

@@ -20,7 +20,7 @@ export function plainSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
     ...(steering && { steering: { ...steering, branches: steering.branches.map(withFormattedTime) } }),
     ...(crash && { crash }),
     ...(interleave !== undefined && { interleave }),
-    ...(trial && { trial: { ...trial, settle: formatNanos(trial.settle) } }),
+    ...(trial && { trial: plainTrial(trial) }),
   };
   if (!isFunctionTest(spec)) return { ...plainSettings(spec), ...scheduling };
   const {
@@ -138,4 +138,11 @@ function recordedBlock({ rate, faults = [], ...positions }: Omit<PastFailure, 'a
     if (isSeq(list)) for (const item of list.items) if (isCollection(item)) item.flow = true;
   }
   return document.toString({ lineWidth: 0 });
+}
+
+function plainTrial(trial: NonNullable<TestSpec['trial']>): Readonly<Record<string, unknown>> {
+  const times = (['delay', 'start', 'settle', 'recovery'] as const).filter(
+    (name) => trial[name] !== undefined,
+  );
+  return { ...trial, ...Object.fromEntries(times.map((name) => [name, formatNanos(trial[name]!)])) };
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { FAULT_KINDS } from '../../faults/kinds.ts';
 import { withTimes } from '../../faults/times.ts';
+import { TRIAL_KINDS } from '../../world/interleaving.ts';
 import { parseDuration } from '../../world/nanos.ts';
 import { NO_STEERING } from '../../world/steering.ts';
 import { duration, oneOf, seed, settings, withSchemaIssue } from './values.ts';
@@ -74,20 +75,26 @@ export const crash = settings({
 export const trial = settings({
   operation: count,
   with: count.optional(),
-  kind: oneOf(['serial', 'hold', 'random', 'kill', 'failed-call', 'lost-response'] as const),
+  names: z.array(z.string()).min(1).max(2).readonly().optional(),
+  kind: oneOf(TRIAL_KINDS),
   order: z.string().regex(/^(A?B?|BA)$/, 'expected the labels of the operations, as in AB'),
+  at: z.string().optional(),
   call: count.optional(),
+  delay: duration.optional(),
+  start: duration.optional(),
   variant: z.int().min(0).max(1_000).optional(),
   restarts: z.string().optional(),
   settle: duration,
+  recovery: duration.optional(),
+  isProbe: z.literal(true).optional(),
 }).refine(
   ({ with: other, kind, order }) =>
     kind === 'serial'
       ? other !== undefined || !order.includes('B')
-      : kind === 'hold' || kind === 'random'
-        ? other !== undefined && order.length === 2
-        : other === undefined,
-  'hold and random need "with" and both labels in "order"; an interruption has only the operation A',
+      : other === undefined
+        ? kind !== 'random' && order === 'A'
+        : /^(hold(-response|-commit)?|random)$/.test(kind) && order.length === 2,
+  'two operations need a delay or the kind random, and both labels in "order"; any other trial has only the operation A',
 );
 
 const factor = z.number().min(1).max(1_000);

@@ -18,6 +18,8 @@ import type { Variant } from './traits.ts';
 export interface Cause {
   /** The ID that its finding has if all of `faults` turn out to be needed. Runs with the same ID are reduced only once. */
   readonly id: string;
+  /** The IDs that earlier releases may have given its finding. */
+  readonly formerIds?: readonly string[] | undefined;
   /** The system with its parameters; see `subjectOf`. */
   readonly subject: string;
   /** See `Symptom.key`. */
@@ -72,6 +74,9 @@ export function causesOf(
       variants,
       faults,
       ...(ineffective.length > 0 && { ineffective }),
+      ...(anomaly.formerSubtypes && {
+        formerIds: anomaly.formerSubtypes.map((subtype) => findingId(subject, `${anomaly.kind} ${subtype}`)),
+      }),
     };
     const weakness = weaknessOf(anomaly);
     const documented = weakness && { about: weakness.about, source: weakness.source };

@@ -202,6 +202,8 @@ export class Findings {
         : !this.isDocumented(cause.follows);
       if (isAbsorbed) return primary;
     }
+    const former = this.entryOf(cause.id) ? undefined : cause.formerIds?.find((id) => this.entryOf(id));
+    if (former !== undefined) return former;
     const reduced = this.reductions.get(cause.id)?.cause;
     const { id, subject, documented } = reduced ?? cause;
     if (documented !== undefined) return findingId(subject, 'documented', documented.source);

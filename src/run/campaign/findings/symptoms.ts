@@ -116,7 +116,7 @@ export function symptomKeyOf(anomaly: Anomaly, verdict: Verdict): string {
 type Identity = Pick<Symptom, 'key' | 'isSpecific'>;
 
 function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader): Identity {
-  const { kind, subtype, error = '', at } = anomaly;
+  const { kind, subtype, conflict, error = '', at } = anomaly;
   if (verdict.checker === 'promises') return { key: `${INVARIANT}${kind}`, isSpecific: false };
   if (kind === 'crashed') return { key: `crashed ${normalized(located(error, at))}`, isSpecific: true };
   if (kind === 'failed') {
@@ -124,7 +124,8 @@ function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader
     const message = normalized(located(error.replace(/"[^"]*"|'[^']*'/g, '""'), at));
     return { key: `failed ${message} ${sourceLine(at).replace(/\s+/g, '')}`, isSpecific: false };
   }
-  const key = familyOf(anomaly, verdict) ?? (subtype === undefined ? kind : `${kind} ${subtype}`);
+  const name = subtype === undefined ? kind : `${kind} ${subtype}`;
+  const key = familyOf(anomaly, verdict) ?? (conflict === undefined ? name : `${name} on ${conflict}`);
   return { key, isSpecific: SPECIFIC_KINDS.test(kind) };
 }
 

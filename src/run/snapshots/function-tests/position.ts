@@ -34,6 +34,7 @@ export function keyOf({ branch, steering, script, crash, interleaving, ...rest }
       cores,
       timeLimit,
       rest.variables,
+      interleaving.isLegacy === true,
     ]);
   }
   const steered = steering && { ...steering, branches: [] };

@@ -9,6 +9,7 @@ import { BranchPoints, RandomStream } from '../../../core/world/random.ts';
 import { startupSeedOf } from '../../../core/world/startup-seed.ts';
 import type { Refusal } from '../../node/process/process-end.ts';
 import { requireTracingSupport, whyNoVirtualTime } from '../../traced/support.ts';
+import { loadProtocols } from './interleaving/protocols.ts';
 import { MachineInputs } from './machine-inputs.ts';
 import { knownSharedStarts, probeOf, recordProbe } from './shared-starts.ts';
 import type { SnapshotHooks } from './snapshot-hooks.ts';
@@ -42,6 +43,7 @@ async function loadTracer(): Promise<void> {
 
 /** Runs a test with one seed. The calling thread must have access to Node's internals. */
 export async function runInVirtualTime(task: Task): Promise<TestResult> {
+  if (task.interleaving !== undefined) await loadProtocols();
   const sharedStarts = startupSeedOf(task.seed) === undefined ? 0 : await sharedStartsOf(task);
   return sharedStarts === 0
     ? runWithTracing({ ...task, sharedStarts: undefined })

@@ -127,10 +127,7 @@ export class VirtualHosts implements Hosts {
       if (recordsRequests && client.owner === this.tester.process) requests.watch(client, server);
       this.interleaver?.onConnection(client, server);
     };
-    this.states = new ProgramStates(this.sim, (host) => [
-      ...host.running,
-      ...(this.traced?.runningOn(host) ?? []),
-    ]);
+    this.states = new ProgramStates(this.sim, (host) => this.runningOn(host));
     this.listener = this.states.observe(this.programListener());
     this.simulated = new NodeLauncher(this.sim, options.inputs);
     watchResponses(this.sim);
@@ -170,6 +167,16 @@ export class VirtualHosts implements Hosts {
     this.hosts.set(name, host);
     this.traced?.updateHostsFiles();
     return host;
+  }
+
+  /** The simulated and the traced programs of a host. */
+  runningOn(host: Host): Running[] {
+    return [...host.running, ...(this.traced?.runningOn(host) ?? [])];
+  }
+
+  /** The variables that a container gives all of its programs. */
+  containerEnvOf(host: Host): Readonly<Record<string, string>> {
+    return this.traced?.containerEnvOf(host) ?? {};
   }
 
   addressOf(host: NodeId): string {

@@ -165,12 +165,18 @@ function synchronousJobClass(
       // Only newer Node versions have this mode.
       if (real.kCryptoJobWebCrypto !== undefined && this.mode === real.kCryptoJobWebCrypto)
         return new owner.realm.global.Promise((resolve: Untyped, reject: Untyped) =>
-          owner.later(OTHER_JOB_NS, () => (error ? reject(error) : resolve(result))),
+          finishJob(owner, name, () => (error ? reject(error) : resolve(result))),
         );
-      owner.later(OTHER_JOB_NS, () => owner.async.as(this, () => (this as Untyped).ondone(error, result)));
+      finishJob(owner, name, () => owner.async.as(this, () => (this as Untyped).ondone(error, result)));
       return undefined;
     }
   };
+}
+
+/** Delivers the result of an asynchronous job, unless a trial delays it. */
+function finishJob(owner: Owner, name: string, deliver: () => void): void {
+  const finish = () => owner.later(OTHER_JOB_NS, deliver);
+  if (!owner.here.network.traffic.jobGate?.(name, owner, finish)) finish();
 }
 
 function randomBytesJobClass(owner: Owner, real: Binding): Untyped {

@@ -1,171 +1,112 @@
-import type { ObservedCall } from '../../../../../checkers/serial/outcome.ts';
-import {
-  COM_STMT_PREPARE,
-  postgresTypesIn,
-  requestName,
-  sqlOf,
-} from '../../../../core/text/wire-protocols.ts';
+import { DISK, THREAD_POOL } from '../../../../../checkers/serial/outcome.ts';
+import type { Call, Delivery } from '../../../../core/protocols/call.ts';
+import type { Contents } from '../../../../core/protocols/contents.ts';
 import type { DatabaseLogin } from '../../../../core/world/interleaving.ts';
-import { filePattern } from '../../../../core/world/sites.ts';
-import { disturbCall } from '../../../sim/faults/call-faults.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
-import type { Direction, FileCall, Release } from '../../../sim/traffic.ts';
-import { isSafeMethod } from '../requests/http-reader.ts';
-import { Logins } from './logins.ts';
+import { watchConnection } from './connection-watch.ts';
+import type { Databases } from './databases.ts';
+import { PendingCall } from './pending-call.ts';
+import { loadedProtocols } from './protocols.ts';
 
-/** A call that a program is about to make. */
-export interface PendingCall extends Pick<ObservedCall, 'from' | 'to' | 'text' | 'effect' | 'isShared'> {
-  /** The connection, if it is not a call to the disk. */
-  readonly channel: object | undefined;
-  /** The simulated Node.js process that makes it. */
+/** A message that a host has accepted. */
+export interface HostDelivery extends Delivery {
+  readonly from: string;
+  readonly to: string;
+  /** The simulated Node.js process that sent it. */
   readonly owner: object | null;
-  readonly isHttp: boolean;
-  /** Delays the call. Returns undefined if the program is blocked in it. */
-  hold(): Release | undefined;
-  fail(): void;
-  loseResponse(): void;
+  hasArrived(): boolean;
 }
 
-/** The text of a message that only prepares a statement. */
-const PREPARATION = 'PREPARE';
-
-const MAX_TEXT = 300;
-const MAX_SQL = 8_192;
-
-const SQL_WRITE =
-  /^(?!select|show|set|begin|start|commit|end|rollback|savepoint|release|deallocate|discard|reset|with|$)|^with\b.*\b(insert|update|delete)\b/i;
-const REDIS_READ =
-  /^([HM]?GET(ALL)?|HMGET|H?EXISTS|P?TTL|TYPE|[HSZ]?SCAN|KEYS|[LZX](REV)?RANGE\w*|[HLX]LEN|[SZ]CARD|SM?ISMEMBER|SMEMBERS|Z(SCORE|RANK|COUNT)|LINDEX|WATCH|PING|INFO|SELECT|AUTH|HELLO|CLIENT)\b/;
-
-/** Reports the calls that programs make to other programs and to their disks, whether they are simulated or traced. */
+/** Reports the calls that programs make to other programs, to their disks and to Node's thread pool. */
 export class CallWatch {
   onCall: ((call: PendingCall) => void) | undefined;
-  /** Called before a client uses a database. If it returns a promise, the client's data is delayed until that resolves. */
-  beforeUse: ((login: DatabaseLogin, client: StreamSocket) => Promise<void> | undefined) | undefined;
-  /** The hosts that were called in an unknown protocol. */
-  readonly unknownPeers = new Set<string>();
-  readonly logins = new Logins();
+  /** Once it is set, it receives the databases and the disks that are found later. */
+  databases: Databases | undefined;
+  deliveries: HostDelivery[] = [];
+  /** The databases that clients have logged in to, by their keys. */
+  readonly logins = new Map<string, DatabaseLogin>();
+  /** The hosts that have connected to a database. */
+  readonly databaseClients = new Set<string>();
+  /** Descriptions of the traffic that cannot be decoded. */
+  readonly opaque = new Set<string>();
+  /** The state of the watched disks, by host. */
+  readonly disks = new Map<string, Contents>();
+  /** The connections on which the test sends its operations. */
+  readonly testConnections = new WeakSet<object>();
+  private readonly databaseServers = new Set<string>();
   private readonly sim: Simulation;
 
   constructor(sim: Simulation) {
     this.sim = sim;
   }
 
-  /** Watches a connection. A call is the client's first write after it has connected or received data. */
   watch(client: StreamSocket, server: StreamSocket): void {
-    const { sim } = this;
     const [from, to] = [client.host.name, server.host.name];
-    const [request, response] = [client.directions[0]!, client.directions[1]!];
-    const hold = nestedHolds(request);
-    const protocolOf = this.logins.watch(client, server, (login) => {
-      const ready = this.beforeUse?.(login, client);
-      if (ready === undefined) return;
-      const release = hold();
-      void ready.then(() => sim.at(sim.now, () => release(true)));
+    const isOfSystem = () => !this.testConnections.has(client);
+    watchConnection(this.sim, client, server, {
+      onCall: (call) => {
+        if (!isOfSystem()) return;
+        this.watchFiles(from);
+        this.onCall?.(call);
+      },
+      onLogin: ({ name, contents }, login) => {
+        if (contents === undefined) return undefined;
+        const key = `${to} ${server.local.port} ${login.database}`;
+        if (!this.logins.has(key))
+          this.logins.set(key, { key, protocol: name, host: to, ...server.local, login });
+        this.databaseClients.add(from);
+        this.addDatabaseServer(to);
+        return this.databases?.beforeUse(this.logins.get(key)!, client);
+      },
+      onDelivery: (delivery, hasArrived) => {
+        if (isOfSystem()) this.deliveries.push({ ...delivery, from, to, owner: client.owner, hasArrived });
+      },
+      onOpaque: (reason) =>
+        isOfSystem() && this.opaque.add(`the data that ${from} sends to ${to}, because ${reason}`),
     });
-    const statements = new Statements();
-    let awaitsResponse = false;
-    let isKnown = false;
-    const onWrite = ({ buffer, byteOffset, byteLength }: Uint8Array) => {
-      const bytes = Buffer.from(buffer, byteOffset, byteLength);
-      const protocol = protocolOf(bytes);
-      const sql = protocol === 'redis' ? undefined : statements.textOf(bytes);
-      const name = sql ?? requestName(bytes);
-      const isHttp = sql === undefined && protocol === undefined && name !== undefined;
-      // Redis clients pipeline, so each write that begins with a command is a call.
-      if (awaitsResponse && !(protocol === 'redis' && name !== undefined)) return;
-      // The messages of a login, such as a request for TLS, are not calls. Neither is the preparation of a statement.
-      if (name === undefined ? protocol !== undefined || bytes.length === 8 : name === PREPARATION) return;
-      awaitsResponse = true;
-      this.watchFiles(from);
-      isKnown ||= protocol !== undefined || isHttp || /^(EHLO|HELO) /.test(bytes.toString('latin1', 0, 5));
-      if (!isKnown) this.unknownPeers.add(to);
-      const isRead = isHttp ? isSafeMethod(name.split(' ')[0]!) : REDIS_READ.test(name ?? '');
-      const effect = sql === undefined ? (isRead ? 'none' : 'write') : statements.effectOf(sql);
-      this.onCall?.({
-        ...{ from, to, effect, isHttp, channel: client, owner: client.owner },
-        text:
-          name?.slice(0, MAX_TEXT) ??
-          /^[A-Z]{4}\b[ -~]{0,60}/.exec(bytes.toString('latin1', 0, 70))?.[0] ??
-          'data',
-        ...(protocol === 'redis' && { isShared: true }),
-        hold,
-        fail() {
-          hold();
-          sim.at(sim.now, () => request.resetBothEnds());
-        },
-        loseResponse: () => disturbCall(sim, [from, to], { request, response }, 'lost-response'),
-      });
-    };
-    client.addTap({ onWrite, onReceive: () => void (awaitsResponse = false) });
   }
 
-  /** Also reports the changes that the programs of a host make to its files, except to logs and unless it runs a database. */
+  /** Also reports the calls that the programs of a host make to its disk and to the thread pool. */
   watchFiles(host: string): void {
-    this.sim.machines.get(host)!.traffic.fileGate ??= (call: FileCall) => {
-      if (/\.log$|\/logs?\//.test(call.file) || this.logins.servers.has(host)) return false;
-      let isHeld = false;
-      this.onCall?.({
-        ...{ from: host, to: 'disk', isHttp: false, channel: undefined, owner: call.owner },
-        text: `${call.name} ${filePattern(call.file)}`,
-        effect: call.name.includes('sync') ? 'none' : 'write',
-        hold() {
-          isHeld = call.resume !== undefined;
-          return call.resume && ((sends) => sends && call.resume!());
-        },
-        fail: call.fail,
-        loseResponse: call.fail,
-      });
-      return isHeld;
-    };
-  }
-}
-
-/** Returns a function that holds a direction. The data is sent once all holds have been released. */
-function nestedHolds(direction: Direction): () => Release {
-  let holds = 0;
-  return () => {
-    holds++;
-    const release = direction.hold();
-    return (sends) => {
-      if (--holds === 0 || !sends) release(sends);
-    };
-  };
-}
-
-/** Tracks the prepared statements and the transaction of an SQL connection. */
-class Statements {
-  private readonly prepared = new Map<string, string>();
-  private transaction: 'none' | 'open' | 'written' = 'none';
-
-  textOf(bytes: Buffer): string | undefined {
-    // Leave out the quotes and the long lists of columns that ORMs generate.
-    const sql = sqlOf(bytes, MAX_SQL)
-      ?.replace(/["`](\w+)["`]/g, '$1')
-      .replace(/\b(select) (?:(?!\b(?:select|from)\b).){30,}? (from)\b/gi, '$1 … $2');
-    if (sql === undefined) return undefined;
-    const executed = /^EXECUTE ?(.*)/.exec(sql)?.[1];
-    if (executed !== undefined) return this.prepared.get(executed) ?? sql;
-    const types = postgresTypesIn(bytes);
-    const isMysql = types === '' && bytes[4] === COM_STMT_PREPARE;
-    // MySQL numbers the statements of a connection from 1.
-    if (isMysql) this.prepared.set(String(this.prepared.size + 1), sql);
-    else if (types.startsWith('P')) this.prepared.set(bytes.toString('utf8', 5, bytes.indexOf(0, 5)), sql);
-    return isMysql || (types.startsWith('P') && !types.includes('B')) ? PREPARATION : sql;
+    const { traffic } = this.sim.machines.get(host)!;
+    traffic.jobGate ??= (name, owner, finish) => this.reportJob(host, name, owner, finish);
+    if (this.disks.has(host) || this.databaseServers.has(host)) return;
+    const reported = new WeakMap<Call, PendingCall>();
+    const { contents } = new (loadedProtocols().DiskWatch)(this.sim, host, {
+      onCall: ({ call, owner, hold, fail }) => {
+        const source = { from: host, to: DISK, owner, channel: undefined, isHttp: false, isShared: false };
+        const controls = {
+          hold: (part?: string) => (part === undefined ? hold() : undefined),
+          fail,
+          loseResponse: fail,
+        };
+        reported.set(call, new PendingCall([call], source, controls));
+        this.onCall?.(reported.get(call)!);
+      },
+      onResult: (call, result) => reported.get(call)?.addResult(call, result),
+    });
+    this.disks.set(host, contents);
+    void this.databases?.addDisk(host, contents);
   }
 
-  effectOf(text: string): ObservedCall['effect'] {
-    const sql = text.replace(/^(\s|\(|\/\*.*?\*\/|--|;)*/, '');
-    const before = this.transaction;
-    if (/^(begin|start transaction)/i.test(sql)) this.transaction = 'open';
-    else if (/^(commit|end|rollback(?! to))/i.test(sql)) {
-      this.transaction = 'none';
-      return before === 'written' && !/^rollback/i.test(sql) ? 'write' : 'none';
-    }
-    if (!SQL_WRITE.test(sql)) return 'none';
-    if (before === 'none') return 'write';
-    this.transaction = 'written';
-    return 'uncommitted';
+  /** The files of a database server are its own business. */
+  addDatabaseServer(host: string): void {
+    this.databaseServers.add(host);
+    if (this.disks.delete(host)) this.sim.machines.get(host)!.traffic.diskGate = null;
+    this.databases?.removeDisk(host);
+  }
+
+  private reportJob(host: string, name: string, owner: object, finish: () => void): boolean {
+    const text = name.replace(/Job$/, '');
+    const call: Call = { text, pattern: text, effect: 'none', reads: [], writes: [], locks: [] };
+    const source = { from: host, to: THREAD_POOL, owner, channel: undefined, isHttp: false, isShared: false };
+    let isHeld = false;
+    const hold = () => {
+      isHeld = true;
+      return (sends: boolean) => sends && finish();
+    };
+    this.onCall?.(new PendingCall([call], source, { hold, fail() {}, loseResponse() {} }));
+    return isHeld;
   }
 }

@@ -1,4 +1,5 @@
 import { NO_RESPONSE } from '../../../../../checkers/serial/outcome.ts';
+import { type Channel, ConnectionError } from '../../../../core/protocols/contents.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { NetworkError } from '../../../sim/sockets/errors.ts';
@@ -13,7 +14,9 @@ export function sleep(sim: Simulation, time: Nanos): Promise<void> {
 }
 
 /** A connection that Momus itself opens on the simulated network. */
-export class Connection {
+export class Connection implements Channel {
+  /** How long `exchange` waits for a response. */
+  timeout = TIMEOUT;
   readonly socket: StreamSocket;
   private readonly sim: Simulation;
 
@@ -40,7 +43,7 @@ export class Connection {
         action();
       };
       const fail = (why: string) => settle(() => reject(new ConnectionError(why)));
-      const deadline = sim.at(sim.now + TIMEOUT, () => fail(NO_RESPONSE));
+      const deadline = sim.at(sim.now + this.timeout, () => fail(NO_RESPONSE));
       socket.onReady = () => {
         const written = socket.isConnected && unsent.length > 0 ? socket.write(unsent) : 0;
         if (typeof written === 'string') return fail(written);
@@ -60,6 +63,3 @@ export class Connection {
     this.socket.close();
   }
 }
-
-/** A request got no valid response. */
-export class ConnectionError extends Error {}

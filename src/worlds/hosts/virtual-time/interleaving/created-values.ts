@@ -6,14 +6,22 @@ import {
   looksGenerated,
   ownIdsIn,
 } from '../../../../../checkers/comparison/generated-values.ts';
+import { isTooDeep } from '../../../../core/protocols/http/content.ts';
+import {
+  contentOf,
+  type HttpMessage,
+  isSafeMethod,
+  methodOf,
+  targetOf,
+} from '../../../../core/protocols/http/reader.ts';
 import type { RawRequest } from '../../../../core/world/interleaving.ts';
-import { contentOf, type HttpMessage, isSafeMethod, methodOf, targetOf } from '../requests/http-reader.ts';
 
 type Request = Pick<RawRequest, 'line' | 'headers' | 'body'>;
 
 /** The generated values in a response, by their place in it. An integer ID comes with its collection, as in `orders/7`. */
 export function valuesIn(request: Request, response: HttpMessage): Record<string, string> {
-  const body = contentOf(response);
+  const content = response.size > response.body.length ? null : contentOf(response);
+  const body = isTooDeep(content) ? null : content;
   const headers = response.headers.map(([name, value]) => [
     `${name.toLowerCase()} ${/^set-cookie$/i.test(name) ? value.split('=')[0] : ''}`,
     /^set-cookie$/i.test(name) ? value.split(';')[0]!.replace(/^[^=]*=/, '') : value,

@@ -1,61 +1,73 @@
-import { without } from '../../../../../checkers/comparison/differences.ts';
-import type { TableChanges } from '../../../../../checkers/serial/outcome.ts';
+import {
+  ConnectionError,
+  type Contents,
+  type Server,
+  type TableChanges,
+} from '../../../../core/protocols/contents.ts';
 import type { DatabaseLogin } from '../../../../core/world/interleaving.ts';
-import type { Simulation } from '../../../sim/simulation.ts';
 import { LOOPBACK } from '../../../sim/sockets/address.ts';
-import type { NetworkStack } from '../../../sim/sockets/network-stack.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
-import { Connection, ConnectionError } from './connection.ts';
-import { type Contents, MAX_ROWS, type Tables } from './contents.ts';
-import { postgresContents } from './postgres-contents.ts';
-import { redisContents } from './redis-contents.ts';
+import { Connection } from './connection.ts';
+import type { InterleaverHosts } from './observer.ts';
+import { passwordsIn } from './passwords.ts';
+import { loadedProtocols } from './protocols.ts';
 
-/** A database whose contents a trial compares. */
-interface Database extends DatabaseLogin {
-  contents?: Contents | undefined;
-  /** Its contents when the trial began, or before a client first used it. */
-  before: Tables;
-  readonly skipped: Set<string>;
+/** The state of one database or one disk. */
+interface Store {
+  readonly host: string;
+  readonly contents: Contents;
 }
 
-/** Reads the contents of the PostgreSQL and Redis databases of a run, from their own hosts. */
+/** Reads the databases and the files of a run. A database is read from its own host. */
 export class Databases {
-  private readonly sim: Simulation;
-  private readonly networkOf: (host: string) => NetworkStack;
-  /** The readable databases. */
-  private readonly all: Database[] = [];
+  private readonly hosts: InterleaverHosts;
+  private readonly databases: Store[] = [];
+  private readonly disks = new Map<string, Store>();
   /** The first read of each database by its key, or undefined once that read has ended. */
   private readonly firstReads = new Map<string, Promise<void> | undefined>();
   /** Why a database cannot be read, by its key. */
   private readonly failures = new Map<string, string>();
-  private skippedIds = 0;
+  private variant = 0;
 
-  constructor(sim: Simulation, networkOf: (host: string) => NetworkStack) {
-    this.sim = sim;
-    this.networkOf = networkOf;
+  constructor(hosts: InterleaverHosts) {
+    this.hosts = hosts;
   }
 
-  /** The hosts whose databases `changes` reads. */
-  get hosts(): string[] {
-    return [...new Set(this.all.map(({ host }) => host))];
-  }
-
-  /** All rows that `changes` compares with. */
-  get initialRows(): string[] {
-    return this.all.flatMap(({ before }) => [...before.values()].flat());
+  /** The hosts whose database servers are read. */
+  get servers(): string[] {
+    return [...new Set(this.databases.map(({ host }) => host))];
   }
 
   /** Descriptions of the data that cannot be compared. */
   get unread(): string[] {
-    const tables = this.all.flatMap(({ host, skipped }) =>
-      [...skipped].map((name) => `${host}.${name}, which has more than ${MAX_ROWS} rows`),
+    const parts = this.stores.flatMap(({ host, contents }) =>
+      contents.unread.map((part) => `${part} (on ${host})`),
     );
-    return [...this.failures.values(), ...tables];
+    return [...this.failures.values(), ...parts];
   }
 
-  /** Reads the contents that `changes` compares with, unless they are known. */
-  async begin(logins: readonly DatabaseLogin[]): Promise<void> {
-    for (const login of logins) if (this.sim.machines.has(login.host)) await this.firstRead(login);
+  get temporary(): string[] {
+    return this.stores.flatMap(({ host, contents: { transient = [] } }) =>
+      transient.map((table) => `${host}.${table}`),
+    );
+  }
+
+  private get stores(): Store[] {
+    return [...this.databases, ...this.disks.values()];
+  }
+
+  /** Remembers the state of the databases that are new. */
+  async begin(logins: Iterable<DatabaseLogin>): Promise<void> {
+    for (const login of logins) if (this.hosts.names.includes(login.host)) await this.firstRead(login);
+  }
+
+  addDisk(host: string, contents: Contents): Promise<void> {
+    this.disks.set(host, { host, contents });
+    return contents.begin();
+  }
+
+  removeDisk(host: string): void {
+    this.disks.delete(host);
   }
 
   /**
@@ -70,31 +82,26 @@ export class Databases {
   }
 
   /** Advances the sequences of all databases, including those that are found later. */
-  async skipIds(count: number): Promise<void> {
-    this.skippedIds = count;
-    for (const database of [...this.all]) await this.skipIdsOf(database);
+  async varyIds(variant: number): Promise<void> {
+    this.variant = variant;
+    for (const { contents } of [...this.databases]) await contents.varyIds?.(variant).catch(messageOf);
   }
 
-  /** The rows that have changed since `begin`, by `HOST.TABLE`. `logins` are those of the run so far. */
-  async changes(logins: readonly DatabaseLogin[]): Promise<Record<string, TableChanges>> {
-    await this.begin(logins);
+  /** The rows that have changed since `begin`, by `HOST.TABLE`. */
+  async changes(): Promise<Record<string, TableChanges>> {
     const changes = new Map<string, TableChanges>();
-    const add = (name: string, added: readonly unknown[], removed: readonly unknown[]) => {
-      const earlier = changes.get(name) ?? { added: [], removed: [] };
-      if (added.length + removed.length > 0)
-        changes.set(name, { added: [...earlier.added, ...added], removed: [...earlier.removed, ...removed] });
-    };
-    const parsed = (rows: readonly string[]) => rows.map((row) => JSON.parse(row));
-    for (const database of this.all) {
-      const { host, before, skipped } = database;
-      const after = await this.read(database);
-      if (typeof after === 'string') add(`${host}.unreadable`, [after], []);
-      else
-        for (const name of new Set([...before.keys(), ...after.keys()])) {
-          const [old = [], current = []] = [before.get(name), after.get(name)];
-          if (!skipped.has(name))
-            add(`${host}.${name}`, parsed(without(current, old)), parsed(without(old, current)));
-        }
+    for (const { host, contents } of this.stores) {
+      const tables = await contents
+        .changes()
+        .catch((error) => ({ unreadable: { added: [messageOf(error)], removed: [] } }));
+      for (const [table, own] of Object.entries(tables)) {
+        const { added = [], removed = [] } = changes.get(`${host}.${table}`) ?? {};
+        changes.set(`${host}.${table}`, {
+          ...own,
+          added: [...added, ...own.added],
+          removed: [...removed, ...own.removed],
+        });
+      }
     }
     return Object.fromEntries(changes);
   }
@@ -110,39 +117,36 @@ export class Databases {
   }
 
   private async add(login: DatabaseLogin): Promise<void> {
-    const database: Database = { ...login, before: new Map(), skipped: new Set() };
-    const tables = await this.read(database);
-    if (typeof tables === 'string') {
-      this.failures.set(login.key, `the database on ${login.host}, which cannot be read: ${tables}`);
+    const protocol = loadedProtocols().protocols.find(({ name }) => name === login.protocol)!;
+    const contents = protocol.contents!(this.serverOf(login), login.login);
+    const failure = await contents.begin().catch(messageOf);
+    if (failure !== undefined) {
+      this.failures.set(login.key, `the database on ${login.host}, which cannot be read: ${failure}`);
       return;
     }
-    database.before = tables;
-    for (const [name, rows] of tables) if (rows.length > MAX_ROWS) database.skipped.add(name);
-    await this.skipIdsOf(database);
-    this.all.push(database);
+    if (this.variant > 0) await contents.varyIds?.(this.variant).catch(messageOf);
+    this.databases.push({ host: login.host, contents });
   }
 
-  private async skipIdsOf({ contents }: Database): Promise<void> {
-    if (this.skippedIds > 0) await contents!.skipIds?.(this.skippedIds).catch(messageOf);
-  }
-
-  /** Returns the tables, or the reason why they cannot be read. It connects again if a restart has closed its connection. */
-  private async read(database: Database): Promise<Tables | string> {
-    const { protocol, host, address, port, login, skipped } = database;
-    const first = await database.contents?.read(skipped).catch(messageOf);
-    if (first instanceof Map) return first;
-    const network = this.networkOf(host);
-    const hasLoopback = network.listenerAt({ address: LOOPBACK, port }) !== undefined;
-    const connect = async () => {
-      const socket =
-        port === 0
-          ? network.connectUnix(address)
-          : network.connect({ address: hasLoopback ? LOOPBACK : address, port });
-      const open = protocol === 'postgres' ? postgresContents : redisContents;
-      database.contents = await open(new Connection(this.sim, socket), login);
-      return database.contents.read(skipped);
+  private serverOf({ host, address, port }: DatabaseLogin): Server {
+    const { hosts } = this;
+    const { network } = hosts.add(host);
+    const programsOn = (name: string) => [
+      { env: hosts.containerEnvOf(hosts.add(name)), args: [] },
+      ...hosts.runningOn(hosts.add(name)).map(({ program }) => program),
+    ];
+    return {
+      connect(path = port === 0 ? address : undefined) {
+        const hasLoopback = network.listenerAt({ address: LOOPBACK, port }) !== undefined;
+        const endpoint = { address: hasLoopback ? LOOPBACK : address, port };
+        return new Connection(
+          hosts.sim,
+          path === undefined ? network.connect(endpoint) : network.connectUnix(path),
+        );
+      },
+      environment: Object.assign({}, ...programsOn(host).map(({ env }) => env)),
+      passwords: passwordsIn([host, ...hosts.names].flatMap(programsOn)),
     };
-    return connect().catch(messageOf);
   }
 }
 

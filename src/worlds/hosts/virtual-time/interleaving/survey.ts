@@ -5,8 +5,8 @@ import { isSuccess } from '../../../../../checkers/serial/outcome.ts';
 import { nearestValue } from '../../../../../histories/nearest-value.ts';
 import { isPlain } from '../../../../../histories/plain-value.ts';
 import type { Step, StepEnd } from '../../../../core/function-test/tools/backend.ts';
-import type { TestOperation } from '../../../../core/world/interleaving.ts';
-import type { Simulation } from '../../../sim/simulation.ts';
+import type { Call } from '../../../../core/protocols/call.ts';
+import { isTooDeep, MAX_BODY } from '../../../../core/protocols/http/content.ts';
 import {
   contentOf,
   type HttpMessage,
@@ -14,9 +14,10 @@ import {
   methodOf,
   statusOf,
   urlOf,
-} from '../requests/http-reader.ts';
+} from '../../../../core/protocols/http/reader.ts';
+import type { TestOperation } from '../../../../core/world/interleaving.ts';
+import type { Simulation } from '../../../sim/simulation.ts';
 import type { TestRequest } from '../requests/request-log.ts';
-import type { PendingCall } from './call-watch.ts';
 import { contains, generatedValuesIn, routeOf, valuesIn } from './created-values.ts';
 
 /** The fields of an operation that depend on its kind. */
@@ -29,6 +30,13 @@ type Description = Pick<TestOperation, 'route' | 'text' | 'request' | 'result' |
   readonly values: Readonly<Record<string, string>>;
 };
 
+/** A call of a program, as far as the survey looks at it. */
+export interface SurveyedCall extends Pick<Call, 'effect'> {
+  /** The simulated Node.js process that makes it. */
+  readonly owner: object | null;
+  readonly isHttp: boolean;
+}
+
 /** Lists the operations of a test while it runs undisturbed. */
 export class Survey {
   /** The operations that have ended. Those that never end, such as streams, cannot be tried. */
@@ -37,15 +45,24 @@ export class Survey {
   readonly words = new Set<string>();
   /** The number of operations that have begun. */
   begun = 0;
+  /** Descriptions of the requests that are too large to be sent again. */
+  readonly skipped: string[] = [];
+  /** The calls of each operation, by its number. */
+  readonly calls = new Map<number, readonly SurveyedCall[]>();
   private readonly sim: Simulation;
   /** The calls since each open operation began. */
-  private readonly open = new Set<PendingCall[]>();
+  private readonly open = new Set<SurveyedCall[]>();
 
   constructor(sim: Simulation) {
     this.sim = sim;
   }
 
-  onCall(call: PendingCall): void {
+  /** Whether an operation is in progress. */
+  get isBusy(): boolean {
+    return this.open.size > 0;
+  }
+
+  onCall(call: SurveyedCall): void {
     for (const calls of this.open) calls.push(call);
   }
 
@@ -55,8 +72,11 @@ export class Survey {
     return (response) =>
       end(() => {
         const { line, headers, body, size } = request;
+        if (size > body.length)
+          this.skipped.push(`${routeOf(request)}, whose body exceeds the limit of ${MAX_BODY / 2 ** 20} MB`);
         if (response === undefined || statusOf(response) === 101 || size > body.length) return undefined;
-        const content = size === 0 ? '' : ` ${shown(contentOf(request))}`;
+        const content =
+          size === 0 ? '' : ` ${isTooDeep(contentOf(request)) ? `${size} bytes` : shown(contentOf(request))}`;
         return {
           route: routeOf(request),
           text: `${methodOf(request)} ${urlOf(request)}${content}`,
@@ -102,11 +122,12 @@ export class Survey {
 
   private begin(
     host: string,
-  ): (describe: (calls: readonly PendingCall[]) => Description | undefined) => void {
+  ): (describe: (calls: readonly SurveyedCall[]) => Description | undefined) => void {
     const number = ++this.begun;
     const began = this.sim.now;
-    const calls: PendingCall[] = [];
+    const calls: SurveyedCall[] = [];
     this.open.add(calls);
+    this.calls.set(number, calls);
     return (describe) => {
       this.open.delete(calls);
       const description = describe(calls);

@@ -1,12 +1,17 @@
 import type { Recording } from '../../../../core/function-test/run/recording.ts';
+import { MAX_BODY } from '../../../../core/protocols/http/content.ts';
+import {
+  contentOf,
+  type HttpMessage,
+  HttpReader,
+  methodOf,
+  statusOf,
+  urlOf,
+} from '../../../../core/protocols/http/reader.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
-import { contentOf, type HttpMessage, HttpReader, methodOf, statusOf, urlOf } from './http-reader.ts';
 
 /** The most bytes of a body that a history keeps. */
 export const MAX_RECORDED_BODY = 2_048;
-
-/** The most bytes of a body that `--interleave` sends again or compares. */
-export const MAX_BODY = 4 * 2 ** 20;
 
 /** A request of the test, on its connection. */
 export interface TestRequest {

@@ -118,6 +118,10 @@ export class TracedLauncher implements Launcher, TracedRun {
     return this.tracedHostOf(host);
   }
 
+  containerEnvOf(host: Host): Readonly<Record<string, string>> | undefined {
+    return this.surroundings.get(host)?.env;
+  }
+
   isContainer(host: Host): boolean {
     return this.surroundings.has(host);
   }

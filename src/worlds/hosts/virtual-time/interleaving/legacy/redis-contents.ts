@@ -1,6 +1,7 @@
-import { shapeOf } from '../../../../../checkers/comparison/generated-values.ts';
-import type { DatabaseLogin } from '../../../../core/world/interleaving.ts';
-import { type Connection, ConnectionError } from './connection.ts';
+import { shapeOf } from '../../../../../../checkers/comparison/generated-values.ts';
+import { ConnectionError } from '../../../../../core/protocols/contents.ts';
+import type { LegacyLogin } from '../../../../../core/world/interleaving.ts';
+import type { Connection } from '../connection.ts';
 import { type Contents, MAX_ROWS, type Tables } from './contents.ts';
 
 type Reply = string | null | Error | Reply[];
@@ -22,10 +23,7 @@ export function commandsIn(bytes: Buffer): string[][] | undefined {
 }
 
 /** Reads a Redis database. `login` has the `AUTH` and `SELECT` commands of the application. Keys of the same shape form a table. */
-export async function redisContents(
-  connection: Connection,
-  login: DatabaseLogin['login'],
-): Promise<Contents> {
+export async function redisContents(connection: Connection, login: LegacyLogin['login']): Promise<Contents> {
   const send = async (commands: readonly (readonly string[])[]): Promise<Reply[]> => {
     if (commands.length === 0) return [];
     const encoded = commands.map(

@@ -1,5 +1,5 @@
-import type { DatabaseLogin } from '../../../../core/world/interleaving.ts';
-import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
+import type { LegacyLogin } from '../../../../../core/world/interleaving.ts';
+import type { StreamSocket } from '../../../../sim/sockets/stream-socket.ts';
 import { loginIn } from './postgres-contents.ts';
 import { commandsIn } from './redis-contents.ts';
 
@@ -8,9 +8,9 @@ export class Logins {
   /** The hosts that have a database, and those that have connected to one. */
   readonly servers = new Set<string>();
   readonly clients = new Set<string>();
-  private readonly byDatabase = new Map<string, DatabaseLogin>();
+  private readonly byDatabase = new Map<string, LegacyLogin>();
 
-  get all(): DatabaseLogin[] {
+  get all(): LegacyLogin[] {
     return [...this.byDatabase.values()];
   }
 
@@ -21,11 +21,11 @@ export class Logins {
   watch(
     client: StreamSocket,
     server: StreamSocket,
-    onUse: (login: DatabaseLogin) => void,
-  ): (bytes: Buffer) => DatabaseLogin['protocol'] | undefined {
-    let protocol: DatabaseLogin['protocol'] | undefined;
+    onUse: (login: LegacyLogin) => void,
+  ): (bytes: Buffer) => LegacyLogin['protocol'] | undefined {
+    let protocol: LegacyLogin['protocol'] | undefined;
     const commands: string[][] = [];
-    const add = (name: string, login: DatabaseLogin['login']) => {
+    const add = (name: string, login: LegacyLogin['login']) => {
       const host = server.host.name;
       const key = `${host} ${server.local.port} ${name}`;
       this.servers.add(host);

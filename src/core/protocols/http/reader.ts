@@ -1,3 +1,4 @@
+import { createHash, type Hash } from 'node:crypto';
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
 
 /** A request or a response of HTTP/1. All text is Latin-1, so that it keeps its bytes. */
@@ -9,12 +10,17 @@ export interface HttpMessage {
   body: string;
   /** The size of the body in bytes. It exceeds the length of `body` if that was truncated. */
   size: number;
+  /** The hash of the part of the body that was cut off, if the listener has asked for it. */
+  rest?: Hash;
 }
 
 export interface HttpListener {
   /** Called after the headers. Returns false if the message has no body whatever they say, as in the response to `HEAD`. */
   onHead?(message: HttpMessage): boolean | undefined;
   onMessage(message: HttpMessage): void;
+  /** Called once if the data is not HTTP, or no longer is. */
+  onOther?(): void;
+  readonly hashesRest?: true;
 }
 
 const MAX_HEAD = 65_536;
@@ -47,6 +53,11 @@ export class HttpReader {
     this.stop();
   }
 
+  private reject(): false {
+    this.listener.onOther?.();
+    return this.stop();
+  }
+
   stop(): false {
     this.state = 'stopped';
     this.text = '';
@@ -56,10 +67,10 @@ export class HttpReader {
   /** Consumes one part of a message. Returns false if more data is needed. */
   private advance(): boolean {
     if (this.state === 'body' || this.state === 'chunk') return this.readBody();
-    if (this.state === 'head' && !/^[A-Z]/.test(this.text)) return this.stop();
+    if (this.state === 'head' && !/^[A-Z]/.test(this.text)) return this.reject();
     const separator = this.state === 'head' ? '\r\n\r\n' : '\r\n';
     const end = this.text.indexOf(separator);
-    if (end < 0) return this.text.length > MAX_HEAD && this.stop();
+    if (end < 0) return this.text.length > MAX_HEAD && this.reject();
     const part = this.text.slice(0, end);
     this.text = this.text.slice(end + separator.length);
     if (this.state === 'head') return this.readHead(part);
@@ -68,12 +79,12 @@ export class HttpReader {
     if (part === '') return true;
     this.remaining = Number.parseInt(part, 16);
     this.state = this.remaining > 0 ? 'chunk' : 'trailer';
-    return this.remaining >= 0 || this.stop();
+    return this.remaining >= 0 || this.reject();
   }
 
   private readHead(head: string): boolean {
     const [line = '', ...fields] = head.split('\r\n');
-    if (!START.test(line)) return this.stop();
+    if (!START.test(line)) return this.reject();
     const headers = fields.map((field) => /^([^:]*):?[ \t]*(.*)/s.exec(field)!.slice(1) as [string, string]);
     const message = { line, headers, body: '', size: 0 };
     const status = statusOf(message);
@@ -92,7 +103,10 @@ export class HttpReader {
     this.text = this.text.slice(part.length);
     this.remaining -= part.length;
     message.size += part.length;
-    message.body += part.slice(0, this.maxBody - message.body.length);
+    const room = this.maxBody - message.body.length;
+    message.body += part.slice(0, room);
+    if (part.length > room && this.listener.hashesRest)
+      (message.rest ??= createHash('sha256')).update(part.slice(room), 'latin1');
     if (this.remaining > 0) return false;
     if (this.state === 'body') return this.finish();
     this.state = 'size';
@@ -102,7 +116,7 @@ export class HttpReader {
   private finish(): boolean {
     this.state = 'head';
     this.listener.onMessage(this.message);
-    return statusOf(this.message) !== 101 || this.stop();
+    return statusOf(this.message) !== 101 || this.reject();
   }
 }
 
@@ -135,16 +149,21 @@ export function isSafeMethod(method: string): boolean {
   return /^(GET|HEAD|OPTIONS|TRACE|PROPFIND|REPORT|SEARCH|QUERY)$/.test(method);
 }
 
+/** The body without its content encoding. Throws if it is truncated or damaged. */
+export function decodedBody(message: HttpMessage): Buffer {
+  const encoding = headerOf(message, 'content-encoding') ?? '';
+  const raw = Buffer.from(message.body, 'latin1');
+  const decode = /^br/i.test(encoding) ? brotliDecompressSync : /gzip|deflate/i.test(encoding) && unzipSync;
+  return decode ? decode(raw, { maxOutputLength: 64 * raw.length + MAX_HEAD }) : raw;
+}
+
 /** Decodes a body to a JSON value, to text, or to a description of binary data. An empty body is null. */
 export function contentOf(message: HttpMessage): unknown {
   const { body, size } = message;
   if (size === 0) return null;
-  const encoding = headerOf(message, 'content-encoding') ?? '';
   let text = '\0';
   try {
-    const raw = Buffer.from(body, 'latin1');
-    const decode = /^br/i.test(encoding) ? brotliDecompressSync : /gzip|deflate/i.test(encoding) && unzipSync;
-    text = (decode ? decode(raw, { maxOutputLength: 64 * raw.length + MAX_HEAD }) : raw).toString();
+    text = decodedBody(message).toString();
     if (/^\s*[[{"]/.test(text) && size === body.length) return JSON.parse(text);
   } catch {
     // The body is truncated, or is not JSON after all.

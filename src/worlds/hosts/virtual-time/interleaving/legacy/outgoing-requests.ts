@@ -1,4 +1,4 @@
-import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
+import { MAX_BODY } from '../../../../../core/protocols/http/content.ts';
 import {
   contentOf,
   type HttpMessage,
@@ -8,8 +8,8 @@ import {
   methodOf,
   statusOf,
   targetOf,
-} from '../requests/http-reader.ts';
-import { MAX_BODY } from '../requests/request-log.ts';
+} from '../../../../../core/protocols/http/reader.ts';
+import type { StreamSocket } from '../../../../sim/sockets/stream-socket.ts';
 
 /** A request that changes something on another host, such as a payment or an email. */
 export interface OutgoingRequest {

@@ -1,17 +1,20 @@
 import {
+  type ObservedCall as CurrentCall,
   type Label,
   NO_RESPONSE,
   type Observation,
-  type ObservedCall,
   type Response,
-} from '../../../../../checkers/serial/outcome.ts';
-import type { Fault } from '../../../../core/faults/fault.ts';
-import type { TestOperation, Trial } from '../../../../core/world/interleaving.ts';
-import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
-import type { Simulation } from '../../../sim/simulation.ts';
+} from '../../../../../../checkers/serial/outcome.ts';
+import type { Fault } from '../../../../../core/faults/fault.ts';
+import type { TestOperation, Trial } from '../../../../../core/world/interleaving.ts';
+import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../../../core/world/nanos.ts';
+import type { Simulation } from '../../../../sim/simulation.ts';
+import { sleep } from '../connection.ts';
+import type { Sender } from '../sender.ts';
 import type { CallWatch, PendingCall } from './call-watch.ts';
-import { sleep } from './connection.ts';
-import type { Sender } from './sender.ts';
+
+/** A call as release 0.5.0 recorded it. */
+type ObservedCall = Omit<CurrentCall, 'pattern' | 'reads' | 'writes' | 'locks'>;
 
 /** The unit by which variants shift their clocks. It is no whole number of seconds, so that rounded times differ too. */
 const SHIFT: Nanos = 1_370 * MILLISECOND;
@@ -42,7 +45,7 @@ export interface TrialOptions {
 }
 
 /** Performs the operations of one trial, and delays or interrupts their calls. */
-export class TrialRun {
+export class LegacyTrial {
   readonly calls: ObservedCall[] = [];
   private readonly trial: Trial;
   private readonly options: TrialOptions;

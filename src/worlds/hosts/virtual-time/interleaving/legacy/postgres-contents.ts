@@ -1,5 +1,6 @@
-import type { DatabaseLogin } from '../../../../core/world/interleaving.ts';
-import { type Connection, ConnectionError } from './connection.ts';
+import { ConnectionError } from '../../../../../core/protocols/contents.ts';
+import type { LegacyLogin } from '../../../../../core/world/interleaving.ts';
+import type { Connection } from '../connection.ts';
 import { type Contents, MAX_ROWS } from './contents.ts';
 
 const PROTOCOL_3 = 196_608;
@@ -21,7 +22,7 @@ export function loginIn(bytes: Buffer): readonly string[] | undefined {
 /** Logs in to PostgreSQL without a password, which its default configuration allows on its own host. */
 export async function postgresContents(
   connection: Connection,
-  login: DatabaseLogin['login'],
+  login: LegacyLogin['login'],
 ): Promise<Contents> {
   const [user, database] = login[0]!;
   const version = Buffer.alloc(4);

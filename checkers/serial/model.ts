@@ -1,0 +1,208 @@
+// Learns from the variants of a serial run which of its values are generated, and which fields are noise.
+
+import { isRecord, pathTo } from '../comparison/differences.ts';
+import { ownIdsIn } from '../comparison/generated-values.ts';
+import { isSuccess, type Participant, type Reference } from './outcome.ts';
+import { generalPath } from './paths.ts';
+import { type Evidence, patternOf, patternWithIds, type Samples, Template } from './template.ts';
+import { isInDocument, type View, viewOf } from './view.ts';
+
+/** A serial run that may explain a trial. */
+export interface Model {
+  readonly reference: Reference;
+  /** One for each observation. Generated values are `Template`s. */
+  readonly views: readonly View[];
+}
+
+export interface Models {
+  readonly models: readonly Model[];
+  /** The kinds and paths of the differences between variants that no renaming explains, each as `KIND PATH`. */
+  readonly volatile: ReadonlySet<string>;
+}
+
+/** In a longer list, an element's partner is sought only this far from its own position. */
+export const MAX_OFFSET = 40;
+
+const ID_FIELD = /(?:(?:^|[._])(?:ids?|pk)|Ids?|IDs?)(?:\[\])?$/;
+
+export function modelsOf(
+  references: readonly Reference[],
+  participants: readonly Participant[],
+  known: ReadonlySet<string>,
+): Models {
+  const volatile = new Set<string>();
+  const viewsOf = new Map(
+    references.map((one) => [one, one.observations.map((o) => viewOf(o, participants))]),
+  );
+  const models = references
+    .filter(({ hasOtherSeed }) => !hasOtherSeed)
+    .map((reference): Model => {
+      const variants = references.filter(
+        (other) => other !== reference && familyOf(other) === familyOf(reference),
+      );
+      const hasOtherSeed = variants.map((variant) => variant.hasOtherSeed === true);
+      const learner = new Learner(
+        { now: reference.now!, known, hasOtherSeed },
+        volatile,
+        reference,
+        participants,
+      );
+      const views = viewsOf.get(reference)!.map((view, i) => {
+        const others = variants.map((variant) => viewsOf.get(variant)![i]);
+        return learner.learn(view, others, '') as View;
+      });
+      return { reference, views };
+    });
+  return { models, volatile };
+}
+
+/** Runs with different statuses took different paths through the service, so their differences are not noise. */
+function familyOf({ order, restarts, timing, observations }: Reference): string {
+  const statuses = observations.map(({ responses, reads }) =>
+    Object.values({ ...responses, ...reads }).map((one) => [one.status, isSuccess(one)]),
+  );
+  return JSON.stringify([order, restarts, timing, statuses]);
+}
+
+/** Stands for the value of a variant that lacks the enclosing field. */
+const UNKNOWN = Symbol('unknown');
+
+class Learner {
+  private readonly evidence: Evidence;
+  private readonly volatile: Set<string>;
+  /** The new IDs that no variant can change, such as SQLite's row IDs or a counter in memory, and the columns that hold such IDs. */
+  private readonly fixedIds = new Set<string>();
+  private readonly idColumns = new Set<string>();
+
+  constructor(
+    evidence: Evidence,
+    volatile: Set<string>,
+    { observations }: Reference,
+    participants: readonly Participant[],
+  ) {
+    this.evidence = evidence;
+    this.volatile = volatile;
+    const sent = new Set(participants.flatMap(({ text }) => text.match(/(?<=\/)\d+\b/g) ?? []));
+    for (const { responses, tables } of observations) {
+      const writes = participants.filter(({ isRead }) => !isRead).map(({ label }) => responses[label]);
+      const old = new Set(Object.values(tables).flatMap(({ removed }) => ownIdsIn(removed)));
+      for (const id of ownIdsIn(writes)) if (!sent.has(id) && !old.has(id)) this.fixedIds.add(id);
+      for (const [table, { added, removed, idColumns = [] }] of Object.entries(tables)) {
+        for (const column of idColumns) this.idColumns.add(`${table}[].${column}`);
+        const idsIn = (rows: readonly unknown[]) => rows.map((row) => String((row as View)[idColumns[0]!]));
+        const before = new Set(idsIn(removed));
+        for (const id of idsIn(added)) if (/^\d+$/.test(id) && !before.has(id)) this.fixedIds.add(id);
+      }
+    }
+  }
+
+  /** Returns a value with templates in the place of its generated scalars. `others` are its counterparts in the variants. */
+  learn(value: unknown, all: readonly unknown[], path: string): unknown {
+    const others = all.map((other, i) => {
+      if (other === UNKNOWN || typeOf(other) === typeOf(value)) return other;
+      this.note(other === undefined ? 'presence' : 'value', path, i);
+      return UNKNOWN;
+    });
+    if (Array.isArray(value)) return this.learnList(value, others, path);
+    if (!isRecord(value)) return this.learnScalar(value, others, path);
+    const fieldOf = (other: unknown, key: string) =>
+      other === UNKNOWN ? other : Object.hasOwn(other as View, key) ? (other as View)[key] : undefined;
+    for (const [i, other] of others.entries())
+      for (const key of other === UNKNOWN ? [] : Object.keys(other as View))
+        if (!Object.hasOwn(value, key)) this.note('presence', pathTo(path, key), i);
+    return Object.fromEntries(
+      Object.entries(value).map(([key, field]) => [
+        key,
+        this.learn(
+          field,
+          others.map((other) => fieldOf(other, key)),
+          pathTo(path, key),
+        ),
+      ]),
+    );
+  }
+
+  private learnList(list: readonly unknown[], others: readonly unknown[], path: string): unknown[] {
+    const partners = others.map((other, i) => {
+      if (!Array.isArray(other)) return [];
+      if (other.length !== list.length) this.note('presence', `${path}[]`, i);
+      const aligned = align(list, other);
+      if (aligned.some((element, k) => element !== other[k])) this.note('order', path, i);
+      return aligned;
+    });
+    return list.map((element, k) =>
+      this.learn(
+        element,
+        partners.map((aligned) => (k in aligned ? aligned[k] : UNKNOWN)),
+        `${path}[]`,
+      ),
+    );
+  }
+
+  private learnScalar(value: unknown, others: readonly unknown[], path: string): unknown {
+    if (typeof value !== 'string' && typeof value !== 'number') {
+      for (const [i, other] of others.entries())
+        if (other !== UNKNOWN && other !== value) this.note('value', path, i);
+      return value;
+    }
+    const text = String(value);
+    const samples: Samples = [
+      text,
+      ...others.map((other) => (other === UNKNOWN ? undefined : String(other))),
+    ];
+    const isConstant = samples.every((sample) => sample === undefined || sample === text);
+    const pattern = isConstant ? text : patternOf(samples, this.evidence);
+    if (pattern === text) return this.withFixedIds(value, path);
+    // A header such as ETag may be a hash of a time, so two of them can be equal by chance.
+    const isNoise = (pattern as { kind?: string }).kind === 'volatile' || path.includes('.headers.');
+    if (isNoise && !isInDocument(path)) this.volatile.add(`value ${generalPath(path)}`);
+    return new Template(value, pattern);
+  }
+
+  private withFixedIds(value: string | number, path: string): unknown {
+    const text = String(value);
+    const isId = ID_FIELD.test(path) || this.idColumns.has(path);
+    const segments = isId ? [text] : /^(\/|https?:)/.test(text) ? text.split('/') : [];
+    return segments.some((segment) => this.fixedIds.has(segment))
+      ? new Template(value, patternWithIds(text, this.fixedIds, generalPath(path)))
+      : value;
+  }
+
+  /** Another seed also changes the state before the trial, so only the generated words of such a variant count. */
+  private note(kind: string, path: string, variant: number): void {
+    if (!this.evidence.hasOtherSeed[variant] || kind === 'order')
+      this.volatile.add(`${kind} ${generalPath(path)}`);
+  }
+}
+
+function typeOf(value: unknown): string {
+  return value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value;
+}
+
+/** Gives each element the most similar element of `other`, preferring its own position. The result has gaps if `other` is shorter. */
+function align(list: readonly unknown[], other: readonly unknown[]): unknown[] {
+  const aligned: unknown[] = [];
+  const taken = new Set<number>();
+  const pairs = list.flatMap((element, i) => {
+    if (i < other.length && distance(element, other[i]) === 0) return [{ i, j: i, cost: 0 }];
+    const from = Math.max(0, i - MAX_OFFSET);
+    return other
+      .slice(from, i + MAX_OFFSET)
+      .map((candidate, k) => ({ i, j: from + k, cost: distance(element, candidate) }));
+  });
+  for (const { i, j } of pairs.sort((a, b) => a.cost - b.cost || Math.abs(a.i - a.j) - Math.abs(b.i - b.j))) {
+    if (i in aligned || taken.has(j)) continue;
+    aligned[i] = other[j];
+    taken.add(j);
+  }
+  return aligned;
+}
+
+/** The number of scalars in which two values differ. */
+function distance(a: unknown, b: unknown): number {
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return Number(a !== b);
+  let sum = 0;
+  for (const key of new Set([...Object.keys(a), ...Object.keys(b)]))
+    sum += distance((a as View)[key], (b as View)[key]);
+  return sum;
+}

@@ -1,0 +1,247 @@
+import { generatedWordsIn } from '../../../../../checkers/comparison/generated-values.ts';
+import {
+  NO_RESPONSE,
+  type Observation,
+  type Response,
+  type TrialOutcome,
+} from '../../../../../checkers/serial/outcome.ts';
+import { TESTER } from '../../../../core/function-test/run/tester.ts';
+import type { CallAccess } from '../../../../core/protocols/call.ts';
+import { comparableBody, comparableHeaders, MAX_BODY } from '../../../../core/protocols/http/content.ts';
+import { type HttpMessage, headerOf, statusOf } from '../../../../core/protocols/http/reader.ts';
+import type { DatabaseLogin, TestOperation, TestSurvey, Trial } from '../../../../core/world/interleaving.ts';
+import { MILLISECOND, MINUTE, type Nanos } from '../../../../core/world/nanos.ts';
+import { prerequisitesOf } from '../../../../core/world/prerequisites.ts';
+import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
+import { CallLog } from './call-log.ts';
+import { CallWatch } from './call-watch.ts';
+import { sleep } from './connection.ts';
+import { Databases } from './databases.ts';
+import type { InterleaverHosts, Observer, TrialSetting } from './observer.ts';
+import type { PendingCall } from './pending-call.ts';
+import { timersOf } from './pending-timers.ts';
+import { type Result, SCHEDULES, SHIFT } from './schedules.ts';
+import { readState } from './state-reads.ts';
+import type { Survey } from './survey.ts';
+
+/** The further time for the lock of an interrupted operation to expire, if it blocks the retry. */
+const LOCK_EXPIRY: Nanos = 5 * MINUTE;
+
+/** Locked, Too Many Requests and Service Unavailable. */
+const BUSY_STATUSES: readonly (number | undefined)[] = [423, 429, 503];
+
+/** How long an interruption waits for late work of a traced program, whose timers cannot be inspected. */
+const TRACED_TIMERS: Nanos = 2 * MINUTE;
+
+/** Longer timeouts are expiries, and not retries. */
+const MAX_TIMER: Nanos = 15 * MINUTE;
+
+/** Observes a system through the protocol modules. */
+export class SystemObserver implements Observer {
+  onCall: Observer['onCall'];
+  private readonly hosts: InterleaverHosts;
+  private readonly calls: CallWatch;
+  private readonly databases: Databases;
+  /** The latest connection that each host has received from a program other than the test. */
+  private readonly accepted = new Map<string, StreamSocket>();
+  /** The hosts that have received a call from each other host, as `FROM TO`. */
+  private readonly called = new Set<string>();
+  private readonly limits = new Set<string>();
+
+  constructor(hosts: InterleaverHosts) {
+    this.hosts = hosts;
+    this.databases = new Databases(hosts);
+    this.calls = new CallWatch(hosts.sim);
+    this.calls.onCall = (call) => this.onCall?.(call);
+  }
+
+  watch(client: StreamSocket, server: StreamSocket): void {
+    const { process } = this.hosts.tester;
+    this.calls.watch(client, server);
+    if (client.owner === process) return;
+    this.called.add(`${client.host.name} ${server.host.name}`);
+    this.accepted.set(server.host.name, server);
+  }
+
+  watchFiles(host: string): void {
+    this.calls.watchFiles(host);
+  }
+
+  addTestConnection(client: StreamSocket): void {
+    this.calls.testConnections.add(client);
+  }
+
+  isCallback(client: StreamSocket, isTestWaiting: boolean): boolean {
+    const { name } = client.host;
+    const hasMock = this.accepted.get(name)?.owner === client.owner;
+    const isCallback = hasMock && (name !== TESTER || isTestWaiting);
+    if (isCallback) this.calls.testConnections.delete(client);
+    return isCallback;
+  }
+
+  surveyOf(survey: Survey): TestSurvey {
+    const callsOf = (number: number) => survey.calls.get(number) as readonly PendingCall[];
+    const hasWritten = (number: number) => callsOf(number).some(({ effect }) => effect !== 'none');
+    const writingRoutes = new Set(
+      survey.operations.filter(({ number }) => hasWritten(number)).map(({ route }) => route),
+    );
+    const operations = survey.operations
+      .toSorted((a, b) => a.number - b.number)
+      .map((operation) => {
+        const { number, route, isRead, mayWrite } = operation;
+        // A POST that wrote nothing may write in another state, if others of its route did.
+        return {
+          ...operation,
+          isRead: isRead && !hasWritten(number) && !(mayWrite && writingRoutes.has(route)),
+        };
+      });
+    const accessOf = ({
+      data: { from, to, pattern, effect, reads, writes, locks },
+    }: PendingCall): CallAccess => ({
+      ...{ from, to, pattern, effect, reads, writes, locks },
+    });
+    return {
+      operations,
+      databases: [...this.calls.logins.values()],
+      calls: Object.fromEntries(operations.map(({ number }) => [number, callsOf(number).map(accessOf)])),
+      skipped: survey.skipped,
+    };
+  }
+
+  responseOf(message: HttpMessage): Response {
+    const location = headerOf(message, 'location');
+    if (message.size > MAX_BODY)
+      this.limits.add(
+        `the structure of a response that exceeds the limit of ${MAX_BODY / 2 ** 20} MB; only its hash is compared`,
+      );
+    return {
+      status: statusOf(message),
+      ...(location && { location }),
+      headers: comparableHeaders(message),
+      body: comparableBody(message),
+    };
+  }
+
+  async prepare(survey: TestSurvey): Promise<void> {
+    const { calls, databases } = this;
+    const logins = [...(survey.databases as DatabaseLogin[]), ...calls.logins.values()];
+    for (const { host } of logins) calls.addDatabaseServer(host);
+    await databases.begin(logins);
+    calls.databases = databases;
+    for (const [host, contents] of calls.disks) await databases.addDisk(host, contents);
+  }
+
+  async perform(setting: TrialSetting): Promise<TrialOutcome> {
+    const { hosts, calls, databases } = this;
+    const { sim, tester } = hosts;
+    const { trial, known, participants, sender, operations, all } = setting;
+    const { kind, variant = 0, settle, recovery = settle } = trial;
+    if (kind === 'serial' && variant > 0) {
+      await databases.varyIds(variant);
+      // One variant also shifts the times that are rounded to minutes.
+      await sleep(sim, variant * SHIFT + (variant === 2 ? MINUTE : 0));
+    }
+    for (const step of prerequisitesOf(operations.A, operations.B, all) ?? [])
+      (await sender.send(step, sender.requestOf(step).request)).keep();
+    calls.deliveries = [];
+    const earlierTimers = this.timers();
+    const now = hosts.date + Math.round(sim.now / MILLISECOND);
+    const log = new CallLog(sim, tester.process);
+    calls.onCall = (call) => log.add(call);
+    setting.begin();
+    const mode = modeOf(trial);
+    const hasRetry = trial.with === undefined && mode !== 'burst' && !trial.isProbe;
+    const results = await SCHEDULES[kind]({
+      ...{ ...setting, sim, log, watch: calls, tester: tester.process, target: this.targetOf(operations.A) },
+      settle: async () => {
+        log.hasEnded = true;
+        await sleep(sim, recovery);
+        if (kind !== 'serial' && mode === 'interruption')
+          await sleep(sim, this.timeForRetries(log, earlierTimers, recovery));
+      },
+    });
+    calls.onCall = undefined;
+    const observe = async (own: Partial<Record<string, Result>>, isLast: boolean): Promise<Observation> => {
+      for (const label of ['A', 'B']) own[label]?.keep();
+      const responses = Object.fromEntries(Object.entries(own).map(([label, one]) => [label, one!.response]));
+      if (mode === 'burst') return { responses, reads: {}, tables: {}, requests: {} };
+      const requests = this.requestsOf(setting);
+      await databases.begin(calls.logins.values());
+      const tables = await databases.changes();
+      const reads = await readState(setting, isLast);
+      return { responses, reads, tables, requests, time: Math.ceil(log.time / MILLISECOND) };
+    };
+    const observations = [await observe(results, !hasRetry)];
+    if (hasRetry) {
+      const retry = await this.retry(setting);
+      await sleep(sim, settle);
+      observations.push(await observe({ A: retry }, true));
+    }
+    return {
+      ...{ mode, participants, observations, now, calls: log.calls, databases: databases.servers },
+      known: [...new Set(generatedWordsIn(JSON.stringify(observations)))].filter((word) => known.has(word)),
+      unread: [...databases.unread, ...calls.opaque, ...this.limits],
+      temporary: databases.temporary,
+    };
+  }
+
+  private async retry({ sender, operations }: TrialSetting): Promise<Result> {
+    const result = await sender.send(operations.A);
+    const { status, error } = result.response;
+    if (error !== NO_RESPONSE && !BUSY_STATUSES.includes(status)) return result;
+    await sleep(this.hosts.sim, LOCK_EXPIRY);
+    return sender.send(operations.A);
+  }
+
+  private targetOf({ request, host }: TestOperation): string | undefined {
+    const { hosts } = this;
+    return (
+      request && (hosts.names.find((name) => hosts.add(name).network.address === request.address) ?? host)
+    );
+  }
+
+  private timers(): Map<object, number> {
+    const { hosts } = this;
+    const processes = hosts.names.flatMap((name) =>
+      hosts.runningOn(hosts.add(name)).flatMap(({ process }) => process ?? []),
+    );
+    return new Map(processes.flatMap((process) => [...timersOf(process)]));
+  }
+
+  /** The further time in which an interrupted program may still repeat a call by itself. */
+  private timeForRetries(log: CallLog, earlier: ReadonlyMap<object, number>, waited: Nanos): Nanos {
+    const { hosts } = this;
+    const { from } = log.calls.find(({ disturbance }) => disturbance !== undefined) ?? {};
+    if (from === undefined) return 0;
+    const isTraced = hosts.runningOn(hosts.add(from)).some(({ process }) => process === null);
+    const lengths = [...this.timers()].flatMap(([timer, length]) =>
+      earlier.has(timer) ? [] : [length * MILLISECOND],
+    );
+    // A chain of short timeouts, as in an exponential backoff, may go on.
+    const longest = Math.max(0, ...lengths.filter((length) => length <= MAX_TIMER));
+    return Math.max(isTraced ? TRACED_TIMERS - waited : 0, Math.ceil(2 * longest), 0);
+  }
+
+  /** The messages that other hosts have accepted. A host with a database is left out, since that shows their effect. So is a mock's callback. */
+  private requestsOf({ operations: { A, B } }: TrialSetting): Observation['requests'] {
+    const { calls, hosts, called } = this;
+    const isTarget = (host: string) => [A, B].some((operation) => this.targetOf(operation) === host);
+    const byHost = new Map<string, unknown[]>();
+    const keys = new Set<string>();
+    for (const { from, to, owner, content, idempotencyKey, hasArrived } of calls.deliveries) {
+      const isOwn = (A.isClient || B.isClient) && owner === hosts.tester.process;
+      const isCallback = isTarget(to) && !isTarget(from) && called.has(`${to} ${from}`);
+      const key = `${to} ${idempotencyKey}`;
+      if (isOwn || isCallback || calls.databaseClients.has(to) || !hasArrived() || keys.has(key)) continue;
+      if (idempotencyKey !== undefined) keys.add(key);
+      if (!byHost.has(to)) byHost.set(to, []);
+      byHost.get(to)!.push(content);
+    }
+    return Object.fromEntries(byHost);
+  }
+}
+
+function modeOf({ kind, with: other }: Trial): NonNullable<TrialOutcome['mode']> {
+  if (other !== undefined) return 'pair';
+  return kind === 'burst' ? kind : kind.startsWith('hold') ? 'background' : 'interruption';
+}
