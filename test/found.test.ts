@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { VARIANTS } from '../src/run/interleave/trial-runs.ts';
+import { VARIANTS } from '../src/run/interleave/legacy-inputs.ts';
 import { ROOT } from './source-files.ts';
 
 const FOUND = join(ROOT, 'found');

@@ -2,11 +2,17 @@
 
 import { ANYTHING, type CallAccess } from '../../src/core/protocols/call.ts';
 import { shapeOf } from '../comparison/generated-values.ts';
-import { DISK, type HostCall, type TrialOutcome } from './outcome.ts';
+import { DISK, type TrialOutcome } from './outcome.ts';
 
 /** Names a call by what is the same whenever one line of a program makes it. */
 export function signatureOf({ from, to, pattern }: CallAccess): string {
   return `${from} → ${to}: ${pattern}`;
+}
+
+/** Distinguishes calls by their signature and by the tables that they change, since all transactions of SQLite have one signature. */
+export function kindOf(call: CallAccess): string {
+  const isTransaction = call.to === DISK && call.pattern.startsWith('transaction ');
+  return isTransaction ? `${signatureOf(call)} ${call.writes.join()}` : signatureOf(call);
 }
 
 export function conflicts(a: CallAccess, b: CallAccess): boolean {
@@ -33,39 +39,34 @@ function overlaps(names: readonly string[], others: readonly string[]): boolean 
 
 /** The bug that a trial shows, as far as its calls identify it. */
 export interface Conflict {
-  /** The signatures of the calls between which the operation must not be disturbed. Empty if no single call was disturbed. */
+  /** The kinds of the two calls that the delay has separated. Empty if there is no delay, or if it has separated no conflicting calls. */
   readonly calls: readonly string[];
-  /** The data that these calls touch, without IDs, as in `orders, stock`. */
+  /** The data that the second call touches, without IDs, as in `orders, stock`. */
   readonly data: string | undefined;
 }
 
-/**
- * Finds the calls that a trial has separated. For a delay, these are the calls of the delayed side that conflict with the calls
- * made meanwhile, before and after it. For an interruption, they are the lasting effects so far.
- */
+/** Finds the last call before a delay and the first call after it that both conflict with the calls made meanwhile. */
 export function conflictOf({ mode, calls }: TrialOutcome): Conflict {
-  const at = calls.findIndex(({ disturbance }) => disturbance !== undefined);
-  if (at < 0 || mode === undefined) return { calls: [], data: undefined };
-  const { by, disturbance, heldAt } = calls[at]!;
-  const released = calls.findIndex((call) => call.disturbance === 'released');
-  const end = disturbance === 'lost-response' || heldAt === 'response' ? at + 1 : at;
-  const meanwhile = calls.slice(at + 1, released);
-  const own = (list: readonly HostCall[]) =>
-    list.filter((call) => meanwhile.some((other) => conflicts(call, other)));
-  const chosen =
-    mode === 'interruption'
-      ? calls
-          .slice(0, end)
-          .filter((call) => call.effect === 'write' && call.by === by)
-          .slice(-1)
-      : [
-          ...own(calls.slice(0, end).filter((call) => call.by === by)).slice(-1),
-          ...own(calls.slice(end === at ? released : released + 1)).slice(0, 1),
-        ];
-  const last = chosen.at(-1);
-  const names = last === undefined ? [] : last.writes.length > 0 ? last.writes : last.reads;
-  const data = [...new Set(names.map((name) => (name === ANYTHING ? last!.to : shapeOf(name))))]
-    .sort()
-    .join(', ');
-  return { calls: chosen.map(signatureOf), data: data || undefined };
+  const [held, released] = ['held', 'released'].map((name) =>
+    calls.findIndex(({ disturbance }) => disturbance === name),
+  ) as [number, number];
+  if (released < 0 || mode === undefined) return { calls: [], data: undefined };
+  const { by, heldAt, isShared } = calls[held]!;
+  // On a shared connection, the other side's calls wait behind the delayed call.
+  const [end, next] =
+    heldAt === 'response' || (isShared && calls[released - 1]!.isShared)
+      ? [held + 1, released + 1]
+      : [held, released];
+  const meanwhile = calls.slice(held + 1, released);
+  const isConflicting = (call: CallAccess) => meanwhile.some((other) => conflicts(call, other));
+  const before = calls.slice(0, end).findLast((call) => call.by === by && isConflicting(call));
+  const after = calls.slice(next).find((call) => call.by !== (by === 'A' ? 'B' : 'A') && isConflicting(call));
+  const names = after === undefined ? [] : after.writes.length > 0 ? after.writes : after.reads;
+  const data = [...new Set(names.map((name) => (name === ANYTHING ? after!.to : shapeOf(name))))].filter(
+    (name) => name !== '#',
+  );
+  return {
+    calls: before && after ? [before, after].map(kindOf) : [],
+    data: data.sort().join(', ') || undefined,
+  };
 }

@@ -68,7 +68,14 @@ export function serialVerdict(history: History, acceptedPaths: readonly string[]
       isInState: isInState(match, outcome),
       volatile: match.volatile,
       ...(anomaly &&
-        outcome.mode !== 'burst' && { accept: narrowestAccept(outcome, references, match, acceptedPaths) }),
+        outcome.mode !== 'burst' && {
+          accept: narrowestAccept(outcome, references, match, acceptedPaths),
+          differing: [
+            ...new Set(
+              match.mismatches.flatMap(({ differences }) => differences.map(({ path }) => generalPath(path))),
+            ),
+          ],
+        }),
     },
   });
 }

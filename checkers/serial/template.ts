@@ -93,7 +93,7 @@ function integerHole(all: Samples, sameSeed: Samples): Hole {
 /** A variant advances each sequence by another multiple of `ID_STEP`, so that multiple names the sequence. */
 function sequenceHole(all: Samples, [own, ...others]: Samples): Hole | undefined {
   const distances = others.flatMap((other) =>
-    other === undefined || other === own ? [] : [Number(other) - Number(own)],
+    other === undefined || other === own ? [] : [Math.abs(Number(other) - Number(own))],
   );
   const isSkip = (distance: number) =>
     distance >= ID_STEP / 2 && Math.abs(distance - ID_STEP * Math.round(distance / ID_STEP)) < ID_STEP / 20;

@@ -11,8 +11,6 @@ export type PrintAbove = (print: () => void) => void;
 
 interface Progress {
   readonly total: number;
-  /** Whether the work may end well before `total`, so that the remaining time is unknown. */
-  readonly isLimit?: boolean | undefined;
   readonly unit: string;
   readonly done: () => number;
 }
@@ -43,7 +41,7 @@ function timeLeft(progress: Progress): () => string {
   const began = performance.now();
   return () => {
     const done = progress.done();
-    if (progress.isLimit || done === 0 || done >= progress.total) return '';
+    if (done === 0 || done >= progress.total) return '';
     return `, about ${formatRoughDuration(((performance.now() - began) / done) * (progress.total - done))} left`;
   };
 }
@@ -52,7 +50,7 @@ async function showBar(progress: Progress): Promise<() => void> {
   const { unit, done } = progress;
   const left = timeLeft(progress);
   const { Presets, SingleBar } = await import('cli-progress');
-  const format = ` {bar} {value} of ${progress.isLimit ? 'at most ' : ''}{total} ${unit} · {duration_formatted}{left}`;
+  const format = ` {bar} {value} of {total} ${unit} · {duration_formatted}{left}`;
   const bar = new SingleBar({ format, clearOnComplete: true, hideCursor: true }, Presets.shades_classic);
   bar.start(progress.total, 0, { left: '' });
   const timer = setInterval(() => {
@@ -72,7 +70,7 @@ function printLines(progress: Progress, terminal: Terminal): () => void {
   const timer = setInterval(() => {
     if (done() === printed) return;
     printed = done();
-    terminal.err(`${printed} of ${progress.isLimit ? 'at most ' : ''}${progress.total} ${unit}${left()}`);
+    terminal.err(`${printed} of ${progress.total} ${unit}${left()}`);
   }, LINE_INTERVAL_MS);
   return () => clearInterval(timer);
 }

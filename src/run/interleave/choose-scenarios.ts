@@ -1,6 +1,6 @@
 // Chooses the operations to try, from the calls that they made in the undisturbed test.
 
-import { conflicts, signatureOf, writesWhatWasRead } from '../../../checkers/serial/conflicts.ts';
+import { conflicts, kindOf, writesWhatWasRead } from '../../../checkers/serial/conflicts.ts';
 import type { CallAccess } from '../../core/protocols/call.ts';
 import type { TestOperation, TestSurvey, Trial } from '../../core/world/interleaving.ts';
 import { prerequisitesOf } from '../../core/world/prerequisites.ts';
@@ -12,7 +12,7 @@ export interface Scenario extends Pick<Trial, 'operation' | 'with'> {
   readonly isPlanned: boolean;
   /** The first operations of the same kinds, which show how long their background work takes. */
   readonly probes: readonly number[];
-  /** The signatures of the calls that no earlier operation makes. */
+  /** The kinds of the calls that no earlier operation makes. */
   readonly newCalls?: ReadonlySet<string> | undefined;
 }
 
@@ -43,7 +43,7 @@ export function scenariosOf(survey: TestSurvey, count: number): Scenario[] {
   const [kinds, signatures] = [new Set<string>(), new Set<string>()];
   for (const a of operations.filter(({ isWrite }) => isWrite)) {
     const isFirst = isNew(kinds, a.kind);
-    const newCalls = new Set(a.calls.map(signatureOf).filter((signature) => isNew(signatures, signature)));
+    const newCalls = new Set(a.calls.map(kindOf).filter((signature) => isNew(signatures, signature)));
     const [twice, alone] = [scenarioOf(a, a, isFirst), { ...scenarioOf(a, undefined, isFirst), newCalls }];
     if (isFirst)
       planned.push(
@@ -94,7 +94,7 @@ export function scenariosLike(trial: Trial, survey: TestSurvey): Scenario[] {
         : [
             {
               ...scenarioOf(a, trial.with === undefined ? undefined : a, true),
-              newCalls: new Set(a.calls.map(signatureOf)),
+              newCalls: new Set(a.calls.map(kindOf)),
             },
           ],
     )
@@ -107,7 +107,7 @@ function operationsOf({ operations, calls: callsByNumber = {} }: TestSurvey): Op
     const calls = callsByNumber[operation.number] ?? [];
     const hasWritten = calls.some(({ effect }) => effect !== 'none');
     // Without a write, the calls say little about an operation: its effect may be in memory.
-    const kind = [...(hasWritten ? [] : [operation.route]), ...new Set(calls.map(signatureOf))].join('\n');
+    const kind = [...(hasWritten ? [] : [operation.route]), ...new Set(calls.map(kindOf))].join('\n');
     return {
       ...operation,
       calls,
@@ -160,7 +160,7 @@ function conflictBetween(
   const updates = (calls: readonly CallAccess[]) =>
     calls.some((call, i) => calls.slice(0, i).some((read) => writesWhatWasRead(call, read)));
   const key = sides
-    .map((calls) => [...new Set(calls.map(signatureOf))].join('\n'))
+    .map((calls) => [...new Set(calls.map(kindOf))].join('\n'))
     .sort()
     .join('\n\n');
   const isUpdate = (b.hasWritten || isRejected) && sides.some(updates);

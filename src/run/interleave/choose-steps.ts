@@ -1,7 +1,7 @@
 // Chooses the trials of one scenario, from the calls of its serial runs. Delaying an operation matters only between two of its calls
 // that both conflict with the other side: any other delay is equivalent to a serial order, or to another delay.
 
-import { conflicts, signatureOf, writesWhatWasRead } from '../../../checkers/serial/conflicts.ts';
+import { conflicts, kindOf, signatureOf, writesWhatWasRead } from '../../../checkers/serial/conflicts.ts';
 import { DISK, type Label, type ObservedCall, THREAD_POOL } from '../../../checkers/serial/outcome.ts';
 import { ANYTHING, type CallAccess } from '../../core/protocols/call.ts';
 import type { Trial } from '../../core/world/interleaving.ts';
@@ -71,7 +71,7 @@ export function interleavingsOf(
 
 /**
  * Lists the trials of one operation. `probe` has the calls of a run with only that operation, and `idle` those of a run without it.
- * `newCalls` are the signatures of the calls that no other scenario fails.
+ * `newCalls` are the kinds of the calls that no other scenario fails.
  */
 export function disturbancesOf(
   probe: readonly ObservedCall[],
@@ -88,10 +88,9 @@ export function disturbancesOf(
   const [first] = lasting;
   const failed = new Set<string>();
   for (const [i, call] of side.own.entries()) {
-    const signature = signatureOf(call);
+    const signature = kindOf(call);
     // A loop repeats its calls, and only its first two rounds differ.
-    const isRepeated =
-      side.own.slice(0, i).filter((earlier) => signatureOf(earlier) === signature).length > 1;
+    const isRepeated = side.own.slice(0, i).filter((earlier) => kindOf(earlier) === signature).length > 1;
     const isBetween = lasting.has(call) && call !== first && !isRepeated;
     const ranks = {
       'failed-call': isBetween ? 0 : newCalls.has(signature) && !failed.has(signature) ? 4 : undefined,
@@ -152,9 +151,7 @@ function windowsOf(
   other: readonly CallAccess[],
 ): (readonly [rank: number, index: number])[] {
   const conflicting = [...own.keys()].filter((i) => other.some((call) => conflicts(own[i]!, call)));
-  const keys = conflicting
-    .slice(1)
-    .map((i, k) => `${signatureOf(own[conflicting[k]!]!)}\n${signatureOf(own[i]!)}`);
+  const keys = conflicting.slice(1).map((i, k) => `${kindOf(own[conflicting[k]!]!)}\n${kindOf(own[i]!)}`);
   return conflicting
     .slice(1)
     .filter((_, k) => keys.indexOf(keys[k]!) === k)

@@ -44,7 +44,7 @@ export class Coverage {
   private readonly survey: TestSurvey;
   /** The scenarios of the plan that have not had a turn. */
   private readonly unbegun: Set<Scenario>;
-  private readonly hasOtherScenarios: boolean;
+  private readonly scenarios: number;
   private readonly spec: TestSpec;
   /** The number of trials that remain, for each scenario that has had a turn. */
   private readonly remaining = new Map<Scenario, Pick<Turn, 'planned' | 'others'>>();
@@ -71,14 +71,18 @@ export class Coverage {
     this.ofUndisturbed = new Set(verdicts.flatMap(blindSpotsIn).map(({ name }) => name));
     this.survey = survey;
     this.unbegun = new Set(scenarios.filter(({ isPlanned }) => isPlanned));
-    this.hasOtherScenarios = scenarios.length > this.unbegun.size;
+    this.scenarios = scenarios.length;
     this.spec = spec;
   }
 
-  /** An estimate of the number of trials in the plan. */
+  /** An estimate of the number of trials in the whole search. */
   get expectedTrials(): number {
-    const known = this.trials + this.left('planned');
-    return Math.round(known + this.unbegun.size * (known === 0 ? USUAL_TRIALS : known / this.remaining.size));
+    const known = this.trials + this.left('planned') + this.left('others');
+    const perScenario = known === 0 ? USUAL_TRIALS : known / this.remaining.size;
+    return Math.min(
+      this.spec.interleave!,
+      Math.round(known + (this.scenarios - this.remaining.size) * perScenario),
+    );
   }
 
   add(scenario: Scenario, turn: Turn): void {
@@ -171,8 +175,7 @@ export class Coverage {
   }
 
   private describePlan(): string {
-    const hasMore =
-      this.trials >= this.spec.interleave! && (this.hasOtherScenarios || this.left('others') > 0);
+    const hasMore = this.remaining.size < this.scenarios || this.left('others') > 0;
     return `completed the plan${hasMore ? '; a higher limit also tries repeated operations and calls without a conflict' : ''}`;
   }
 

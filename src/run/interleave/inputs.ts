@@ -30,7 +30,7 @@ export async function prepareTrial(
   return {
     survey: runner.survey,
     references: explanation?.references ?? [],
-    trial: explanation?.run.trial ?? trial,
+    trial: (explanation?.run ?? run).trial,
   };
 }
 

@@ -4,7 +4,8 @@ import type { Trial } from '../../core/world/interleaving.ts';
 import type { TrialInputs } from './explain.ts';
 import { type PerformRun, serialTrial, TrialRunner } from './trial-runner.ts';
 
-const VARIANTS = 4;
+/** The number of serial runs of each order. */
+export const VARIANTS = 4;
 
 /** Performs the serial runs with which release 0.5.0 compared a trial. They are part of its fingerprint. */
 export async function legacyInputs(trial: Trial, performRun: PerformRun): Promise<TrialInputs> {

@@ -99,11 +99,10 @@ export class ScenarioSearch {
     const steps = planned.length > 0 ? planned : others;
     while (steps.length > 0 && turn.performed < TURN) {
       turn.performed++;
-      if (!(await this.perform(steps.shift()!))) continue;
-      // The other trials of the plan most likely show the same bug, unless they look for another kind of bug.
-      const isAnotherKind = ({ kind }: Step) => kind === 'burst' || kind === 'hold-background';
-      others.unshift(...planned.filter((step) => !isAnotherKind(step)));
-      planned.splice(0, planned.length, ...planned.filter(isAnotherKind));
+      const hasRaced = await this.perform(steps.shift()!);
+      if (!hasRaced || steps !== planned || this.scenario.with === undefined) continue;
+      // The other delays most likely show the same bug.
+      others.unshift(...planned.splice(0));
       break;
     }
     return Object.assign(turn, { planned: planned.length, others: others.length, serial: this.serial });
@@ -165,7 +164,7 @@ export class ScenarioSearch {
     return this.hasPassed(run) ? run.outcome : undefined;
   }
 
-  /** Performs a trial. Returns true if it has shown a wrong result. */
+  /** Performs a trial. Returns true if it has shown a new race. */
   private async perform(step: Step): Promise<boolean> {
     const { turn } = this;
     const { spec, runner, recoveryTime } = this.context;
@@ -173,6 +172,15 @@ export class ScenarioSearch {
     if (!this.hasPassed(run)) return false;
     const { trial } = run;
     turn.unread.push(...run.outcome!.unread);
+    // A thread is delayed by refusing its lock, and SQLite reports that if the program has no busy timeout.
+    if (
+      run.outcome!.calls.some(
+        ({ disturbance, result }) => disturbance === 'held' && result?.error?.startsWith('SQLITE_BUSY'),
+      )
+    ) {
+      turn.missed++;
+      return false;
+    }
     const explanation = await explain(run, {
       ...{ runner, recoveryTime, acceptedPaths: acceptedPaths(spec.accept) },
       onRun: (other) => this.hasPassed(other),
@@ -192,18 +200,22 @@ export class ScenarioSearch {
       trial: explanation.run.trial,
     };
     this.report(this.judge(trial, explanation.run, inputs), inputs, keysOf(explanation));
+    if (explanation.anomaly.kind !== 'race') return false;
     for (const path of wrongPathsOf(explanation.match)) this.wrongPaths.add(path);
-    return explanation.match.mismatches.length > 0;
+    return true;
   }
 
-  /** A scenario shows a second bug only if other data goes wrong. */
+  /** A scenario shows a second race only if other data goes wrong. */
   private isReported(explanation: Explanation): boolean {
     const { match } = explanation;
     const isSameDamage = match.mismatches.some(({ differences }) => {
       const stored = differences.filter(({ isVisible }) => !isVisible);
       return this.wrongPaths.size > 0 && stored.every(({ path }) => this.wrongPaths.has(dataOf(path)));
     });
-    return isSameDamage || keysOf(explanation).some((key) => this.reported.has(key));
+    return (
+      (explanation.anomaly!.kind === 'race' && isSameDamage) ||
+      keysOf(explanation).some((key) => this.reported.has(key))
+    );
   }
 
   /** Judges a run without any comparison. Reports it if it has failed, as by a crash. */

@@ -17,6 +17,12 @@ import { type PerformRun, TrialRunner } from './trial-runner.ts';
 /** The search for the bug of a stored trial may exceed its limit by this factor, since only a complete plan shows a fix. */
 const RECHECK_FACTOR = 10;
 
+/** Beyond the plan, at least this many scenarios take turns, so that the workers have something to do. */
+const MIN_QUEUED = 8;
+
+/** The number of turns per worker that may run ahead of the search. Turns differ much in length. */
+const REACH = 3;
+
 export interface InterleaveOptions {
   readonly perform: PerformRun;
   /** The number of scenarios that run at once. It does not change the result. */
@@ -67,14 +73,15 @@ export async function searchInterleavings(
     const verdict = { checker: SERIAL_CHECKER, anomalies: [], counts: {}, vacuous: [], reason };
     return { undisturbed, outcome, verdict: { ...verdict, valid: 'unknown' } };
   }
+  const { parallel = 1 } = options;
   const runner = new TrialRunner(survey, options.perform);
   const context = { spec: test, survey, runner, recoveryTime: options.recoveryTime ?? DEFAULT_RECOVERY_TIME };
   const coverage = new Coverage(survey, scenarios, { spec, verdicts: outcome.verdicts });
-  const lookAhead = new LookAhead<Turn>(options.parallel);
+  const lookAhead = new LookAhead<Turn>(parallel, parallel === 1 ? 1 : REACH * parallel);
   const reported = new Set<string>();
   const tasks = scenarios.map((scenario, i) => {
     const search = new ScenarioSearch(scenario, context);
-    return { id: String(i), scenario, perform: () => search.takeTurn() };
+    return { id: String(i), snapshot: scenario.operation, scenario, perform: () => search.takeTurn() };
   });
   const plan = tasks.filter(({ scenario }) => scenario.isPlanned);
   const unplanned = tasks.filter(({ scenario }) => !scenario.isPlanned);
@@ -82,7 +89,7 @@ export async function searchInterleavings(
   try {
     while (coverage.trials < limit) {
       // Beyond the plan, further trials of its scenarios alternate with new scenarios.
-      if (plan.length === 0 && unplanned.length > 0) others.push(unplanned.shift()!);
+      if (plan.length === 0) others.push(...unplanned.splice(0, Math.max(1, MIN_QUEUED - others.length)));
       const task = plan.shift() ?? others.shift();
       if (task === undefined) break;
       const turn = await lookAhead.take(task, [...plan, ...others]);
@@ -126,11 +133,14 @@ export function rankOf({ valid, verdicts }: Pick<Outcome, 'valid' | 'verdicts'>)
   return serial.details.isInState === true ? 0 : 2;
 }
 
-/** Names a finding in one line. */
-export function titleOf({ valid, verdicts }: Pick<Outcome, 'valid' | 'verdicts'>): string {
+/** Names a finding in one line. With `isSpecific`, it also names the data, which distinguishes the bugs of one route. */
+export function titleOf(
+  { valid, verdicts }: Pick<Outcome, 'valid' | 'verdicts'>,
+  isSpecific = false,
+): string {
   const { anomalies, reason } = verdicts.find((verdict) => verdict.valid === valid)!;
   const [first] = anomalies;
   return first === undefined
     ? `unknown: ${reason}`
-    : `${first.kind}: ${first.subtype ?? first.error ?? first.message}`;
+    : `${first.kind}: ${first.subtype ?? first.error ?? first.message}${isSpecific && first.conflict ? `, on ${first.conflict}` : ''}`;
 }

@@ -1,7 +1,7 @@
 import { OUTCOME_EVENT, type Reference, type TrialOutcome } from '../../../checkers/serial/outcome.ts';
 import { lastValueOf } from '../../../checkers/serial/serial.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
-import type { Interleaving, TestSurvey, Trial } from '../../core/world/interleaving.ts';
+import { type Interleaving, isLegacyTrial, type TestSurvey, type Trial } from '../../core/world/interleaving.ts';
 import { locate } from './operation-names.ts';
 
 /** Performs a run of the test, from a snapshot if there is one. */
@@ -28,7 +28,8 @@ export class TrialRunner {
     this.perform = perform;
   }
 
-  run(trial: Trial): Promise<TrialRun> {
+  run(requested: Trial): Promise<TrialRun> {
+    const trial = isLegacyTrial(requested) ? requested : normalized(requested);
     const key = JSON.stringify(trial);
     const run =
       this.serialRuns.get(key) ??
@@ -54,6 +55,16 @@ export class TrialRunner {
   }
 }
 
+const FIELDS = [
+  ...(['operation', 'with', 'names', 'kind', 'order', 'at', 'call', 'delay', 'start'] as const),
+  ...(['variant', 'restarts', 'settle', 'recovery', 'isProbe'] as const),
+] satisfies (keyof Trial)[];
+
+/** A history records its trial, so the fields must have the same order whether they come from a search or from a file. */
+function normalized(trial: Trial): Trial {
+  return Object.fromEntries(FIELDS.flatMap((field) => (trial[field] === undefined ? [] : [[field, trial[field]]]))) as unknown as Trial;
+}
+
 /** The serial run of a trial's operations in one order. */
 export function serialTrial(
   { operation, with: other, names, settle }: Pick<Trial, 'operation' | 'with' | 'names' | 'settle'>,
@@ -66,22 +77,7 @@ export function serialTrial(
     isProbe,
   }: Pick<Trial, 'variant' | 'restarts' | 'start' | 'recovery' | 'isProbe'> = {},
 ): Trial {
-  const fields = {
-    operation,
-    with: other,
-    names,
-    kind: 'serial',
-    order,
-    variant: variant || undefined,
-    restarts,
-    start,
-    settle,
-    recovery,
-    isProbe,
-  };
-  return Object.fromEntries(
-    Object.entries(fields).filter(([, value]) => value !== undefined),
-  ) as unknown as Trial;
+  return normalized({ operation, with: other, names, kind: 'serial', order, variant: variant || undefined, restarts, start, settle, recovery, isProbe });
 }
 
 export function referenceOf({ order, restarts, start, recovery }: Trial, outcome: TrialOutcome): Reference {

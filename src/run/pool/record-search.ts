@@ -2,10 +2,11 @@ import type { Verdict } from '../../../checkers/checker.ts';
 import { encodeHistory } from '../../../histories/encode.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { printNotice } from '../../core/runtime/notice.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
 import { resolveSpec } from '../../core/spec/resolve.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import type { Seed } from '../../core/world/random.ts';
-import { summarizeVerdicts } from '../../report/record/judged.ts';
+import { summarizeFindings, summarizeVerdicts } from '../../report/record/judged.ts';
 import type { Store } from '../../store/store.ts';
 import { outcomeOfSearch, rankOf, titleOf } from '../interleave/search.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
@@ -13,7 +14,15 @@ import { interleavedRunsOf } from '../perform/perform-function-test.ts';
 import { searchRedacted } from '../secrets/redacted-search.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { recordRun } from './record-run.ts';
-import { HEARTBEAT, isStopped, type JudgedRun, RUNS_DONE, type RunResult, type RunTask } from './run-task.ts';
+import {
+  HEARTBEAT,
+  isStopped,
+  type JudgedRun,
+  RUNS_DONE,
+  type RunResult,
+  type RunTask,
+  TRIALS_SPARED,
+} from './run-task.ts';
 
 /** How often the `STOP` flag is polled, in ms. */
 const POLL_INTERVAL = 100;
@@ -39,6 +48,7 @@ export async function recordSearch(seed: Seed, task: RunTask, store: Store): Pro
       perform: (interleaving) => performRun(interleaving).finally(() => Atomics.add(signs, HEARTBEAT, 1)),
       onTrials(count, coverage) {
         if (task.search !== undefined) Atomics.add(signs, RUNS_DONE, count);
+        Atomics.store(signs, TRIALS_SPARED, resolved.spec.interleave! - coverage.expectedTrials);
         soFar = { ...coverage.verdict(), vacuous: ['the search did not finish'] };
       },
       async onFinding({ outcome: unconfirmed, inputs }) {
@@ -48,7 +58,9 @@ export async function recordSearch(seed: Seed, task: RunTask, store: Store): Pro
           store,
           unconfirmed,
         );
-        findings.push(result);
+        findings.push(
+          result.state === 'stopped' ? unstored(unconfirmed, seed, performance.now() - began) : result,
+        );
         if (task.search?.announces && result.state === 'judged')
           printNotice(
             `found ${titleOf(result.outcome)}${result.run === undefined ? '' : ` (run ${result.run})`}`,
@@ -83,4 +95,10 @@ export async function recordSearch(seed: Seed, task: RunTask, store: Store): Pro
   if (first === undefined) return crashed[0] ?? last;
   const searched = last.state === 'judged' ? last.searched : soFar;
   return { ...first, further: [...(others as JudgedRun[]), ...crashed], searched };
+}
+
+/** A finding whose repetition from time zero was stopped. It is reported all the same. */
+function unstored(outcome: Outcome, seed: Seed, took: number): JudgedRun {
+  const judged = summarizeFindings(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
+  return { state: 'judged', seed, took, outcome, judged, run: undefined, notKept: undefined };
 }

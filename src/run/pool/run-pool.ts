@@ -33,6 +33,7 @@ import {
   STALLED,
   STOP,
   THREAD_NUMBER,
+  TRIALS_SPARED,
   WORKER_ID,
 } from './run-task.ts';
 import { Semaphore } from './semaphore.ts';
@@ -84,6 +85,7 @@ export class RunPool {
   private readonly localSlots: Semaphore;
   private readonly activeTasks = new Set<RunTask['signs']>();
   private finished = 0;
+  private spared = 0;
   private stopping = false;
   private stopsAtFailure = false;
   private invariantError: InvariantError | undefined;
@@ -108,6 +110,14 @@ export class RunPool {
     let done = this.finished;
     for (const signs of this.activeTasks) done += Atomics.load(signs, RUNS_DONE);
     return done;
+  }
+
+  /** The number of trials by which the searches of interleavings stay below their limits, as far as they know. */
+  get trialsSpared(): number {
+    return [...this.activeTasks].reduce(
+      (sum, signs) => sum + Atomics.load(signs, TRIALS_SPARED),
+      this.spared,
+    );
   }
 
   /** The longest CPU time for which an active run has made no progress, in ms. */
@@ -199,6 +209,7 @@ export class RunPool {
         throw new Error(`${results.length} results were returned for ${counted(runs.seeds.length, 'run')}`);
       // A search of interleavings has one result, but has counted each trial.
       this.finished += Math.max(results.length, Atomics.load(signs, RUNS_DONE));
+      this.spared += Atomics.load(signs, TRIALS_SPARED);
       return results;
     } catch (error) {
       if (this.stopping) return terminated(runs, signs, watch.stall);

@@ -75,9 +75,11 @@ export const THREAD_NUMBER = 5;
 export const WORKER_ID = 6;
 /** The CPU time for which the current run has made no progress, in ms; 0 while it makes progress. */
 export const STALLED = 7;
+/** The number of trials by which a search of interleavings expects to stay below its limit. */
+export const TRIALS_SPARED = 8;
 
 export function newSharedCounters(): Int32Array<SharedArrayBuffer> {
-  return new Int32Array(new SharedArrayBuffer(8 * Int32Array.BYTES_PER_ELEMENT));
+  return new Int32Array(new SharedArrayBuffer(9 * Int32Array.BYTES_PER_ELEMENT));
 }
 
 /** Whether the pool has requested a stop. */

@@ -4,6 +4,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import { escapeForOutput } from '../../report/escape.ts';
 import { outcomeOfSearch, rankOf, titleOf } from '../../run/interleave/search.ts';
+import { suggestionFor } from '../../run/interleave/suggestions.ts';
 import { interleavedRunsOf, performFunctionTest } from '../../run/perform/perform-function-test.ts';
 import { searchRedacted } from '../../run/secrets/redacted-search.ts';
 import { confirmedOutcome } from '../../run/snapshots/confirm.ts';
@@ -19,7 +20,7 @@ interface JudgedTest {
 
 /**
  * Searches the interleavings of a test for a test runner. Returns the most important finding, or else the test's own run. The other
- * findings are stored, and `further` has a line for each.
+ * findings are stored, and `further` has a line for each, after the lines that suggest an `accept`.
  */
 export async function performInterleaved(
   test: FunctionTest,
@@ -47,7 +48,9 @@ export async function performInterleaved(
     },
   });
   const [first, ...others] = findings.sort((a, b) => rankOf(a.outcome) - rankOf(b.outcome));
-  const further: string[] = [];
+  const outcomes = findings.map(({ outcome }) => outcome);
+  const suggestion = first === undefined ? [] : suggestionFor(first.outcome, outcomes);
+  const further = suggestion.length === 0 ? [] : [suggestion.join('\n')];
   for (const other of others) {
     const { run } = await keepFailure(other.outcome, other.performed.history);
     further.push(

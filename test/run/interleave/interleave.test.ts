@@ -66,7 +66,7 @@ describe('a service that keeps a counter in a file', () => {
     expect(text).toMatch(/A {2}api → disk {2}\[delayed\].*\n.*B {2}api → disk/);
     expect(await momus('replay', runs[0]!, ...store())).toMatchObject({
       code: 1,
-      out: expect.stringContaining('the same run'),
+      out: expect.stringContaining('✓ the same run'),
     });
     expect((await momus('check', join(temporary('store'), 'runs', runs[0]!))).code).toBe(1);
     expect((await momus('shrink', runs[0]!, ...store())).err).toContain('already minimal');
@@ -74,6 +74,20 @@ describe('a service that keeps a counter in a file', () => {
     const regressions = join(temporary('fixing'), 'regressions');
     expect((await momus('save', runs[0]!, regressions, ...store())).code).toBe(0);
     expect((await momus('regress', regressions, ...store())).code).toBe(1);
+
+    // The saved trial finds its operation after the test has gained a request, and says so once the operation is gone.
+    const original = readFileSync(file, 'utf8');
+    const regressWith = (text: string, ...flags: string[]) => {
+      writeFileSync(file, original.replace("    await send('POST');\n    assert", `${text}\n    assert`));
+      return momus('regress', regressions, ...flags, ...store());
+    };
+    expect((await regressWith("await send('GET'); await send('POST');", '--runs', '0')).code).toBe(1);
+    expect(await regressWith("await send('PUT');")).toMatchObject({
+      code: 2,
+      out: expect.stringMatching(/no longer has the operation\s+POST\s+\/count/),
+    });
+    writeFileSync(file, original);
+
     const service = join(temporary('fixing'), 'counter.mjs');
     writeFileSync(
       service,
@@ -82,10 +96,34 @@ describe('a service that keeps a counter in a file', () => {
     expect((await momus('regress', regressions, ...store())).code).toBe(0);
   });
 
+  test('a saved trial of release 0.5.0, which has only numbers, does not pass because its operation has moved', async () => {
+    const file = copy('numbers', 'counter.test.mjs');
+    writeFileSync(
+      file,
+      readFileSync(file, 'utf8').replace(
+        "    await send('POST');\n    assert",
+        "await send('GET'); await send('POST'); assert",
+      ),
+    );
+    const trial = '{ operation: 1, with: 1, kind: hold, order: AB, call: 2, settle: 2s }';
+    const saved = join(temporary('numbers'), 'saved');
+    mkdirSync(saved);
+    writeFileSync(
+      join(saved, 'old.yaml'),
+      `system: ../counter.test.mjs\nworkload: racy\nseed: 1\nsemantics: 7\ntrial: ${trial}\nanomalies: [race]\n`,
+    );
+    for (const flags of [[], ['--runs', '0']])
+      expect(await momus('regress', saved, ...flags, ...store())).toMatchObject({
+        code: 1,
+        out: expect.stringContaining('race'),
+      });
+  });
+
   test('a conflict without an effect is an abort, a lock may expire, and the pass states its evidence', async () => {
     const { code, text } = await interleaved('conflict');
     expect(code).toBe(0);
     expect(text).toMatch(/tried 2 of 2 operations: \d+ interleavings of 2 pairs, and \d+ interruptions/);
+    expect(text).toContain('completed the plan');
     expect(text).toMatch(/ignored 1 field .*: POST \/count\.body\.server$/m);
   });
 
@@ -97,7 +135,7 @@ describe('a service that keeps a counter in a file', () => {
     const { code, text } = await interleaved('accepted', 1);
     expect(code).toBe(0);
     expect(text).toContain('accepted differences in GET /count: approximate');
-    expect(text).toMatch(/the limit of 1 trial left out \d+ trials/);
+    expect(text).toMatch(/the limit of 1 trial left out .* of the plan/);
   });
 
   test('an application in the process of the test is interleaved', async () => {
@@ -124,10 +162,32 @@ describe('a service that keeps a counter in a file', () => {
     expect((await interleaved('no reads', 1)).text).toContain('no database shows the effect of POST /count');
   });
 
-  test('a trial that cannot delay its call does not count, and an SQLite database is a blind spot', async () => {
+  test('a trial that cannot delay its call does not count', async () => {
     const { text } = await interleaved('synchronous', 4);
     expect(text).toMatch(/did not count \d+ trials? whose call was not made, or was synchronous/);
-    expect(text).toContain("only the test's reads show the SQLite database on api");
+  });
+
+  test('a large request is a blind spot, and a deeply nested response is compared', async () => {
+    const { code, text } = await interleaved('limits', 1);
+    expect([code, text]).toEqual([
+      0,
+      expect.stringContaining('cannot send POST /upload, whose body exceeds the limit of 4 MB'),
+    ]);
+  });
+
+  test('a delayed job of the thread pool shows a race in memory', async () => {
+    expect((await interleaved('hashing', 1)).findings).toEqual(['race: POST / twice']);
+  });
+
+  test('a retry after a long backoff is seen, although the state matches before it', async () => {
+    const { findings, text } = await interleaved('late duplicate', 9);
+    expect(findings).toEqual(['half-done: POST /, after changing requests.payments']);
+    expect(text).toContain('requests.payments[] also has');
+  });
+
+  test('a mock in the process of the test may call back', async () => {
+    const { code, text } = await interleaved('callback', 6);
+    expect([code, text]).toEqual([0, expect.stringContaining('tried 1 of 2 operations')]);
   });
 
   test('flags that select another mode are usage errors', async () => {
@@ -161,7 +221,7 @@ describe.runIf(TRACING.isMet() && REDIS.isMet())('Redis', LONG, () => {
 
   test('a database that is first used after the test has ended is compared with its initial contents', async () => {
     const { findings, text } = await interleaved('deferred', 5);
-    expect(findings).toContain('half-done: POST /count');
+    expect(findings.join()).toContain('half-done: POST /count');
     expect(text).toContain('redis.jobs');
     expect([...findings, text].join()).not.toContain('redis.plan');
   });

@@ -1,8 +1,10 @@
 import { blindSpotsIn } from '../../../../checkers/blind-spot.ts';
+import { printable } from '../../../../histories/text/printable.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { formatFullReport } from '../../../report/judged-run.ts';
 import { cut, sanitizeName, table, wrap } from '../../../report/layout.ts';
 import { titleOf } from '../../../run/interleave/search.ts';
+import { suggestionFor } from '../../../run/interleave/suggestions.ts';
 import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import type { RunDescriptions } from '../../reports/many-runs.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -26,13 +28,18 @@ export function printFindings(
     .filter(
       (result) => result.state === 'crashed' || (result.state === 'judged' && result.outcome.valid !== true),
     )
-    .filter((result, i, all) => all.findIndex((other) => lineOf(other) === lineOf(result)) === i);
+    .filter((result, i, all) => all.findIndex((other) => lineOf(other, true) === lineOf(result, true)) === i);
+  const outcomes = findings.flatMap((result) => (result.state === 'judged' ? [result.outcome] : []));
+  const isAmbiguous = (result: RunResult) =>
+    findings.some((other) => other !== result && lineOf(other) === lineOf(result));
   for (const [i, result] of findings.slice(0, MAX_SHOWN).entries()) {
     const report = result.state === 'judged' ? formatFullReport(record(result), terminal) : lineOf(result);
     out(`${paint.bold(`finding ${i + 1} of ${findings.length}`)}  ${report}\n`);
+    const suggestion = result.state === 'judged' ? suggestionFor(result.outcome, outcomes) : [];
+    if (suggestion.length > 0) out(`${suggestion.map((line) => `  ${printable(line)}`).join('\n')}\n`);
   }
   const rows = findings.flatMap((result, i) => [
-    [`  ${i + 1}`, cut(sanitizeName(lineOf(result)), width - 6)],
+    [`  ${i + 1}`, cut(sanitizeName(lineOf(result, isAmbiguous(result))), width - 6)],
     ['', paint.dim(replay(result))],
   ]);
   out(`${paint.red.bold(`✗ ${counted(findings.length, 'finding')}`)}\n${table(rows)}\n`);
@@ -47,8 +54,8 @@ export function printFindings(
   }
 }
 
-function lineOf(result: RunResult): string {
+function lineOf(result: RunResult, isSpecific = false): string {
   if (result.state !== 'judged')
     return result.state === 'crashed' ? `no verdict: ${result.error}` : 'stopped';
-  return titleOf(result.outcome);
+  return titleOf(result.outcome, isSpecific);
 }

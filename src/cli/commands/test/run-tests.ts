@@ -1,3 +1,4 @@
+import { totalmem } from 'node:os';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { canBeExplored } from '../../../core/spec/test-spec.ts';
@@ -34,8 +35,8 @@ export type RunFlags = Pick<
   'bail' | 'explore' | 'crashPoints' | 'threads' | 'store' | 'json' | 'verifyDeterminism' | 'report'
 >;
 
-/** The most worker processes of one search of interleavings. Each has to start the system for its own snapshots. */
-const MAX_SEARCH_WORKERS = 4;
+/** The memory that a worker of a search of interleavings may need for its own snapshots of the system, in bytes. */
+const WORKER_MEMORY = 2 * 2 ** 30;
 
 /** A test whose runs have ended. */
 export interface FinishedTest extends ChosenTest {
@@ -85,7 +86,13 @@ export async function runTests(
   } as const;
   const tasks = flags.threads === undefined ? threadsForShortBatch(tests, pool.threads) : undefined;
   const search = {
-    parallel: Math.max(1, Math.floor(Math.min(pool.threads, MAX_SEARCH_WORKERS) / total)),
+    parallel: Math.max(
+      1,
+      Math.floor(
+        Math.min(pool.threads, flags.threads === undefined ? totalmem() / WORKER_MEMORY : pool.threads) /
+          total,
+      ),
+    ),
     announces: !flags.json,
   };
   const trials = tests.reduce(
@@ -126,9 +133,8 @@ export async function runTests(
   };
   const progress = {
     get total() {
-      return Math.max(trials > 0 ? trials : total + crashStates, pool.runsDone);
+      return Math.max(trials > 0 ? trials - pool.trialsSpared : total + crashStates, pool.runsDone);
     },
-    isLimit: trials > 0,
     unit: trials > 0 ? 'trials' : 'runs',
     done: () => pool.runsDone,
   };

@@ -11,7 +11,7 @@ export function counter(mode) {
     const temporary = `count.${randomInt(1e9)}`;
     await writeFile(temporary, String(count));
     await rename(temporary, 'count');
-    return [200, { count, server: randomInt(1e9) }];
+    return [200, { count, server: randomInt(1e4) }];
   };
   const exclusively = async () => {
     if (isBusy) return [mode === 'conflict' ? 423 : 500, {}];

@@ -23,7 +23,8 @@ test('declared', { interleave: 1 }, increments('counter.mjs', 'racy'));
 test('synchronous', increments('journal.mjs'));
 test('python', increments('/usr/bin/python3', 'counter.py'));
 
-const accept = { 'difference:POST /count.body': 'approximate', 'difference:GET /count': 'approximate' };
+const paths = ['POST /count.body', 'GET /count', 'api.files/count'];
+const accept = Object.fromEntries(paths.map((path) => [`difference:${path}`, 'approximate']));
 test('accepted', { accept }, increments('counter.mjs', 'racy'));
 
 // As supertest does, start a server in this process for each request.
@@ -80,6 +81,34 @@ test('only reads', async ({ host }) => {
 });
 
 test('no reads', async ({ host }) => {
-  await host('api').start('counter.mjs', 'conflict');
+  await host('api').start('memory.mjs', 'count');
   await send('POST');
 });
+
+test('limits', async ({ host }) => {
+  await host('api').start('memory.mjs', 'count');
+  await send('POST');
+  await (await fetch('http://api/upload', { method: 'POST', body: 'x'.repeat(4.3e6) })).text();
+  await (await fetch('http://api/deep')).text();
+});
+
+test('hashing', async ({ host }) => {
+  await host('api').start('memory.mjs', 'signUp');
+  await (await fetch('http://api/', { method: 'POST' })).text();
+});
+
+for (const [name, handler] of [
+  ['late duplicate', 'chargeWithBackoff'],
+  ['callback', 'chargeOnce'],
+])
+  test(name, async ({ host, sleep }) => {
+    const callBack = () =>
+      fetch('http://api/paid', { method: 'POST' }).catch(() => setTimeout(callBack, 200));
+    const charge = (_, response) =>
+      response.end('{}', () => name === 'callback' && setTimeout(callBack, 200));
+    await host('payments').run(() => void createServer(charge).listen(80));
+    await host('api').start('memory.mjs', handler);
+    await (await fetch('http://api/', { method: 'POST' })).text();
+    await sleep('1 s');
+    await (await fetch('http://api/')).text();
+  });

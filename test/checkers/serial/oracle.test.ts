@@ -1,0 +1,277 @@
+import { describe, expect, test } from 'vitest';
+import type { Observation, Reference, Response, TrialOutcome } from '../../../checkers/serial/outcome.ts';
+import { judgeTrial, serialVerdict } from '../../../checkers/serial/serial.ts';
+import { HistoryBuilder } from '../../../histories/builder.ts';
+import { suggestionFor } from '../../../src/run/interleave/suggestions.ts';
+
+const NOW = Date.UTC(2026, 0, 5, 9);
+const SHIFT = 1_370;
+
+type State = Partial<Pick<Observation, 'reads' | 'tables' | 'requests'>> & { A?: Response; B?: Response };
+
+/** The conditions of one run: a variant has other random numbers and sequences, and another seed has other generators too. */
+interface Conditions {
+  random(n: number): string;
+  generator(n: number): string;
+  sequence(n: number, which?: number): number;
+  time(ms: number): string;
+}
+
+function conditions(variant: number, seed = 0): Conditions {
+  const token = (...parts: number[]) => `q${parts.join('xK')}zT9w`;
+  return {
+    random: (n) => token(n, variant, seed),
+    generator: (n) => token(n, seed, 7, 7),
+    sequence: (n, which = 1) => n + 1_000 * variant * which,
+    time: (ms) => new Date(NOW + variant * SHIFT + ms).toISOString(),
+  };
+}
+
+const ok = (body: unknown = null, more = {}): Response => ({ status: 200, body, ...more });
+const read = (body: unknown, more = {}) => ({ reads: { 'GET /x': ok(body, more) } });
+const rows = (added: unknown[], more = {}) => ({ tables: { 'db.t': { added, removed: [], ...more } } });
+const observed = ({ A, B, ...state }: State): Observation => ({
+  ...{ responses: { ...(A && { A }), ...(B && { B }) }, reads: {}, tables: {}, requests: {}, time: 2_000 },
+  ...state,
+});
+
+type Run = (conditions: Conditions) => State;
+
+/** Builds a trial and its serial runs. `serial` has a run for each order. */
+function experiment(mode: 'pair' | 'interruption', trial: Run, serial: Record<string, Run>, more = {}) {
+  const labels = mode === 'pair' ? (['A', 'B'] as const) : (['A'] as const);
+  const outcome: TrialOutcome = {
+    ...{ mode, now: NOW, calls: [], known: [], databases: [], unread: [], ...more },
+    participants: labels.map((label) => ({
+      label,
+      number: 1,
+      route: 'POST /x',
+      text: 'POST /x',
+      isRead: false,
+    })),
+    observations: [observed(trial(conditions(0)))],
+  };
+  const references = Object.entries(serial).flatMap(([order, run]) =>
+    [
+      [0, 0],
+      [1, 0],
+      [0, 1],
+    ].map(
+      ([variant, seed]): Reference => ({
+        ...{ order, known: [], now: NOW + variant! * SHIFT, temporary: ['api.files/#.tmp'] },
+        ...(seed === 1 && { hasOtherSeed: true }),
+        observations: [observed(run(conditions(variant!, seed)))],
+      }),
+    ),
+  );
+  return { outcome, references };
+}
+
+function judged(...args: Parameters<typeof experiment>) {
+  const { outcome, references } = experiment(...args);
+  return judgeTrial(outcome, references, []);
+}
+
+const BOTH = { A: ok(), B: ok() };
+
+describe('the state after two operations', () => {
+  const explains = (trial: Run, serial: Run) =>
+    judged('pair', (c) => ({ ...BOTH, ...trial(c) }), { AB: (c) => ({ ...BOTH, ...serial(c) }) }).anomaly ===
+    undefined;
+
+  test.each<[string, Run, Run]>([
+    [
+      'random tokens are renamed',
+      (c) => read([c.random(3), c.random(4)]),
+      (c) => read([c.random(1), c.random(2)]),
+    ],
+    [
+      'the values of a generator inside a process are renamed',
+      (c) => read(c.generator(2)),
+      (c) => read(c.generator(1)),
+    ],
+    [
+      'a token in a path is renamed',
+      (c) => read(`/orders/${c.random(2)}/pay`),
+      (c) => read(`/orders/${c.random(1)}/pay`),
+    ],
+    [
+      'the IDs of a sequence are renamed, whatever their field',
+      (c) => read({ n: c.sequence(5) }),
+      (c) => read({ n: c.sequence(1) }),
+    ],
+    [
+      'an ID inside a word is renamed',
+      (c) => read(`INV-2026-${c.sequence(5)}`),
+      (c) => read(`INV-2026-${c.sequence(1)}`),
+    ],
+    [
+      'two sequences may give equal numbers in other places',
+      () =>
+        rows([
+          { a: 1, b: 2 },
+          { a: 2, b: 1 },
+        ]),
+      (c) => rows([1, 2].map((n) => ({ a: c.sequence(n), b: c.sequence(n, 2) }))),
+    ],
+    ['a time may differ by the length of the trial', (c) => read(c.time(1_900)), (c) => read(c.time(10))],
+    ['records have no order', () => read([{ n: 1 }, { n: 2 }]), () => read([{ n: 2 }, { n: 1 }])],
+    [
+      'a short value that differs between serial runs is noise',
+      () => read({ took: 9 }),
+      (c) => read({ took: c.sequence(3) % 997 }),
+    ],
+    [
+      'generated keys of a map are renamed',
+      (c) => read({ [c.random(2)]: 1 }),
+      (c) => read({ [c.random(1)]: 1 }),
+    ],
+    [
+      'the row IDs of SQLite are renamed',
+      () =>
+        rows(
+          [
+            { id: 1, name: 'b' },
+            { id: 2, name: 'a' },
+          ],
+          { idColumns: ['id'] },
+        ),
+      () =>
+        rows(
+          [
+            { id: 1, name: 'a' },
+            { id: 2, name: 'b' },
+          ],
+          { idColumns: ['id'] },
+        ),
+    ],
+    [
+      'an ETag follows its body',
+      () => read([{ n: 1 }, { n: 2 }], { headers: { etag: 'a' } }),
+      () => read([{ n: 2 }, { n: 1 }], { headers: { etag: 'b' } }),
+    ],
+  ])('%s', (_, trial, serial) => expect(explains(trial, serial)).toBe(true));
+
+  test.each<[string, Run, Run]>([
+    ['fractions', () => read(14.285714285714286), () => read(28.571428571428573)],
+    ['large integers', () => read('1000000000000000000'), () => read('2000000000000000000')],
+    ['hashes of the state', () => read('6b86b273ff34fce19d6b804e'), () => read('d4735e3a265e16eee03f5971')],
+    ['numbers that look like dates', () => read('20260105000001'), () => read('20260105000002')],
+    [
+      'times that do not move with the clock',
+      () => read('2026-01-05T09:10:00Z'),
+      () => read('2026-01-05T09:10:01Z'),
+    ],
+    ['times that differ by more than the trial', (c) => read(c.time(60_000)), (c) => read(c.time(70_000))],
+    [
+      'a token that occurs twice',
+      (c) => read([c.random(1), c.random(1)]),
+      (c) => read([c.random(1), c.random(2)]),
+    ],
+    [
+      'an ID that occurs twice in a list of records',
+      () => rows([{ n: 1 }, { n: 1 }]),
+      (c) => rows([1, 2].map((n) => ({ n: c.sequence(n) }))),
+    ],
+    [
+      'a reference to another record',
+      (c) => read({ id: c.random(1), owner: c.random(2) }),
+      (c) => read({ id: c.random(1), owner: c.random(1) }),
+    ],
+    ['the text beside a token', (c) => read(`lost ${c.random(1)}`), (c) => read(`kept ${c.random(1)}`)],
+    ['the order of plain values', () => read([1, 2]), () => read([2, 1])],
+    ['headers', () => read('a', { headers: { etag: '"2"' } }), () => read('a', { headers: { etag: '"1"' } })],
+    [
+      'a further row',
+      (c) => rows([{ id: c.random(1) }, { id: c.random(2) }]),
+      (c) => rows([{ id: c.random(1) }]),
+    ],
+    [
+      'a row that has lost its expiry',
+      () => rows([{ key: 'k' }]),
+      (c) => rows([{ key: 'k', $expires: c.time(0) }]),
+    ],
+  ])('a difference is found in %s', (_, trial, serial) => expect(explains(trial, serial)).toBe(false));
+});
+
+describe('an operation without an effect', () => {
+  const sold = (stock: number) => ok({ status: 'sold', stock, errors: null, notes: [] });
+  const serial = {
+    AB: () => ({ A: sold(4), B: sold(3), ...read(3) }),
+    A: () => ({ A: sold(4), ...read(4) }),
+  };
+  const kindWith = (B: Response) =>
+    judged('pair', () => ({ A: sold(4), B, ...read(4) }), serial).anomaly?.kind;
+
+  test.each<[string, Response, string | undefined]>([
+    ['a conflict', { status: 409 }, undefined],
+    ['a failed validation', { status: 422 }, undefined],
+    [
+      'a refusal in a list',
+      ok({ status: 'sold', stock: 4, errors: null, notes: [{ code: 'CONFLICT' }] }),
+      undefined,
+    ],
+    ['a refusal in a message', ok({ status: 'try again', stock: 4, errors: null, notes: [] }), undefined],
+    ['a redirect to an error', { status: 303, location: '/form?error=1' }, undefined],
+    ['an unhandled error', { status: 500 }, 'unhandled-conflict'],
+    ['an acknowledgement', sold(4), 'race'],
+    ['an acknowledgement with other numbers', sold(17), 'race'],
+    ['a 403 that no serial order gives', { status: 403 }, 'race'],
+    ['a 404 that no serial order gives', { status: 404 }, 'race'],
+    ['a hang', { error: 'no response within 60 s' }, 'race'],
+  ])('%s', (_, response, kind) => expect(kindWith(response)).toBe(kind));
+
+  test('a refusal that has an effect is a race', () => {
+    expect(judged('pair', () => ({ A: sold(4), B: ok('sorry'), ...read(3) }), serial).anomaly?.kind).toBe(
+      'race',
+    );
+  });
+
+  test('its effect is unknown if some data was not read', () => {
+    const { anomaly } = judged('pair', () => ({ A: sold(4), B: { status: 500 }, ...read(4) }), serial, {
+      unread: ['the table t'],
+    });
+    expect(anomaly?.message).toContain('Its effect is unknown, because Momus cannot read the table t.');
+  });
+});
+
+describe('bookkeeping after an interruption', () => {
+  const serial = { A: () => ({ A: ok(), ...rows([{ order: 1, attempts: 1 }]) }), '': () => ({}) };
+  const FAILED = { A: { status: 500 } };
+  const changed = (table: string, row: unknown) => ({ tables: { [table]: { added: [row], removed: [] } } });
+
+  test.each([
+    ['cache.rate', { key: 'rate', value: 1, $expires: '2026-01-05T10:00:00Z' }],
+    ['api.files/#.tmp', { path: 'a1.tmp', content: '' }],
+  ])('%s is a note', (table, row) => {
+    const { anomaly, match } = judged('interruption', () => ({ ...FAILED, ...changed(table, row) }), serial);
+    expect([anomaly, match.harmless]).toEqual([undefined, [table]]);
+  });
+
+  function verdictOf(trial: Run) {
+    const { outcome, references } = experiment('interruption', trial, serial);
+    const history = new HistoryBuilder();
+    for (const [index, [f, value]] of Object.entries({
+      'trial/outcome': outcome,
+      'trial/references': { references },
+    }).entries())
+      history.append({ index, time: 0, process: 'nemesis', type: 'info', f, value });
+    return { verdicts: [serialVerdict(history.build(), [])] };
+  }
+
+  test('a difference that lasts is a finding, and the narrowest path that explains it is suggested', () => {
+    const finding = verdictOf(() => ({ ...FAILED, ...rows([{ order: 1, attempts: 2 }]) }));
+    expect(finding.verdicts[0]!.anomalies[0]!.kind).toBe('half-done');
+    expect(suggestionFor(finding, [finding])[1]).toBe(
+      '  accept: { "difference:db.t[].attempts": "the reason" }',
+    );
+  });
+
+  test('a path on which another finding rests is not suggested', () => {
+    const [one, other] = [
+      { order: 1, attempts: 2 },
+      { order: 2, attempts: 3 },
+    ].map((row) => verdictOf(() => ({ ...FAILED, ...rows([row]) })));
+    expect(suggestionFor(one!, [one!, other!])).toEqual([]);
+  });
+});
