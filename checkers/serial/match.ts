@@ -51,7 +51,9 @@ export function matchOf(
   const known = new Set(runs.flatMap((run) => [...run.known, ...run.observations.flatMap(replacedWords)]));
   const { models, volatile } = modelsOf(references, participants, known);
   const temporary = new Set(references.flatMap((reference) => reference.temporary ?? []));
-  const views = observations.map((observation) => viewOf(withoutUnwrittenFiles(observation, references), participants));
+  const views = observations.map((observation) =>
+    viewOf(withoutUnwrittenFiles(observation, references), participants),
+  );
   const setting = { outcome, views, known, volatile, temporary, acceptedPaths };
   const aborted = abortedIn(outcome, references);
   const candidates = models
@@ -95,9 +97,14 @@ export function matchOf(
 function withoutUnwrittenFiles(observation: Observation, references: readonly Reference[]): Observation {
   const isEmpty = (row: unknown) => (row as View).content === '' && typeof (row as View).path === 'string';
   const tables = Object.entries(observation.tables).map(([table, changes]) => {
-    const isUsual = references.some(({ observations }) => observations.some((one) => one.tables[table]?.added.some(isEmpty)));
+    const isUsual = references.some(({ observations }) =>
+      observations.some((one) => one.tables[table]?.added.some(isEmpty)),
+    );
     const isNew = table.includes('.files/') && changes.removed.length === 0;
-    return [table, isNew && !isUsual ? { ...changes, added: changes.added.filter((row) => !isEmpty(row)) } : changes];
+    return [
+      table,
+      isNew && !isUsual ? { ...changes, added: changes.added.filter((row) => !isEmpty(row)) } : changes,
+    ];
   });
   return { ...observation, tables: Object.fromEntries(tables) };
 }

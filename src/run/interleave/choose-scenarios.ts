@@ -145,8 +145,8 @@ function conflictBetween(
   if (!a.isWrite) {
     const differ =
       JSON.stringify([a.text, a.request?.headers]) !== JSON.stringify([b.text, b.request?.headers]);
-    return a.kind === b.kind && differ && a.calls.length > 0 && a.hasSucceeded
-      ? { rank: RANK.reads, key: a.kind }
+    return a.route === b.route && differ && a.calls.length > 0 && a.hasSucceeded
+      ? { rank: RANK.reads, key: a.route }
       : undefined;
   }
   if (!a.hasWritten && b.number - a.number <= 2 && b.number > a.number)

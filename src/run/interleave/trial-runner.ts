@@ -1,7 +1,12 @@
 import { OUTCOME_EVENT, type Reference, type TrialOutcome } from '../../../checkers/serial/outcome.ts';
 import { lastValueOf } from '../../../checkers/serial/serial.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
-import { type Interleaving, isLegacyTrial, type TestSurvey, type Trial } from '../../core/world/interleaving.ts';
+import {
+  type Interleaving,
+  isLegacyTrial,
+  type TestSurvey,
+  type Trial,
+} from '../../core/world/interleaving.ts';
 import { locate } from './operation-names.ts';
 
 /** Performs a run of the test, from a snapshot if there is one. */
@@ -62,7 +67,9 @@ const FIELDS = [
 
 /** A history records its trial, so the fields must have the same order whether they come from a search or from a file. */
 function normalized(trial: Trial): Trial {
-  return Object.fromEntries(FIELDS.flatMap((field) => (trial[field] === undefined ? [] : [[field, trial[field]]]))) as unknown as Trial;
+  return Object.fromEntries(
+    FIELDS.flatMap((field) => (trial[field] === undefined ? [] : [[field, trial[field]]])),
+  ) as unknown as Trial;
 }
 
 /** The serial run of a trial's operations in one order. */
@@ -77,7 +84,19 @@ export function serialTrial(
     isProbe,
   }: Pick<Trial, 'variant' | 'restarts' | 'start' | 'recovery' | 'isProbe'> = {},
 ): Trial {
-  return normalized({ operation, with: other, names, kind: 'serial', order, variant: variant || undefined, restarts, start, settle, recovery, isProbe });
+  return normalized({
+    operation,
+    with: other,
+    names,
+    kind: 'serial',
+    order,
+    variant: variant || undefined,
+    restarts,
+    start,
+    settle,
+    recovery,
+    isProbe,
+  });
 }
 
 export function referenceOf({ order, restarts, start, recovery }: Trial, outcome: TrialOutcome): Reference {
