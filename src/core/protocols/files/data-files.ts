@@ -2,7 +2,8 @@ import type { Disk, FileEvent } from '../disk.ts';
 import { nameOf, parentOf } from './file-names.ts';
 
 const PSEUDO_FILE = /^\/(proc|sys|dev)(\/|$)/;
-const LOG = /\.log(\.[\d-]+)?$|\/logs?(\/|$)/;
+/** A name such as `000003.log` is that of the write-ahead log of LevelDB or RocksDB, which holds data. */
+const LOG = /(?<!\/0\d{5})\.log(\.[\d-]+)?$|\/logs?(\/|$)/;
 const RUNTIME_CACHE =
   /\/(__pycache__|\.cache|(node|v8)-compile-cache[^/]*|tsx-\d+|hsperfdata_[^/]*|bootsnap|etilqs_[^/]*)(\/|$)/;
 

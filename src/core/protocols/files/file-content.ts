@@ -8,13 +8,27 @@ const MAX_TEXT_BYTES = 2 ** 20;
 /** A larger file is compared only by its size. */
 export const MAX_HASHED_BYTES = 2 ** 26;
 
-/** The content of a directory entry as plain JSON: parsed JSON, text, or the size and hash of other data. */
-export function contentOf(disk: Disk, path: string, { type, size, target }: Entry): unknown {
-  if (type !== 'file') return target === undefined ? { type } : { type: 'link', target };
-  if (size > MAX_HASHED_BYTES) return { size };
+/** The state of a directory entry. */
+export interface FileState {
+  /** Plain JSON: parsed JSON, text, or the size and hash of other data. */
+  readonly content: unknown;
+  readonly isBinary: boolean;
+}
+
+/** Reads a directory entry. */
+export function stateOf(disk: Disk, path: string, { type, size, target }: Entry): FileState {
+  if (type !== 'file')
+    return { content: target === undefined ? { type } : { type: 'link', target }, isBinary: false };
+  if (size > MAX_HASHED_BYTES) return { content: { size }, isBinary: true };
   const bytes = disk.read(path, 0, size);
-  if (size > MAX_TEXT_BYTES || bytes.includes(0) || !isUtf8(bytes)) return digestOf(bytes);
-  const text = bytes.toString();
+  const isBinary = bytes.includes(0) || !isUtf8(bytes);
+  return {
+    content: isBinary || size > MAX_TEXT_BYTES ? digestOf(bytes) : parsed(bytes.toString()),
+    isBinary,
+  };
+}
+
+function parsed(text: string): unknown {
   // A number that JavaScript would round must stay text.
   if (/(^|[:,[])\s*-?\d{16}/.test(text)) return text;
   try {

@@ -1,17 +1,25 @@
 import type { Contents, TableChanges } from '../contents.ts';
 import type { Disk, DiskContext, FileEvent } from '../disk.ts';
+import { isInLevelDb, isNumbered } from './binary-stores.ts';
 import { isIgnored } from './data-files.ts';
-import { contentOf, MAX_HASHED_BYTES } from './file-content.ts';
+import { type FileState, MAX_HASHED_BYTES, stateOf } from './file-content.ts';
 import { childOf, nameOf, parentOf, shapeOf } from './file-names.ts';
 
 /** The most paths whose changes are compared. */
 const MAX_PATHS = 10_000;
 
+const MISSING: FileState = { content: undefined, isBinary: false };
+
 /** The state of a path at `begin`. */
-interface Original {
+interface Original extends FileState {
   readonly disk: Disk;
-  /** Undefined if the path did not exist. */
-  readonly content: unknown;
+}
+
+/** A path whose content differs from that at `begin`. */
+interface Change {
+  readonly path: string;
+  readonly before: Original;
+  readonly after: FileState;
 }
 
 /** The plain files of a host. It saves each file just before its first change, so its cost depends only on the files that change. */
@@ -21,6 +29,8 @@ export class FileContents implements Contents {
   private originals: Map<string, Original> | undefined;
   /** The paths at which a whole tree may have appeared. */
   private readonly trees = new Set<string>();
+  /** The paths whose original file has been emptied, removed or replaced. */
+  private readonly replaced = new Set<string>();
   private readonly transientTables = new Set<string>();
   private readonly blindSpots = new Set<string>();
 
@@ -38,24 +48,30 @@ export class FileContents implements Contents {
 
   async begin(): Promise<void> {
     this.originals = new Map();
-    for (const set of [this.trees, this.transientTables, this.blindSpots]) set.clear();
+    for (const set of [this.trees, this.replaced, this.transientTables, this.blindSpots]) set.clear();
   }
 
   /** Saves the files that an event may change. */
   beforeChange({ kind, path, from, disk }: FileEvent): void {
     const { originals } = this;
     if (originals === undefined) return;
-    if (kind === 'created') originals.set(path, { disk, content: undefined });
+    if (kind === 'created') originals.set(path, { disk, ...MISSING });
     const removed = kind === 'remove' ? path : kind === 'rename' ? from : undefined;
     if (removed !== undefined)
       for (const inner of this.walk(disk, removed)) {
         const isNew = this.save(disk, inner)?.content === undefined;
+        this.replaced.add(inner);
         if (isNew && disk.entry(inner) !== undefined) this.transientTables.add(this.tableOf(inner));
       }
     if (kind === 'rename' || kind === 'copy') {
-      for (const inner of this.walk(disk, path)) this.save(disk, inner);
+      for (const inner of this.walk(disk, path)) {
+        this.save(disk, inner);
+        this.replaced.add(inner);
+      }
       this.trees.add(path);
     }
+    if (originals.get(path)?.content !== '' && originals.has(path) && disk.entry(path)?.size === 0)
+      this.replaced.add(path);
     // One call may create all missing ancestors.
     let missing = path;
     while (this.save(disk, missing)?.content === undefined && disk.entry(parentOf(missing)) === undefined) {
@@ -65,24 +81,51 @@ export class FileContents implements Contents {
   }
 
   async changes(): Promise<Record<string, TableChanges>> {
+    const tables: Record<string, { added: unknown[]; removed: unknown[] }> = {};
+    for (const { path, before, after } of this.comparable(this.changedPaths())) {
+      const name = nameOf(path, this.context.workingDirectory);
+      const { added, removed } = (tables[this.tableOf(path)] ??= { added: [], removed: [] });
+      if (before.content !== undefined) removed.push({ path: name, content: before.content });
+      if (after.content !== undefined) added.push({ path: name, content: after.content });
+    }
+    return tables;
+  }
+
+  private changedPaths(): Change[] {
     const originals = new Map(this.originals);
     for (const tree of this.trees) {
       const disk = originals.get(tree)?.disk;
       for (const path of disk === undefined ? [] : this.walk(disk, tree))
-        if (!originals.has(path)) originals.set(path, { disk: disk!, content: undefined });
+        if (!originals.has(path)) originals.set(path, { disk: disk!, ...MISSING });
     }
-    const tables: Record<string, { added: unknown[]; removed: unknown[] }> = {};
-    for (const path of [...originals.keys()].sort()) {
-      if (isIgnored(path) || this.context.isTaken(path)) continue;
-      const { disk, content: before } = originals.get(path)!;
-      const after = this.contentAt(disk, path);
-      if (JSON.stringify(before) === JSON.stringify(after)) continue;
-      const name = nameOf(path, this.context.workingDirectory);
-      const { added, removed } = (tables[this.tableOf(path)] ??= { added: [], removed: [] });
-      if (before !== undefined) removed.push({ path: name, content: before });
-      if (after !== undefined) added.push({ path: name, content: after });
-    }
-    return tables;
+    return [...originals.keys()].sort().flatMap((path) => {
+      if (isIgnored(path) || this.context.isTaken(path)) return [];
+      const before = originals.get(path)!;
+      const after = this.stateAt(before.disk, path);
+      return JSON.stringify(before.content) === JSON.stringify(after.content)
+        ? []
+        : [{ path, before, after }];
+    });
+  }
+
+  /** Leaves out the files of embedded stores, and names them as blind spots. */
+  private comparable(changes: readonly Change[]): Change[] {
+    const isInPlace = ({ path, before, after }: Change) =>
+      before.content !== undefined && after.isBinary && !this.replaced.has(path);
+    const stores = new Set(changes.filter(isInPlace).map(({ path }) => parentOf(path)));
+    return changes.filter((change) => {
+      const { path, before, after } = change;
+      const directory = parentOf(path);
+      const isText = [before, after].some(({ content, isBinary }) => !isBinary && (content ?? '') !== '');
+      if (isInLevelDb(before.disk, directory, path))
+        this.blindSpots.add(`the LevelDB or RocksDB store in ${this.shapeAt(directory)}`);
+      else if (stores.has(directory) && isNumbered(path) && !isText)
+        this.blindSpots.add(`the numbered binary files in ${this.shapeAt(directory)}`);
+      else if (isInPlace(change))
+        this.blindSpots.add(`the binary file ${this.shapeAt(path)}, which changes in place`);
+      else return true;
+      return false;
+    });
   }
 
   /** Returns undefined if there are too many paths. */
@@ -91,18 +134,21 @@ export class FileContents implements Contents {
     if (originals.has(path)) return originals.get(path);
     if (originals.size >= MAX_PATHS)
       return void this.blindSpots.add(`the changed files after the first ${MAX_PATHS}`);
-    const original = { disk, content: this.context.isTaken(path) ? null : this.contentAt(disk, path) };
+    const original = {
+      disk,
+      ...(this.context.isTaken(path) ? { content: null, isBinary: false } : this.stateAt(disk, path)),
+    };
     originals.set(path, original);
     return original;
   }
 
-  private contentAt(disk: Disk, path: string): unknown {
+  private stateAt(disk: Disk, path: string): FileState {
     const entry = disk.entry(path);
     if (entry !== undefined && entry.size > MAX_HASHED_BYTES)
       this.blindSpots.add(
         `the content of ${this.shapeAt(path)}, which is larger than ${MAX_HASHED_BYTES / 2 ** 20} MiB`,
       );
-    return entry && contentOf(disk, path, entry);
+    return entry === undefined ? MISSING : stateOf(disk, path, entry);
   }
 
   /** Lists a path and everything below it. */

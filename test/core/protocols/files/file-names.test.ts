@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Disk, FileEvent } from '../../../../src/core/protocols/disk.ts';
 import { readsData } from '../../../../src/core/protocols/files/data-files.ts';
-import { contentOf } from '../../../../src/core/protocols/files/file-content.ts';
+import { stateOf } from '../../../../src/core/protocols/files/file-content.ts';
 import { shapeOf } from '../../../../src/core/protocols/files/file-names.ts';
 
 test.each([
@@ -72,5 +72,5 @@ test.each([
   ['a\0b', { size: 3, hash: expect.stringMatching(/^[\da-f]{32}$/) }],
 ])('the content %j is read as %j', (text, expected) => {
   const entry = { type: 'file', size: text.length, isChanged: true } as const;
-  expect(contentOf({ ...disk, read: () => Buffer.from(text) }, '/a', entry)).toEqual(expected);
+  expect(stateOf({ ...disk, read: () => Buffer.from(text) }, '/a', entry).content).toEqual(expected);
 });
