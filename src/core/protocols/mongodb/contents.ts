@@ -26,6 +26,9 @@ const MAX_SMALL = 1_000;
 
 const UNAUTHORIZED = 13;
 
+/** Reports the open transactions, without the largest other sections. */
+const SERVER_STATUS = { serverStatus: 1, metrics: 0, wiredTiger: 0, tcmalloc: 0, locks: 0, $db: 'admin' };
+
 /** Reads the collections of one MongoDB database. */
 export class MongoContents implements Contents {
   private readonly server: Server;
@@ -35,7 +38,8 @@ export class MongoContents implements Contents {
   private client: MongoClient | undefined;
   /** Part of each version, since a restart resets the counts of `top`. */
   private connections = 0;
-  private initial = new Map<string, Collection>();
+  /** Undefined before `begin` has ended. */
+  private initial: ReadonlyMap<string, Collection> | undefined;
 
   constructor(server: Server, login: Login) {
     this.server = server;
@@ -47,14 +51,15 @@ export class MongoContents implements Contents {
   }
 
   async begin(): Promise<void> {
+    this.initial = undefined;
     this.initial = await this.readConnected();
   }
 
   async changes(): Promise<Record<string, TableChanges>> {
-    const current = await this.readConnected();
+    const [initial, current] = [this.initial!, await this.readConnected()];
     const tables: [string, TableChanges][] = [];
-    for (const name of [...new Set([...this.initial.keys(), ...current.keys()])].sort()) {
-      const [before, after] = [this.initial.get(name)?.rows ?? [], current.get(name)?.rows ?? []];
+    for (const name of [...new Set([...initial.keys(), ...current.keys()])].sort()) {
+      const [before, after] = [initial.get(name)?.rows ?? [], current.get(name)?.rows ?? []];
       if (before === after || this.skipped.has(name)) continue;
       const [added, removed] = [without(after, before), without(before, after)];
       if (added.length + removed.length > 0) tables.push([name, { added, removed }]);
@@ -82,17 +87,21 @@ export class MongoContents implements Contents {
 
   private async read(client: MongoClient): Promise<Map<string, Collection>> {
     const $db = this.login.database;
-    const [list, top] = await client.send([
+    const [list, top, status] = await client.send([
       { listCollections: 1, $db },
       { top: 1, $db: 'admin' },
+      ...(this.initial === undefined ? [SERVER_STATUS] : []),
     ]);
+    // `top` counts the writes of a transaction before they are visible, and does not count its commit.
+    const isSettled = status === undefined || Number(status.transactions?.currentOpen) === 0;
+    const totals = isSettled ? top!.totals : undefined;
     const collections = new Map<string, Collection>();
     const wanted: { readonly name: string; readonly version: string | undefined }[] = [];
     for (const { name, type, info } of await this.drain(client, list!)) {
       if (type === 'view' || name.startsWith('system.') || this.skipped.has(name)) continue;
-      const writes = type === 'collection' ? top!.totals?.[`${$db}.${name}`]?.writeLock?.count : undefined;
+      const writes = type === 'collection' ? totals?.[`${$db}.${name}`]?.writeLock?.count : undefined;
       const version = writes === undefined ? undefined : `${this.connections} ${plain(info?.uuid)} ${writes}`;
-      const known = this.initial.get(name);
+      const known = this.initial?.get(name);
       if (version !== undefined && version === known?.version) collections.set(name, known);
       else wanted.push({ name, version });
     }

@@ -35,12 +35,27 @@ const MODULE_READ =
 /** Commands whose effect and reply do not depend on the previous value. */
 const OVERWRITE = /^(P?SETEX|MSET|HMSET)$/;
 
+/** The name of `SELECT` as a Lua string, and its argument if that is a literal. */
+const SELECT_IN_SCRIPT = /['"]select['"](?:\s*,\s*['"]?(\d+)['"]?\s*\))?/gi;
+const DEFAULT_DATABASES = Array.from({ length: 16 }, (_, i) => String(i));
+
 const MAX_ARGUMENTS = 20;
 const MAX_COMMANDS = 20;
 
 /** Whether a command uses the data of the server. */
 export function isCall({ name, args }: Command): boolean {
   return !NOT_CALLS.has(name) && !(CHANNEL.test(name) && args[0] === '__sentinel__:hello');
+}
+
+/** The databases that a script in this command may select. */
+export function databasesOfScript({ name, args }: Command): string[] {
+  const source = /^EVAL(_RO)?$/.test(name)
+    ? args[0]
+    : /^(SCRIPT|FUNCTION)$/.test(name)
+      ? args.at(-1)
+      : undefined;
+  const numbers = new Set([...(source ?? '').matchAll(SELECT_IN_SCRIPT)].map(([, number]) => number));
+  return numbers.has(undefined) ? DEFAULT_DATABASES : ([...numbers] as string[]);
 }
 
 /** Describes a command outside a transaction. */

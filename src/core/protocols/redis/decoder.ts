@@ -1,6 +1,6 @@
 import type { Login } from '../contents.ts';
 import type { Decoder, DecoderListener } from '../protocol.ts';
-import { type Command, callOf, isCall, transactionOf } from './commands.ts';
+import { type Command, callOf, databasesOfScript, isCall, transactionOf } from './commands.ts';
 import { ReplyQueue, resultOf, transactionResultOf } from './replies.ts';
 import { ErrorReply, type Reply, RespError, RespParser } from './resp.ts';
 import { decoded } from './text.ts';
@@ -83,7 +83,11 @@ export class RedisDecoder implements Decoder {
       [this.queued, this.watched] = [undefined, []];
     const executed = name === 'EXEC' ? (queued ?? []) : [command];
     let undo: (() => void) | undefined;
-    for (const one of executed) undo = isCall(one) ? void this.logIn(one) : this.configure(one);
+    for (const one of executed) {
+      undo = isCall(one) ? void this.logIn(this.databasesOf(one)) : this.configure(one);
+      // Any connection may later run the script by its hash or name.
+      this.logIn(databasesOfScript(one));
+    }
     const calls = executed.filter(isCall);
     if (calls.length === 0) return undo && ((reply) => reply instanceof ErrorReply && undo());
     const call = name === 'EXEC' ? transactionOf(calls, watched) : callOf(command);
@@ -113,11 +117,15 @@ export class RedisDecoder implements Decoder {
     };
   }
 
-  /** Reports the databases that a command is the first to use. */
-  private logIn({ name, args }: Command): void {
+  private databasesOf({ name, args }: Command): string[] {
     const copiedTo = name === 'COPY' ? args.filter((_, i) => i > 2 && /^DB$/i.test(args[i - 1]!)) : [];
     const others = name === 'SWAPDB' ? args : name === 'MOVE' ? args.slice(1) : copiedTo;
-    for (const database of [this.database, ...others]) {
+    return [this.database, ...others];
+  }
+
+  /** Reports the databases that this connection has not used yet. */
+  private logIn(databases: readonly string[]): void {
+    for (const database of databases) {
       if (this.usedDatabases.has(database) || !/^\d+$/.test(database)) continue;
       this.usedDatabases.add(database);
       this.listener.onLogin({ database, ...this.credentials });

@@ -1,5 +1,6 @@
 import { MongoClient, ObjectId } from 'mongodb';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import type { Contents } from '../../../../src/core/protocols/contents.ts';
 import { callOf } from '../../../../src/core/protocols/mongodb/commands.ts';
 import { MONGODB } from '../../../../src/core/protocols/mongodb/mongodb.ts';
 import { encodeCommand } from '../../../../src/core/protocols/mongodb/wire.ts';
@@ -80,10 +81,12 @@ test.runIf(MONGOD.isMet())(
         .collection(name)
         .insertMany(Array.from({ length: 2_000 }, (_, n) => ({ n })));
     await admin.db().collection('tokens').createIndex({ at: 1 }, { expireAfterSeconds: 60 });
-    const contents = MONGODB.contents!(
-      { connect: () => channelTo(server.port), environment: {}, passwords: [] },
-      { database: 'app' },
-    );
+    const [contents, late] = [1, 2].map(() =>
+      MONGODB.contents!(
+        { connect: () => channelTo(server.port), environment: {}, passwords: [] },
+        { database: 'app' },
+      ),
+    ) as [Contents, Contents];
     await contents.begin();
 
     const token = { _id: new ObjectId('a'.repeat(24)), at: new Date('2100-01-01') };
@@ -95,6 +98,7 @@ test.runIf(MONGOD.isMet())(
           .updateOne({ n: 1 }, { $set: { n: -1 } }, { session });
         await client.db().collection('tokens').insertOne(token, { session });
         expect(await contents.changes()).toEqual({});
+        await late.begin();
       }),
     );
     await expect(client.db().collection('tokens').insertOne(token)).rejects.toThrow('E11000');
@@ -109,6 +113,7 @@ test.runIf(MONGOD.isMet())(
       { text: 'commitTransaction', effect: 'write', writes: ['large', 'tokens'] },
       { effect: 'write', result: { error: expect.stringContaining('E11000') } },
     ]);
+    expect(await late.changes()).toEqual(await contents.changes());
     const _id = expect.any(String);
     expect(await contents.changes()).toEqual({
       large: { added: [{ _id, n: -1 }], removed: [{ _id, n: 1 }] },

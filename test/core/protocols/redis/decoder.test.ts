@@ -154,6 +154,16 @@ test('passwords are in logins, and never in calls', () => {
 });
 
 test.each([
+  ["EVAL redis.call('select',3) 0", 2],
+  ['SCRIPT LOAD redis.call("SELECT","3")', 1],
+  ["EVAL redis.call('select',ARGV[1]) 0 3", 16],
+])('the databases that a script selects are reported: %s', (command, count) => {
+  const { logins } = decodeTurns(send(command));
+  expect(logins).toHaveLength(count);
+  expect(logins).toContainEqual({ database: '3' });
+});
+
+test.each([
   ['it is not valid RESP', 'C *1\r\n$1\r\nab\r\n'],
   ['it is not valid RESP', `S ${'*1\r\n'.repeat(200)}`],
   ['it has a message of more than 64 MiB', `C *1\r\n$99999999\r\n${'x'.repeat(2 ** 26)}`],
