@@ -1,6 +1,7 @@
-import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { Document } from 'bson';
 import { type Channel, ConnectionError, type Login, type Server } from '../contents.ts';
+import { scramFinal, scramFirst } from '../scram.ts';
 import { encodeCommand, MessageParser } from './wire.ts';
 
 /** A connection of Momus to a MongoDB server. */
@@ -51,33 +52,21 @@ export class MongoClient {
     }
   }
 
-  /** Authenticates as in RFC 5802, with a fixed nonce. */
   private async scram(mechanism: string, $db: string, user: string, password: string): Promise<boolean> {
-    const first = `n=${user.replaceAll('=', '=3D').replaceAll(',', '=2C')},r=bW9tdXNtb211c21vbXVzbW9tdXNtb211`;
     const options = { skipEmptyExchange: true };
     const [start] = await this.send([
-      { saslStart: 1, mechanism, payload: Buffer.from(`n,,${first}`), options, $db },
+      { saslStart: 1, mechanism, payload: Buffer.from(scramFirst(user)), options, $db },
     ]);
-    const [challenge, nonce, salt, iterations] =
-      /^r=([^,]+),s=([^,]+),i=([1-9]\d{0,6})$/.exec(String(start!.payload)) ?? [];
-    if (challenge === undefined) return false;
-    const [hash, size] = mechanism === 'SCRAM-SHA-1' ? ['sha1', 20] : ['sha256', 32];
+    const hash = mechanism === 'SCRAM-SHA-1' ? 'sha1' : 'sha256';
     const secret =
-      hash === 'sha1'
-        ? createHash('md5').update(`${user}:mongo:${password}`).digest('hex')
-        : password.normalize('NFKC');
-    const salted = pbkdf2Sync(secret, Buffer.from(salt!, 'base64'), Number(iterations), size, hash);
-    const key = createHmac(hash, salted).update('Client Key').digest();
-    const last = `c=biws,r=${nonce}`;
-    const signature = createHmac(hash, createHash(hash).update(key).digest())
-      .update(`${first},${challenge},${last}`)
-      .digest();
-    const proof = Buffer.from(key.map((byte, i) => byte ^ signature[i]!)).toString('base64');
+      hash === 'sha1' ? createHash('md5').update(`${user}:mongo:${password}`).digest('hex') : password;
+    const final = scramFinal(hash, user, secret, String(start!.payload));
+    if (final === undefined) return false;
     const step = (payload: string) =>
       this.send([
         { saslContinue: 1, conversationId: start!.conversationId, payload: Buffer.from(payload), $db },
       ]);
-    let [reply] = await step(`${last},p=${proof}`);
+    let [reply] = await step(final);
     // Before 4.4, the server needs an empty exchange at the end.
     if (reply!.ok && !reply!.done) [reply] = await step('');
     return Boolean(reply!.ok);

@@ -1,5 +1,6 @@
-import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { type Channel, ConnectionError } from '../contents.ts';
+import { scramFinal, scramFirst } from '../scram.ts';
 import { ByteQueue, type Fields, reasonOf } from '../sql/bytes.ts';
 import { type Rows, ServerError, type Session } from '../sql/session.ts';
 import { errorIn, listIn, type Message, message, PROTOCOL_3, takeMessage, valueIn } from './messages.ts';
@@ -12,8 +13,8 @@ export interface Credentials {
 /** The server's own limit. */
 const MAX_ROW = 2 ** 30;
 
-/** The first message of SCRAM. Its nonce is fixed, since runs must be deterministic. */
-const SCRAM_FIRST = 'n=,r=momusmomusmomusmomusmomus';
+/** The server takes the user from the startup message. */
+const SCRAM_FIRST = scramFirst('');
 
 /** A connection to PostgreSQL that uses the simple query protocol. */
 export class PostgresSession implements Session {
@@ -88,27 +89,13 @@ function responseTo(request: Fields, { user, password }: Credentials): Buffer | 
     case 5:
       return message('p', `md5${md5(md5(password, Buffer.from(user)), request.bytes(4))}\0`);
     case 10:
-      return message('p', 'SCRAM-SHA-256\0', SCRAM_FIRST.length + 3, `n,,${SCRAM_FIRST}`);
-    case 11:
-      return message('p', scramFinal(request.bytes().toString(), password));
+      return message('p', 'SCRAM-SHA-256\0', SCRAM_FIRST.length, SCRAM_FIRST);
+    case 11: {
+      const final = scramFinal('sha256', '', password, request.bytes().toString());
+      if (final === undefined) throw new ConnectionError('its SCRAM challenge is invalid');
+      return message('p', final);
+    }
     default:
       throw new ServerError('28000', 'it asks for an unsupported kind of authentication');
   }
-}
-
-/** Computes the client's proof (RFC 5802, section 3). */
-function scramFinal(challenge: string, password: string): string {
-  const [, nonce, salt = '', iterations] = /^r=([^,]*),s=([^,]*),i=(\d+)/.exec(challenge) ?? [];
-  const hmac = (key: Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
-  const salted = pbkdf2Sync(
-    password.normalize('NFKC'),
-    Buffer.from(salt, 'base64'),
-    Number(iterations),
-    32,
-    'sha256',
-  );
-  const key = hmac(salted, 'Client Key');
-  const start = `c=biws,r=${nonce}`;
-  const signature = hmac(createHash('sha256').update(key).digest(), `${SCRAM_FIRST},${challenge},${start}`);
-  return `${start},p=${Buffer.from(key.map((byte, i) => byte ^ signature[i]!)).toString('base64')}`;
 }
