@@ -30,7 +30,7 @@ const REDUNDANT: Partial<Record<SiteFault, RegExp>> = {
 const MAX_LEAD: Nanos = 500 * MILLISECOND;
 
 /** A fault to try at a site that a thread has just reached. */
-export interface Trial {
+export interface SiteTrial {
   readonly site: Site;
   readonly node: NodeId;
   readonly kind: SiteFault;
@@ -81,14 +81,14 @@ export class SiteChooser {
   }
 
   /** Counts a visit, and returns a trial if the site is chosen. */
-  visit(site: Site, node: NodeId, now: Nanos, opportunity: Opportunity): Trial | undefined {
+  visit(site: Site, node: NodeId, now: Nanos, opportunity: Opportunity): SiteTrial | undefined {
     const state = this.stateOf(site);
     state.visits++;
     return this.record(site, node, now, this.choose(site, state, opportunity));
   }
 
   /** Records a visit at which the caller has chosen the fault, or none. */
-  record(site: Site, node: NodeId, now: Nanos, kind: SiteFault | undefined): Trial | undefined {
+  record(site: Site, node: NodeId, now: Nanos, kind: SiteFault | undefined): SiteTrial | undefined {
     const state = this.stateOf(site);
     const gap = now - (state.lastVisits.get(node) ?? Number.NEGATIVE_INFINITY);
     state.lastVisits.set(node, now);

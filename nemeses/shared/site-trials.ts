@@ -7,7 +7,7 @@ import type { NemesisOptions } from '../nemesis.ts';
 import { isolate } from './grudges.ts';
 import type { Processes } from './processes.ts';
 import type { Script } from './script.ts';
-import type { Trial } from './site-chooser.ts';
+import type { SiteTrial } from './site-chooser.ts';
 
 /** The shortest stall or partition. Shorter stalls come from the `stalls` schedule. */
 const SHORTEST: Nanos = MILLISECOND / 2;
@@ -20,7 +20,7 @@ export function isCrash(kind: SiteFault): kind is Crash {
 
 /** A crash that also waits for the other nodes to reach its site. */
 interface SharedCrash {
-  readonly trial: Trial;
+  readonly trial: SiteTrial;
   /** The nodes that it has crashed so far. */
   readonly down: NodeId[];
 }
@@ -37,11 +37,11 @@ export interface TrialOptions extends Pick<NemesisOptions, 'nodes' | 'mayFail' |
 
 /** The scripts of the trials of one run. Each injects a fault at a site, and later repairs it. */
 export interface TrialScripts {
-  perform(trial: Trial): Script;
+  perform(trial: SiteTrial): Script;
   /** The trial that is waiting for other nodes to reach its site, if any. */
-  awaited(): Trial | undefined;
+  awaited(): SiteTrial | undefined;
   /** Crashes a node that has reached the site of the awaited trial. That trial restarts the node. */
-  join(trial: Trial): Script;
+  join(trial: SiteTrial): Script;
 }
 
 export function trialScripts(options: TrialOptions): TrialScripts {
@@ -71,7 +71,7 @@ export function trialScripts(options: TrialOptions): TrialScripts {
   }
 
   /** Replicas hide the damage to one node. So the others may crash too: at once, or when they reach the same site. */
-  function* crashAtSite(kind: Crash, trial: Trial): Script {
+  function* crashAtSite(kind: Crash, trial: SiteTrial): Script {
     const down = [trial.node];
     const scope = mayCrashAll()
       ? random.pick(['one node', 'all at once', 'all at the site'] as const)
@@ -86,7 +86,7 @@ export function trialScripts(options: TrialOptions): TrialScripts {
     yield* crash(kind, scope === 'one node' ? [] : mayFail, down);
   }
 
-  function* joinCrash(trial: Trial): Script {
+  function* joinCrash(trial: SiteTrial): Script {
     yield { ...crashOf(trial.kind as Crash, trial.node, trial.site), ...aimOf(trial) };
   }
 
@@ -97,7 +97,7 @@ export function trialScripts(options: TrialOptions): TrialScripts {
       yield* crash(random.pick(crashes), mayCrashAll() && random.chance(1 / 2) ? mayFail : [node]);
   }
 
-  function* perform(trial: Trial): Script {
+  function* perform(trial: SiteTrial): Script {
     const { site, node, kind } = trial;
     const aim = aimOf(trial);
     switch (kind) {
@@ -141,6 +141,6 @@ export function trialScripts(options: TrialOptions): TrialScripts {
   };
 }
 
-function aimOf({ site, lead }: Trial): Aim {
+function aimOf({ site, lead }: SiteTrial): Aim {
   return { site: site.name, within: 2 * lead + DEFAULT_TRIGGER_WAIT };
 }

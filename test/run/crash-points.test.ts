@@ -5,7 +5,7 @@ import type { Outcome } from '../../src/core/spec/outcome.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import type { CrashPoint, CrashSites } from '../../src/core/world/crash-points.ts';
 import type { Focus } from '../../src/run/crash-points/focus.ts';
-import { searchCrashPoints, type Trial } from '../../src/run/crash-points/search.ts';
+import { type CrashTrial, searchCrashPoints } from '../../src/run/crash-points/search.ts';
 
 const STEPS = 300;
 
@@ -37,7 +37,7 @@ async function search(
 ) {
   const points = pointsOf(STEPS, whatOf, false);
   let runs = 0;
-  const perform = async ({ crash }: TestSpec): Promise<Trial> => {
+  const perform = async ({ crash }: TestSpec): Promise<CrashTrial> => {
     runs++;
     const valid = crash?.survey === true || !fails(crash?.step ?? STEPS + 1);
     const outcome = { valid, verdicts: [{ checker: 'failures', valid }] } as unknown as Outcome;

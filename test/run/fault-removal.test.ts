@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import type { ScriptedFault } from '../../src/core/spec/script.ts';
-import { FaultRemoval, type Trial } from '../../src/run/why/removal.ts';
+import { type FaultExperiment, FaultRemoval } from '../../src/run/why/removal.ts';
 
 const SCRIPT: ScriptedFault[] = [1, 2, 3, 4, 5].flatMap((at): ScriptedFault[] => [
   { at, kind: 'process/pause', node: 'n1' },
@@ -10,7 +10,8 @@ const SCRIPT: ScriptedFault[] = [1, 2, 3, 4, 5].flatMap((at): ScriptedFault[] =>
 
 /** A test that fails if it has the faults at all of these times. */
 function needing(...times: number[]): FaultRemoval {
-  const trial: Trial = async (faults) => times.every((time) => faults.some(({ at }) => at === time));
+  const trial: FaultExperiment = async (faults) =>
+    times.every((time) => faults.some(({ at }) => at === time));
   return new FaultRemoval(SCRIPT, 10, trial);
 }
 
@@ -31,7 +32,7 @@ test.each([1, 3, 5])('bisection finds the fault at %i', async (at) => {
 test('no fault is named if none is needed, if the script does not fail, or if a fault only shifts the timing', async () => {
   expect(await needing().search()).toBeUndefined();
   expect(await needing(9).search()).toBeUndefined();
-  const byTiming: Trial = async (faults, branchAt) =>
+  const byTiming: FaultExperiment = async (faults, branchAt) =>
     branchAt !== undefined || faults.some(({ at }) => at === 3);
   expect(await new FaultRemoval(SCRIPT, 10, byTiming).search()).toBeUndefined();
 });

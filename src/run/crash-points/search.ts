@@ -21,13 +21,13 @@ import {
 export const DEFAULT_STATE_LIMIT = 1_000;
 
 /** A run of the search. */
-export interface Trial {
+export interface CrashTrial {
   readonly outcome: Outcome;
   readonly crash?: CrashReport | undefined;
   readonly isFromSnapshot?: boolean | undefined;
 }
 
-export interface SearchOptions<T extends Trial> {
+export interface SearchOptions<T extends CrashTrial> {
   /** Performs and judges a run. Resolves to undefined if the run has no verdict, which ends the search. */
   perform(spec: TestSpec): Promise<T | undefined>;
   /** Repeats from time zero a run that continued from a snapshot. Called before the search reports that run. */
@@ -52,7 +52,7 @@ export interface SearchOptions<T extends Trial> {
  */
 export type StateResult = 'recovered' | 'interrupted' | 'premature' | 'undecided';
 
-export interface SearchResult<T extends Trial> {
+export interface SearchResult<T extends CrashTrial> {
   readonly points: readonly CrashPoint[];
   /** The number of distinct crash states. `results` counts the tried states by result. */
   readonly states: number;
@@ -75,7 +75,7 @@ export interface SearchResult<T extends Trial> {
 }
 
 /** Runs a test once for each distinct disk state at each of its crash points, until one does not recover. */
-export function searchCrashPoints<T extends Trial>(
+export function searchCrashPoints<T extends CrashTrial>(
   spec: TestSpec,
   options: SearchOptions<T>,
 ): Promise<SearchResult<T>> {
@@ -93,7 +93,7 @@ interface Task {
   readonly state: CrashState;
 }
 
-class Search<T extends Trial> {
+class Search<T extends CrashTrial> {
   private readonly options: SearchOptions<T>;
   private readonly results = new Map<string, StateResult>();
   private readonly lookAhead: LookAhead<T | undefined>;

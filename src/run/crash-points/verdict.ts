@@ -7,7 +7,7 @@ import { INVOKE } from '../../../histories/op.ts';
 import type { FileRanges } from '../../core/faults/storage/disk-event.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import type { CrashPoint } from '../../core/world/crash-points.ts';
-import type { SearchResult, Trial } from './search.ts';
+import type { CrashTrial, SearchResult } from './search.ts';
 
 /** The checker's name in the verdict of a search. */
 export const CRASH_POINTS = 'crash-points';
@@ -16,7 +16,7 @@ export const CRASH_POINTS = 'crash-points';
 const MAX_NAMED = 3;
 
 /** Builds the verdict of a search, which is added to the verdicts of the reported run. `history` is the failing run's history. */
-export function verdictOf(search: SearchResult<Trial>, history?: History): Verdict {
+export function verdictOf(search: SearchResult<CrashTrial>, history?: History): Verdict {
   const { points, states, results, failure, reached } = search;
   const counts = { points: points.length, states, ...results };
   const verdict = (more: Pick<Verdict, 'valid'> & Partial<Verdict>) =>
@@ -65,7 +65,7 @@ export function verdictOf(search: SearchResult<Trial>, history?: History): Verdi
 }
 
 /** The reasons why a search that found nothing has not checked every state. */
-function gapsOf({ points, sites, states, results, limit, isCut }: SearchResult<Trial>): string[] {
+function gapsOf({ points, sites, states, results, limit, isCut }: SearchResult<CrashTrial>): string[] {
   const { recovered, interrupted, premature } = results;
   const untried = states - recovered - interrupted - premature;
   const bounded = points.filter(({ isBounded }) => isBounded).length;

@@ -10,7 +10,7 @@ import {
   withShorterGap,
   withSmallerParameter,
 } from './smaller-function-test.ts';
-import { type TrialOptions, TrialRuns } from './trial-runs.ts';
+import { type CandidateOptions, CandidateRuns } from './trial-runs.ts';
 import { withoutSteering } from './without-steering.ts';
 
 /** A failing run, with its counts of operations, hosts and time. */
@@ -19,7 +19,7 @@ export interface SmallRun {
   readonly counts: Outcome['counts'];
 }
 
-export interface ShrinkFunctionOptions extends TrialOptions {
+export interface ShrinkFunctionOptions extends CandidateOptions {
   /** Called after each step, with its name, the smallest run so far and the number of runs. */
   readonly onStep: (step: string, run: SmallRun, runs: number) => void;
 }
@@ -37,7 +37,7 @@ export async function shrinkFunctionTest(
   faults: readonly ScriptedFault[],
   options: ShrinkFunctionOptions,
 ): Promise<SmallRun & { readonly runs: number }> {
-  const trials = new TrialRuns<FunctionSpec>(firstFailureOf({ verdicts }), options);
+  const trials = new CandidateRuns<FunctionSpec>(firstFailureOf({ verdicts }), options);
   const recorded = { ...withoutSteering(spec), script: { ...spec.script, faults } };
   const reducer = new Reducer<FunctionSpec>(recorded, (candidates) => trials.firstThatFails(candidates));
   const smallest = () => ({ spec: reducer.spec, counts: trials.latest?.outcome.counts ?? counts });

@@ -13,10 +13,10 @@ import { derivedSeeds } from './reducer.ts';
 import { anomaliesIn, failureOf } from './same-failure.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 import { shrink, type Violation } from './shrink.ts';
-import { historyOf, type TrialOptions, TrialRuns } from './trial-runs.ts';
+import { type CandidateOptions, CandidateRuns, historyOf } from './trial-runs.ts';
 import { withoutSteering } from './without-steering.ts';
 
-export interface ShrinkRunOptions extends TrialOptions {
+export interface ShrinkRunOptions extends CandidateOptions {
   /** When the traced servers were ready; default: at the first operation or fault. */
   readonly readyAt?: Nanos | undefined;
   /** Replays a stored run whose failure the first trials did not reproduce. Resolves to the new run if it differs. */
@@ -49,7 +49,7 @@ export async function shrinkRun(
   const [first] = anomaliesIn(outcome.verdicts);
   if (first === undefined) throw new Error('a run without a violation cannot be shrunk');
   const isSlow = outcome.spec.world === 'virtual';
-  const trials = new TrialRuns<ScriptedSpec>(failureOf(first), options);
+  const trials = new CandidateRuns<ScriptedSpec>(failureOf(first), options);
   const recorded = { ...withoutSteering(outcome.spec), script: scriptOf(history, outcome.spec) };
   onStep?.('as recorded', recorded, 0);
   const { readyAt = startOf(recorded) } = options;

@@ -11,7 +11,7 @@ const MAX_EVENTS = 20_000_000;
 /** Cost of starting a run, in events. */
 const STARTUP_COST = 1_000;
 
-export interface TrialOptions {
+export interface CandidateOptions {
   readonly pool: RunPool;
   /** Called with each test that is the smallest so far, and the kind of its anomaly. */
   readonly onSmaller?: ((spec: TestSpec, kind: string) => void) | undefined;
@@ -26,16 +26,16 @@ interface FailedRun<Spec> extends Reported {
 }
 
 /** Runs the candidates of a shrinker in a pool of threads, and counts them. */
-export class TrialRuns<Spec extends TestSpec> {
+export class CandidateRuns<Spec extends TestSpec> {
   runs = 0;
   /** The events that count against the budget. */
   events = 0;
   /** The latest run that has shown the failure. */
   latest: FailedRun<Spec> | undefined;
   private readonly failure: Failure;
-  private readonly options: TrialOptions;
+  private readonly options: CandidateOptions;
 
-  constructor(failure: Failure, options: TrialOptions) {
+  constructor(failure: Failure, options: CandidateOptions) {
     this.failure = failure;
     this.options = options;
   }

@@ -8,7 +8,10 @@ import type { Nanos } from '../../core/world/nanos.ts';
  * Runs the test with only these faults. If `branchAt` is given, the randomness differs from that time on. Resolves to
  * whether the violation occurs, or to undefined if the run has no result.
  */
-export type Trial = (faults: readonly ScriptedFault[], branchAt?: Nanos) => Promise<boolean | undefined>;
+export type FaultExperiment = (
+  faults: readonly ScriptedFault[],
+  branchAt?: Nanos,
+) => Promise<boolean | undefined>;
 
 /** A fault without which the violation does not happen. */
 export interface ConfirmedFault {
@@ -27,10 +30,10 @@ export class FaultRemoval {
   /** The faults until the violation, without repairs. */
   readonly faults: readonly ScriptedFault[];
   private readonly script: readonly ScriptedFault[];
-  private readonly trial: Trial;
+  private readonly trial: FaultExperiment;
   private readonly prefixes = new Map<number, Promise<boolean | undefined>>();
 
-  constructor(script: readonly ScriptedFault[], until: Nanos, trial: Trial) {
+  constructor(script: readonly ScriptedFault[], until: Nanos, trial: FaultExperiment) {
     this.script = script;
     this.faults = script.filter((fault) => !isRepair(fault) && fault.at <= until);
     this.trial = trial;

@@ -8,11 +8,11 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { DeclaredTest } from '../../core/world/function-tests.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { escapeForOutput } from '../../report/escape.ts';
-import { DEFAULT_STATE_LIMIT, searchCrashPoints, type Trial } from '../../run/crash-points/search.ts';
+import { type CrashTrial, DEFAULT_STATE_LIMIT, searchCrashPoints } from '../../run/crash-points/search.ts';
 import { verdictOf } from '../../run/crash-points/verdict.ts';
 import { confirmedOutcome } from '../../run/snapshots/confirm.ts';
 
-interface JudgedTest extends Trial {
+interface JudgedTest extends CrashTrial {
   readonly performed: TestResult;
   readonly outcome: Outcome;
 }
@@ -21,7 +21,10 @@ interface JudgedTest extends Trial {
 export async function performAsDeclared(
   spec: TestSpec,
   { crashPoints, fileSystem }: DeclaredTest,
-  performOne: (spec: TestSpec, maySnapshot: boolean) => Promise<TestResult & Pick<Trial, 'isFromSnapshot'>>,
+  performOne: (
+    spec: TestSpec,
+    maySnapshot: boolean,
+  ) => Promise<TestResult & Pick<CrashTrial, 'isFromSnapshot'>>,
 ): Promise<JudgedTest> {
   const perform = async (one: TestSpec, unconfirmed?: Outcome): Promise<JudgedTest> => {
     const performed = await performOne(one, unconfirmed === undefined);
