@@ -1,5 +1,5 @@
+import { firstWordsOf, sqlOf, sqlResponseName } from '../core/protocols/naming-registry.ts';
 import { readablePart } from '../core/text/readable-part.ts';
-import { sqlOf, sqlResponseName } from '../core/text/wire-protocols.ts';
 
 /** Names a message after its type or its first words. Returns '' if it has neither. */
 export function messageName(content: unknown): string {
@@ -38,18 +38,9 @@ function packetName(data: string): string {
 
 /** The first words of a text message: `POST /deposits`, `200 OK`, `SET x 1`. */
 function textName(text: string): string {
-  const [line = ''] = text.split(/\r?\n/, 1);
-  const [, request, status] = /^(?:([A-Z]+ \S+) HTTP\/[\d.]+|HTTP\/[\d.]+ (.+))$/.exec(line) ?? [];
-  const words = request ?? status ?? (/^\*\d+$/.test(line) ? redisCommand(text) : line);
   // Remove control characters.
-  const plain = words.replace(/[^\x20-\uffff]+/g, ' ').trim();
+  const plain = firstWordsOf(text)
+    .replace(/[^\x20-\uffff]+/g, ' ')
+    .trim();
   return plain.length > MAX_NAME_LENGTH ? `${plain.slice(0, MAX_NAME_LENGTH - 1)}…` : plain;
-}
-
-/** Decodes a Redis command: `*3\r\n$3\r\nSET\r\n$1\r\nx\r\n$1\r\n1\r\n` gives `SET x 1`. */
-function redisCommand(text: string): string {
-  return text
-    .split('\r\n')
-    .filter((part) => !/^[*$]\d+$/.test(part))
-    .join(' ');
 }

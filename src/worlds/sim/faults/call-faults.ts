@@ -1,6 +1,6 @@
 import type { CallFault, CallLabel, CallPlace } from '../../../core/faults/aim.ts';
 import type { Link } from '../../../core/faults/fault.ts';
-import { requestName } from '../../../core/text/wire-protocols.ts';
+import { requestName } from '../../../core/protocols/naming-registry.ts';
 import { MILLISECOND } from '../../../core/world/nanos.ts';
 import type { Simulation } from '../simulation.ts';
 import type { Call } from '../traffic.ts';

@@ -1,11 +1,8 @@
 import type { ObservedCall } from '../../../../../../checkers/serial/outcome.ts';
 import { isSafeMethod } from '../../../../../core/protocols/http/reader.ts';
-import {
-  COM_STMT_PREPARE,
-  postgresTypesIn,
-  requestName,
-  sqlOf,
-} from '../../../../../core/text/wire-protocols.ts';
+import { COM_STMT_PREPARE } from '../../../../../core/protocols/mysql/naming.ts';
+import { requestName, sqlOf } from '../../../../../core/protocols/naming-registry.ts';
+import { messagesIn } from '../../../../../core/protocols/postgres/naming.ts';
 import type { LegacyLogin } from '../../../../../core/world/interleaving.ts';
 import { filePattern } from '../../../../../core/world/sites.ts';
 import { disturbCall } from '../../../../sim/faults/call-faults.ts';
@@ -147,7 +144,7 @@ class Statements {
     if (sql === undefined) return undefined;
     const executed = /^EXECUTE ?(.*)/.exec(sql)?.[1];
     if (executed !== undefined) return this.prepared.get(executed) ?? sql;
-    const types = postgresTypesIn(bytes);
+    const types = [...messagesIn(bytes)].map(({ type }) => type).join('');
     const isMysql = types === '' && bytes[4] === COM_STMT_PREPARE;
     // MySQL numbers the statements of a connection from 1.
     if (isMysql) this.prepared.set(String(this.prepared.size + 1), sql);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { requestName, sqlResponseName } from '../../../src/core/text/wire-protocols.ts';
+import { requestName, sqlResponseName } from '../../../src/core/protocols/naming-registry.ts';
 
 function postgres(type: string, body: string) {
   const header = Buffer.from(`${type}....`);
