@@ -43,7 +43,7 @@ export interface TestSpec extends RunSettings, Choices {
   readonly triedSites?: TriedSites;
   /** The run's role in a crash-point search. Only in virtual time. */
   readonly crash?: Crash;
-  /** The most trials of a search of interleavings. With `trial`, the search tries only that trial's operations. */
+  /** The most trials of a search of interleavings. With `trial`, the search only looks for that trial's bug. */
   readonly interleave?: number;
   /** One run of such a search. */
   readonly trial?: Trial;
