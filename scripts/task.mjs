@@ -14,6 +14,7 @@ const TASKS = {
     shrink: ['dist/bench/shrink.js'],
     startup: ['dist/bench/startup/index.js'],
     interleave: ['dist/bench/interleave/index.js'],
+    patterns: ['dist/bench/patterns/index.js'],
     finding: ['dist/bench/finding/index.js'],
     grouping: ['dist/bench/grouping.js'],
     scheduler: ['dist/bench/scheduler/index.js'],

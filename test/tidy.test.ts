@@ -210,6 +210,8 @@ test('every file is imported or is an entry point', () => {
   expect(doors.length).toBeGreaterThan(5);
   const dead = [...SOURCES, ...sourceFiles('bench', 'catalogue')]
     .map(({ path }) => path)
+    // The tests of the patterns start their services by name.
+    .filter((path) => !/^bench\/patterns\/catalogue\/[\w-]+\/(service|provider)\.mjs$/.test(path))
     .filter((path) => !used.has(path) && !doors.includes(path) && !path.endsWith('.test.mjs'));
   expect(dead).toEqual([]);
 });

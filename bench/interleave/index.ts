@@ -1,10 +1,14 @@
 // `npm run bench -- interleave [ROW ...]`: searches the applications in found/applications and the correct controls with `--interleave`,
-// and counts the findings by the classes in each application's package.json. A row is an application or a control, or `controls`.
-import { cpus, loadavg } from 'node:os';
+// and counts the findings by the classes in each application's package.json. A row is an application, a control, `controls`, or
+// `patterns` for the score of the catalogue in bench/patterns.
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from '../as-user.ts';
+import { readVariants } from '../patterns/catalogue.ts';
+import { DEFAULT_LIMIT, type Judged, judge } from '../patterns/judge.ts';
+import { printScore } from '../patterns/score.ts';
 import { type Search, search } from './search.ts';
+import { printHeader, printMachine, printRow } from './table.ts';
 
 // These modules are plain JavaScript without type declarations.
 const load = (file: string) => import(pathToFileURL(join(ROOT, 'found', file)).href);
@@ -65,14 +69,6 @@ function countFindings(rows: readonly Row[], wanted?: (typeof CLASSES)[number]):
   return classes.filter((one) => wanted === undefined || one === wanted).length;
 }
 
-function printRow(cells: readonly (string | number)[]): void {
-  console.log(`| ${cells.join(' | ')} |`);
-}
-
-function printHeader(cells: readonly string[]): void {
-  console.log(`\n| ${cells.join(' | ')} |\n|${'---|'.repeat(cells.length)}`);
-}
-
 function printSummary(rows: readonly Row[]): void {
   const [applications, controls] = [
     rows.filter((row) => !row.isControl),
@@ -80,29 +76,21 @@ function printSummary(rows: readonly Row[]): void {
   ];
   const share = (name: (typeof CLASSES)[number]) =>
     `${countFindings(applications, name)} of ${countFindings(applications)}`;
-  printHeader(['measure', 'result', 'aim']);
+  printHeader(['measure', 'result']);
   if (applications.length > 0) {
     const bugs = applications.reduce((sum, row) => sum + row.bugs, 0);
     const affected = applications.filter((row) => row.bugs > 0).length;
     const confirmed = `${bugs}, in ${affected} of ${applications.length} applications`;
-    printRow(['confirmed bugs that matter', confirmed, 'at least 10, in at least 4 applications']);
-    printRow(['findings that are real but harmless', share('harmless'), '']);
-    printRow(['findings that a serial, fault-free run can also produce', share('false'), 'none']);
+    printRow(['confirmed bugs that matter', confirmed]);
+    printRow(['findings that are real but harmless', share('harmless')]);
+    printRow(['findings that a serial, fault-free run can also produce', share('false')]);
   }
   const trials = total(controls, 'interleavings') + total(controls, 'interruptions');
   if (controls.length > 0)
-    printRow([
-      'findings on correct controls',
-      `${countFindings(controls)} in ${trials} trials`,
-      'none in 1,000',
-    ]);
+    printRow(['findings on correct controls', `${countFindings(controls)} in ${trials} trials`]);
   const betterAuth = applications.filter(({ title }) => title.startsWith('Better Auth'));
   if (betterAuth.length > 0)
-    printRow([
-      'CPU time of ten requests to Better Auth',
-      `${total(betterAuth, 'seconds').toFixed(0)} s`,
-      'under 180 s',
-    ]);
+    printRow(['CPU time of ten requests to Better Auth', `${total(betterAuth, 'seconds').toFixed(0)} s`]);
 }
 
 const ROWS = new Map<string, () => Promise<Row>>([
@@ -110,33 +98,48 @@ const ROWS = new Map<string, () => Promise<Row>>([
   ...Object.keys(CONTROLS).map((name) => [name, () => searchControl(name)] as const),
 ]);
 
+async function measureRows(names: Iterable<string>): Promise<void> {
+  linkMomus();
+  printHeader([
+    'test',
+    'interleavings',
+    'interruptions',
+    ...CLASSES.map((name) => `findings: ${name}`),
+    'CPU time',
+  ]);
+  const rows: Row[] = [];
+  for (const name of names) {
+    const row = await ROWS.get(name)!();
+    rows.push(row);
+    printRow([
+      row.title,
+      total([row], 'interleavings'),
+      total([row], 'interruptions'),
+      ...CLASSES.map((one) => countFindings([row], one)),
+      `${total([row], 'seconds').toFixed(0)} s`,
+    ]);
+  }
+  printSummary(rows);
+  for (const { title, findings } of rows)
+    for (const [finding, name] of findings)
+      if (name === 'unclassified') console.log(`\nunclassified in ${title}: ${finding}`);
+}
+
+async function measurePatterns(): Promise<void> {
+  const results: Judged[] = [];
+  for (const variant of readVariants()) results.push(await judge(variant, DEFAULT_LIMIT));
+  printScore(results);
+}
+
 const words = process.argv.slice(2).flatMap((word) => (word === 'controls' ? Object.keys(CONTROLS) : [word]));
-if (words.some((word) => !ROWS.has(word))) {
-  console.error(`usage: npm run bench -- interleave [${[...ROWS.keys(), 'controls'].join('|')} ...]`);
+if (words.some((word) => !ROWS.has(word) && word !== 'patterns')) {
+  console.error(
+    `usage: npm run bench -- interleave [${[...ROWS.keys(), 'controls', 'patterns'].join('|')} ...]`,
+  );
   process.exit(64);
 }
-linkMomus();
-console.log(`${cpus()[0]?.model}, Node.js ${process.version}, load ${loadavg()[0]!.toFixed(1)}`);
-printHeader([
-  'test',
-  'interleavings',
-  'interruptions',
-  ...CLASSES.map((name) => `findings: ${name}`),
-  'CPU time',
-]);
-const rows: Row[] = [];
-for (const name of words.length > 0 ? new Set(words) : ROWS.keys()) {
-  const row = await ROWS.get(name)!();
-  rows.push(row);
-  printRow([
-    row.title,
-    total([row], 'interleavings'),
-    total([row], 'interruptions'),
-    ...CLASSES.map((one) => countFindings([row], one)),
-    `${total([row], 'seconds').toFixed(0)} s`,
-  ]);
-}
-printSummary(rows);
-for (const { title, findings } of rows)
-  for (const [finding, name] of findings)
-    if (name === 'unclassified') console.log(`\nunclassified in ${title}: ${finding}`);
+const names = new Set(words.length > 0 ? words : [...ROWS.keys(), 'patterns']);
+const hasPatterns = names.delete('patterns');
+printMachine();
+if (names.size > 0) await measureRows(names);
+if (hasPatterns) await measurePatterns();

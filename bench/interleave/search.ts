@@ -9,6 +9,7 @@ import { ofChildren, ROOT, reapOrphans } from '../as-user.ts';
 /** A line of `momus test --json`. One line of each search has the evidence of that search. */
 export interface RunRecord {
   readonly valid?: boolean | 'unknown';
+  readonly verdicts?: readonly Verdict[];
   readonly searched?: Verdict;
 }
 

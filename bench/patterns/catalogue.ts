@@ -1,0 +1,46 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The directory of the patterns. The path is relative to this module's place in `dist`. */
+export const CATALOGUE = fileURLToPath(new URL('../../../bench/patterns/catalogue', import.meta.url));
+
+/** One implementation of a pattern, which the variable `VARIANT` selects. */
+export interface Variant {
+  /** `PATTERN/VARIANT`. */
+  readonly title: string;
+  readonly pattern: string;
+  readonly name: string;
+  readonly set: string;
+  /** The kinds of finding that show the variant's bug. Empty for a correct variant. */
+  readonly expected: readonly string[];
+  /** The oldest major version of Node.js that runs the pattern. */
+  readonly node: number;
+}
+
+/**
+ * Lists all variants. A `service.mjs` declares them in a comment such as `// variants: buggy=race|half-done correct`, and may
+ * add `// set: independent` and `// node: 22`.
+ */
+export function readVariants(): Variant[] {
+  return readdirSync(CATALOGUE)
+    .sort()
+    .flatMap((pattern) => {
+      const file = join(CATALOGUE, pattern, 'service.mjs');
+      if (!existsSync(file)) return [];
+      const text = readFileSync(file, 'utf8');
+      const field = (name: string) => new RegExp(`^// ${name}: (.+)`, 'm').exec(text)?.[1];
+      const [variants, set, node] = [field('variants'), field('set') ?? 'development', field('node') ?? 0];
+      if (variants === undefined) throw new Error(`${file} has no "// variants:" comment`);
+      return variants.split(' ').map((word) => {
+        const [name, kinds] = word.split('=') as [string, string?];
+        const expected = kinds?.split('|') ?? [];
+        return { title: `${pattern}/${name}`, pattern, name, set, expected, node: Number(node) };
+      });
+    });
+}
+
+/** Whether this version of Node.js can run the variant. */
+export function canRun({ node }: Variant): boolean {
+  return Number.parseInt(process.versions.node, 10) >= node;
+}

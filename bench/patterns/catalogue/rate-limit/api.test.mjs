@@ -1,0 +1,9 @@
+import { test } from 'momus/test';
+import { accept, send, start } from '../_kit/client.mjs';
+
+const env = { VARIANT: process.env.VARIANT ?? 'buggy' };
+
+test('rate-limit', { accept }, async ({ host }) => {
+  await start(host, ['redis'], env);
+  await send(204, 'POST /votes');
+});
