@@ -27,6 +27,8 @@ interface Candidate extends Mismatch {
   readonly skipped: readonly Label[];
   readonly accepted: ReadonlySet<string>;
   readonly fields: ReadonlySet<string>;
+  /** The tables with further files that the retry has taken over. */
+  readonly orphans: readonly string[];
 }
 
 /** The facts that are the same for all comparisons of one trial. */
@@ -89,7 +91,7 @@ export function matchOf(
     ),
     volatile: [...new Set(ignored.map((entry) => entry.slice(entry.indexOf(' ') + 1)))],
     accepted: [...accepted],
-    harmless: isExplained ? harmlessTables(outcome, best.reference, temporary) : [],
+    harmless: isExplained ? [...harmlessTables(outcome, best.reference, temporary), ...best.orphans] : [],
   };
 }
 
@@ -142,6 +144,7 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
   const ignores = ({ kind, path }: Pick<Difference, 'kind' | 'path'>) =>
     volatile.has(`${kind} ${generalPath(path)}`) || isAccepted(path, acceptedPaths, accepted);
   const all = emptyComparison();
+  const orphans: string[] = [];
   const differences: TrialDifference[] = [];
   const tables = new Set<string>();
   const isVisible = (path: string) => ![...tables].some((table) => isWithin(path, table));
@@ -167,7 +170,11 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
     const tolerance = Math.max(own.time!, other.time!);
     const rules = { known, now: outcome.now, shift: outcome.now - reference.now!, tolerance, ignores };
     const comparison = compare(actual, expected, '', rules);
-    for (const one of comparison.differences)
+    // A file that nothing refers to yet is how programs prepare an atomic change. It is harmless if the retry takes it over.
+    const isOrphan = ({ path, expected: row }: Difference) =>
+      isInterrupted(outcome) && i < outcome.observations.length - 1 && row === undefined && /\.files\/.*\[\]$/.test(path);
+    for (const { path } of comparison.differences.filter(isOrphan)) orphans.push(path.slice(0, -2));
+    for (const one of comparison.differences.filter((difference) => !isOrphan(difference)))
       differences.push({ ...one, isAfterRetry: i > 0, isVisible: isVisible(one.path) });
     merge(all, comparison);
     fieldsOf(actual, '', fields);
@@ -189,7 +196,7 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
       isVisible: isVisible(path),
     });
   }
-  return { order: reference.order, differences, reference, skipped, accepted, fields };
+  return { order: reference.order, differences, reference, skipped, accepted, fields, orphans };
 }
 
 /** The validators of a response follow from its body, so they add nothing if the bodies differ, even in an ignored field. */

@@ -56,6 +56,15 @@ export interface Trial {
   readonly isProbe?: true | undefined;
 }
 
+/** Classifies a trial by what overlaps with operation A. See `TrialOutcome`. */
+export function modeOf({
+  kind,
+  with: other,
+}: Pick<Trial, 'kind' | 'with'>): 'pair' | 'background' | 'interruption' | 'burst' {
+  if (other !== undefined) return 'pair';
+  return kind === 'burst' ? kind : kind.startsWith('hold') ? 'background' : 'interruption';
+}
+
 /** Whether release 0.5.0 stored a trial. It counted other calls and read less state, so the trial replays with that release's code. */
 export function isLegacyTrial({ names }: Trial): boolean {
   return names === undefined;

@@ -81,7 +81,8 @@ export function disturbancesOf(
   const periodic = new Set(idle.map(signatureOf));
   const own = probe.filter((call) => !call.isLate || !periodic.has(signatureOf(call)));
   // Programs commonly take a file that they cannot read for a missing one, so reads of files do not fail.
-  const mayFail = (call: ObservedCall) => (isRemote(call.to) ? !isCallback(call, probe) : call.effect !== 'none');
+  const mayFail = (call: ObservedCall) =>
+    isRemote(call.to) ? !isCallback(call, probe) : call.effect !== 'none';
   const side = { own: own.filter(mayFail), all: probe };
   const stepAt = (kind: Step['kind'], i: number): Step => ({ kind, order: 'A', ...addressOf(side, i) });
   const ranked: Ranked[] = backgroundRaces(probe, idle);

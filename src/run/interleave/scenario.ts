@@ -15,7 +15,7 @@ import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import { acceptedPaths } from '../../core/spec/accept.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { TestSurvey, Trial } from '../../core/world/interleaving.ts';
+import { modeOf, type TestSurvey, type Trial } from '../../core/world/interleaving.ts';
 import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { symptomsOf } from '../campaign/findings/symptoms.ts';
 import type { Scenario } from './choose-scenarios.ts';
@@ -66,6 +66,8 @@ export interface SearchContext {
   readonly survey: TestSurvey;
   readonly runner: TrialRunner;
   readonly recoveryTime: Nanos;
+  /** The stored trial whose bug the search looks for. */
+  readonly stored: Trial | undefined;
 }
 
 /** Performs the trials of one scenario, a few at a time. */
@@ -90,9 +92,12 @@ export class ScenarioSearch {
     const turn: Turn = { performed: 0, missed: 0, planned: 0, others: 0, serial: undefined, ...lists };
     this.turn = turn;
     if (this.remaining === undefined) {
-      const { planned, others } = await this.chooseSteps();
+      const steps = await this.chooseSteps();
+      const [planned, others] = [steps.planned, steps.others].map((list) =>
+        list.filter((step) => this.isWanted(step)),
+      ) as [Step[], Step[]];
       this.remaining = this.scenario.isPlanned
-        ? { planned: [...planned], others: [...others] }
+        ? { planned, others }
         : { planned: [], others: [...planned, ...others] };
     }
     const { planned, others } = this.remaining;
@@ -106,6 +111,12 @@ export class ScenarioSearch {
       break;
     }
     return Object.assign(turn, { planned: planned.length, others: others.length, serial: this.serial });
+  }
+
+  /** The bug of an interruption cannot move to a delay, nor the reverse. */
+  private isWanted({ kind }: Step): boolean {
+    const { stored } = this.context;
+    return stored === undefined || this.scenario.with !== undefined || modeOf({ kind }) === modeOf(stored);
   }
 
   private trialOf({ operation, with: other }: Pick<Trial, 'operation' | 'with'>, settle: Nanos) {

@@ -75,7 +75,13 @@ export async function searchInterleavings(
   }
   const { parallel = 1 } = options;
   const runner = new TrialRunner(survey, options.perform);
-  const context = { spec: test, survey, runner, recoveryTime: options.recoveryTime ?? DEFAULT_RECOVERY_TIME };
+  const context = {
+    spec: test,
+    survey,
+    runner,
+    stored: trial,
+    recoveryTime: options.recoveryTime ?? DEFAULT_RECOVERY_TIME,
+  };
   const coverage = new Coverage(survey, scenarios, { spec, verdicts: outcome.verdicts });
   const lookAhead = new LookAhead<Turn>(parallel, parallel === 1 ? 1 : REACH * parallel);
   const reported = new Set<string>();

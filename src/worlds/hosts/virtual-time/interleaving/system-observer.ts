@@ -9,7 +9,12 @@ import { TESTER } from '../../../../core/function-test/run/tester.ts';
 import type { CallAccess } from '../../../../core/protocols/call.ts';
 import { comparableBody, comparableHeaders, MAX_BODY } from '../../../../core/protocols/http/content.ts';
 import { type HttpMessage, headerOf, statusOf } from '../../../../core/protocols/http/reader.ts';
-import type { DatabaseLogin, TestOperation, TestSurvey, Trial } from '../../../../core/world/interleaving.ts';
+import {
+  type DatabaseLogin,
+  modeOf,
+  type TestOperation,
+  type TestSurvey,
+} from '../../../../core/world/interleaving.ts';
 import { MILLISECOND, MINUTE, type Nanos } from '../../../../core/world/nanos.ts';
 import { prerequisitesOf } from '../../../../core/world/prerequisites.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
@@ -239,9 +244,4 @@ export class SystemObserver implements Observer {
     }
     return Object.fromEntries(byHost);
   }
-}
-
-function modeOf({ kind, with: other }: Trial): NonNullable<TrialOutcome['mode']> {
-  if (other !== undefined) return 'pair';
-  return kind === 'burst' ? kind : kind.startsWith('hold') ? 'background' : 'interruption';
 }
