@@ -72,6 +72,9 @@ export const PYTHON_DRIVERS = provided('SQL drivers (apt-get install python3-psy
 export const PYMONGO = provided('PyMongo (apt-get install python3-pymongo)', () =>
   succeeds('/usr/bin/python3', '-c', 'import pymongo'),
 );
+export const PHP_SQLITE = provided('PHP with SQLite (apt-get install php-cli php-sqlite3)', () =>
+  succeeds('php', '-r', "new PDO('sqlite::memory:');"),
+);
 export const MICROMAMBA = provided('micromamba', () => succeeds('micromamba', '--version'));
 export const COMPOSE_ORACLE = provided(
   'MOMUS_COMPOSE_ORACLE, the path of docker-compose (see CONTRIBUTING.md)',
