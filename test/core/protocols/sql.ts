@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Protocol } from '../../../src/core/protocols/protocol.ts';
+import { fuzz } from '../../effort.ts';
 import { type Conversation, decode, recordingProxy } from './loopback.ts';
 
 export async function freePort(): Promise<number> {
@@ -45,5 +46,5 @@ export function expectRobust(protocol: Protocol, conversation: Conversation): vo
     }
     expect(decode(protocol, copy, () => size)).toEqual(decode(protocol, copy));
   });
-  fc.assert(property, { numRuns: 150, seed: 1 });
+  fc.assert(property, fuzz(150, 1));
 }

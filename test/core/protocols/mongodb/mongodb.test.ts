@@ -1,3 +1,4 @@
+// @module-tag randomized
 import { MongoClient, ObjectId } from 'mongodb';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Contents } from '../../../../src/core/protocols/contents.ts';

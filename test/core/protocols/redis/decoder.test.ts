@@ -1,3 +1,4 @@
+// @module-tag randomized
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { REDIS } from '../../../../src/core/protocols/redis/redis.ts';
