@@ -172,7 +172,10 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
     const comparison = compare(actual, expected, '', rules);
     // A file that nothing refers to yet is how programs prepare an atomic change. It is harmless if the retry takes it over.
     const isOrphan = ({ path, expected: row }: Difference) =>
-      isInterrupted(outcome) && i < outcome.observations.length - 1 && row === undefined && /\.files\/.*\[\]$/.test(path);
+      isInterrupted(outcome) &&
+      i < outcome.observations.length - 1 &&
+      row === undefined &&
+      /\.files\/.*\[\]$/.test(path);
     for (const { path } of comparison.differences.filter(isOrphan)) orphans.push(path.slice(0, -2));
     for (const one of comparison.differences.filter((difference) => !isOrphan(difference)))
       differences.push({ ...one, isAfterRetry: i > 0, isVisible: isVisible(one.path) });

@@ -6,6 +6,7 @@ import { parse } from 'yaml';
 import { anomalyKinds } from '../../src/core/spec/outcome.ts';
 import { openRun } from '../../src/store/recorded-run.ts';
 import { inShell } from '../cli/in-shell.ts';
+import { EFFORT } from '../effort.ts';
 import type { Requirement } from '../suite/requirements.ts';
 import { copyOf } from './copy-of.ts';
 import { machineFor } from './fence/machine.ts';
@@ -35,7 +36,10 @@ export function describeTrials(wallet: string, requirements: readonly Requiremen
   const canRun = requirements.every(({ isMet }) => isMet());
 
   describe.runIf(canRun)(`the trials of ${RELEASE} on ${wallet}`, { timeout: 600_000 }, () => {
-    test.each(ids)('%s replays', (id) => expectReplay(id, wallet));
+    // The regressions below run all of them again.
+    test.each(requirements.length === 0 ? ids : ids.slice(0, EFFORT))('%s replays', (id) =>
+      expectReplay(id, wallet),
+    );
 
     test('still fail as saved regressions', () => {
       const output = momusIn(copyOf(RELEASE), ['regress', `trials/${wallet}`, '--known', '--json']);

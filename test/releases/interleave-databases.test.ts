@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag randomized
 import { POSTGRES, REDIS, TRACING } from '../suite/requirements.ts';
 import { describeTrials } from './describe-trials.ts';
 

@@ -10,7 +10,6 @@ import { MARIADB, POSTGRES, REDIS, TRACING } from '../../suite/requirements.ts';
 
 /** The variants that are judged wrongly, or that need an accept. All other variants must be found or pass. */
 const KNOWN: Readonly<Record<string, Outcome>> = {
-  'module-variable/buggy': 'missed',
   'outbox/correct-attempts': 'passes with accept',
 };
 

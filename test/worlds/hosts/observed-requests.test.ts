@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { contentOf, HttpReader } from '../../../src/core/protocols/http/reader.ts';
-import { watchOutgoing } from '../../../src/worlds/hosts/virtual-time/interleaving/outgoing-requests.ts';
+import { watchOutgoing } from '../../../src/worlds/hosts/virtual-time/interleaving/legacy/outgoing-requests.ts';
 import type { StreamSocket } from '../../../src/worlds/sim/sockets/stream-socket.ts';
 
 const bytesOf = (text: string) => Buffer.from(text, 'latin1');
