@@ -251,11 +251,11 @@ describe('bookkeeping after an interruption', () => {
   function verdictOf(trial: Run) {
     const { outcome, references } = experiment('interruption', trial, serial);
     const history = new HistoryBuilder();
-    for (const [index, [f, value]] of Object.entries({
+    for (const [f, value] of Object.entries({
       'trial/outcome': outcome,
       'trial/references': { references },
-    }).entries())
-      history.append({ index, time: 0, process: 'nemesis', type: 'info', f, value });
+    }))
+      history.append({ time: 0, process: 'nemesis', type: 'info', f, value });
     return { verdicts: [serialVerdict(history.build(), [])] };
   }
 
