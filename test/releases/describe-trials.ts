@@ -6,7 +6,6 @@ import { parse } from 'yaml';
 import { anomalyKinds } from '../../src/core/spec/outcome.ts';
 import { openRun } from '../../src/store/recorded-run.ts';
 import { inShell } from '../cli/in-shell.ts';
-import { EFFORT } from '../effort.ts';
 import type { Requirement } from '../suite/requirements.ts';
 import { copyOf } from './copy-of.ts';
 import { machineFor } from './fence/machine.ts';
@@ -30,16 +29,14 @@ export function expectReplay(id: string, wallet: string): void {
   expect({ same, difference, fingerprint }).toEqual({ same: true, fingerprint: record!.fingerprint });
 }
 
-/** Declares the tests of the `--interleave` findings that the release stored for one of `WALLETS`. */
-export function describeTrials(wallet: string, requirements: readonly Requirement[]): void {
+/** Declares the tests of the `--interleave` findings that the release stored for one of `WALLETS`. `count` limits the replays. */
+export function describeTrials(wallet: string, requirements: readonly Requirement[], count?: number): void {
   const ids = readdirSync(join(STORED, 'store/runs')).filter((id) => id.startsWith(`wallet.test-${wallet}-`));
   const canRun = requirements.every(({ isMet }) => isMet());
 
   describe.runIf(canRun)(`the trials of ${RELEASE} on ${wallet}`, { timeout: 600_000 }, () => {
     // The regressions below run all of them again.
-    test.each(requirements.length === 0 ? ids : ids.slice(0, EFFORT))('%s replays', (id) =>
-      expectReplay(id, wallet),
-    );
+    test.each(ids.slice(0, count))('%s replays', (id) => expectReplay(id, wallet));
 
     test('still fail as saved regressions', () => {
       const output = momusIn(copyOf(RELEASE), ['regress', `trials/${wallet}`, '--known', '--json']);

@@ -159,7 +159,10 @@ export class ScenarioSearch {
       other === operation
         ? { A: [], B: [...seenOf('A'), ...seenOf('B')] }
         : { A: seenOf('A'), B: seenOf('B') };
-    if (other !== operation && !isEffective(forward, 'B') && !isEffective(backward, 'B')) return none;
+    // No client has a cookie or a token before A has created it. Such a request counts only if its older credentials are enough.
+    const { needs } = this.context.survey.operations.find(({ number }) => number === other)!;
+    const canFollow = isEffective(forward, 'B') && !needs.includes(operation);
+    if (other !== operation && !canFollow && !isEffective(backward, 'B')) return none;
     return interleavingsOf(
       { A: sideOf(forward!, 'A'), ...(isEffective(backward, 'B') && { B: sideOf(backward!, 'B') }) },
       seen,
