@@ -132,13 +132,15 @@ export function callLines(all: readonly ObservedCall[]): string[] {
     Math.min(calls.length, ...disturbed.map((other) => Math.abs(other - i))) /
     (calls[i]!.effect === 'none' ? 1 : 8);
   const kept = new Set([...calls.keys()].sort((a, b) => distanceOf(a) - distanceOf(b)).slice(0, MAX_CALLS));
-  const lines = calls.flatMap(({ by = ' ', from, to, text, disturbance, heldAt }, i) => {
+  const lines = calls.flatMap(({ by = ' ', from, to, text, disturbance, heldAt, result }, i) => {
     if (!kept.has(i)) return i === 0 || kept.has(i - 1) ? ['  …'] : [];
     const remark =
       disturbance === undefined
         ? ''
         : `[${heldAt === undefined ? '' : `${heldAt} `}${DISTURBANCES[disturbance]}] `;
-    return [`  ${by}  ${cut(`${from} → ${to}  ${remark}${text}`, 88)}`];
+    return [
+      `  ${by}  ${cut(`${from} → ${to}  ${remark}${text}${to === DISK && result?.text ? `: ${result.text}` : ''}`, 88)}`,
+    ];
   });
   return ['', 'calls, in order:', ...lines];
 }

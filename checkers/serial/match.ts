@@ -27,8 +27,8 @@ interface Candidate extends Mismatch {
   readonly skipped: readonly Label[];
   readonly accepted: ReadonlySet<string>;
   readonly fields: ReadonlySet<string>;
-  /** The tables with further files that the retry has taken over. */
-  readonly orphans: readonly string[];
+  /** The tables and hosts with the harmless leftovers of an interruption. */
+  readonly leftovers: readonly string[];
 }
 
 /** The facts that are the same for all comparisons of one trial. */
@@ -91,7 +91,7 @@ export function matchOf(
     ),
     volatile: [...new Set(ignored.map((entry) => entry.slice(entry.indexOf(' ') + 1)))],
     accepted: [...accepted],
-    harmless: isExplained ? [...harmlessTables(outcome, best.reference, temporary), ...best.orphans] : [],
+    harmless: isExplained ? [...harmlessTables(outcome, best.reference, temporary), ...best.leftovers] : [],
   };
 }
 
@@ -144,7 +144,7 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
   const ignores = ({ kind, path }: Pick<Difference, 'kind' | 'path'>) =>
     volatile.has(`${kind} ${generalPath(path)}`) || isAccepted(path, acceptedPaths, accepted);
   const all = emptyComparison();
-  const orphans: string[] = [];
+  const leftovers: string[] = [];
   const differences: TrialDifference[] = [];
   const tables = new Set<string>();
   const isVisible = (path: string) => ![...tables].some((table) => isWithin(path, table));
@@ -170,15 +170,9 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
     const tolerance = Math.max(own.time!, other.time!);
     const rules = { known, now: outcome.now, shift: outcome.now - reference.now!, tolerance, ignores };
     const comparison = compare(actual, expected, '', rules);
-    // A file that nothing refers to yet is how programs prepare an atomic change. It is harmless if the retry takes it over.
-    const isOrphan = ({ path, expected: row }: Difference) =>
-      isInterrupted(outcome) &&
-      i < outcome.observations.length - 1 &&
-      row === undefined &&
-      /\.files\/.*\[\]$/.test(path);
-    for (const { path } of comparison.differences.filter(isOrphan)) orphans.push(path.slice(0, -2));
-    for (const one of comparison.differences.filter((difference) => !isOrphan(difference)))
-      differences.push({ ...one, isAfterRetry: i > 0, isVisible: isVisible(one.path) });
+    for (const one of comparison.differences)
+      if (isLeftover(one, outcome, i)) leftovers.push(one.path.slice(0, -2));
+      else differences.push({ ...one, isAfterRetry: i > 0, isVisible: isVisible(one.path) });
     merge(all, comparison);
     fieldsOf(actual, '', fields);
   }
@@ -199,7 +193,16 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
       isVisible: isVisible(path),
     });
   }
-  return { order: reference.order, differences, reference, skipped, accepted, fields, orphans };
+  return { order: reference.order, differences, reference, skipped, accepted, fields, leftovers };
+}
+
+/** Whether an interruption has only left something that does no harm. `i` is the number of the observation, counting from 0. */
+function isLeftover({ path, expected }: Difference, outcome: TrialOutcome, i: number): boolean {
+  if (!isInterrupted(outcome) || expected !== undefined) return false;
+  // Clients abandon and repeat a GET at will, so its requests to other hosts are queries, as for a token or a price.
+  if (/^requests\.[^[]*\[\]$/.test(path)) return outcome.participants[0]!.route.startsWith('GET ');
+  // A file that nothing refers to yet prepares an atomic change. It is harmless if the retry takes it over.
+  return /\.files\/.*\[\]$/.test(path) && i < outcome.observations.length - 1;
 }
 
 /** The validators of a response follow from its body, so they add nothing if the bodies differ, even in an ignored field. */

@@ -25,6 +25,6 @@ export interface Match {
   readonly volatile: readonly string[];
   /** The accepted paths that hid a difference. */
   readonly accepted: readonly string[];
-  /** The tables that differ only in rows that expire by themselves, or in temporary files. */
+  /** The tables and hosts that differ only in bookkeeping, such as expiring rows and temporary files. */
   readonly harmless: readonly string[];
 }

@@ -144,7 +144,9 @@ export class Coverage {
           ]),
       ...(this.harmless.size === 0
         ? []
-        : [`no client saw the differences in expiring data and temporary files: ${some(this.harmless)}`]),
+        : [
+            `ignored differences in bookkeeping, such as expiring data and temporary files: ${some(this.harmless)}`,
+          ]),
       ...[...this.accepted].map(
         (path) => `accepted differences in ${path}: ${spec.accept![`difference:${path}`]}`,
       ),

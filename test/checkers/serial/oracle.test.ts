@@ -248,6 +248,19 @@ describe('bookkeeping after an interruption', () => {
     expect([anomaly, match.harmless]).toEqual([undefined, [table]]);
   });
 
+  test.each([
+    ['GET /x', undefined],
+    ['POST /x', 'half-done'],
+  ])('a further request to another host, from %s', (route, kind) => {
+    const { outcome, references } = experiment(
+      'interruption',
+      () => ({ ...FAILED, requests: { oauth: ['POST /token'] } }),
+      serial,
+    );
+    const participants = [{ ...outcome.participants[0]!, route }];
+    expect(judgeTrial({ ...outcome, participants }, references, []).anomaly?.kind).toBe(kind);
+  });
+
   function verdictOf(trial: Run) {
     const { outcome, references } = experiment('interruption', trial, serial);
     const history = new HistoryBuilder();
