@@ -17,7 +17,7 @@ import {
   type Response,
   type TrialOutcome,
 } from './outcome.ts';
-import { generalPath, nameOf } from './paths.ts';
+import { generalPath, isFileTable, nameOf } from './paths.ts';
 import { findConflict } from './renaming.ts';
 import { expiringRows, untouchedRows, type View, viewOf } from './view.ts';
 
@@ -102,7 +102,7 @@ function withoutUnwrittenFiles(observation: Observation, references: readonly Re
     const isUsual = references.some(({ observations }) =>
       observations.some((one) => one.tables[table]?.added.some(isEmpty)),
     );
-    const isNew = table.includes('.files/') && changes.removed.length === 0;
+    const isNew = isFileTable(table) && changes.removed.length === 0;
     return [
       table,
       isNew && !isUsual ? { ...changes, added: changes.added.filter((row) => !isEmpty(row)) } : changes,
@@ -202,7 +202,7 @@ function isLeftover({ path, expected }: Difference, outcome: TrialOutcome, i: nu
   // Clients abandon and repeat a GET at will, so its requests to other hosts are queries, as for a token or a price.
   if (/^requests\.[^[]*\[\]$/.test(path)) return outcome.participants[0]!.route.startsWith('GET ');
   // A file that nothing refers to yet prepares an atomic change. It is harmless if the retry takes it over.
-  return /\.files\/.*\[\]$/.test(path) && i < outcome.observations.length - 1;
+  return isFileTable(path) && path.endsWith('[]') && i < outcome.observations.length - 1;
 }
 
 /** The validators of a response follow from its body, so they add nothing if the bodies differ, even in an ignored field. */

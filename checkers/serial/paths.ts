@@ -12,3 +12,8 @@ export function nameOf(label: Label, participants: readonly Participant[]): stri
 export function generalPath(path: string): string {
   return path.replace(/ \(\d+\)/, '');
 }
+
+/** Whether a table or a path belongs to the plain files of a host, as `api.files/count` does. */
+export function isFileTable(name: string): boolean {
+  return /^[^\s/]+\.files\//.test(name);
+}

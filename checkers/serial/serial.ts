@@ -18,7 +18,7 @@ import {
   type TrialOutcome,
   UNAVAILABLE_EVENT,
 } from './outcome.ts';
-import { generalPath, nameOf } from './paths.ts';
+import { generalPath, isFileTable, nameOf } from './paths.ts';
 
 /** The checker's name in the verdicts of trials and of whole searches. */
 export const SERIAL_CHECKER = 'serial-runs';
@@ -184,7 +184,12 @@ function anomalyOf(
     };
   }
   const { responses, tables, requests } = outcome.observations[0]!;
-  const done = [...Object.keys(tables), ...Object.keys(requests).map((host) => `requests.${host}`)].sort();
+  // One change of a directory passes through many states, so its files do not distinguish bugs.
+  const stored = Object.keys(tables).filter((table) => !isFileTable(table));
+  const done = [...stored, ...Object.keys(requests).map((host) => `requests.${host}`)].sort();
+  const isOnlyInFiles = mismatches.some(({ differences }) =>
+    differences.every(({ path }) => isFileTable(path)),
+  );
   const subtypeOf = (changed: readonly string[]) =>
     changed.length === 0 ? routes[0]! : `${routes[0]}, after changing ${changed.join(', ')}`;
   const isOnlyRetry = mismatches.some(({ differences }) =>
@@ -195,14 +200,14 @@ function anomalyOf(
     : isSuccess(responses.A)
       ? `${routes[0]} has reported success, but its effect differs from that of a serial run`
       : `${routes[0]} is neither done nor undone`;
-  // Release 0.5.0 read no files, and only some databases.
+  // Release 0.5.0 read neither SQLite, MySQL nor MongoDB.
   const formerlyRead = [
     done.filter((name) => !name.includes('/')),
     done.filter((name) => name.startsWith('requests.')),
   ];
   return {
     kind: 'half-done',
-    subtype: subtypeOf(done),
+    subtype: isOnlyInFiles ? `${subtypeOf(done)}, in its files` : subtypeOf(done),
     formerSubtypes: [...new Set([done, ...formerlyRead].map(subtypeOf))],
     message: `After an interruption, ${problem}: ${describeInterruption(outcome)}. ${who}`,
     ...evidence,

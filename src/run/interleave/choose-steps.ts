@@ -47,7 +47,9 @@ export function interleavingsOf(
       ranked.push(...delaysBefore(side, i, order).map((step, k): Ranked => [rank + k, step]));
     for (const [i, call] of own.entries()) {
       const isConflicting = other.some((one) => conflicts(call, one));
-      if (call.to === THREAD_POOL) ranked.push([1, stepAt('hold', i)]);
+      // A job is the only place to delay a program whose conflicts are in memory or in synchronous calls.
+      if (call.to === THREAD_POOL && windows.every(([, k]) => own[k]!.to === DISK))
+        ranked.push([1, stepAt('hold', i)]);
       if (isConflicting && isAutocommit(call)) {
         const hasCheck = /\bselect\b/i.test(call.text) || call.writes.includes(ANYTHING);
         if (hasCheck) ranked.push([1, stepAt('hold-commit', i)]);

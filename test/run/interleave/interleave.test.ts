@@ -221,7 +221,7 @@ describe.runIf(TRACING.isMet() && REDIS.isMet())('Redis', LONG, () => {
 
   test('a database that is first used after the test has ended is compared with its initial contents', async () => {
     const { findings, text } = await interleaved('deferred', 5);
-    expect(findings.join()).toContain('half-done: POST /count');
+    expect(findings).toContain('half-done: POST /count');
     expect(text).toContain('redis.jobs');
     expect([...findings, text].join()).not.toContain('redis.plan');
   });
