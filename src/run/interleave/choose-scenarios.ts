@@ -22,8 +22,8 @@ const MAX_TRIES = 20;
 /** The most scenarios that are searched for the bug of one stored trial. */
 const MAX_INSTANCES = 8;
 
-/** The order of the plan. */
-const RANK = { twice: 0, lostUpdate: 1, interruption: 2, pair: 3, reads: 4 } as const;
+/** The order of the plan. Each kind of operation is tried by itself before any pair, since pairs are far more numerous. */
+const RANK = { twice: 0, interruption: 1, lostUpdate: 2, pair: 3, reads: 4 } as const;
 
 interface Operation extends TestOperation {
   readonly calls: readonly CallAccess[];
