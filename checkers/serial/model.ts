@@ -37,12 +37,15 @@ export function modelsOf(
   const models = references
     .filter(({ hasOtherSeed }) => !hasOtherSeed)
     .map((reference): Model => {
-      const variants = references.filter(
-        (other) => other !== reference && familyOf(other) === familyOf(reference),
+      const alike = references.filter(
+        (other) => other !== reference && scheduleOf(other) === scheduleOf(reference),
       );
+      const family = alike.filter((other) => statusesOf(other) === statusesOf(reference));
+      const isOnlyForTimes = family.length === 0;
+      const variants = isOnlyForTimes ? alike : family;
       const hasOtherSeed = variants.map((variant) => variant.hasOtherSeed === true);
       const learner = new Learner(
-        { now: reference.now!, known, hasOtherSeed },
+        { now: reference.now!, known, hasOtherSeed, isOnlyForTimes },
         volatile,
         reference,
         participants,
@@ -56,12 +59,17 @@ export function modelsOf(
   return { models, volatile };
 }
 
+function scheduleOf({ order, restarts, timing }: Reference): string {
+  return JSON.stringify([order, restarts, timing]);
+}
+
 /** Runs with different statuses took different paths through the service, so their differences are not noise. */
-function familyOf({ order, restarts, timing, observations }: Reference): string {
-  const statuses = observations.map(({ responses, reads }) =>
-    Object.values({ ...responses, ...reads }).map((one) => [one.status, isSuccess(one)]),
+function statusesOf({ observations }: Reference): string {
+  return JSON.stringify(
+    observations.map(({ responses, reads }) =>
+      Object.values({ ...responses, ...reads }).map((one) => [one.status, isSuccess(one)]),
+    ),
   );
-  return JSON.stringify([order, restarts, timing, statuses]);
 }
 
 /** Stands for the value of a variant that lacks the enclosing field. */
@@ -170,6 +178,7 @@ class Learner {
 
   /** Another seed also changes the state before the trial, so only the generated words of such a variant count. */
   private note(kind: string, path: string, variant: number): void {
+    if (this.evidence.isOnlyForTimes) return;
     if (!this.evidence.hasOtherSeed[variant] || kind === 'order')
       this.volatile.add(`${kind} ${generalPath(path)}`);
   }

@@ -153,7 +153,10 @@ function anomalyOf(
   const { mismatches, unhandled } = match;
   if (mismatches.length === 0 && unhandled.length === 0) return undefined;
   const conflict = conflictOf(outcome).data;
-  const evidence = { stack: reportLines(outcome, references, match), ...(conflict && { conflict }) };
+  const evidence = {
+    stack: reportLines(outcome, references, match),
+    ...(conflict && mismatches.length > 0 && { conflict }),
+  };
   const routes = [...new Set(outcome.participants.map(({ route }) => route))].sort();
   const both =
     outcome.mode === 'background'

@@ -194,6 +194,17 @@ describe('the state after two operations', () => {
   ])('a difference is found in %s', (_, trial, serial) => expect(explains(trial, serial)).toBe(false));
 });
 
+test('variants with other statuses show the times, and nothing else', () => {
+  const serial: Run = (c) => {
+    const isFirst = c.random(1) === conditions(0).random(1);
+    return { A: ok({ at: c.time(0), n: isFirst ? 1 : 5 }), B: { status: isFirst ? 404 : 200 } };
+  };
+  const kindWith = (n: number) =>
+    judged('pair', (c) => ({ A: ok({ at: c.time(40), n }), B: { status: 404 } }), { AB: serial }).anomaly
+      ?.kind;
+  expect([kindWith(1), kindWith(2)]).toEqual([undefined, 'race']);
+});
+
 describe('an operation without an effect', () => {
   const sold = (stock: number) => ok({ status: 'sold', stock, errors: null, notes: [] });
   const serial = {

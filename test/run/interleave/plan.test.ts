@@ -68,7 +68,7 @@ describe('scenarios', () => {
       ...between,
       ['POST /refill', 'write stock'],
     ]);
-    expect(plan).toEqual(['1 1', '22 22', '1 22', '1', '22']);
+    expect(plan).toEqual(['1 1', '22 22', '1', '22', '1 22']);
   });
 
   test('operations are alike by their calls, and not by their route', () => {

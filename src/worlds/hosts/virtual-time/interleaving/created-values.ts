@@ -18,8 +18,12 @@ import type { RawRequest } from '../../../../core/world/interleaving.ts';
 
 type Request = Pick<RawRequest, 'line' | 'headers' | 'body'>;
 
-/** The generated values in a response, by their place in it. An integer ID comes with its collection, as in `orders/7`. */
-export function valuesIn(request: Request, response: HttpMessage): Record<string, string> {
+/** The generated values in a response, by their place in it. An integer ID comes with its collection, as in `orders/7`. With `takesAnyWord`, it also has the fields that hold one word, since a random ID may happen to look like a name. */
+export function valuesIn(
+  request: Request,
+  response: HttpMessage,
+  takesAnyWord = false,
+): Record<string, string> {
   const content = response.size > response.body.length ? null : contentOf(response);
   const body = isTooDeep(content) ? null : content;
   const headers = response.headers.map(([name, value]) => [
@@ -29,6 +33,7 @@ export function valuesIn(request: Request, response: HttpMessage): Record<string
   const [id] = isSafeMethod(methodOf(request)) ? [] : ownIdsIn(body);
   const collection = /([a-z][\w-]*)(?:\.\w+)?\/?$/i.exec(targetOf(request).split('?')[0]!)?.[1];
   return {
+    ...(takesAnyWord && wordsIn(body, '.body')),
     ...generatedValuesIn({ body, headers: Object.fromEntries(headers) }),
     ...(id !== undefined && collection !== undefined && { id: `${collection}/${id}` }),
   };
@@ -43,6 +48,13 @@ export function generatedValuesIn(
     for (const [i, word] of generatedWordsIn(value).entries()) into[`${path}#${i}`] = word;
   else if (Array.isArray(value) || isRecord(value))
     for (const [key, field] of Object.entries(value)) generatedValuesIn(field, `${path}.${key}`, into);
+  return into;
+}
+
+function wordsIn(value: unknown, path: string, into: Record<string, string> = {}): Record<string, string> {
+  if (typeof value === 'string' && /^[\w-]+$/.test(value)) into[`${path}#0`] = value;
+  else if (Array.isArray(value) || isRecord(value))
+    for (const [key, field] of Object.entries(value)) wordsIn(field, `${path}.${key}`, into);
   return into;
 }
 

@@ -36,6 +36,8 @@ export class Sender {
   activeSteps = 0;
   /** How long an operation may take. */
   timeout = TIMEOUT;
+  /** See `valuesIn`. */
+  takesAnyWord = false;
   private readonly options: SenderOptions;
   /** The values that each operation has created in this run. */
   private readonly created = new Map<number, Readonly<Record<string, string>>>();
@@ -115,7 +117,7 @@ export class Sender {
         else reader.push(bytes);
         return response;
       });
-      return { response: responseOf(message), values: valuesIn(request, message) };
+      return { response: responseOf(message), values: valuesIn(request, message, this.takesAnyWord) };
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
       return { response: { error: error.message } };

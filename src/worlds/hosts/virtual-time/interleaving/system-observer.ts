@@ -146,6 +146,10 @@ export class SystemObserver implements Observer {
       // One variant also shifts the times that are rounded to minutes.
       await sleep(sim, variant * SHIFT + (variant === 2 ? MINUTE : 0));
     }
+    sender.takesAnyWord = true;
+    // B's request has the values that its prerequisites created in the test. They do not exist yet.
+    for (const { number, creates } of all)
+      if (number >= operations.A.number) for (const value of Object.values(creates)) known.delete(value);
     for (const step of prerequisitesOf(operations.A, operations.B, all) ?? [])
       (await sender.send(step, sender.requestOf(step).request)).keep();
     calls.deliveries = [];
