@@ -20,6 +20,7 @@ export {
 export { thrownBy } from '../../core/errors/thrown.ts';
 export { UsageError } from '../../core/errors/usage-error.ts';
 export type { NodeId } from '../../core/faults/fault.ts';
+export { consumerGroupsIn, REDIS_READS, readFullStream } from '../../core/protocols/redis/data-types.ts';
 export { onAbort } from '../../core/runtime/on-abort.ts';
 export { ALL_MONEY, FIRST_ACCOUNT } from '../../core/world/bank-accounts.ts';
 export type { Client, Completion, Invocation } from '../../core/world/client.ts';

@@ -3,7 +3,7 @@
 type Words = [name: string, ...args: string[]];
 
 /** The command that reads the value of a key, by the key's `TYPE`. */
-export const READS = {
+export const REDIS_READS = {
   string: (key: string): Words => ['GET', key],
   hash: (key: string): Words => ['HGETALL', key],
   list: (key: string): Words => ['LRANGE', key, '0', '-1'],

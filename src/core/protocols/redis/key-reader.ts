@@ -1,6 +1,6 @@
 import { ConnectionError } from '../contents.ts';
 import { isError, type RedisClient } from './client.ts';
-import { fieldsOf, READS, readFullStream } from './data-types.ts';
+import { fieldsOf, REDIS_READS, readFullStream } from './data-types.ts';
 import { ErrorReply, type Reply } from './resp.ts';
 import { groupsIn, tableOf, timeOf, valueIn } from './rows.ts';
 import { decoded } from './text.ts';
@@ -100,7 +100,7 @@ export class KeyReader {
         this.isReadable('the consumer groups of', key, [stream]);
         this.isReadable('the expiries of', key, times);
         const json = JSON.stringify({ value: valueIn(guess, value), ...(groups.length > 0 && { groups }) });
-        const isUntracked = guess === 'stream' || !Object.hasOwn(READS, guess);
+        const isUntracked = guess === 'stream' || !Object.hasOwn(REDIS_READS, guess);
         entries.set(key, { type: guess, json, expiry: expiryIn(times), isUntracked });
         if (guess === 'hash') hashes.set(key, Object.keys(fieldsOf(value)).sort());
       }
@@ -144,7 +144,7 @@ type Guess = readonly [key: string, type: string];
 
 /** The types of other modules than RedisJSON are read in their serialized form. */
 function readOf(key: string, type: string): string[] {
-  if (Object.hasOwn(READS, type)) return READS[type as keyof typeof READS](key);
+  if (Object.hasOwn(REDIS_READS, type)) return REDIS_READS[type as keyof typeof REDIS_READS](key);
   return [type === 'ReJSON-RL' ? 'JSON.GET' : 'DUMP', key];
 }
 

@@ -1,6 +1,5 @@
 import type { Redis } from 'ioredis';
-import { consumerGroupsIn, READS, readFullStream } from '../../../../core/protocols/redis/data-types.ts';
-import type { Contents } from '../../toolkit.ts';
+import { type Contents, consumerGroupsIn, REDIS_READS, readFullStream } from '../../toolkit.ts';
 import { shortened } from '../shortened.ts';
 import { fieldsOf } from './commands.ts';
 import { DATABASES, DAY, YEAR } from './requests.ts';
@@ -35,11 +34,11 @@ async function valueAt(redis: Redis, key: string, type: string): Promise<unknown
     case 'string':
       return shortened(String((await redis.getBuffer(key))?.toString('latin1')));
     case 'list':
-      return redis.call(...READS.list(key));
+      return redis.call(...REDIS_READS.list(key));
     case 'set':
-      return ((await redis.call(...READS.set(key))) as string[]).sort();
+      return ((await redis.call(...REDIS_READS.set(key))) as string[]).sort();
     case 'zset':
-      return membersOf(await redis.call(...READS.zset(key)));
+      return membersOf(await redis.call(...REDIS_READS.zset(key)));
     case 'hash':
       return hashAt(redis, key);
     case 'stream':
@@ -47,7 +46,7 @@ async function valueAt(redis: Redis, key: string, type: string): Promise<unknown
     case 'array':
       return {
         next: await redis.call('ARNEXT', key),
-        elements: await redis.call(...READS.array(key)),
+        elements: await redis.call(...REDIS_READS.array(key)),
       };
     default:
       return null;
@@ -65,7 +64,7 @@ function membersOf(reply: unknown): unknown {
 }
 
 async function hashAt(redis: Redis, key: string): Promise<unknown> {
-  const [reply, length] = await Promise.all([redis.call(...READS.hash(key)), redis.call('HLEN', key)]);
+  const [reply, length] = await Promise.all([redis.call(...REDIS_READS.hash(key)), redis.call('HLEN', key)]);
   const values = fieldsOf(reply);
   const names = Object.keys(values);
   if (names.length !== length || length === 0) throw new ExpiringFields('a hash still has expired fields');
@@ -81,7 +80,7 @@ async function hashAt(redis: Redis, key: string): Promise<unknown> {
 /** Reads a stream with its consumer groups, without times and internal sizes. */
 async function streamAt(redis: Redis, key: string): Promise<unknown> {
   const reply = await ifSupported(redis.call(...readFullStream(key)));
-  if (reply === undefined) return redis.call(...READS.stream(key));
+  if (reply === undefined) return redis.call(...REDIS_READS.stream(key));
   const { entries, ...info } = fieldsOf(reply);
   const groups = consumerGroupsIn(reply).map(({ name, lastDelivered, entriesRead, pending, consumers }) => {
     const deliveries = pending.map(({ id, consumer, count }) => [id, { consumer, count }]);
