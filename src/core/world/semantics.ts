@@ -148,6 +148,8 @@ export interface Semantics {
   readonly fixedSetupMachine: boolean;
   /** `monitorEventLoopDelay` takes no samples in a simulated process. */
   readonly omitsLoopDelays: boolean;
+  /** TypeScript with `import` or `export` always runs as an ES module, and type stripping ignores the options for class fields. */
+  readonly typescriptAsModules: boolean;
   /** Parts of error messages that tested programs receive, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -217,6 +219,7 @@ export const NEWEST: Semantics = {
   guessesChanges: false,
   fixedSetupMachine: false,
   omitsLoopDelays: false,
+  typescriptAsModules: false,
   wording: [],
 };
 
@@ -309,6 +312,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   () => ({
     omitsWatchDetails: true,
     omitsLoopDelays: true,
+    typescriptAsModules: true,
   }),
 ];
 

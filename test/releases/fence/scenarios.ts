@@ -38,6 +38,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   kills: { command: `${FUNCTIONS} kills`, fences: ['partialKills'] },
   details: { command: './details.test.mjs --seed 1', fences: ['omitsWatchDetails'] },
   'loop-delays': { command: './loop-delays.test.mjs --seed 1', fences: ['omitsLoopDelays'] },
+  typescript: { command: './typescript.test.mjs --seed 1', fences: ['typescriptAsModules'] },
   clock: { command: './clock.test.mjs --seed 1', fences: ['pastEvents'] },
   disk: { command: './disk.test.mjs --seed 2', fences: ['coarseDisk'] },
   wording: { command: `${FUNCTIONS} wording --world sim`, fences: ['wording'], needs: 'probe' },

@@ -1,20 +1,19 @@
-import { createRequire } from 'node:module';
+import { readFileSync } from 'node:fs';
+import module, { createRequire } from 'node:module';
 import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { NOT_INSTALLED } from '../../../../histories/recorded-texts.ts';
 import { findExecutableIn, isExecutable } from '../../local/programs/search-path.ts';
 import { compilerFor } from '../../node/modules/compilers.ts';
+import { commonJsToolOf, modeCondition, type TypeScriptMode } from '../../node/modules/module-format.ts';
+import { modeOfProgram } from '../../node/modules/typescript.ts';
 import { typescriptNeedsOf } from '../../node/modules/typescript-needs.ts';
 import { fileAt, testSearchPath } from './test-path.ts';
 
 const SCRIPT = /\.[cm]?js$/;
 const TYPESCRIPT = /\.[cm]?ts$/;
 
-/** The flags that make Node.js compile and resolve TypeScript as the simulator does. */
-const LOADER = [
-  '--disable-warning=ExperimentalWarning',
-  ...['--import', fileURLToPath(new URL('../../node/modules/typescript-loader.js', import.meta.url))],
-];
+const LOADER = new URL('../../node/modules/typescript-loader.js', import.meta.url);
 
 /** The command line that runs a program on this machine. */
 export interface Command {
@@ -32,6 +31,7 @@ export function commandFor(
   args: readonly string[],
   folder: string,
   path: readonly string[] = testSearchPath(folder),
+  typescript?: TypeScriptMode,
 ): Command | string {
   const file = fileAt(resolve(folder, name));
   if (file === null) {
@@ -46,7 +46,7 @@ export function commandFor(
   }
   if (SCRIPT.test(file)) return { file, command: [process.execPath, file, ...args] };
   if (TYPESCRIPT.test(file)) {
-    const flags = typescriptFlags(file);
+    const flags = typescriptFlags(file, typescript ?? modeOfProgram(file, readFileSync(file, 'utf8')));
     return typeof flags === 'string' ? flags : { file, command: [process.execPath, ...flags, file, ...args] };
   }
   return isExecutable(file)
@@ -55,15 +55,27 @@ export function commandFor(
 }
 
 /** Returns the flags with which this Node.js runs a TypeScript file, or an error message. */
-function typescriptFlags(file: string): readonly string[] | string {
-  const needs = typescriptNeedsOf(file);
-  if ((process.features as { typescript?: unknown }).typescript) return needs === 'stripping' ? [] : LOADER;
-  if (needs === 'metadata') return LOADER;
+function typescriptFlags(file: string, mode: TypeScriptMode): readonly string[] | string {
+  const needs = typescriptNeedsOf(file, mode);
+  const loader = loaderFlags(file, mode);
+  if ((process.features as { typescript?: unknown }).typescript) return needs === 'stripping' ? [] : loader;
+  if (needs === 'compiler') return loader;
   try {
     return ['--import', createRequire(file).resolve('tsx')];
   } catch {
     return compilerFor(file, false) === undefined
       ? `Node ${process.versions.node} runs no TypeScript: install tsx beside ${basename(file)} (npm install --save-dev tsx), or take a newer Node`
-      : LOADER;
+      : loader;
   }
+}
+
+/** The flags that make Node.js compile and resolve TypeScript as the simulator does. */
+function loaderFlags(file: string, mode: TypeScriptMode): readonly string[] {
+  // After `--import`, a Node.js with synchronous hooks would give a CommonJS main file an incomplete `require`.
+  const isRequired = mode === 'project' && 'registerHooks' in module && commonJsToolOf(file) !== undefined;
+  return [
+    '--disable-warning=ExperimentalWarning',
+    ...(mode === 'project' ? [] : [`--conditions=${modeCondition(mode)}`]),
+    ...[isRequired ? '--require' : '--import', fileURLToPath(LOADER)],
+  ];
 }

@@ -311,7 +311,7 @@ export class VirtualHosts implements Hosts {
       tester.limitTime();
       // If the file cannot be loaded, the process ends, and `TesterProcess.onEnd` reports the error.
       this.states.awaitReady(
-        this.add(TESTER).run({ file, args: [], env: {}, cwd: dirname(file) }),
+        this.add(TESTER).run({ file, args: [], env: {}, cwd: dirname(file), keepsModules: true }),
         (error) => {
           if (error !== null) return;
           if (options.onlyLoads) run.end();

@@ -1,8 +1,7 @@
-// TypeScript with `import` and `export` always runs as an ES module here. A project that compiles it to CommonJS relies on two
-// features that ES modules lack, which this module provides.
+// Some TypeScript of a CommonJS package runs as an ES module: a test file and its imports, or a project that leaves the format to a bundler.
+// Such code relies on two features that ES modules lack, which this module provides.
 
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { isInModulePackage } from './module-format.ts';
 import { hasTsconfig } from './tsconfig.ts';
 
 /** Matches a line that only an ES module has. */
@@ -32,7 +31,7 @@ export function commonJsVariablesOf(file: string, text: string): (keyof typeof V
   const names = (Object.keys(VARIABLES) as (keyof typeof VARIABLES)[]).filter(
     (name) => uses(name) && !defines(name),
   );
-  return names.length > 0 && compilesToCommonJs(file, text) ? names : [];
+  return names.length > 0 && isInCommonJsProject(file, text) ? names : [];
 }
 
 /** Adapts the compiled `code` of a file. Its lines keep their numbers. */
@@ -41,19 +40,11 @@ export function asInCommonJs(file: string, text: string, code: string): string {
     .map((name) => VARIABLES[name])
     .join(' ');
   const defined = code.replace(/^(#!.*\n)?/, (hashbang) => hashbang + definitions);
-  if (!code.includes('"design:') || !compilesToCommonJs(file, text)) return defined;
+  if (!code.includes('"design:') || !isInCommonJsProject(file, text)) return defined;
   // In an import cycle, as between two entities, a class is undefined in CommonJS, but reading it throws in an ES module.
   return defined.replace(METADATA_GUARD, 'typeof (() => { try { return $1; } catch {} })()');
 }
 
-function compilesToCommonJs(file: string, text: string): boolean {
-  return (
-    /\.tsx?$/.test(file) && MODULE_SYNTAX.test(text) && hasTsconfig(file) && !isInModulePackage(dirname(file))
-  );
-}
-
-function isInModulePackage(folder: string): boolean {
-  const file = join(folder, 'package.json');
-  if (existsSync(file)) return /"type"\s*:\s*"module"/.test(readFileSync(file, 'utf8'));
-  return folder !== dirname(folder) && isInModulePackage(dirname(folder));
+function isInCommonJsProject(file: string, text: string): boolean {
+  return /\.tsx?$/.test(file) && MODULE_SYNTAX.test(text) && hasTsconfig(file) && !isInModulePackage(file);
 }

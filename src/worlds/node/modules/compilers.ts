@@ -1,11 +1,17 @@
 import { createRequire } from 'node:module';
 import { basename } from 'node:path';
+import {
+  commonJsOptions,
+  definesClassFields,
+  keepsDynamicImports,
+  moduleOptions,
+} from './compiler-options.ts';
 import type { CompilerOptions } from './tsconfig.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the project's packages have no types here
 type Untyped = any;
 
-/** Compiles one TypeScript file to an ES module with an inline source map. Throws a `TypeScriptMistake` for a syntax error. */
+/** Compiles one TypeScript file, with an inline source map. Throws a `TypeScriptMistake` for a syntax error. */
 export type Compiler = (file: string, text: string, options: CompilerOptions) => string;
 
 /** A syntax error in a TypeScript file. */
@@ -19,15 +25,54 @@ export class TypeScriptMistake extends Error {
   }
 }
 
-/** The project's fastest compiler that supports a file. esbuild cannot emit decorator metadata. */
+/** The project's fastest compiler that turns a file into an ES module. esbuild cannot emit decorator metadata. */
 export function compilerFor(file: string, needsMetadata: boolean): Compiler | undefined {
   const esbuild = needsMetadata ? undefined : (esbuildNear(file) ?? esbuildNear(import.meta.url));
   if (esbuild !== undefined) return (...args) => withEsbuild(esbuild, ...args);
   const swc = packageNear(file, '@swc/core');
   if (swc !== undefined) return (...args) => withSwc(swc, ...args);
-  // TypeScript 7 has no JavaScript API for this.
-  const typescript = packageNear(file, 'typescript');
-  return typescript?.transpileModule && ((...args) => withTypeScript(typescript, ...args));
+  const typescript = typescriptNear(file);
+  return (
+    typescript && ((file, text, options) => withTypeScript(typescript, file, text, moduleOptions(options)))
+  );
+}
+
+/** The project's own compiler for CommonJS: its `typescript` package, or the esbuild within its tsx. */
+export function commonJsCompilerFor(file: string, tool: 'tsc' | 'tsx'): Compiler | undefined {
+  if (tool === 'tsx') {
+    const esbuild = esbuildNear(file);
+    return esbuild && ((...args) => withEsbuild(esbuild, ...args, { format: 'cjs', platform: 'node' }));
+  }
+  const typescript = typescriptNear(file);
+  return (
+    typescript && ((file, text, options) => withTypeScript(typescript, file, text, commonJsOptions(options)))
+  );
+}
+
+/**
+ * Compiles to CommonJS with Sucrase, which comes with Momus. Like `tsc`, it leaves each import where it is.
+ * Lines keep their numbers. `language` is that of `text`; decorators and namespaces need another compiler first.
+ */
+export function withSucrase(
+  file: string,
+  text: string,
+  options: CompilerOptions,
+  language: 'typescript' | 'javascript',
+): string {
+  const { transform } = createRequire(import.meta.url)('sucrase');
+  try {
+    return transform(text, {
+      transforms: language === 'typescript' ? ['typescript', 'imports'] : ['imports'],
+      disableESTransforms: language === 'javascript' || definesClassFields(options),
+      enableLegacyTypeScriptModuleInterop: options.esModuleInterop === false,
+      preserveDynamicImport: keepsDynamicImports(options),
+      keepUnusedImports: options.verbatimModuleSyntax === true,
+    }).code;
+  } catch (error) {
+    const { message, loc } = error as Untyped;
+    if (loc === undefined) throw error;
+    throw mistakeAt(message.replace(/ \(\d+:\d+\)$/, ''), file, text, loc.line, loc.column - 1);
+  }
 }
 
 /**
@@ -38,7 +83,13 @@ export function sourceNameOf(file: string): string {
   return basename(file).replace(/[%#?:]/g, encodeURIComponent);
 }
 
-function withEsbuild(esbuild: Untyped, file: string, text: string, compilerOptions: CompilerOptions): string {
+function withEsbuild(
+  esbuild: Untyped,
+  file: string,
+  text: string,
+  compilerOptions: CompilerOptions,
+  output = {},
+): string {
   try {
     return esbuild.transformSync(text, {
       loader: file.endsWith('x') ? 'tsx' : 'ts',
@@ -48,6 +99,7 @@ function withEsbuild(esbuild: Untyped, file: string, text: string, compilerOptio
       target: `node${process.versions.node}`,
       tsconfigRaw: { compilerOptions },
       logLevel: 'silent',
+      ...output,
     }).code;
   } catch (error) {
     const [first] = (error as Untyped).errors ?? [];
@@ -84,31 +136,16 @@ function withSwc(swc: Untyped, file: string, text: string, options: CompilerOpti
   }
 }
 
-function withTypeScript(ts: Untyped, file: string, text: string, options: CompilerOptions): string {
-  const { experimentalDecorators, emitDecoratorMetadata, verbatimModuleSyntax, jsx, jsxImportSource } =
-    options;
-  // Whether a type may be null decides its metadata.
-  const { strict, strictNullChecks } = options;
-  const compilerOptions = {
-    ...{ experimentalDecorators, emitDecoratorMetadata, verbatimModuleSyntax, jsx, jsxImportSource },
-    ...{ strict, strictNullChecks, useDefineForClassFields: definesClassFields(options) },
-    ...{ module: 'esnext', target: 'es2022', inlineSourceMap: true },
-  };
+function withTypeScript(ts: Untyped, file: string, text: string, compilerOptions: CompilerOptions): string {
   const { outputText, diagnostics } = ts.transpileModule(text, {
     fileName: sourceNameOf(file),
-    compilerOptions: JSON.parse(JSON.stringify(compilerOptions)),
+    compilerOptions: { ...compilerOptions, inlineSourceMap: true },
     reportDiagnostics: true,
   });
   const first = diagnostics.find((diagnostic: Untyped) => diagnostic.file !== undefined);
   if (first === undefined) return outputText;
   const { line, character } = first.file.getLineAndCharacterOfPosition(first.start);
   throw mistakeAt(ts.flattenDiagnosticMessageText(first.messageText, '\n'), file, text, line + 1, character);
-}
-
-/** The default of `useDefineForClassFields` depends on the project's target, which the compilers here override. */
-function definesClassFields({ useDefineForClassFields, target = 'esnext' }: CompilerOptions): boolean {
-  const isOldTarget = /^es([356]|201\d|202[01])$/i.test(String(target));
-  return typeof useDefineForClassFields === 'boolean' ? useDefineForClassFields : !isOldTarget;
 }
 
 function mistakeAt(
@@ -122,6 +159,12 @@ function mistakeAt(
     message,
     `${file}:${line}\n${text.split(/\r?\n/)[line - 1]}\n${' '.repeat(column)}^`,
   );
+}
+
+/** TypeScript 7 has no JavaScript API that compiles a file, so it counts as missing. */
+function typescriptNear(file: string): Untyped {
+  const typescript = packageNear(file, 'typescript');
+  return typescript?.transpileModule && typescript;
 }
 
 /** esbuild may be a dependency of the project, or of one of its tools. */

@@ -3,8 +3,8 @@ import { withOverrides } from '../bindings/pass-through.ts';
 import { unsupportedFunctions } from '../bindings/unsupported.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
+import { javascriptIn } from './program-typescript.ts';
 import { withScope } from './scopes.ts';
-import { javascriptIn } from './source-maps.ts';
 import { withSourceUrl } from './source-urls.ts';
 
 /** Parameters of the function into which Node wraps a CommonJS module. */

@@ -8,8 +8,9 @@ import { type Inode, pathOf } from '../files/inode.ts';
 import { fastLookup, find, lookup } from '../files/lookup.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
-import { type CompilerOptions, compilerOptionsOf } from './tsconfig.ts';
-import { javascriptExtension, resolveTypeScriptImport } from './typescript-imports.ts';
+import { commonJsIn, javascriptExtensionIn } from './program-typescript.ts';
+import { aliasTargets } from './tsconfig.ts';
+import { resolveTypeScriptImport } from './typescript-imports.ts';
 
 /** The suffixes that Node's loaders try for a package's `main`, in order, and the index files that they try next. */
 const MAIN_SUFFIXES = ['', '.js', '.json', '.node', '/index.js', '/index.json', '/index.node'] as const;
@@ -29,10 +30,14 @@ export class ModuleFiles {
     this.disk = disk;
   }
 
-  compilerOptions(file: string): CompilerOptions {
+  aliasTargets(file: string, specifier: string): readonly string[] {
     const { paths } = this.disk;
-    const options = compilerOptionsOf(paths.real(file));
-    return options.baseUrl === undefined ? options : { ...options, baseUrl: paths.seen(options.baseUrl) };
+    return aliasTargets(paths.real(file), specifier).map((target) => paths.seen(target));
+  }
+
+  kindOf(path: string): 'file' | 'directory' | undefined {
+    const inode = this.find(path);
+    return inode === null ? undefined : inode.data == null ? 'directory' : 'file';
   }
 
   isFile(path: string): boolean {
@@ -88,7 +93,8 @@ export function withModuleLookups(owner: Owner, fs: Binding): Binding {
         ? resolveTypeScriptImport(files, specifier, String(importer))
         : undefined,
     javascriptExtension: (url: unknown, extension: string) =>
-      javascriptExtension(files, String(url), extension),
+      javascriptExtensionIn(owner, files, String(url), extension),
+    commonJsOf: (file: string, text: string) => commonJsIn(owner, file, text),
     exportedNames,
     /**
      * Creates the `fs` module for the loaders, whose reads take no virtual time. It calls the program's `fs`, which may

@@ -5,8 +5,8 @@ import { withOverrides } from '../bindings/pass-through.ts';
 import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { linksByName } from './link.ts';
 import type { Evaluation } from './modules.ts';
+import { javascriptIn } from './program-typescript.ts';
 import { withScope } from './scopes.ts';
-import { javascriptIn } from './source-maps.ts';
 import { withSourceUrl } from './source-urls.ts';
 import { isTypeScript } from './typescript.ts';
 

@@ -133,7 +133,7 @@ function stringOrUndefined(value: unknown): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-function serialised(value: unknown): string | null {
+function serialised(value: unknown): string | undefined {
   if (typeof value === 'string') return value;
-  return typeof value === 'object' && value !== null ? JSON.stringify(value) : null;
+  return typeof value === 'object' && value !== null ? JSON.stringify(value) : undefined;
 }

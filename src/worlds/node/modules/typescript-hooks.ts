@@ -1,11 +1,32 @@
 // Module hooks that give a real Node.js process the TypeScript support of simulated programs. `typescript-loader.ts` registers them.
-import { readFileSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { isTypeScript, javascriptOf } from './typescript.ts';
-import { javascriptExtension, REAL_FILES, resolveTypeScriptImport } from './typescript-imports.ts';
+import { MODULE_SYNTAX } from './commonjs-projects.ts';
+import { commonJsToolOf, isInModulePackage, modeCondition, type TypeScriptMode } from './module-format.ts';
+import { compileTypeScript, isTypeScript } from './typescript.ts';
+import { REAL_FILES, resolveTypeScriptImport } from './typescript-imports.ts';
 
 interface Context {
   readonly parentURL?: string | undefined;
+}
+
+interface Loaded {
+  readonly format: 'commonjs' | 'module';
+  readonly source?: string;
+}
+
+const MODE: TypeScriptMode =
+  (['modules', 'legacy'] as const).find((mode) =>
+    process.execArgv.includes(`--conditions=${modeCondition(mode)}`),
+  ) ?? 'project';
+
+/** Whether the hooks run in their own thread, where they do not see `require`. */
+let isOffThread = false;
+let mainUrl: string | undefined;
+
+/** Node calls this hook only in the thread of asynchronous hooks. */
+export function initialize(): void {
+  isOffThread = true;
 }
 
 export function resolve<Result>(
@@ -14,23 +35,36 @@ export function resolve<Result>(
   next: (specifier: string, context: Context) => Result,
 ): Result | { url: string; shortCircuit: true } {
   const { parentURL } = context;
+  if (parentURL === undefined) mainUrl = specifier;
   const importer = parentURL?.startsWith('file:') ? fileURLToPath(parentURL) : undefined;
   const found = resolveTypeScriptImport(REAL_FILES, specifier, importer);
   return found === undefined
     ? next(specifier, context)
-    : { url: pathToFileURL(found).href, shortCircuit: true };
+    : { url: pathToFileURL(realpathSync(found)).href, shortCircuit: true };
 }
 
 export function load<Result>(
   url: string,
   context: object,
   next: (url: string, context: object) => Result,
-): Result | { format: string; source: string; shortCircuit: true } {
+): Result | (Loaded & { shortCircuit: true }) {
   const file = url.startsWith('file:') ? fileURLToPath(url) : '';
   if (!isTypeScript(file)) return next(url, context);
-  const extension = javascriptExtension(REAL_FILES, file, file.slice(file.lastIndexOf('.')));
-  const source = javascriptOf(file, readFileSync(file, 'utf8'));
+  // Without a source, Node hands the file to its CommonJS loader, which provides a complete `require`.
+  if (isOffThread && url === mainUrl && MODE === 'project' && commonJsToolOf(file) !== undefined)
+    return { format: 'commonjs', shortCircuit: true };
+  return { ...loadTypeScript(file), shortCircuit: true };
+}
+
+/** Reads and compiles a TypeScript file. */
+export function loadTypeScript(file: string): Required<Loaded> {
+  const text = readFileSync(file, 'utf8');
+  const { code, isCommonJs } = compileTypeScript(file, text, MODE);
+  const mayBeModule = !isCommonJs && !file.endsWith('.cts');
   const isModule =
-    extension === '.mjs' || (extension === '.js' && !/\b(require\(|module\.exports\b)/.test(source));
-  return { format: isModule ? 'module' : 'commonjs', source, shortCircuit: true };
+    file.endsWith('.mts') ||
+    MODULE_SYNTAX.test(text) ||
+    isInModulePackage(file) ||
+    !/\b(require\(|module\.exports\b)/.test(code);
+  return { format: mayBeModule && isModule ? 'module' : 'commonjs', source: code };
 }

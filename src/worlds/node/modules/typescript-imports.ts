@@ -1,37 +1,55 @@
 import { readFileSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { createRequire, isBuiltin } from 'node:module';
+import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { MODULE_SYNTAX } from './commonjs-projects.ts';
-import { type CompilerOptions, compilerOptionsOf } from './tsconfig.ts';
+import type { ResolveOptions, Resolver } from 'enhanced-resolve';
+import { aliasTargets } from './tsconfig.ts';
 import { isTypeScript } from './typescript.ts';
 
 /** The file system in which imports are resolved. */
-interface Files {
-  isFile(path: string): boolean;
+export interface Files {
+  /** Returns undefined if the path does not exist. */
+  kindOf(path: string): 'file' | 'directory' | undefined;
   /** Returns a file's text, or undefined if it does not exist. */
   read(path: string): string | undefined;
-  compilerOptions(file: string): CompilerOptions;
+  aliasTargets(file: string, specifier: string): readonly string[];
 }
 
 export const REAL_FILES: Files = {
-  isFile(path) {
+  kindOf(path) {
     try {
-      return statSync(path).isFile();
+      return statSync(path).isFile() ? 'file' : 'directory';
     } catch {
-      return false;
+      return undefined;
     }
   },
-  read: (path) => (REAL_FILES.isFile(path) ? readFileSync(path, 'utf8') : undefined),
-  compilerOptions: compilerOptionsOf,
+  read: (path) => (REAL_FILES.kindOf(path) === 'file' ? readFileSync(path, 'utf8') : undefined),
+  aliasTargets,
 };
 
-/** The suffixes tried for an import without an extension, in order. */
-const SUFFIXES = ['.ts', '.tsx', '.js', '.json', '/index.ts', '/index.tsx', '/index.js'] as const;
+/** The rules of `tsc`: a source file takes precedence over JavaScript of the same name, and the extension is optional. */
+const RULES = {
+  extensions: ['.ts', '.tsx', '.js', '.json'],
+  extensionAlias: {
+    '.js': ['.ts', '.tsx', '.js'],
+    '.jsx': ['.tsx', '.jsx'],
+    '.mjs': ['.mts', '.mjs'],
+    '.cjs': ['.cts', '.cjs'],
+  },
+  conditionNames: ['node', 'import', 'require'],
+  // Node resolves symbolic links, and the `exports` of packages.
+  symlinks: false,
+  exportsFields: [],
+  useSyncFileSystemCalls: true,
+};
+
+const MISSING = Object.assign(new Error('no such file'), { code: 'ENOENT' });
+
+const resolvers = new WeakMap<Files, Resolver>();
 
 /**
  * Resolves the imports of a TypeScript file that Node would not find: `./a.js` for `a.ts`, `./a` without an extension,
- * and aliases from `paths` in tsconfig.json. `importer` is a path or URL. Returns undefined if Node should resolve the
- * import itself.
+ * and aliases from tsconfig.json. `importer` is a path or URL. Returns undefined if Node should resolve the import itself.
  */
 export function resolveTypeScriptImport(
   files: Files,
@@ -40,55 +58,68 @@ export function resolveTypeScriptImport(
 ): string | undefined {
   if (importer === undefined || !isTypeScript(importer)) return undefined;
   const isUrl = importer.startsWith('file:');
-  const from = isUrl ? fileURLToPath(importer) : importer;
-  const found = /^\.{0,2}\//.test(specifier)
-    ? findSourceFile(files, resolve(dirname(from), specifier))
-    : resolveAlias(files, specifier, from);
+  const found = findSource(files, specifier, isUrl ? fileURLToPath(importer) : importer);
   return found && isUrl ? pathToFileURL(found).href : found;
 }
 
-/**
- * Returns the JavaScript extension under which Node's loaders should treat a file. As in compilers, a `.ts` file with ES
- * module syntax is an ES module even if package.json says "commonjs", which is the default of `npm init`.
- */
-export function javascriptExtension(files: Files, url: string, extension: string): string {
-  if (!/^\.[cm]?tsx?$/.test(extension)) return extension;
-  if (!/^\.tsx?$/.test(extension)) return extension.replace(/tsx?$/, 'js');
-  const path = url.startsWith('file:') ? fileURLToPath(url) : url;
-  return MODULE_SYNTAX.test(files.read(path) ?? '') ? '.mjs' : '.js';
-}
-
-/** Finds the source file for an import path that does not exist as written, such as `a.ts` for `a.js` or `a`. */
-function findSourceFile(files: Files, path: string): string | undefined {
-  if (files.isFile(path)) return undefined;
-  const tsPath = path.replace(/\.([cm]?)js(x?)$/, '.$1ts$2');
-  const candidates = tsPath === path ? SUFFIXES.map((suffix) => path + suffix) : [tsPath, `${tsPath}x`];
-  return candidates.find((file) => files.isFile(file));
-}
-
-function resolveAlias(files: Files, specifier: string, from: string): string | undefined {
-  const { paths = {}, baseUrl, hasBaseUrl } = files.compilerOptions(from);
-  if (baseUrl === undefined) return undefined;
-  for (const [pattern, targets] of Object.entries(paths)) {
-    const [prefix = '', suffix] = pattern.split('*');
-    const matches =
-      suffix === undefined
-        ? specifier === pattern
-        : specifier.startsWith(prefix) && specifier.endsWith(suffix);
-    if (!matches) continue;
-    const wildcard =
-      suffix === undefined ? '' : specifier.slice(prefix.length, specifier.length - suffix.length);
-    for (const target of targets) {
-      const path = resolve(
-        baseUrl,
-        target.replace('*', () => wildcard),
-      );
-      const file = files.isFile(path) ? path : findSourceFile(files, path);
-      if (file !== undefined) return file;
-    }
+function findSource(files: Files, specifier: string, importer: string): string | undefined {
+  const find = (request: string) => resolveIn(files, dirname(importer), request);
+  if (/^(\.\.?(\/|$)|\/)/.test(specifier)) return specifier.includes('?') ? undefined : find(specifier);
+  if (/^(node|file|data):/.test(specifier)) return undefined;
+  // Without a runtime that applies `baseUrl`, `events` stays the built-in module even beside an `events.ts`.
+  const targets = isBuiltin(specifier) ? [] : files.aliasTargets(importer, specifier);
+  for (const target of targets) {
+    const file = find(target);
+    // `paths` such as `"*": ["node_modules/*"]` must not bypass the `exports` of a package.
+    if (file !== undefined && !target.endsWith(`/node_modules/${specifier}`)) return file;
   }
-  // With `baseUrl`, `src/orders/service` may name a file of the project. A bare name is left to the packages.
-  return hasBaseUrl && specifier.includes('/')
-    ? findSourceFile(files, resolve(baseUrl, specifier))
-    : undefined;
+  if (specifier.startsWith('#')) {
+    const file = find(specifier);
+    return file !== undefined && isTypeScript(file) ? file : undefined;
+  }
+  return findInPackage(files, specifier, find);
+}
+
+/** Completes a path such as `lodash/get` in a package without `exports`. Node does that only for `require`. */
+function findInPackage(
+  files: Files,
+  specifier: string,
+  find: (request: string) => string | undefined,
+): string | undefined {
+  const [, name] = /^(@[^/]+\/[^/]+|[^@/][^/]*)\/./.exec(specifier) ?? [];
+  if (name === undefined || isBuiltin(specifier)) return undefined;
+  const manifest = find(`${name}/package.json`);
+  if (manifest === undefined || /"exports"\s*:/.test(files.read(manifest) ?? '')) return undefined;
+  const file = find(specifier);
+  // Some packages ship their sources beside the built files.
+  const built = file?.replace(/\.tsx?$/, '.js');
+  return built !== undefined && files.kindOf(built) === 'file' ? built : file;
+}
+
+function resolveIn(files: Files, directory: string, request: string): string | undefined {
+  if (!resolvers.has(files)) resolvers.set(files, createResolver(files));
+  try {
+    // The resolver escapes a `#` in a path with a NUL character.
+    return (resolvers.get(files)!.resolveSync({}, directory, request) || undefined)?.replaceAll('\0', '');
+  } catch {
+    // Node reports the missing module.
+    return undefined;
+  }
+}
+
+function createResolver(files: Files): Resolver {
+  const orMissing = <T>(result: T | undefined): T => {
+    if (result === undefined) throw MISSING;
+    return result;
+  };
+  const fileSystem = {
+    statSync(path: string) {
+      const kind = orMissing(files.kindOf(path));
+      return { isFile: () => kind === 'file', isDirectory: () => kind === 'directory' };
+    },
+    readFileSync: (path: string) => Buffer.from(orMissing(files.read(path)).replace(/^\uFEFF/, '')),
+  };
+  // The package's main module would load graceful-fs, which patches `node:fs`.
+  const factory = createRequire(import.meta.url)('enhanced-resolve/lib/ResolverFactory');
+  return factory.createResolver({ ...RULES, fileSystem } as unknown as ResolveOptions);
 }

@@ -1,10 +1,19 @@
 import { createHash } from 'node:crypto';
 import module from 'node:module';
+import { compileFunction } from 'node:vm';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
 import { asInCommonJs } from './commonjs-projects.ts';
-import { compilerFor, sourceNameOf, TypeScriptMistake } from './compilers.ts';
-import { compilerOptionsOf, hasTsconfig } from './tsconfig.ts';
+import { definesClassFields } from './compiler-options.ts';
+import {
+  commonJsCompilerFor,
+  compilerFor,
+  sourceNameOf,
+  TypeScriptMistake,
+  withSucrase,
+} from './compilers.ts';
+import { commonJsToolOf, type TypeScriptMode } from './module-format.ts';
+import { compilerOptionsOf, hasTsconfig, tsconfigProblem } from './tsconfig.ts';
 
 /** `node:module` with a function that the types of Node 20 lack. */
 interface WithStripping {
@@ -13,24 +22,99 @@ interface WithStripping {
 
 const DECORATOR = /^\s*@\w/m;
 
+const IMPORT_META = 'import.meta';
+
+/** Matches code that may only be valid in an ES module. */
+const MODULE_ONLY = /\bawait\b|\bimport\.meta\b/;
+
+/** Matches decorators, namespaces, auto-accessors and `using`, which Sucrase drops or leaves as they are. */
+const BEYOND_SUCRASE =
+  /(^|[(,]|\bexport)\s*@\w|^\s*(export |await )?(namespace|module|using) +[\w$.]+ *[{=]|\baccessor +[\w#]/m;
+
 export function isTypeScript(file: string): boolean {
   return /\.[cm]?tsx?$/.test(file);
 }
 
-/** This thread's cache of compiled files, keyed by path and content hash. */
-const codeCache = new Map<string, string>();
+/** The JavaScript of a TypeScript file. */
+export interface Compiled {
+  readonly code: string;
+  /** Whether it was compiled to CommonJS. Otherwise it has kept its own module syntax. */
+  readonly isCommonJs: boolean;
+}
+
+/** This thread's cache of compiled files, keyed by path, mode and content hash. */
+const codeCache = new Map<string, Compiled>();
 
 /**
- * Converts a program's file to JavaScript. Stripping types, where that suffices, preserves lines and columns. Otherwise
+ * Converts a program's TypeScript file to JavaScript. Stripping types, where that suffices, preserves lines and columns. Otherwise
  * a compiler is used, which appends a source map. Throws a `UsageError` if a compiler is needed but not installed.
  */
-export function javascriptOf(file: string, text: string): string {
-  if (!isTypeScript(file)) return text;
-  const key = `${file}\0${createHash('sha256').update(text).digest('base64')}`;
-  let code = codeCache.get(key);
-  if (code === undefined)
-    codeCache.set(key, (code = asInCommonJs(file, text, withoutTypes(file, text) ?? compile(file, text))));
-  return code;
+export function compileTypeScript(file: string, text: string, mode: TypeScriptMode): Compiled {
+  const key = `${file}\0${mode}\0${createHash('sha256').update(text).digest('base64')}`;
+  let compiled = codeCache.get(key);
+  if (compiled === undefined) {
+    const problem = mode === 'project' ? tsconfigProblem(file) : undefined;
+    if (problem !== undefined) throw new UsageError(problem);
+    const commonJs = mode === 'project' ? toCommonJs(file, text) : undefined;
+    compiled = { code: commonJs ?? toModule(file, text, mode), isCommonJs: commonJs !== undefined };
+    codeCache.set(key, compiled);
+  }
+  return compiled;
+}
+
+/**
+ * The mode of a program with this main file. If the main file of a CommonJS project has a top-level `await` or `import.meta`, all files
+ * keep their ES module syntax, so that default imports between them work.
+ */
+export function modeOfProgram(main: string, text: string): 'project' | 'modules' {
+  if (!isTypeScript(main) || commonJsToolOf(main) === undefined || !MODULE_ONLY.test(text)) return 'project';
+  try {
+    return compileTypeScript(main, text, 'project').isCommonJs ? 'project' : 'modules';
+  } catch {
+    // Loading the file reports the error.
+    return 'project';
+  }
+}
+
+/** Returns undefined if the project does not ask for CommonJS, or if the file only works as an ES module. */
+function toCommonJs(file: string, text: string): string | undefined {
+  const tool = commonJsToolOf(file);
+  if (tool === undefined) return undefined;
+  const options = compilerOptionsOf(file);
+  // esbuild would drop `import.meta`, and it cannot emit decorator metadata.
+  if (tool === 'tsx' && text.includes(IMPORT_META)) return undefined;
+  const compiler = commonJsCompilerFor(file, needsMetadata(file, text) ? 'tsc' : tool);
+  let code: string;
+  try {
+    code =
+      compiler?.(file, text, options) ??
+      (file.endsWith('x') || BEYOND_SUCRASE.test(text)
+        ? withSucrase(file, compile(file, text), options, 'javascript')
+        : withSucrase(file, text, options, 'typescript'));
+  } catch (error) {
+    if (error instanceof TypeScriptMistake && error.message.startsWith('Top-level await')) return undefined;
+    throw error;
+  }
+  return MODULE_ONLY.test(text) && !isFunctionBody(code) ? undefined : code;
+}
+
+function isFunctionBody(code: string): boolean {
+  try {
+    compileFunction(code.replace(/^#!.*/, ''));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function toModule(file: string, text: string, mode: TypeScriptMode): string {
+  const mayStrip = mode === 'legacy' || !assignsClassFields(file, text) || !compilerFor(file, false);
+  return asInCommonJs(file, text, (mayStrip ? withoutTypes(file, text) : undefined) ?? compile(file, text));
+}
+
+/** Whether a file has a class whose fields its project compiles to assignments. Stripping types would define the fields instead. */
+export function assignsClassFields(file: string, text: string): boolean {
+  return /\bclass\b/.test(text) && !definesClassFields(compilerOptionsOf(file));
 }
 
 /** Whether a file has decorators, for which its project emits the types of parameters, as NestJS and TypeORM need. */

@@ -26,6 +26,8 @@ export interface ProgramToRun {
   readonly input?: InputRequester | undefined;
   /** Whether the test awaits the program's exit. A command is not restarted after a fault. */
   readonly isCommand?: boolean | undefined;
+  /** Whether its TypeScript files keep their ES module syntax, even in a CommonJS project. Set for the processes that load tests and systems. */
+  readonly keepsModules?: boolean | undefined;
   /** Set for a worker thread. */
   readonly thread?: ThreadToRun | undefined;
 }

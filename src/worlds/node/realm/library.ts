@@ -66,6 +66,10 @@ const LOADER_PATCHES: Readonly<Record<string, Patches>> = {
       "internalBinding('fs').javascriptExtension(mainPath, /\\.\\w+$/.exec(mainPath)?.[0] ?? '') === '.mjs'",
     ],
   ],
+  // Node must look for the exported names of a CommonJS module in the compiled code.
+  'internal/modules/esm/translators': [
+    ['cjsParse(source', "cjsParse(internalBinding('fs').commonJsOf(filename, source)"],
+  ],
   'internal/modules/helpers': [
     ['fs.realpathSync(requestPath, {', "internalBinding('fs').realModulePath(requestPath, {"],
   ],

@@ -45,7 +45,7 @@ export class ControlNode {
 
   /** Starts the process in the working directory `cwd`, and resolves once it has loaded the system. */
   start(host: Host, cwd: string): Promise<void> {
-    this.running = host.run({ file: CONTROL, args: [], env: {}, cwd });
+    this.running = host.run({ file: CONTROL, args: [], env: {}, cwd, keepsModules: true });
     return new Promise((resolve) => {
       this.onReady = resolve;
     });

@@ -73,3 +73,51 @@ test('a mistake in TypeScript is shown with its place', () => {
   expect(ran.stderr).toMatch(/main\.mts:2\n[\s\S]*const b: = 2;\n {9}\^\n\nSyntaxError: /);
   expect(ran.code).toBe(1);
 });
+
+const COMMONJS = { 'tsconfig.json': '{ "compilerOptions": { "module": "commonjs", "baseUrl": "." } }' };
+
+test('baseUrl applies to a bare name, but not to a built-in module', () => {
+  const ran = runFiles({
+    'main.ts': "import { a } from 'settings'; import { once } from 'events'; console.log(a, typeof once);",
+    'settings.ts': 'export const a = 1;',
+    'events.ts': 'export const once = 1;',
+    ...COMMONJS,
+  });
+  expect(ran).toMatchObject({ stdout: '1 function\n', stderr: '', code: 0 });
+});
+
+test('a CommonJS project whose main file has a top-level await runs as ES modules', () => {
+  const ran = runFiles({
+    'main.ts': "import a from './a';\nconsole.log(await a(), __dirname.at(0));",
+    'a.ts': 'export default async () => 1;',
+    ...COMMONJS,
+  });
+  expect(ran).toMatchObject({ stdout: '1 /\n', stderr: '', code: 0 });
+});
+
+test('a project that tsx runs is CommonJS whatever its tsconfig.json says', () => {
+  const ran = runFiles({
+    'main.ts': "import { a } from './a.json';\nconsole.log(a, require.main === module);",
+    'a.json': '{ "a": 1 }',
+    'package.json': '{ "devDependencies": { "tsx": "4" } }',
+    'tsconfig.json': '{ "compilerOptions": { "module": "esnext" } }',
+  });
+  expect(ran).toMatchObject({ stdout: '1 true\n', stderr: '', code: 0 });
+});
+
+test('an ES module finds the imports of its package, and a file of a package without its extension', () => {
+  const ran = runFiles({
+    'main.ts': "import { a } from '#lib/a.js'; import { b } from 'lib/b'; console.log(a, b);",
+    'lib/a.ts': 'export const a = 1;',
+    'node_modules/lib/package.json': '{}',
+    'node_modules/lib/b.js': 'exports.b = 2;',
+    'package.json': '{ "type": "module", "imports": { "#lib/*": "./lib/*" } }',
+  });
+  expect(ran).toMatchObject({ stdout: '1 2\n', stderr: '', code: 0 });
+});
+
+test('a tsconfig.json that extends a missing file is an error', () => {
+  const ran = runFiles({ 'main.ts': 'export {};', 'tsconfig.json': '{ "extends": "@own/missing" }' });
+  expect(ran.stderr).toMatch(/tsconfig\.json: .*@own\/missing/);
+  expect(ran.code).toBe(1);
+});

@@ -3,6 +3,10 @@ import { HOME } from '../../../traced/traced-host.ts';
 import { HOST_SETUP, type HostSetup } from './program-for.ts';
 
 /** Returns the defaults of traced programs under these semantics. */
-export function hostSetupFor({ separateKernels }: Semantics): HostSetup {
-  return separateKernels ? { home: HOME, serverSettings: {} } : HOST_SETUP;
+export function hostSetupFor({ separateKernels, typescriptAsModules }: Semantics): HostSetup {
+  return {
+    ...HOST_SETUP,
+    ...(separateKernels && { home: HOME, serverSettings: {} }),
+    ...(typescriptAsModules && { typescript: 'legacy' }),
+  };
 }

@@ -3,6 +3,7 @@ import { own } from '../../../../core/world/own.ts';
 import { LINE_VARIABLES, MESSAGES_FILE_VARIABLE } from '../../../../core/world/program-lines.ts';
 import { installInstructions } from '../../../local/programs/missing.ts';
 import { locateBinary } from '../../../local/programs/required.ts';
+import type { TypeScriptMode } from '../../../node/modules/module-format.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { portablePath } from '../../../traced/environment.ts';
 import type { SetupTarget } from '../../../traced/setup-directory.ts';
@@ -16,6 +17,8 @@ export interface HostSetup {
   readonly home: string;
   /** Additional arguments of known servers, by name. */
   readonly serverSettings: typeof FAST_START;
+  /** Overrides how TypeScript is compiled. */
+  readonly typescript?: TypeScriptMode;
 }
 
 export const HOST_SETUP: HostSetup = { home: SHARED_HOME, serverSettings: FAST_START };
@@ -27,7 +30,7 @@ export const HOST_SETUP: HostSetup = { home: SHARED_HOME, serverSettings: FAST_S
 export function programFor(
   requested: ProgramToRun,
   machine: SetupTarget,
-  { home, serverSettings }: HostSetup,
+  { home, serverSettings, typescript }: HostSetup,
   path: readonly string[],
 ): TracedProgram | string {
   const { file, args, env, cwd } = requested;
@@ -52,7 +55,7 @@ export function programFor(
     const serverArgs = [...installServer(server, binary, env, machine), ...settings, ...args];
     return { file, args, cwd: home, env: fullEnv, command: [binary, ...serverArgs], ready: server.ready };
   }
-  const found = commandFor(file, args, cwd, path);
+  const found = commandFor(file, args, cwd, path, typescript);
   if (typeof found === 'string') return found;
   return { args, cwd, env: { ...LINE_VARIABLES, ...fullEnv }, ...found };
 }

@@ -1,0 +1,41 @@
+// @module-tag slow
+// @module-tag node-internals
+// A differential test: each project prints the same under Momus as after `tsc`.
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { commandFor } from '../../../../src/worlds/hosts/installed-programs/command-for.ts';
+import { project } from '../project.ts';
+import { runFiles } from '../world.ts';
+import { TYPESCRIPT_CASES } from './typescript-cases.ts';
+
+const TSC = join(import.meta.dirname, '../../../../node_modules/typescript/bin/tsc');
+
+function output(cwd: string, [program, ...args]: readonly string[]): string {
+  const { stdout, stderr } = spawnSync(program!, args, { cwd, encoding: 'utf8' });
+  return stdout + stderr;
+}
+
+/** `tsc` leaves aliases in its output, so a preloaded script applies the resolutions that `tsc` has reported. */
+function outputAfterTsc(files: Readonly<Record<string, string>>): string {
+  const cwd = project(files);
+  const trace = output(cwd, [process.execPath, TSC, '--traceResolution']);
+  const aliases = [...trace.matchAll(/Module name '(@\/.*?)' was successfully resolved to '(.*?)\.ts'/g)];
+  writeFileSync(
+    join(cwd, 'aliases.cjs'),
+    `const Module = require('node:module'), resolve = Module._resolveFilename;
+    const aliases = ${JSON.stringify(Object.fromEntries(aliases.map(([, name, file]) => [name, file])))};
+    Module._resolveFilename = (name, ...rest) => resolve.call(Module, aliases[name] ?? name, ...rest);`,
+  );
+  return output(cwd, [process.execPath, '--require', './aliases.cjs', 'main.js']);
+}
+
+test.each(TYPESCRIPT_CASES)('%s: simulated and real Node.js agree with tsc', (_, files) => {
+  const expected = outputAfterTsc(files);
+  expect(expected).toMatch(/^(.{1,40}\n){1,3}$/);
+  expect(runFiles(files)).toMatchObject({ stdout: expected, stderr: '', code: 0 });
+  const cwd = project(files);
+  const found = commandFor('main.ts', [], cwd);
+  expect(typeof found === 'string' ? found : output(cwd, found.command)).toBe(expected);
+});
