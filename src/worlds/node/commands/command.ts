@@ -42,6 +42,9 @@ const INSTALL_FLAGS = /^(-y|--yes|--no|--no-install|-q|--quiet|--silent)$/;
  */
 const TSX = 'tsx';
 
+/** The commands with which jest looks for faster ways to list files. If they are missing, it reads the directories itself. */
+const JEST_PROBES = ['find . -type f ( -iname *.ts -o -iname *.js )', 'watchman --version'];
+
 /** Resolves a command as execvp(3) would on a machine that has Node.js, a shell and package managers. */
 export function commandOf(
   files: CommandFiles,
@@ -60,6 +63,7 @@ export function commandOf(
   if (PACKAGE_MANAGERS.test(name)) return packageScript(files, name, args, context);
   if (name === TSX) return args[0] === 'watch' ? { refused: `${name} watch` } : nodeProgram(args, context);
   if (name === 'npx') return npxCommand(files, args, context);
+  if (JEST_PROBES.includes([file, ...args].join(' '))) return 'ENOENT';
   const refused = { refused: `${file} is no Node program, and` };
   const paths = pathsOf(file, context);
   const path = paths.find((candidate) => files.isFile(candidate));

@@ -165,7 +165,8 @@ function startLibrary(realm: BootingRealm, scripts: Scripts, options: RealmOptio
   for (const id of perContextIds(ids)) run(id, perContext, primordials, privateSymbols, binding('symbols'));
 
   const processObject = Object.assign(
-    Object.create(realm.evaluate('(class process {}).prototype')),
+    // Not a class, because jest calls this constructor without `new`.
+    Object.create(realm.evaluate('(function process() {}).prototype')),
     options.process,
   );
   for (const name of ['argv', 'execArgv']) processObject[name] = realm.global.Array.from(processObject[name]);
