@@ -10,8 +10,9 @@ const PR_SET_CHILD_SUBREAPER = 36;
 const WNOHANG = 1;
 const EINTR = 4;
 
-/** The most snapshots that a worker process keeps. */
-const SLOTS = 10;
+/** The number of snapshots that a worker process keeps, unless a search asks for more, and the most that it can keep. */
+const USUAL_SLOTS = 10;
+export const SLOTS = 16;
 
 /** The polling interval for a copy's reports (ms), and the number of polls without a heartbeat after which it counts as hung. */
 const POLL_INTERVAL = 500;
@@ -40,9 +41,9 @@ export class SnapshotCache {
     return found;
   }
 
-  /** Returns this many unused slots, and evicts snapshots to get them. */
-  freeSlots(count: number): number[] {
-    while (this.snapshots.length > SLOTS - count) {
+  /** Returns this many unused slots, and evicts snapshots so that at most `limit` will be in use. */
+  freeSlots(count: number, limit = USUAL_SLOTS): number[] {
+    while (this.snapshots.length > limit - count) {
       // Evict the current world's boot snapshot last, because every run of that world can use it.
       const { key } = this.snapshots.at(-1)!;
       this.remove(

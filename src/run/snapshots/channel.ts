@@ -4,7 +4,7 @@ import { deserialize, serialize } from 'node:v8';
 import { PARENT_PIPE } from '../../worlds/hosts/worker-process/protocol.ts';
 import { newRunFolder, removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
-import { forkNode } from './fork.ts';
+import { exitNow, forkNode } from './fork.ts';
 
 const O_CLOEXEC = 0o2000000;
 const POLLIN = 1;
@@ -22,6 +22,8 @@ const STATES = [
   'broken',
   // The run needs work that only the worker process can do.
   'abandoned',
+  // The run has thrown an error.
+  'failed',
 ] as const;
 export type State = (typeof STATES)[number];
 
@@ -81,6 +83,19 @@ export class Channel {
     const report = Buffer.alloc(REPORT_BYTES, STATES.indexOf(state));
     report.writeInt32LE(checkedCall('getpid'), 1);
     writeSync(this.reports.write, report);
+  }
+
+  /** Ends a copy, and passes the reason to the worker process. */
+  fail(error: unknown): never {
+    try {
+      this.put(
+        `the process that continued from it failed: ${error instanceof Error ? error.message : error}`,
+      );
+      this.report('failed');
+    } catch {
+      // The worker process notices the exit.
+    }
+    return exitNow(1);
   }
 
   /** Blocks until the next report. Returns null after `timeout` ms, or when a signal arrives. */

@@ -55,7 +55,7 @@ export function takeSnapshot<Job>(
       'taking or restoring a snapshot performs no event and takes no virtual time',
     );
   } catch (error) {
-    if (channel.isInFork) exitNow(1);
+    if (channel.isInFork) channel.fail(error);
     throw error;
   }
 }

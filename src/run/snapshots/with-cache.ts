@@ -27,7 +27,7 @@ export interface CacheUser<S extends SnapshotRecord, Job, Result> {
   readonly key: string;
   fits(snapshot: S): boolean;
   /** The job for a run from this snapshot, or from time zero. */
-  jobFrom(snapshot: S | undefined, freeSlots: (count: number) => number[]): Job;
+  jobFrom(snapshot: S | undefined, freeSlots: SnapshotCache['freeSlots']): Job;
   /** Starts a run at time zero. In a copy, `result` resolves to the result of the copy's job. */
   start(job: Job, channel: Channel): { readonly run: TakingRun; readonly result: Promise<Result> };
 }
@@ -87,6 +87,7 @@ async function perform<S extends SnapshotRecord, Job, Result>(
       throw new InvariantError(text);
     }
     if (report === 'abandoned') throw new AbandonedCopy();
+    if (report === 'failed') throw new Error(cache.channel.take<string>());
     if (report !== 'unusable') throw new Error(`the process that continued from it ${report}`);
     cache.remove(snapshot);
   }
@@ -106,7 +107,7 @@ async function finish<Result>(
     channel.report('done');
     return exitNow(0);
   } catch (error) {
-    if (channel.isInFork) exitNow(1);
+    if (channel.isInFork) channel.fail(error);
     if (!run.isFromSnapshot) return { error };
     cache.add(run.taken);
     if (run.taken.length === 0 && run.keptFolder !== undefined) removeRunFolder(run.keptFolder);

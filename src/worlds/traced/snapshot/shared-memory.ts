@@ -1,9 +1,11 @@
 import { detailedRegionsOf } from '../../../core/runtime/regions.ts';
+import { tryLstat } from '../disk/real-files.ts';
 import { readMemory, writeMemory } from '../trace/libc.ts';
 import { type Injector, SCRATCH_BYTES } from './injector.ts';
 
 const PAGE = 4096;
 const MADV_REMOVE = 9;
+const DELETED = ' (deleted)';
 /** `readMemory` returns at most this many pages. */
 const PAGES_AT_ONCE = 256;
 
@@ -25,7 +27,7 @@ export function specialMappingsOf(pid: number): Mapping[] {
   return detailedRegionsOf(pid).flatMap(({ start, end, offset, device, inode, name: path, details }) => {
     const flags = /^VmFlags:(.*)/m.exec(details)![1]!.trim().split(' ');
     // Only shared memory without a file name needs saving here. `SavedFiles` restores the mapped files that have names.
-    const isNameless = flags.includes('sh') && flags.includes('mw') && path.endsWith(' (deleted)');
+    const isNameless = flags.includes('sh') && flags.includes('mw') && isUnlinked(path, inode);
     if (
       isNameless &&
       (path !== '/dev/zero (deleted)' || !flags.includes('wr') || /^Swap: +[1-9]/m.test(details))
@@ -37,6 +39,11 @@ export function specialMappingsOf(pid: number): Mapping[] {
       { start, length, flags, anonymous: isNameless ? `${offset} ${device} ${inode} ${length}` : null },
     ];
   });
+}
+
+/** Linux keeps marking a mapping as deleted after `SavedFiles` has restored the name of its file. */
+function isUnlinked(path: string, inode: string): boolean {
+  return path.endsWith(DELETED) && String(tryLstat(path.slice(0, -DELETED.length))?.ino) !== inode;
 }
 
 /**
