@@ -1,6 +1,6 @@
 // Compares a value of a trial with the templates of a serial run.
 
-import { type Difference, isRecord, maximumMatching, pathTo } from '../comparison/differences.ts';
+import { type Difference, isRecord, maximumMatching, pathTo, without } from '../comparison/differences.ts';
 import { MAX_OFFSET } from './model.ts';
 import type { Conditions } from './renaming.ts';
 import { type Filling, fill, Template } from './template.ts';
@@ -13,6 +13,15 @@ export interface Rules extends Filling {
 export interface Comparison extends Conditions {
   readonly differences: Difference[];
 }
+
+/** The comparison of element `i` of a trial's list with an element of the serial run's list. */
+interface Pair extends Comparison {
+  readonly i: number;
+  readonly partner: number;
+}
+
+/** Elements without a partner nearby are compared with all others that have none, unless that makes more pairs than this. */
+const MAX_DISTANT_PAIRS = 100_000;
 
 export function emptyComparison(): Comparison {
   return { differences: [], bindings: [], choices: [] };
@@ -71,20 +80,31 @@ function compareMultisets(
 ): Comparison {
   const [actual, expected] = withoutIdentical(allActual, allExpected);
   const result = emptyComparison();
-  const candidates = actual.map((element, i) => {
-    const from = Math.max(0, i - MAX_OFFSET);
-    return expected
-      .slice(from, i + MAX_OFFSET)
-      .map((other, k) => ({ i, partner: from + k, ...compare(element, other, path, rules) }));
+  const pairOf = (i: number, partner: number): Pair => ({
+    i,
+    partner,
+    ...compare(actual[i], expected[partner], path, rules),
   });
-  const equal = candidates.map((pairs) => pairs.filter(({ differences }) => differences.length === 0));
-  const partners = maximumMatching(equal.map((pairs) => pairs.map(({ partner }) => partner)));
-  const matched = new Set(partners.values());
-  if (matched.size === actual.length && matched.size === expected.length) {
-    if (equal.every((pairs) => pairs.length === 1)) for (const [pair] of equal) merge(result, pair!);
-    else result.choices.push(equal);
-    return result;
+  const candidates = actual.map((_, i) => {
+    const from = Math.max(0, i - MAX_OFFSET);
+    return expected.slice(from, i + MAX_OFFSET).map((_, k) => pairOf(i, from + k));
+  });
+  const equalPairs = () =>
+    candidates.map((pairs) => pairs.filter(({ differences }) => differences.length === 0));
+  const match = () => maximumMatching(equalPairs().map((pairs) => pairs.map(({ partner }) => partner)));
+  let partners = match();
+  const lonely = without([...actual.keys()], [...partners.values()]);
+  const free = [...expected.keys()].filter((j) => !partners.has(j));
+  if (
+    Math.max(actual.length, expected.length) > MAX_OFFSET &&
+    lonely.length * free.length <= MAX_DISTANT_PAIRS
+  ) {
+    for (const i of lonely)
+      for (const j of free) if (j < i - MAX_OFFSET || j >= i + MAX_OFFSET) candidates[i]!.push(pairOf(i, j));
+    partners = match();
   }
+  const matched = new Set(partners.values());
+  addRenamings(result, equalPairs(), matched.size, expected.length);
   const unequal = candidates.flat().filter(({ i, partner }) => !matched.has(i) && !partners.has(partner));
   for (const pair of unequal.sort((a, b) => a.differences.length - b.differences.length)) {
     if (matched.has(pair.i) || partners.has(pair.partner)) continue;
@@ -97,6 +117,24 @@ function compareMultisets(
   for (const [j, element] of expected.entries())
     if (!partners.has(j)) merge(result, compare(undefined, element, path, rules));
   return result;
+}
+
+/** Each element of the shorter list must have a partner under one renaming, even if the surplus of the other list is ignored. */
+function addRenamings(
+  into: Comparison,
+  equal: readonly Pair[][],
+  matched: number,
+  expectedLength: number,
+): void {
+  let choice = equal;
+  if (matched < equal.length) {
+    if (matched < expectedLength) return;
+    const inverse = Array.from({ length: expectedLength }, (): Pair[] => []);
+    for (const pair of equal.flat()) inverse[pair.partner]!.push({ ...pair, partner: pair.i });
+    choice = inverse;
+  }
+  if (choice.every((pairs) => pairs.length === 1)) for (const [pair] of choice) merge(into, pair!);
+  else into.choices.push(choice);
 }
 
 /** Removes the pairs of identical elements without holes, since matching all pairs takes quadratic time. */

@@ -17,9 +17,9 @@ import {
   type Response,
   type TrialOutcome,
 } from './outcome.ts';
-import { generalPath, isFileTable, nameOf } from './paths.ts';
+import { generalPath, isFileTable, nameOf, REPEATS } from './paths.ts';
 import { findConflict } from './renaming.ts';
-import { expiringRows, untouchedRows, type View, viewOf } from './view.ts';
+import { expiringRows, hasLastingChanges, untouchedRows, type View, viewOf } from './view.ts';
 
 /** The comparison of a trial with one serial run, without the responses of `skipped`. */
 interface Candidate extends Mismatch {
@@ -29,6 +29,8 @@ interface Candidate extends Mismatch {
   readonly fields: ReadonlySet<string>;
   /** The tables and hosts with the harmless leftovers of an interruption. */
   readonly leftovers: readonly string[];
+  /** Descriptions of the properties of lists that were not compared. */
+  readonly unchecked: ReadonlySet<string>;
 }
 
 /** The facts that are the same for all comparisons of one trial. */
@@ -39,6 +41,8 @@ interface Setting {
   readonly volatile: ReadonlySet<string>;
   readonly temporary: ReadonlySet<string>;
   readonly acceptedPaths: readonly string[];
+  /** Whether the operations are GETs that store nothing lasting. Their requests to other hosts are then queries, as for a price. */
+  readonly onlyQueries: boolean;
 }
 
 /** Compares a trial with its references. `acceptedPaths` are the fields whose differences the test accepts. */
@@ -56,7 +60,10 @@ export function matchOf(
   const views = observations.map((observation) =>
     viewOf(withoutUnwrittenFiles(observation, references), participants),
   );
-  const setting = { outcome, views, known, volatile, temporary, acceptedPaths };
+  const onlyQueries =
+    participants.every(({ route }) => route.startsWith('GET ')) &&
+    references.every(({ observations }) => !observations.some(hasLastingChanges));
+  const setting = { outcome, views, known, volatile, temporary, acceptedPaths, onlyQueries };
   const aborted = abortedIn(outcome, references);
   const candidates = models
     .flatMap((model) =>
@@ -89,7 +96,7 @@ export function matchOf(
     compared: [...new Set([...best.fields].map(generalPath))].filter(
       (path) => !volatile.has(`value ${path}`),
     ),
-    volatile: [...new Set(ignored.map((entry) => entry.slice(entry.indexOf(' ') + 1)))],
+    volatile: [...new Set(ignored.map((entry) => entry.slice(entry.indexOf(' ') + 1))), ...best.unchecked],
     accepted: [...accepted],
     harmless: isExplained ? [...harmlessTables(outcome, best.reference, temporary), ...best.leftovers] : [],
   };
@@ -109,6 +116,12 @@ function withoutUnwrittenFiles(observation: Observation, references: readonly Re
     ];
   });
   return { ...observation, tables: Object.fromEntries(tables) };
+}
+
+/** Keeps the first of each group of identical requests. `requests` are the originals of the elements of `list`. */
+function withoutRepeats(list: readonly unknown[], requests: readonly unknown[]): unknown[] {
+  const texts = new Set<string>();
+  return list.filter((_, i) => texts.size < texts.add(JSON.stringify(requests[i])).size);
 }
 
 /** The generated words of the rows that existed before the trial. */
@@ -141,8 +154,12 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
   const { outcome, known, volatile, temporary, acceptedPaths } = setting;
   const accepted = new Set<string>();
   const fields = new Set<string>();
-  const ignores = ({ kind, path }: Pick<Difference, 'kind' | 'path'>) =>
-    volatile.has(`${kind} ${generalPath(path)}`) || isAccepted(path, acceptedPaths, accepted);
+  const unchecked = new Set<string>();
+  const ignores = ({ kind, path }: Pick<Difference, 'kind' | 'path'>) => {
+    const isNoise = volatile.has(`${kind} ${generalPath(path)}`);
+    if (isNoise && kind === 'order') unchecked.add(`the order of ${generalPath(path)}`);
+    return isNoise || isAccepted(path, acceptedPaths, accepted);
+  };
   const all = emptyComparison();
   const leftovers: string[] = [];
   const differences: TrialDifference[] = [];
@@ -157,8 +174,23 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
         omit(nameOf(label, outcome.participants));
     for (const name of Object.keys({ ...own.reads, ...other.reads }))
       if (!Object.hasOwn(own.reads, name) || !Object.hasOwn(other.reads, name)) omit(name);
-    for (const host of Object.keys({ ...own.requests, ...other.requests }))
-      for (const view of [actual, expected]) view[`requests.${host}`] ??= [];
+    for (const host of Object.keys({ ...own.requests, ...other.requests })) {
+      const name = `requests.${host}`;
+      const [sent = [], serial = []] = [own.requests[host], other.requests[host]];
+      for (const view of [actual, expected]) view[name] ??= [];
+      const hasRepeats = [sent, serial].some((list) => withoutRepeats(list, list).length < list.length);
+      if (hasRepeats && isAccepted(`${name}${REPEATS}`, acceptedPaths, accepted)) {
+        actual[name] = withoutRepeats(actual[name] as unknown[], sent);
+        expected[name] = withoutRepeats(expected[name] as unknown[], serial);
+      }
+      // Queries may be batched or shared by concurrent reads, and abandoned or repeated by an interrupted one.
+      const isFewer = sent.length > 0 && sent.length < serial.length;
+      const isHarmless = isInterrupted(outcome) ? sent.length > serial.length : isFewer;
+      if (isHarmless && setting.onlyQueries) {
+        omit(name);
+        leftovers.push(name);
+      }
+    }
     for (const table of Object.keys({ ...own.tables, ...other.tables })) {
       tables.add(table);
       actual[table] = [...((actual[table] ?? []) as unknown[]), ...untouchedRows(table, own, other)];
@@ -177,9 +209,11 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
     fieldsOf(actual, '', fields);
   }
   const isVolatile = (path: string) => volatile.has(`value ${generalPath(path)}`);
+  const onUndecided = (path: string) =>
+    void unchecked.add(`some relations between the values of ${generalPath(path)}`);
   // Renamings are unreliable if the values also differ in other ways.
   const conflict =
-    differences.length === 0 && findConflict(all, isVolatile) !== undefined
+    differences.length === 0 && findConflict(all, isVolatile, onUndecided) !== undefined
       ? findConflict(all, (path) => ignores({ path, kind: 'value' }))
       : undefined;
   if (conflict !== undefined) {
@@ -193,14 +227,12 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
       isVisible: isVisible(path),
     });
   }
-  return { order: reference.order, differences, reference, skipped, accepted, fields, leftovers };
+  return { order: reference.order, differences, reference, skipped, accepted, fields, leftovers, unchecked };
 }
 
 /** Whether an interruption has only left something that does no harm. `i` is the number of the observation, counting from 0. */
 function isLeftover({ path, expected }: Difference, outcome: TrialOutcome, i: number): boolean {
   if (!isInterrupted(outcome) || expected !== undefined) return false;
-  // Clients abandon and repeat a GET at will, so its requests to other hosts are queries, as for a token or a price.
-  if (/^requests\.[^[]*\[\]$/.test(path)) return outcome.participants[0]!.route.startsWith('GET ');
   // A file that nothing refers to yet prepares an atomic change. It is harmless if the retry takes it over.
   return isFileTable(path) && path.endsWith('[]') && i < outcome.observations.length - 1;
 }

@@ -2,6 +2,9 @@
 
 import type { Label, Participant } from './outcome.ts';
 
+/** Follows `requests.HOST` in a path that accepts identical requests to that host, but no missing or different one. */
+export const REPEATS = '[].repeats';
+
 /** The name of an operation's response in paths. A second operation with the same route ends in ` (2)`. */
 export function nameOf(label: Label, participants: readonly Participant[]): string {
   const [a, b] = participants;

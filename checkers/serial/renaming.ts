@@ -12,14 +12,65 @@ export interface Conditions {
 /** For each element of a list, its possible partners. No two elements may choose the same partner. */
 export type Choice = readonly (readonly (Conditions & { readonly partner: number })[])[];
 
-/** The search for partners gives up after this many steps, and the values then count as equal. */
+/** The search for partners gives up after this many steps. */
 const MAX_STEPS = 500;
 
-/** Returns a binding that contradicts the others under every choice of partners, if there is one. */
+/**
+ * Returns a binding that contradicts the others under every choice of partners, if there is one. If there are too many choices, it checks
+ * the elements of each list only in pairs, and passes the paths in those lists to `onUndecided`.
+ */
 export function findConflict(
   conditions: Conditions,
   isIgnored: (path: string) => boolean,
+  onUndecided?: (path: string) => void,
 ): Binding | undefined {
+  const result = search(conditions, isIgnored);
+  if (result !== 'undecided') return result;
+  const bySample = indexOf(conditions.bindings, ({ hole }) => JSON.stringify(hole.samples));
+  const byWord = indexOf(conditions.bindings, ({ word }) => word);
+  for (const choice of conditions.choices) {
+    for (const pair of suspectPairs(choice)) {
+      const related = pair
+        .flat()
+        .flatMap(({ bindings }) =>
+          bindings.flatMap(({ hole, word }) =>
+            [bySample.get(JSON.stringify(hole.samples))?.[0] ?? [], byWord.get(word)?.[0] ?? []].flat(),
+          ),
+        );
+      const conflict = search(
+        { bindings: [...new Set(related)], choices: [pair] },
+        isIgnored,
+        Number.POSITIVE_INFINITY,
+      );
+      if (typeof conflict === 'object') return conflict;
+    }
+    for (const { path } of choice[0]?.[0]?.bindings ?? []) onUndecided?.(path);
+  }
+  return undefined;
+}
+
+/** Neighbours show a value that should be the same in all elements, and elements with the same word show a duplicate. */
+function* suspectPairs(choice: Choice): Generator<Choice> {
+  const latest = new Map<string, number>();
+  for (const [i, options] of choice.entries()) {
+    const words = options[0]!.bindings.map(({ word }) => word);
+    for (const earlier of new Set([i - 1, ...words.map((word) => latest.get(word) ?? -1)]))
+      if (earlier >= 0) yield [choice[earlier]!, options];
+    for (const word of words) latest.set(word, i);
+  }
+}
+
+function indexOf(bindings: readonly Binding[], keyOf: (binding: Binding) => string): Map<string, Binding[]> {
+  const index = new Map<string, Binding[]>();
+  for (const binding of bindings) listIn(index, keyOf(binding)).push(binding);
+  return index;
+}
+
+function search(
+  conditions: Conditions,
+  isIgnored: (path: string) => boolean,
+  maxSteps = MAX_STEPS,
+): Binding | 'undecided' | undefined {
   const bySample = new Map<string, Binding[]>();
   const byWord = new Map<string, Binding[]>();
   let conflict: Binding | undefined;
@@ -48,7 +99,7 @@ export function findConflict(
       return choices[k]![element]!.some(
         (option) =>
           !taken.has(option.partner) &&
-          (++steps > MAX_STEPS ||
+          (++steps > maxSteps ||
             satisfy(option, () => choose(k, element + 1, new Set(taken).add(option.partner)))),
       );
     };
@@ -56,7 +107,8 @@ export function findConflict(
     for (const binding of bindings.slice(0, added)) for (const list of listsOf(binding)) list.pop();
     return false;
   };
-  return satisfy(conditions, () => true) ? undefined : conflict;
+  if (!satisfy(conditions, () => true)) return conflict;
+  return steps > maxSteps ? 'undecided' : undefined;
 }
 
 function listIn(lists: Map<string, Binding[]>, key: string): Binding[] {

@@ -18,7 +18,7 @@ import {
   type TrialOutcome,
   UNAVAILABLE_EVENT,
 } from './outcome.ts';
-import { generalPath, isFileTable, nameOf } from './paths.ts';
+import { generalPath, isFileTable, nameOf, REPEATS } from './paths.ts';
 
 /** The checker's name in the verdicts of trials and of whole searches. */
 export const SERIAL_CHECKER = 'serial-runs';
@@ -111,10 +111,15 @@ function narrowestAccept(
   const widthOf = ({ differences }: Match['mismatches'][number]) =>
     new Set(differences.map(({ path }) => generalPath(path))).size +
     10 * differences.filter(({ kind, isVisible }) => kind === 'presence' || isVisible).length;
+  const asRepeats = (path: string) => path.replace(/^(requests\.[^[]*)\[\].*/, `$1${REPEATS}`);
+  const differing = match.mismatches
+    .toSorted((a, b) => widthOf(a) - widthOf(b))
+    .map(({ differences }) => differences.map(({ path }) => generalPath(path)));
   const choices = [
-    ...match.mismatches
-      .toSorted((a, b) => widthOf(a) - widthOf(b))
-      .map(({ differences }) => differences.map(({ path }) => generalPath(path))),
+    ...differing
+      .filter((paths) => paths.some((path) => path !== asRepeats(path)))
+      .map((paths) => paths.map(asRepeats)),
+    ...differing,
     match.unhandled.map(({ route }) => `${route}.status`),
   ];
   const explains = (paths: readonly string[]) =>

@@ -40,6 +40,11 @@ export function expiringRows(table: string, { tables }: Observation): unknown[] 
   return without(plain(added), plain(removed));
 }
 
+/** Whether any data has changed that does not expire by itself. */
+export function hasLastingChanges({ tables }: Observation): boolean {
+  return Object.values(tables).some(({ added, removed }) => [...added, ...removed].some(isLasting));
+}
+
 function isLasting(row: unknown): boolean {
   return !isRecord(row) || row[EXPIRY_FIELD] === undefined;
 }

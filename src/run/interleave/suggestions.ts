@@ -7,7 +7,9 @@ type Finding = Pick<Outcome, 'verdicts'>;
 /** The lines that suggest how to accept a finding. There are none if that would also hide a difference of another finding. */
 export function suggestionFor(finding: Finding, all: readonly Finding[]): string[] {
   const paths = pathsOf(finding, 'accept');
-  const taken = all.filter((other) => other !== finding).flatMap((other) => pathsOf(other, 'differing'));
+  const taken = all
+    .filter((other) => other !== finding)
+    .flatMap((other) => [...pathsOf(other, 'differing'), ...pathsOf(other, 'accept')]);
   if (paths.length === 0 || paths.some((path) => taken.some((other) => isWithin(other, path)))) return [];
   const entries = paths.map((path) => `${JSON.stringify(`difference:${path}`)}: "the reason"`);
   return [

@@ -194,6 +194,43 @@ describe('the state after two operations', () => {
   ])('a difference is found in %s', (_, trial, serial) => expect(explains(trial, serial)).toBe(false));
 });
 
+describe('long lists', () => {
+  const range = (length: number) => [...Array(length).keys()];
+  const pair = (trial: Run, serial: Run, accepted: string[] = []) => {
+    const { outcome, references } = experiment('pair', (c) => ({ ...BOTH, ...trial(c) }), {
+      AB: (c) => ({ ...BOTH, ...serial(c) }),
+    });
+    return judgeTrial(outcome, references, accepted);
+  };
+  const withIds =
+    (numbers: number[]): Run =>
+    (c) =>
+      rows(numbers.map((n) => ({ id: c.random(n) })));
+
+  test('a duplicate ID is found among many equal rows', () => {
+    expect(pair(withIds([...range(29), 3].map((n) => n + 100)), withIds(range(30))).anomaly?.kind).toBe(
+      'race',
+    );
+    expect(pair(withIds(range(30).map((n) => n + 100)), withIds(range(30))).anomaly).toBeUndefined();
+  });
+
+  test('a row with another parent is found among many equal rows', () => {
+    const children =
+      (stray: number): Run =>
+      (c) =>
+        rows(range(30).map((n) => ({ id: c.random(n), parent: c.random(n === stray ? 98 : 99) })));
+    expect(pair(children(25), children(-1)).anomaly?.kind).toBe('race');
+  });
+
+  test('rows with generated values may come in any order', () => {
+    const numbered =
+      (numbers: number[]): Run =>
+      (c) =>
+        rows(numbers.map((n) => ({ n, id: c.random(n) })));
+    expect(pair(numbered(range(120).reverse()), numbered(range(120))).anomaly).toBeUndefined();
+  });
+});
+
 test('variants with other statuses show the times, and nothing else', () => {
   const serial: Run = (c) => {
     const isFirst = c.random(1) === conditions(0).random(1);
@@ -260,16 +297,31 @@ describe('bookkeeping after an interruption', () => {
   });
 
   test.each([
-    ['GET /x', undefined],
-    ['POST /x', 'half-done'],
-  ])('a further request to another host, from %s', (route, kind) => {
+    ['GET /x', 'nothing', undefined],
+    ['GET /x', 'a row', 'half-done'],
+    ['POST /x', 'nothing', 'half-done'],
+  ])('a further request to another host, from %s that stores %s', (route, stored, kind) => {
     const { outcome, references } = experiment(
       'interruption',
       () => ({ ...FAILED, requests: { oauth: ['POST /token'] } }),
-      serial,
+      stored === 'nothing' ? { ...serial, A: () => ({ A: ok() }) } : serial,
     );
     const participants = [{ ...outcome.participants[0]!, route }];
     expect(judgeTrial({ ...outcome, participants }, references, []).anomaly?.kind).toBe(kind);
+  });
+
+  test('repeated requests to another host can be accepted without hiding a missing one', () => {
+    const sending =
+      (...paths: string[]) =>
+      () => ({ A: ok(), requests: { crm: paths } });
+    const kindOf = (trial: Run, accepted: string[]) => {
+      const { outcome, references } = experiment('interruption', trial, { A: sending('/a', '/b') });
+      return judgeTrial(outcome, references, accepted).anomaly?.kind;
+    };
+    const repeats = ['requests.crm[].repeats'];
+    expect(kindOf(sending('/a', '/a', '/b'), [])).toBe('half-done');
+    expect(kindOf(sending('/a', '/a', '/b'), repeats)).toBeUndefined();
+    expect(kindOf(sending('/a', '/a'), repeats)).toBe('half-done');
   });
 
   function verdictOf(trial: Run) {
