@@ -10,6 +10,10 @@ export const REFERENCES_EVENT = 'trial/references';
 /** The `f` of the event that ends a trial because the suspended test has not reached one of its steps. */
 export const UNAVAILABLE_EVENT = 'trial/unavailable';
 
+/** The value of that event if a client could not be stopped. */
+export const SUITE_WENT_ON =
+  'the suite went on during a trial, probably after a timeout of its HTTP client; remove that timeout, or start the service as a separate program';
+
 /** The error of an operation that hangs. */
 export const NO_RESPONSE = 'no response within 60 s';
 
@@ -75,6 +79,8 @@ export interface ObservedCall extends HostCall {
   readonly isFromTest?: true | undefined;
   /** Set if the connection may carry the calls of several operations at once. */
   readonly isShared?: true | undefined;
+  /** Set if a simulated program waited for the call, which therefore cannot be delayed. */
+  readonly isSynchronous?: true | undefined;
   /** The trial's action at this call. */
   readonly disturbance?: 'held' | 'released' | 'kill' | 'failed-call' | 'lost-response' | undefined;
   /** The part of a held call that was delayed, unless it was the request. */

@@ -37,6 +37,8 @@ export interface CallControl {
   hold(): Resume | undefined;
   /** Makes the call fail with EIO. */
   fail(): void;
+  /** Set if a simulated program waits for the call, which then cannot be delayed. */
+  readonly isSynchronous?: boolean | undefined;
 }
 
 /** The kind of a thread's next system call. */

@@ -104,6 +104,8 @@ export interface TestOperation {
   readonly result?: string | undefined;
   /** For a step: whether all of its own calls are HTTP requests, as those of a client are. */
   readonly isClient?: boolean | undefined;
+  /** The number of times that the test has reset its data before. Absent if it never has. */
+  readonly epoch?: number | undefined;
 }
 
 /** A database that a program of the test has used. */
@@ -134,6 +136,8 @@ export interface TestSurvey {
   readonly calls?: Readonly<Record<number, readonly CallAccess[]>> | undefined;
   /** Descriptions of the requests that cannot be sent again. */
   readonly skipped?: readonly string[] | undefined;
+  /** Whether a command of the test has sent an operation, and whether any has run. */
+  readonly commands?: 'with requests' | 'without requests' | undefined;
 }
 
 /** The role of a run in an `--interleave` search: to survey the test, or to perform a trial. */

@@ -19,8 +19,11 @@ export interface Scenario extends Pick<Trial, 'operation' | 'with'> {
 /** A pair of kinds is taken to have no conflict after this many of its pairs. Their keys or files may differ each time. */
 const MAX_TRIES = 20;
 
-/** The most scenarios that are searched for the bug of one stored trial. */
-const MAX_INSTANCES = 8;
+/** The most trials of a scenario in one turn. */
+export const TURN = 3;
+
+/** The bug of a stored trial is sought in this many of the nearest scenarios, and in one of each other kind. */
+const NEAREST_INSTANCES = 8;
 
 /** The order of the plan. Each kind of operation is tried by itself before any pair, since pairs are far more numerous. */
 const RANK = { twice: 0, interruption: 1, lostUpdate: 2, pair: 3, reads: 4 } as const;
@@ -41,14 +44,17 @@ export function scenariosOf(survey: TestSurvey, count: number): Scenario[] {
   const planned: (readonly [rank: number, scenario: Scenario])[] = [];
   const others: Scenario[] = [];
   const [kinds, signatures] = [new Set<string>(), new Set<string>()];
-  for (const a of operations.filter(({ isWrite }) => isWrite)) {
+  const writes = operations.filter(({ isWrite }) => isWrite);
+  // The scenarios of one operation share a snapshot, so they run together unless the limit would then leave out some kind.
+  const hasRoom = 2 * TURN * new Set(writes.map(({ kind }) => kind)).size <= count;
+  for (const a of writes) {
     const isFirst = isNew(kinds, a.kind);
     const newCalls = new Set(a.calls.map(kindOf).filter((signature) => isNew(signatures, signature)));
     const [twice, alone] = [scenarioOf(a, a, isFirst), { ...scenarioOf(a, undefined, isFirst), newCalls }];
     if (isFirst)
       planned.push(
         [a.isRead ? RANK.reads : RANK.twice, twice],
-        [a.isRead ? RANK.reads : RANK.interruption, alone],
+        [a.isRead ? RANK.reads : hasRoom ? RANK.twice : RANK.interruption, alone],
       );
     else others.push(twice, alone);
   }
@@ -67,7 +73,8 @@ export function scenariosOf(survey: TestSurvey, count: number): Scenario[] {
       planned.push([conflict.rank, scenarioOf(a, b, true)]);
     else if (a.isWrite) others.push(scenarioOf(a, b, false));
   }
-  return [...planned.sort(([a], [b]) => a - b).map(([, scenario]) => scenario), ...others];
+  planned.sort(([rankA, a], [rankB, b]) => rankA - rankB || a.operation - b.operation);
+  return [...planned.map(([, scenario]) => scenario), ...others];
 }
 
 /** The scenarios in which the bug of a stored trial may be now. Empty if the test no longer has its operations. */
@@ -87,10 +94,12 @@ export function scenariosLike(trial: Trial, survey: TestSurvey): Scenario[] {
     Math.abs(operation - located.operation) +
     2 * Math.abs(other - operation - ((located.with ?? located.operation) - located.operation));
   const scenarioOf = scenarioMaker(operations);
+  const kinds = new Map(operations.map(({ number, kind }) => [number, kind]));
+  const tried = new Set<string>();
   return firsts!
     .flatMap((a) =>
       shapeOf(trial) === 2
-        ? seconds!.filter((b) => b !== a).map((b) => scenarioOf(a, b, true))
+        ? seconds!.filter((b) => b !== a && b.epoch === a.epoch).map((b) => scenarioOf(a, b, true))
         : [
             {
               ...scenarioOf(a, trial.with === undefined ? undefined : a, true),
@@ -99,7 +108,10 @@ export function scenariosLike(trial: Trial, survey: TestSurvey): Scenario[] {
           ],
     )
     .sort((a, b) => distanceOf(a) - distanceOf(b))
-    .slice(0, MAX_INSTANCES);
+    .filter(
+      (one, i) =>
+        isNew(tried, `${kinds.get(one.operation)}\n\n${kinds.get(one.with!)}`) || i < NEAREST_INSTANCES,
+    );
 }
 
 function operationsOf({ operations, calls: callsByNumber = {} }: TestSurvey): Operation[] {
@@ -131,9 +143,11 @@ function scenarioMaker(operations: readonly Operation[]) {
   });
 }
 
-function* pairsByDistance<T>(items: readonly T[]): Generator<readonly [T, T]> {
-  for (let distance = 1; distance < items.length; distance++)
-    for (let i = 0; i + distance < items.length; i++) yield [items[i]!, items[i + distance]!];
+/** Lists the pairs of operations that no reset separates, the nearest first. */
+function* pairsByDistance(all: readonly Operation[]): Generator<readonly [Operation, Operation]> {
+  for (let distance = 1; distance < all.length; distance++)
+    for (let i = 0; i + distance < all.length; i++)
+      if (all[i]!.epoch === all[i + distance]!.epoch) yield [all[i]!, all[i + distance]!];
 }
 
 /** Says why two operations should run at once. Pairs with the same key have the same conflicting calls. */

@@ -14,7 +14,12 @@ export type Step = Pick<Trial, 'kind' | 'order' | 'at' | 'call' | 'delay' | 'sta
 export interface Steps {
   readonly planned: readonly Step[];
   readonly others: readonly Step[];
+  /** The number of planned trials that are more promising than a new pair of operations. */
+  readonly promising: number;
 }
+
+/** Trials up to this rank lie directly between a read and a write, or between two effects. */
+const PROMISING_RANK = 1;
 
 /** A lock that lasts longer is not waited for. */
 const MAX_LEASE: Nanos = 2 * MINUTE;
@@ -43,6 +48,7 @@ export function interleavingsOf(
     const { own } = side;
     const stepAt = (kind: Step['kind'], i: number): Step => ({ kind, order, ...addressOf(side, i) });
     const windows = windowsOf(own, other);
+    const delayable = [...own.keys()].filter((i) => !own[i]!.isSynchronous);
     for (const [rank, i] of windows)
       ranked.push(...delaysBefore(side, i, order).map((step, k): Ranked => [rank + k, step]));
     for (const [i, call] of own.entries()) {
@@ -55,16 +61,19 @@ export function interleavingsOf(
         if (hasCheck) ranked.push([1, stepAt('hold-commit', i)]);
         else others.push(stepAt('hold-commit', i));
       }
-      const [, lastWindow] = windows.find(([rank, k]) => rank === 0 && k > i) ?? [];
+      const [, lastWindow] = windows.find(([rank, k]) => rank < 1 && k > i) ?? [];
       const delay = (call.lease ?? Number.POSITIVE_INFINITY) * MILLISECOND + SECOND;
-      if (lastWindow !== undefined && delay <= MAX_LEASE)
-        ranked.push([3, { ...delaysBefore(side, lastWindow, order)[0]!, delay }]);
-      others.push(stepAt('hold', i));
+      const [step] = lastWindow === undefined ? [] : delaysBefore(side, lastWindow, order);
+      if (step !== undefined && delay <= MAX_LEASE) ranked.push([3, { ...step, delay }]);
+      if (!call.isSynchronous) others.push(stepAt('hold', i));
     }
     // Calls that do not conflict leave only memory, which any delay exposes.
-    if (windows.length === 0 && label === 'A' && own.length > 0)
-      ranked.push([2, stepAt('hold', own.length - 1)], [3, stepAt('hold', 0)]);
-    if (label === 'A') ranked.push([own.length === 0 ? 0 : 3, { kind: 'random', order }]);
+    if (windows.length === 0 && label === 'A' && delayable.length > 0)
+      ranked.push([2, stepAt('hold', delayable.at(-1)!)], [3, stepAt('hold', delayable[0]!)]);
+    // Two requests that arrive together also interleave a program whose calls are synchronous.
+    const hasSynchronousWindow = windows.some(([, i]) => own[i]!.isSynchronous);
+    if (label === 'A')
+      ranked.push([delayable.length === 0 || hasSynchronousWindow ? 0 : 3, { kind: 'random', order }]);
     others.push(...own.flatMap(({ to }, i) => (isRemote(to) ? [stepAt('hold-response', i)] : [])));
     for (const variant of [1, 2]) others.push({ kind: 'random', order, variant });
   }
@@ -91,14 +100,18 @@ export function disturbancesOf(
   const others: Step[] = [];
   const lasting = new Set(side.own.filter((call, i) => isLasting(call, side.own.slice(i + 1))));
   const [first] = lasting;
-  const failed = new Set<string>();
+  const [failed, written] = [new Set<string>(), new Set<string>()];
   for (const [i, call] of side.own.entries()) {
     const signature = kindOf(call);
     // A loop repeats its calls, and only its first two rounds differ.
     const isRepeated = side.own.slice(0, i).filter((earlier) => kindOf(earlier) === signature).length > 1;
     const isBetween = lasting.has(call) && call !== first && !isRepeated;
     const ranks = {
-      'failed-call': isBetween ? 0 : newCalls.has(signature) && !failed.has(signature) ? 4 : undefined,
+      'failed-call': isBetween
+        ? rankAmong(written, call)
+        : newCalls.has(signature) && !failed.has(signature)
+          ? 4
+          : undefined,
       'lost-response': lasting.has(call) && !isRepeated ? 1 : undefined,
       kill: isBetween ? 2 : undefined,
     };
@@ -156,29 +169,44 @@ function windowsOf(
   other: readonly CallAccess[],
 ): (readonly [rank: number, index: number])[] {
   const conflicting = [...own.keys()].filter((i) => other.some((call) => conflicts(own[i]!, call)));
+  const updated = new Set<string>();
   const keys = conflicting.slice(1).map((i, k) => `${kindOf(own[conflicting[k]!]!)}\n${kindOf(own[i]!)}`);
   return conflicting
     .slice(1)
-    .filter((_, k) => keys.indexOf(keys[k]!) === k)
+    .filter((i, k) => keys.slice(0, k).filter((key) => key === keys[k]).length < roundsOf(own[i]!))
     .map((i) => {
       const call = own[i]!;
       const isUpdate = own
         .slice(0, i)
         .some((read) => writesWhatWasRead(call, read) && other.some((one) => writesWhatWasRead(one, read)));
-      return [isUpdate ? 0 : call.effect === 'none' ? 2 : 1, i] as const;
+      return [isUpdate ? rankAmong(updated, call) : call.effect === 'none' ? 2 : 1, i] as const;
     });
 }
 
-/** On a shared connection, a delayed call also delays the calls of the other side. So the call before it is delayed too. */
+/** How many equal windows before this call are tried. A loop repeats its calls, but different reads of SQLite also look alike. */
+function roundsOf({ to, pattern, effect }: ObservedCall): number {
+  return to === DISK && pattern.startsWith('transaction ') && effect === 'none' ? 3 : 1;
+}
+
+/** Each table gets one of the best trials before any gets a second, so that bookkeeping does not crowd out the rest. Adds the call to `earlier`. */
+function rankAmong(earlier: Set<string>, { to, writes }: CallAccess): number {
+  return earlier.size < earlier.add(`${to} ${writes.join()}`).size ? 0 : 0.5;
+}
+
+/**
+ * On a shared connection, a delayed call also delays the calls of the other side. So the call before it is delayed too. The same stands
+ * in for a synchronous call.
+ */
 function delaysBefore(side: Side, i: number, order: string): Step[] {
   const direct: Step = { kind: 'hold', order, ...addressOf(side, i) };
-  const { isShared, to } = side.own[i - 1]!;
+  const { isShared, isSynchronous, to } = side.own[i - 1]!;
   const earlier: Step = {
     kind: isShared || !isRemote(to) ? 'hold' : 'hold-response',
     order,
     ...addressOf(side, i - 1),
   };
-  return side.own[i]!.isShared ? [earlier, direct] : [direct];
+  if (side.own[i]!.isSynchronous) return isSynchronous ? [] : [earlier];
+  return side.own[i]!.isShared && !isSynchronous ? [earlier, direct] : [direct];
 }
 
 function addressOf({ own, all }: Side, i: number): Pick<Step, 'at' | 'call'> {
@@ -221,9 +249,10 @@ function isCallback(call: ObservedCall, all: readonly ObservedCall[]): boolean {
 function stepsOf(ranked: readonly Ranked[], others: readonly Step[]): Steps {
   const keys = new Set<string>();
   const isNew = (step: Step) => keys.size < keys.add(JSON.stringify(step)).size;
-  const planned = ranked
-    .toSorted(([a], [b]) => a - b)
-    .map(([, step]) => step)
-    .filter(isNew);
-  return { planned, others: others.filter(isNew) };
+  const planned = ranked.toSorted(([a], [b]) => a - b).filter(([, step]) => isNew(step));
+  return {
+    planned: planned.map(([, step]) => step),
+    others: others.filter(isNew),
+    promising: planned.filter(([rank]) => rank <= PROMISING_RANK).length,
+  };
 }

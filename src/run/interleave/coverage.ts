@@ -18,6 +18,10 @@ const MAX_NAMED = 6;
 /** The number of trials that a scenario is expected to have, until the search has begun some. */
 const USUAL_TRIALS = 4;
 
+const NO_SOCKET =
+  "the test has no operation to interleave: its commands send no HTTP request over a socket. Test clients such as Django's, Flask's and " +
+  "Fastify's inject call the application directly. Start the service with host(...).start(...), and send the requests to its URL, as with requests or fetch";
+
 /** Returns the reason why a test cannot be interleaved, if there is one. */
 export function unsearchable(
   { survey, faultsBegan }: TestResult,
@@ -30,6 +34,7 @@ export function unsearchable(
   if (trial !== undefined) return 'the test no longer has the operations of this trial';
   if (survey!.skipped?.length)
     return `the test has no operation to interleave: Momus cannot send ${survey!.skipped[0]}`;
+  if (survey!.operations.length === 0 && survey!.commands !== undefined) return NO_SOCKET;
   if (survey!.operations.length === 0)
     return 'the test has no operation to interleave: it sends no HTTP/1 request without TLS; wrap other calls in record(...)';
   return 'the test has no operation to interleave: all of its operations only read';

@@ -1,9 +1,15 @@
 // Looks for a serial run that explains a trial, with the cheapest experiments first. A search and a replay take the same steps.
 
 import type { Anomaly } from '../../../checkers/checker.ts';
+import { generatedWordsIn } from '../../../checkers/comparison/generated-values.ts';
 import { abortedIn } from '../../../checkers/serial/aborts.ts';
-import type { Match } from '../../../checkers/serial/mismatch.ts';
-import { isInterrupted, type Reference, type TrialOutcome } from '../../../checkers/serial/outcome.ts';
+import type { Match, TrialDifference } from '../../../checkers/serial/mismatch.ts';
+import {
+  isInterrupted,
+  isSuccess,
+  type Reference,
+  type TrialOutcome,
+} from '../../../checkers/serial/outcome.ts';
 import { isInState, judgeTrial } from '../../../checkers/serial/serial.ts';
 import type { TestSurvey, Trial } from '../../core/world/interleaving.ts';
 import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
@@ -81,6 +87,7 @@ async function compareWithSerialRuns(
   const mainOrders = trial.with === undefined ? ['A'] : ['AB', 'BA'];
   let explanation: Explanation | undefined;
   for (const variation of variationsFor(outcome)) {
+    if (variation.hasOtherSeed && !mayNeedOtherSeed(explanation!.match)) continue;
     const orders = [...mainOrders];
     for (const order of orders) {
       for (const timing of timingsFor(trial, recovery)) {
@@ -95,6 +102,21 @@ async function compareWithSerialRuns(
     if (explanation === undefined || isDecided(explanation, options)) return explanation;
   }
   return explanation;
+}
+
+/**
+ * Another seed costs a whole run of the test, and shows only generated values. It cannot explain a missing row or another status. It is
+ * then needed only to keep generated values out of the report.
+ */
+function mayNeedOtherSeed({ mismatches }: Match): boolean {
+  const isStructural = ({ kind, path, actual }: TrialDifference) =>
+    (kind === 'presence' && path.endsWith('[]')) ||
+    (/^[A-Z]+ [^.]*\.status$/.test(path) && typeof actual === 'number');
+  const hasGeneratedWord = ({ kind, actual }: TrialDifference) =>
+    kind !== 'presence' && generatedWordsIn(JSON.stringify(actual)).length > 0;
+  return mismatches.some(
+    ({ differences }) => !differences.some(isStructural) || differences.some(hasGeneratedWord),
+  );
 }
 
 function isDecided(explanation: Explanation, { isReported }: ExplainOptions): boolean {
@@ -136,24 +158,26 @@ function ordersWithoutAborted(outcome: TrialOutcome, references: readonly Refere
 async function referenceFor(
   trial: Trial,
   order: string,
-  { hasOtherSeed, ...fields }: Variation & Pick<Trial, 'start' | 'recovery'>,
-  { runner, onRun }: ExplainOptions,
+  variation: Variation & Pick<Trial, 'start' | 'recovery'>,
+  options: ExplainOptions,
 ): Promise<Reference | undefined> {
-  // The two copies of one operation differ only in their labels, unless the reads follow the IDs that one of them has created.
-  const isSymmetric =
-    trial.with === trial.operation &&
-    !runner.survey.operations.some(({ needs }) => needs.includes(trial.operation));
-  const isMirrored = isSymmetric && order.startsWith('B');
-  const serial = serialTrial(trial, isMirrored ? 'AB'.slice(0, order.length) : order, fields);
+  const { runner, onRun } = options;
+  if (trial.with === trial.operation && order.startsWith('B')) {
+    const forward = await referenceFor(trial, 'AB'.slice(0, order.length), variation, options);
+    if (forward === undefined) return undefined;
+    // The two copies of one operation differ only in their labels, unless the reads follow the IDs that one of them has created.
+    const { responses, ...state } = forward.observations[0]!;
+    const isFollowed = runner.survey.operations.some(({ needs }) => needs.includes(trial.operation));
+    const mirrored = { ...(responses.B && { A: responses.B }), B: responses.A! };
+    if (!isFollowed || !isSuccess(responses.A) || !isSuccess(responses.B))
+      return { ...forward, order, observations: [{ responses: mirrored, ...state }] };
+  }
+  const { hasOtherSeed, ...fields } = variation;
+  const serial = serialTrial(trial, order, fields);
   const run = hasOtherSeed ? undefined : await runner.run(serial);
   if (run !== undefined) onRun?.(run);
   const outcome = run === undefined ? await runner.runWithOtherSeed(serial) : run.outcome;
-  if (outcome === undefined) return undefined;
-  const reference = { ...referenceOf(serial, outcome), ...(hasOtherSeed && { hasOtherSeed }) };
-  if (!isMirrored) return reference;
-  const { responses, ...state } = outcome.observations[0]!;
-  const mirrored = { ...(responses.B && { A: responses.B }), B: responses.A! };
-  return { ...reference, order, observations: [{ responses: mirrored, ...state }] };
+  return outcome && { ...referenceOf(serial, outcome), ...(hasOtherSeed && { hasOtherSeed }) };
 }
 
 function judged(

@@ -1,4 +1,4 @@
-import { blindSpotsIn } from '../../../checkers/blind-spot.ts';
+import { blindSpot, blindSpotsIn } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot } from '../../../checkers/checker.ts';
 import { conflictOf, signatureOf } from '../../../checkers/serial/conflicts.ts';
 import type { Match } from '../../../checkers/serial/mismatch.ts';
@@ -6,11 +6,12 @@ import {
   isSuccess,
   type Label,
   type ObservedCall,
+  SUITE_WENT_ON,
   type TrialOutcome,
   UNAVAILABLE_EVENT,
 } from '../../../checkers/serial/outcome.ts';
 import { generalPath } from '../../../checkers/serial/paths.ts';
-import { SERIAL_CHECKER } from '../../../checkers/serial/serial.ts';
+import { lastValueOf, SERIAL_CHECKER } from '../../../checkers/serial/serial.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import { acceptedPaths } from '../../core/spec/accept.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
@@ -18,7 +19,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { modeOf, type TestSurvey, type Trial } from '../../core/world/interleaving.ts';
 import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { symptomsOf } from '../campaign/findings/symptoms.ts';
-import type { Scenario } from './choose-scenarios.ts';
+import { type Scenario, TURN } from './choose-scenarios.ts';
 import { disturbancesOf, interleavingsOf, type Step, type Steps } from './choose-steps.ts';
 import { type Explanation, explain, type TrialInputs } from './explain.ts';
 import { withInputs } from './inputs.ts';
@@ -27,9 +28,6 @@ import { serialTrial, type TrialRun, type TrialRunner } from './trial-runner.ts'
 
 /** How long a probe watches for the background work of an operation, and for periodic jobs. */
 const PROBE_TIME: Nanos = 2 * MINUTE;
-
-/** The most trials of a scenario in one turn. Every scenario of the plan has a turn before any has its second. */
-const TURN = 3;
 
 /** A trial that did not pass. */
 export interface Finding {
@@ -49,6 +47,8 @@ export interface Turn {
   /** The numbers of trials that remain in the plan, and beyond it. */
   planned: number;
   others: number;
+  /** Whether the next trial is more promising than a new pair of operations. */
+  isPromising: boolean;
   readonly findings: Finding[];
   /** The comparisons of the trials that passed. */
   readonly matches: Match[];
@@ -75,6 +75,7 @@ export class ScenarioSearch {
   readonly scenario: Scenario;
   private readonly context: SearchContext;
   private remaining: { planned: Step[]; others: Step[] } | undefined;
+  private promising: ReadonlySet<Step | undefined> = new Set();
   private settle: Nanos = 0;
   private serial: TrialOutcome | undefined;
   private turn!: Turn;
@@ -89,10 +90,19 @@ export class ScenarioSearch {
 
   async takeTurn(): Promise<Turn> {
     const lists = { findings: [], matches: [], blindSpots: [], unread: [] };
-    const turn: Turn = { performed: 0, missed: 0, planned: 0, others: 0, serial: undefined, ...lists };
+    const turn: Turn = {
+      performed: 0,
+      missed: 0,
+      planned: 0,
+      others: 0,
+      isPromising: false,
+      serial: undefined,
+      ...lists,
+    };
     this.turn = turn;
     if (this.remaining === undefined) {
       const steps = await this.chooseSteps();
+      this.promising = new Set(steps.planned.slice(0, steps.promising));
       const [planned, others] = [steps.planned, steps.others].map((list) =>
         list.filter((step) => this.isWanted(step)),
       ) as [Step[], Step[]];
@@ -102,7 +112,9 @@ export class ScenarioSearch {
     }
     const { planned, others } = this.remaining;
     const steps = planned.length > 0 ? planned : others;
-    while (steps.length > 0 && turn.performed < TURN) {
+    const isPromising = this.promising.has(steps[0]);
+    // The less promising trials wait until the other scenarios have had their turn.
+    while (steps.length > 0 && turn.performed < TURN && this.promising.has(steps[0]) === isPromising) {
       turn.performed++;
       const hasRaced = await this.perform(steps.shift()!);
       if (!hasRaced || steps !== planned || this.scenario.with === undefined) continue;
@@ -110,7 +122,12 @@ export class ScenarioSearch {
       others.unshift(...planned.splice(0));
       break;
     }
-    return Object.assign(turn, { planned: planned.length, others: others.length, serial: this.serial });
+    return Object.assign(turn, {
+      planned: planned.length,
+      others: others.length,
+      isPromising: this.promising.has(planned[0]),
+      serial: this.serial,
+    });
   }
 
   /** The bug of an interruption cannot move to a delay, nor the reverse. */
@@ -127,7 +144,7 @@ export class ScenarioSearch {
   /** Lists no trials unless operation A succeeds or writes when it runs first. */
   private async chooseSteps(): Promise<Steps> {
     const { operation, with: other, probes, newCalls = new Set() } = this.scenario;
-    const none = { planned: [], others: [] };
+    const none = { planned: [], others: [], promising: 0 };
     let [probe, idle]: (readonly ObservedCall[])[] = [[], []];
     let lastWork = 0;
     for (const number of new Set(probes)) {
@@ -214,6 +231,8 @@ export class ScenarioSearch {
       trial: explanation.run.trial,
     };
     this.report(this.judge(trial, explanation.run, inputs), inputs, keysOf(explanation));
+    // A constraint has caught this race. With another delay the operation may get past it.
+    if (explanation.anomaly.kind === 'unhandled-conflict') this.promising = new Set(this.remaining!.planned);
     if (explanation.anomaly.kind !== 'race') return false;
     for (const path of wrongPathsOf(explanation.match)) this.wrongPaths.add(path);
     return true;
@@ -224,7 +243,9 @@ export class ScenarioSearch {
     const { match } = explanation;
     const isSameDamage = match.mismatches.some(({ differences }) => {
       const stored = differences.filter(({ isVisible }) => !isVisible);
-      return this.wrongPaths.size > 0 && stored.every(({ path }) => this.wrongPaths.has(dataOf(path)));
+      return (stored.length > 0 ? stored : differences).every(({ path }) =>
+        this.wrongPaths.has(dataOf(path)),
+      );
     });
     return (
       (explanation.anomaly!.kind === 'race' && isSameDamage) ||
@@ -247,6 +268,8 @@ export class ScenarioSearch {
     const isUnavailable = outcome.valid !== false && run.result.history.fCode(UNAVAILABLE_EVENT) >= 0;
     if (!isUnavailable) this.report(outcome, inputs, []);
     else if (run.trial.kind !== 'serial') this.turn.missed++;
+    if (lastValueOf(run.result.history, UNAVAILABLE_EVENT) === SUITE_WENT_ON)
+      this.turn.blindSpots.push(blindSpot('unrepeatable-operations', SUITE_WENT_ON));
     return false;
   }
 

@@ -9,7 +9,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { DEFAULT_RECOVERY_TIME } from '../../core/world/interleaving.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { LookAhead } from '../search/look-ahead.ts';
-import { scenariosLike, scenariosOf } from './choose-scenarios.ts';
+import { type Scenario, scenariosLike, scenariosOf } from './choose-scenarios.ts';
 import { Coverage, unsearchable } from './coverage.ts';
 import { type Finding, ScenarioSearch, type Turn } from './scenario.ts';
 import { type PerformRun, TrialRunner } from './trial-runner.ts';
@@ -35,7 +35,7 @@ export interface InterleaveOptions {
 }
 
 export interface InterleaveResult {
-  /** The undisturbed run of the test, and its verdict. If that is not valid, there are no trials. */
+  /** The undisturbed run of the test, and its verdict. If that is not valid, there are no trials, unless a command sends the operations. */
   readonly undisturbed: TestResult;
   readonly outcome: Outcome;
   /** States what the search has tried and compared. It does not include the findings. */
@@ -68,7 +68,9 @@ export async function searchInterleavings(
   const limit = spec.interleave! * (trial === undefined ? 1 : RECHECK_FACTOR);
   const scenarios = trial === undefined ? scenariosOf(survey, limit) : scenariosLike(trial, survey);
   const problem = unsearchable(undisturbed, scenarios, trial);
-  if (outcome.valid !== true || problem !== undefined) {
+  // A failing test of a suite says nothing about its other tests.
+  const mayGoOn = outcome.valid === true || (survey.commands === 'with requests' && trial === undefined);
+  if (!mayGoOn || problem !== undefined) {
     const reason = problem ?? 'nothing was interleaved, because the test itself does not pass';
     const verdict = { checker: SERIAL_CHECKER, anomalies: [], counts: {}, vacuous: [], reason };
     return { undisturbed, outcome, verdict: { ...verdict, valid: 'unknown' } };
@@ -103,7 +105,10 @@ export async function searchInterleavings(
       options.onTrials?.(turn.performed, coverage);
       // The numbers of an old trial select many scenarios, and their plans are enough.
       const goesOn = turn.others > 0 && (trial === undefined || trial.names !== undefined);
-      if (turn.planned > 0) plan.push(task);
+      // Every kind of operation has a turn before any has its second.
+      const firstPair = plan.findIndex(({ scenario }) => isPair(scenario));
+      const precedesPairs = turn.isPromising && !isPair(task.scenario) && firstPair >= 0;
+      if (turn.planned > 0) plan.splice(precedesPairs ? firstPair : plan.length, 0, task);
       else if (goesOn) others.push(task);
       for (const finding of turn.findings) {
         if (!finding.keys.some((key) => reported.has(key))) await options.onFinding(finding);
@@ -119,6 +124,10 @@ export async function searchInterleavings(
     await lookAhead.drain();
   }
   return { undisturbed, outcome, verdict: coverage.verdict() };
+}
+
+function isPair({ operation, with: other = operation }: Scenario): boolean {
+  return other !== operation;
 }
 
 /** Returns the outcome of a search without findings, whose undisturbed run has passed. */

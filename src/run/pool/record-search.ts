@@ -5,6 +5,7 @@ import { printNotice } from '../../core/runtime/notice.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { resolveSpec } from '../../core/spec/resolve.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
+import { DEFAULT_TRIALS } from '../../core/world/interleaving.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { summarizeFindings, summarizeVerdicts } from '../../report/record/judged.ts';
 import type { Store } from '../../store/store.ts';
@@ -49,7 +50,15 @@ export async function recordSearch(seed: Seed, task: RunTask, store: Store): Pro
       onTrials(count, coverage) {
         if (task.search !== undefined) Atomics.add(signs, RUNS_DONE, count);
         Atomics.store(signs, TRIALS_SPARED, resolved.spec.interleave! - coverage.expectedTrials);
+        const hadPlan = soFar?.details?.isPlanComplete === true;
         soFar = { ...coverage.verdict(), vacuous: ['the search did not finish'] };
+        if (
+          task.search?.announces &&
+          !hadPlan &&
+          soFar.details!.isPlanComplete &&
+          coverage.expectedTrials > DEFAULT_TRIALS
+        )
+          printNotice('completed the plan; the further trials are less likely to find a bug');
       },
       async onFinding({ outcome: unconfirmed, inputs }) {
         const result = await recordRun(
@@ -69,7 +78,15 @@ export async function recordSearch(seed: Seed, task: RunTask, store: Store): Pro
     });
     const { undisturbed, outcome, verdict } = search;
     const { interleave: _, ...plain } = outcome.spec;
-    if (outcome.valid !== true) return await recordRun(seed, { ...task, spec: plain }, store, outcome);
+    const recordPlain = (unconfirmed?: Outcome) =>
+      recordRun(seed, { ...task, spec: plain }, store, unconfirmed);
+    if (outcome.valid !== true) {
+      if (undisturbed.survey?.commands === undefined) return await recordPlain(outcome);
+      // Only a search watches the requests of commands, so a plain run has another fingerprint.
+      const own = await recordPlain();
+      findings.push(own.state === 'judged' && own.outcome.valid === true ? await recordPlain(outcome) : own);
+      if (findings.at(-1)!.state === 'stopped') throw new Error('the search was stopped');
+    }
     const passed = outcomeOfSearch(search, resolved.spec);
     last = {
       ...{ state: 'judged', seed, took: performance.now() - began, run: undefined, notKept: undefined },

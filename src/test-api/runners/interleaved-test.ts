@@ -47,6 +47,8 @@ export async function performInterleaved(
       console.log(escapeForOutput(`${spec.workload}: found ${titleOf(confirmed)}`));
     },
   });
+  const { undisturbed, outcome, verdict } = result;
+  if (outcome.valid !== true) findings.push({ performed: undisturbed, outcome });
   const [first, ...others] = findings.sort((a, b) => rankOf(a.outcome) - rankOf(b.outcome));
   const outcomes = findings.map(({ outcome }) => outcome);
   const suggestion = first === undefined ? [] : suggestionFor(first.outcome, outcomes);
@@ -58,8 +60,6 @@ export async function performInterleaved(
     );
   }
   if (first !== undefined) return { ...first, further };
-  const { undisturbed, outcome, verdict } = result;
-  if (outcome.valid !== true) return { performed: undisturbed, outcome, further };
   for (const note of verdict.notes ?? []) console.log(escapeForOutput(`${test.spec.workload}: ${note}`));
   return { performed: undisturbed, outcome: outcomeOfSearch(result, test.spec), further };
 }

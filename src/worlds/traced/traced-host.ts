@@ -32,6 +32,8 @@ export interface TracedProgram extends ProgramToRun {
   readonly user?: string | undefined;
   /** Whether the program is PID 1 of a container (`Job`). */
   readonly isFirst?: boolean;
+  /** See `Job`. */
+  readonly preload?: string | undefined;
   /** The container to run in. By default the program runs on the host itself. */
   readonly container?: VirtualKernel | undefined;
   /** The readiness condition: a string that the program prints, or a check. By default the program is ready when it listens. */
@@ -243,6 +245,8 @@ export class TracedHost implements Machine {
     const job: Job = {
       name: basename(program.file),
       isFirst,
+      isCommand: program.isCommand,
+      preload: program.preload,
       ...(program.input && { input: new InteractiveInput(program.input) }),
       onOutput(stream, text) {
         listener.onOutput(host, running, stream, text);

@@ -162,9 +162,10 @@ describe('a service that keeps a counter in a file', () => {
     expect((await interleaved('no reads', 1)).text).toContain('no database shows the effect of POST /count');
   });
 
-  test('a trial that cannot delay its call does not count', async () => {
+  test('no trial is spent on delaying a synchronous call', async () => {
     const { text } = await interleaved('synchronous', 4);
-    expect(text).toMatch(/did not count \d+ trials? whose call was not made, or was synchronous/);
+    expect(text).toMatch(/: [1-9]\d* interleavings/);
+    expect(text).not.toContain('did not count');
   });
 
   test('a large request is a blind spot, and a deeply nested response is compared', async () => {
@@ -211,6 +212,51 @@ describe('requests of an ordinary run', () => {
 
 /** A search performs dozens of runs with traced servers. */
 const LONG = { timeout: 600_000 };
+
+describe('the requests of a command', LONG, () => {
+  const search = (name: string, limit = 2) =>
+    tested(join(temporary('project'), 'commands.test.mjs'), name, `--interleave=${limit}`);
+
+  test('are operations, and their trials replay', async () => {
+    const { findings, runs } = await search('racy suite', 1);
+    expect(findings).toEqual(['race: POST /count twice']);
+    expect((await momus('replay', runs[0]!, ...store())).out).toContain('✓ the same run');
+  });
+
+  test.each(['correct suite', ...(TRACING.isMet() ? ['traced runner'] : [])])(
+    'outlast the timeouts and the clean-up of a %s',
+    async (name) => {
+      const { code, text } = await search(name);
+      expect([code, text]).toEqual([0, expect.stringContaining('tried 1 of 2 operations')]);
+      expect(text).not.toContain('went on');
+    },
+  );
+
+  test('are searched although a test of the suite fails', async () => {
+    const { findings } = await search('failing suite', 1);
+    expect(findings).toContain('race: POST /count twice');
+    expect(findings.length).toBeGreaterThan(1);
+  });
+
+  test('give no verdict if their client gives up during a trial', async () => {
+    const { code, text } = await search('impatient suite');
+    expect([code, text]).toEqual([2, expect.stringContaining('the suite went on during a trial')]);
+  });
+
+  test.runIf(TRACING.isMet() && PYTHON.isMet())('may come from Python, with a timeout', async () => {
+    expect((await search('python client', 1)).findings).toEqual(['race: POST /count twice']);
+  });
+
+  test('are missed with a reason if there is no socket, or if they are encrypted', async () => {
+    expect(await search('no socket')).toMatchObject({
+      code: 2,
+      text: expect.stringContaining("such as Django's"),
+    });
+    expect((await search('encrypted', 1)).text).toContain(
+      'cannot send the requests that ci sends to api:80 over TLS',
+    );
+  });
+});
 
 describe.runIf(TRACING.isMet() && REDIS.isMet())('Redis', LONG, () => {
   test('a recorded step that reads and then writes on a shared connection races with itself', async () => {

@@ -6,6 +6,7 @@ import { scenariosLike, scenariosOf } from '../../../src/run/interleave/choose-s
 import { disturbancesOf, interleavingsOf, type Step } from '../../../src/run/interleave/choose-steps.ts';
 import { locate, namesOf } from '../../../src/run/interleave/operation-names.ts';
 import { LookAhead } from '../../../src/run/search/look-ahead.ts';
+import { clears } from '../../../src/worlds/hosts/virtual-time/interleaving/suite/resets.ts';
 
 /** Makes calls from texts such as `read users` and `write users`. */
 function calls(...texts: string[]): ObservedCall[] {
@@ -96,6 +97,30 @@ describe('scenarios', () => {
     expect(scenariosOf({ ...rejected, calls: { 1: calls('read users') } }, 0)).toEqual([]);
   });
 
+  test('operations are not paired across a reset', () => {
+    const both = survey([
+      ['POST /a', 'read n', 'write n'],
+      ['POST /b', 'read n', 'write n', 'write m'],
+    ]);
+    const pairsIn = (epoch: number | undefined) =>
+      scenariosOf(
+        { ...both, operations: [both.operations[0]!, { ...both.operations[1]!, epoch }] },
+        100,
+      ).filter((one) => one.operation === 1 && one.with === 2);
+    expect([pairsIn(undefined).length, pairsIn(1).length]).toEqual([1, 0]);
+  });
+
+  test.each([
+    ['TRUNCATE users CASCADE', true],
+    ['DELETE FROM "public"."User" WHERE 1=1', true],
+    ['select 1; delete from users', true],
+    ['FLUSHDB', true],
+    ['users.delete {"deletes":[{"q":{},"limit":0}],"ordered":true}', true],
+    ['dropDatabase', true],
+    ['DELETE FROM users WHERE id = $1', false],
+    ['users.delete {"deletes":[{"q":{"id":1},"limit":0}]}', false],
+  ])('%s resets the data: %s', (text, isReset) => expect(clears(text)).toBe(isReset));
+
   test('B gets the earlier steps that do not depend on A', () => {
     const all = [
       operation(1, 'POST /carts/:id/pay'),
@@ -126,6 +151,20 @@ describe('steps', () => {
   test('on a shared connection the call before it is delayed too', () => {
     const own = calls('read n', 'write n').map((call) => ({ ...call, isShared: true as const }));
     expect(named(twice(own).planned)).toEqual(['hold read n', 'hold write n', 'random']);
+  });
+
+  test('each table gets a delay before any gets a second', () => {
+    const own = calls('read options', 'write options a', 'write options b', 'read users', 'write users');
+    expect(named(twice(own).planned).slice(0, 3)).toEqual([
+      'hold write options a',
+      'hold write users',
+      'hold write options b',
+    ]);
+  });
+
+  test('a synchronous call is not delayed', () => {
+    const own = calls('read n', 'write n').map((call) => ({ ...call, isSynchronous: true as const }));
+    expect(named(twice(own).planned)).toEqual(['random']);
   });
 
   test('a delay outlasts a lock that expires', () => {

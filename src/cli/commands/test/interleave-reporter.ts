@@ -14,7 +14,13 @@ const MAX_SHOWN = 5;
 
 /** Whether a result is a search of interleavings with findings. */
 export function hasTrials(result: RunResult): boolean {
-  return result.state === 'judged' && result.outcome.spec.trial !== undefined;
+  if (result.state !== 'judged') return false;
+  // A suite with a failing test has been searched all the same. Its failure is stored as a plain run.
+  const isFailedSuite = result.searched?.valid === true && result.outcome.spec.interleave === undefined;
+  return (
+    isFailedSuite ||
+    withFurther([result]).some((one) => one.state === 'judged' && one.outcome.spec.trial !== undefined)
+  );
 }
 
 /** Prints the distinct findings of a test's searches, the most important first, and then what the searches have covered. */

@@ -75,6 +75,8 @@ export class TestRun {
   readonly trialProgress: TrialProgress = { operations: 0, isSuspended: false, hasDiverged: false };
   /** Called when the trials of one operation are about to diverge, which they do in a later event at the same virtual time. */
   beforeTrial: (() => void) | undefined;
+  /** Called when the test has ended the last operation before that of its trial. */
+  beforeOperation: (() => void) | undefined;
   private thrown: ThrownInside | undefined;
   private readonly hosts: Hosts;
   private readonly failFast: FailFast;

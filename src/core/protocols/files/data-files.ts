@@ -5,7 +5,7 @@ const PSEUDO_FILE = /^\/(proc|sys|dev)(\/|$)/;
 /** A name such as `000003.log` is that of the write-ahead log of LevelDB or RocksDB, which holds data. */
 const LOG = /(?<!\/0\d{5})\.log(\.[\d-]+)?$|\/logs?(\/|$)/;
 const RUNTIME_CACHE =
-  /\/(__pycache__|\.cache|(node|v8)-compile-cache[^/]*|tsx-\d+|hsperfdata_[^/]*|bootsnap|etilqs_[^/]*)(\/|$)/;
+  /\/(__pycache__|\.cache|(node|v8)-compile-cache[^/]*|tsx-\d+|hsperfdata_[^/]*|bootsnap|etilqs_[^/]*|jest_\w+|\.pytest_cache|\.vite(-temp)?|\.momus-[^/]*)(\/|$)/;
 
 const SYSTEM = /^\/(etc|s?bin|lib(32|64)?|usr\/(local\/)?(s?bin|lib(32|64|exec)?|share|include|etc))(\/|$)/;
 const PACKAGES = /\/(node_modules|(site|dist)-packages|vendor|gems|\.?venv|\.git)(\/|$)/;

@@ -24,7 +24,8 @@ export function plainFiles(context: DiskContext): DiskDecoder {
     if (!isCall(event)) return true;
     if (kind === 'rename' || (kind === 'create' && event.disk.entry(path) === undefined)) created.add(path);
     // Functions such as `existsSync` report any error as a missing file, so a program could not handle the failure.
-    const control = kind === 'stat' ? { hold: () => event.hold(), fail() {} } : event;
+    const control =
+      kind === 'stat' ? { hold: () => event.hold(), fail() {}, isSynchronous: event.isSynchronous } : event;
     context.onCall(callOf(event, context.workingDirectory), control);
     return true;
   };

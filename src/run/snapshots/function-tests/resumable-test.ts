@@ -4,8 +4,10 @@ import type { TestTask } from '../../../core/function-test/run/task.ts';
 import type { TestRun } from '../../../core/function-test/run/test-run.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Simulation } from '../../../worlds/sim/simulation.ts';
+import { SLOTS } from '../cache.ts';
 import type { Channel } from '../channel.ts';
 import { takeSnapshot } from '../holder.ts';
+import { delayOptimizer } from '../optimizer.ts';
 import type { SnapshotRecord } from '../snapshot-record.ts';
 import { dropSnapshots, type TakingRun, withCache } from '../with-cache.ts';
 import { type BufferedRun, performBuffered } from './buffered-run.ts';
@@ -13,6 +15,9 @@ import { isUnique, keyOf, type Position, pastOf } from './position.ts';
 import { isSnapshotWorthwhile, momentsOf, type Profile, Profiler } from './profile.ts';
 
 const MAX_SNAPSHOTS_PER_RUN = 2;
+
+/** A trial of interleavings may take a snapshot before the test's first operation, before its own, and where the trials diverge. */
+const SNAPSHOTS_PER_TRIAL = 3;
 
 interface TestSnapshot extends SnapshotRecord, Position {
   /** The result of `pastOf` for the run that took the snapshot. */
@@ -45,7 +50,8 @@ let runs = 0;
 
 /** Performs a function test from the latest snapshot that fits. Returns null if it must run without snapshots. */
 export function performResumable(task: TestTask, previous: Profile): Promise<CachedTest | null> {
-  if (++runs === nextRenewal) {
+  // The trials of interleavings have a snapshot for each operation, and would have to take all of them again.
+  if (task.interleaving === undefined && ++runs === nextRenewal) {
     nextRenewal *= 2;
     if (runs * SAVING_PER_COPY >= previous.cost) dropSnapshots();
   }
@@ -56,12 +62,9 @@ export function performResumable(task: TestTask, previous: Profile): Promise<Cac
       pastOf(task, snapshot) === snapshot.past,
     jobFrom(snapshot, freeSlots) {
       const moments = momentsOf(task, previous).filter((at) => at >= (snapshot?.time ?? 0));
-      return {
-        task,
-        moments,
-        previous,
-        slots: freeSlots(Math.min(MAX_SNAPSHOTS_PER_RUN, moments.length + 1)),
-      };
+      const ofTrial = snapshot?.trial.isSuspended ? 0 : SNAPSHOTS_PER_TRIAL - Number(moments.length === 0);
+      const count = task.interleaving ? ofTrial : Math.min(MAX_SNAPSHOTS_PER_RUN, moments.length + 1);
+      return { task, moments, previous, slots: freeSlots(count, task.interleaving && SLOTS) };
     },
     start(job, channel) {
       const run = new ResumableTest(job, channel);
@@ -108,12 +111,19 @@ class ResumableTest extends Profiler implements TakingRun {
       if (sim.now > this.job.previous.setupEnd) sim.halts.add(sim.now, () => outside(() => this.snapshot()));
     };
     run.beforeTrial = () => sim.halts.add(sim.now, () => outside(() => this.snapshot()));
+    run.beforeOperation = () => {
+      // This snapshot serves only the first trial of each later operation, so it must save much.
+      const gained = outside(() => this.cost) - this.skipped;
+      const isWorthwhile = isSnapshotWorthwhile({ cost: Number.POSITIVE_INFINITY }, gained);
+      if (isWorthwhile && sim.now > this.job.previous.setupEnd)
+        sim.halts.add(sim.now, () => outside(() => this.snapshot()));
+    };
     this.scheduleSnapshots();
   }
 
   override onUnsupported(): void {
     super.onUnsupported();
-    this.run.beforeFaults = this.run.beforeTrial = undefined;
+    this.run.beforeFaults = this.run.beforeTrial = this.run.beforeOperation = undefined;
     this.sim.halts.clear();
   }
 
@@ -172,6 +182,7 @@ class ResumableTest extends Profiler implements TakingRun {
     this.job = job;
     this.taken = [];
     this.run.continueAs(job.task);
+    if (job.task.interleaving !== undefined) delayOptimizer();
     sim.branches.clear();
     for (const { at } of branches.remaining) sim.branches.add(at, () => branches.reach());
     this.scheduleSnapshots();

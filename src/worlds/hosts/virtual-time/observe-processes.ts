@@ -6,18 +6,19 @@ import type { ProcessObserver } from '../../node/process/process-end.ts';
 
 /**
  * Connects every simulated process and thread to the run. `provide` gives a process the tools of `momus/test`. Failed assertions and
- * uncaught errors are recorded in the ledger.
+ * uncaught errors are recorded in the ledger, except while `isIgnored` is true for their process.
  */
 export function observeProcesses(
   { ledger, recording, trialProgress }: Pick<TestRun, 'ledger' | 'recording' | 'trialProgress'>,
   provide: (process: Process, isDescendant: boolean) => void,
+  isIgnored: (process: Process) => boolean,
 ): ProcessObserver<Process> {
   return {
     onStart: (process) => provide(process, isDescendant(process)),
     onStack(process, error, stack) {
       // Ignore assertions in a killed process or `host.run` function, because they fail only as a result of the kill.
       if (!process.alive || !isAssertion(error) || process.watchHostCrash?.()?.()) return;
-      if (trialProgress.isSuspended && process.kernel.name === TESTER) return;
+      if (isIgnored(process) || (trialProgress.isSuspended && process.kernel.name === TESTER)) return;
       // The error has no `stack` property yet, so pass a copy that includes the stack.
       ledger.raise(
         { name: 'AssertionError', message: messageOf(error), stack },
@@ -27,6 +28,7 @@ export function observeProcesses(
       );
     },
     onUncaught(process, error, isFatal) {
+      if (isIgnored(process)) return;
       if (!isFatal) ledger.raise(error, 'handler', process.host);
       else if (isDescendant(process))
         ledger.raise(error, process.program.thread === undefined ? 'process' : 'thread', process.host);

@@ -124,7 +124,9 @@ export class VirtualHosts implements Hosts {
     const requests = new RequestLog(run.recording, this.interleaver);
     const recordsRequests = !this.sim.semantics.omitsRequests || this.interleaver !== undefined;
     this.lan.onConnection = (client, server) => {
-      if (recordsRequests && client.owner === this.tester.process) requests.watch(client, server);
+      const isOfCommand = this.interleaver?.clients?.onConnection(client, server);
+      if (isOfCommand || (recordsRequests && client.owner === this.tester.process))
+        requests.watch(client, server);
       this.interleaver?.onConnection(client, server);
     };
     this.states = new ProgramStates(this.sim, (host) => this.runningOn(host));
@@ -179,6 +181,10 @@ export class VirtualHosts implements Hosts {
     return this.traced?.containerEnvOf(host) ?? {};
   }
 
+  touchIfTraced(host: NodeId, path: string): void {
+    this.traced?.touch(this.add(host), path);
+  }
+
   addressOf(host: NodeId): string {
     return this.add(host).network.address;
   }
@@ -230,6 +236,7 @@ export class VirtualHosts implements Hosts {
   }
 
   execute(host: NodeId, program: Command, done: (end: CommandEnd) => void, onOutput?: OutputListener): void {
+    this.interleaver?.onCommand();
     this.runCommand(host, program, this.startup?.onRun(done) ?? done, onOutput);
   }
 
@@ -391,7 +398,7 @@ export class VirtualHosts implements Hosts {
     const { launcher: Launcher, onNeeded } = this.options.tracing.options;
     const { path, started } = this.options.inputs;
     const { onNewHost } = this.options;
-    const shared = { path, started, date, listener, roots };
+    const shared = { path, started, date, listener, roots, preload: this.interleaver?.preload };
     const scheduling = schedulingOf(run.task);
     if (Launcher === undefined) onNeeded?.(name());
     else this.traced ??= new Launcher(sim, { ...shared, scheduling, recording: run.recording, onNewHost });
@@ -417,7 +424,11 @@ export class VirtualHosts implements Hosts {
     const { run, sim, states, hints, tester } = this;
     return {
       ...recordPrograms(run, { sim, states, hints, tester }),
-      observer: observeProcesses(this.run, (process, isDescendant) => this.provide(process, isDescendant)),
+      observer: observeProcesses(
+        this.run,
+        (process, isDescendant) => this.provide(process, isDescendant),
+        (process) => this.interleaver?.ignoresErrorsOf(process) === true,
+      ),
       onRefused: (_, { program }, why) => {
         const request = this.requests.get(program);
         if (request !== undefined) this.options.tracing.options.onNeeded?.(nameOf(request), why);
@@ -430,6 +441,7 @@ export class VirtualHosts implements Hosts {
     const { run, sim } = this;
     const host = process.kernel.name;
     const caller = processCaller(process, host, { sim, hosts: this, recording: run.recording });
+    this.interleaver?.onProcess(process);
     const interleaver = host === TESTER && !isDescendant ? this.interleaver : undefined;
     // A suspended test no longer records operations or invariants.
     const isAlive = () => caller.isAlive() && !(interleaver !== undefined && run.trialProgress.isSuspended);

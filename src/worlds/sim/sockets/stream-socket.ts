@@ -10,6 +10,7 @@ import { KeepAlive, type KeepAliveOptions } from './keep-alive.ts';
 import type { PacketTransport, Peer } from './packet-transport.ts';
 import type { ProbeResult } from './probe.ts';
 import { DATA, FIN, OPEN, type SegmentKind } from './segment.ts';
+import type { SocketUser } from './socket-user.ts';
 
 /**
  * The edge-triggered notifications that a socket's owner receives. After `readable`, the owner can read data, EOF or an error until
@@ -45,6 +46,8 @@ export class StreamSocket implements End {
   onReady: (what: Readiness) => void = () => {};
   /** The simulated Node.js process that has opened or accepted the socket. */
   owner: object | null = null;
+  /** The traced thread that has done so. */
+  user: SocketUser | null = null;
   private taps: readonly SocketTap[] = [];
   isOpen = true;
   orphan = false;

@@ -4,6 +4,7 @@ import type { KeepAliveOptions } from '../../sim/sockets/keep-alive.ts';
 import type { Listener } from '../../sim/sockets/listener.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { Claim } from '../../sim/sockets/ports.ts';
+import type { SocketUser } from '../../sim/sockets/socket-user.ts';
 import type { Readiness, StreamSocket } from '../../sim/sockets/stream-socket.ts';
 import { ERRNO, errnoOf } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
@@ -136,6 +137,11 @@ export class StreamDescription extends Description implements Socket {
     const accepted = this.accepted(socket);
     accepted.name = this.name;
     return accepted;
+  }
+
+  /** Records the thread that has opened or accepted the connection. */
+  setUser(user: SocketUser): void {
+    if (this.socket !== null) this.socket.user ??= user;
   }
 
   /** Creates the description of an accepted connection. */

@@ -1,6 +1,6 @@
 import { cpuVariables } from '../../../core/runtime/cpu-model.ts';
 import { FinalOutput } from '../../servers/unsupported-features.ts';
-import { firstCommand } from '../calls/processes/scripts.ts';
+import { firstCommand, preloadFlags } from '../calls/processes/scripts.ts';
 import { Output } from '../descriptors/small.ts';
 import { type Command, launch, type NondeterminismSource } from '../trace/launch.ts';
 import type { MachineFiles } from './files/machine-files.ts';
@@ -29,6 +29,7 @@ export function firstProcess(
   if (typeof account === 'string') return `${account}\n`;
   const resolved = firstCommand(command, files);
   if (typeof resolved === 'string') return resolved;
+  const args = resolved.args.toSpliced(1, 0, ...preloadFlags(job, resolved.path));
   const env = account === null ? command.env : { HOME: account.home, ...command.env };
   const limits = enforcedBy('kernel', machine.limits);
   const { disk, scheduler } = machine;
@@ -39,7 +40,11 @@ export function firstProcess(
     stalls: scheduler.stalls !== null,
   });
   const settings = { env, reads: job.input !== undefined, coversFiles: machine.coversFiles, limits, stops };
-  const process = new LinuxProcess(machine, launch({ ...command, ...resolved, ...settings }, open), job);
+  const process = new LinuxProcess(
+    machine,
+    launch({ ...command, ...resolved, args, ...settings }, open),
+    job,
+  );
   const { table, firstThread } = process;
   if (job.input !== undefined) table.set(0, job.input, false);
   const output = new FinalOutput();

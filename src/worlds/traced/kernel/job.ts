@@ -10,6 +10,10 @@ export interface Job {
   readonly input?: Description;
   /** Whether the job is a container's init: its first process has PID 1, and all other processes die when it exits. */
   readonly isFirst?: boolean;
+  /** Whether the test waits for the job's exit. */
+  readonly isCommand?: boolean | undefined;
+  /** A script that each Node.js process of the job loads first. */
+  readonly preload?: string | undefined;
   /** The first process, once it has started. */
   process?: Process;
   /** Whether the job has exited or a fault has killed it. */

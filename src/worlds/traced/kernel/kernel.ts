@@ -4,6 +4,7 @@ import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { SiteHub } from '../../sim/faults/site-hub.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
+import type { SocketUser } from '../../sim/sockets/socket-user.ts';
 import type { Description } from '../descriptors/description.ts';
 import type { Mailboxes } from '../descriptors/mailboxes.ts';
 import type { NamedPipe } from '../descriptors/named-pipe.ts';
@@ -39,8 +40,9 @@ export const HANDLED = Symbol('done');
 export type Outcome = number | typeof PASS_THROUGH | typeof WAITS | typeof HANDLED;
 
 /** A traced thread, as system call handlers see it. */
-export interface Thread {
+export interface Thread extends SocketUser {
   readonly process: Process;
+  isServer: boolean;
   /** The virtual thread ID, which programs see. */
   readonly id: number;
   readonly tracee: Tracee;
@@ -205,7 +207,12 @@ export interface Process {
   /** Registers a child process, which starts after a short delay. With `isSibling` (CLONE_PARENT), it gets this process's parent. */
   fork(tracee: Tracee, isSibling?: boolean): Thread;
   readonly timeSlice: TimeSlice;
-  readonly job: { readonly isStopping?: boolean; onOpen?(path: string): void };
+  readonly job: {
+    readonly isStopping?: boolean;
+    readonly isCommand?: boolean | undefined;
+    readonly preload?: string | undefined;
+    onOpen?(path: string): void;
+  };
   /** The number of upcoming short sleeps that end on time (`short-sleeps.ts`). */
   punctualSleeps: number;
   /** Starts a time slice before a thread resumes, by publishing the results that the fast path may use (`TimeSlice`). */

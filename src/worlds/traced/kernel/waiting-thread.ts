@@ -53,6 +53,8 @@ export abstract class WaitingThread extends TracedThread {
   wanted = 0n;
   hasTimedOut = false;
   isWaiting = false;
+  isServer = false;
+  private isSuspended = false;
   requested: Deadline | null = null;
   /** Whether the thread is stopped at a system call that has no result yet. */
   protected isInCall = true;
@@ -82,6 +84,14 @@ export abstract class WaitingThread extends TracedThread {
     super(tracee);
     this.process = process;
     this.id = id;
+  }
+
+  get isOfCommand(): boolean {
+    return this.process.job.isCommand === true;
+  }
+
+  suspend(): void {
+    this.isSuspended = true;
   }
 
   /** Runs the handler of the current system call, or runs it again for a blocked call. */
@@ -277,7 +287,7 @@ export abstract class WaitingThread extends TracedThread {
   /** Wraps `action` so that it is deferred until the machine is resumed and the process is continued. */
   protected stepOf(action: () => void): Step {
     const run = (): void => {
-      if (this.hasEnded) return;
+      if (this.hasEnded || this.isSuspended) return;
       const { machine, signals } = this.process;
       if (machine.paused) machine.postponed.push(run);
       else if (signals.stoppedBy !== 0) signals.postponed.push(run);

@@ -23,6 +23,7 @@ export function watch({ traffic }: { readonly traffic: Traffic }, cwd: string): 
   const calls: Call[] = [];
   const results = new Map<Call, CallResult>();
   const { contents } = new DiskWatch({ machines } as unknown as Simulation, 'host', {
+    ignores: () => false,
     onCall: (call) => {
       calls.push(call.call);
       watched.disturb?.(call, calls.length);

@@ -18,8 +18,9 @@ export class CallLog {
   readonly running = new Set<Label>();
   /** Set once all operations have ended. */
   hasEnded = false;
+  /** Whether a call comes from a process that also runs the test, and so cannot be killed. */
+  readonly isFromTest: (call: PendingCall) => boolean;
   private readonly sim: Simulation;
-  private readonly tester: object;
   private readonly began: Nanos;
   private readonly entries: { readonly call: PendingCall; readonly note: CallNote }[] = [];
   /** The operation that last used each connection. */
@@ -28,9 +29,9 @@ export class CallLog {
   private readonly lateCounts = new Map<string, number>();
   private lateCalls = 0;
 
-  constructor(sim: Simulation, tester: object) {
+  constructor(sim: Simulation, isFromTest: CallLog['isFromTest']) {
     this.sim = sim;
-    this.tester = tester;
+    this.isFromTest = isFromTest;
     this.began = sim.now;
   }
 
@@ -45,7 +46,7 @@ export class CallLog {
 
   add(call: PendingCall, fields: Partial<CallNote> = {}): CallNote {
     const { running, users } = this;
-    const { channel, isShared, owner } = call.source;
+    const { channel, isShared, isSynchronous } = call.source;
     const [only] = running.size === 1 ? running : [];
     if (only !== undefined) users.set(channel, only);
     const isTraceable = running.size > 1 && channel !== undefined && !isShared;
@@ -53,8 +54,9 @@ export class CallLog {
       by: isTraceable ? users.get(channel) : only,
       time: this.time,
       ...(isShared && { isShared }),
+      ...(isSynchronous && { isSynchronous }),
       ...(this.hasEnded && { isLate: true }),
-      ...(owner === this.tester && { isFromTest: true }),
+      ...(this.isFromTest(call) && { isFromTest: true }),
       ...fields,
     };
     if (note.disturbance !== undefined || this.hasRoomFor(call)) this.entries.push({ call, note });

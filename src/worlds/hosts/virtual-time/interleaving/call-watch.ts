@@ -13,9 +13,9 @@ import { loadedProtocols } from './protocols.ts';
 export interface HostDelivery extends Delivery {
   readonly from: string;
   readonly to: string;
-  /** The simulated Node.js process that sent it. */
-  readonly owner: object | null;
   hasArrived(): boolean;
+  readonly client: StreamSocket;
+  readonly server: StreamSocket;
 }
 
 /** Reports the calls that programs make to other programs, to their disks and to Node's thread pool. */
@@ -26,15 +26,17 @@ export class CallWatch {
   deliveries: HostDelivery[] = [];
   /** The databases that clients have logged in to, by their keys. */
   readonly logins = new Map<string, DatabaseLogin>();
-  /** The hosts that have connected to a database. */
-  readonly databaseClients = new Set<string>();
+  /** The hosts and the processes that have connected to a database. */
+  readonly databaseClients = new Set<string | object | null>();
   /** Descriptions of the traffic that cannot be decoded. */
   readonly opaque = new Set<string>();
   /** The state of the watched disks, by host. */
   readonly disks = new Map<string, Contents>();
   /** The connections on which the test sends its operations. */
   readonly testConnections = new WeakSet<object>();
-  private readonly databaseServers = new Set<string>();
+  /** The connections that database servers may not have accepted yet, and the programs of those that they have. */
+  private databaseSockets: StreamSocket[] = [];
+  private readonly databasePrograms = new Set<string | object>();
   private readonly sim: Simulation;
 
   constructor(sim: Simulation) {
@@ -55,12 +57,12 @@ export class CallWatch {
         const key = `${to} ${server.local.port} ${login.database}`;
         if (!this.logins.has(key))
           this.logins.set(key, { key, protocol: name, host: to, ...server.local, login });
-        this.databaseClients.add(from);
-        this.addDatabaseServer(to);
+        this.databaseClients.add(from).add(processOf(client));
+        this.addDatabaseServer(server);
         return this.databases?.beforeUse(this.logins.get(key)!, client);
       },
       onDelivery: (delivery, hasArrived) => {
-        if (isOfSystem()) this.deliveries.push({ ...delivery, from, to, owner: client.owner, hasArrived });
+        if (isOfSystem()) this.deliveries.push({ ...delivery, from, to, client, server, hasArrived });
       },
       onOpaque: (reason) =>
         isOfSystem() && this.opaque.add(`the data that ${from} sends to ${to}, because ${reason}`),
@@ -71,11 +73,20 @@ export class CallWatch {
   watchFiles(host: string): void {
     const { traffic } = this.sim.machines.get(host)!;
     traffic.jobGate ??= (name, owner, finish) => this.reportJob(host, name, owner, finish);
-    if (this.disks.has(host) || this.databaseServers.has(host)) return;
+    if (this.disks.has(host)) return;
     const reported = new WeakMap<Call, PendingCall>();
     const { contents } = new (loadedProtocols().DiskWatch)(this.sim, host, {
-      onCall: ({ call, owner, hold, fail }) => {
-        const source = { from: host, to: DISK, owner, channel: undefined, isHttp: false, isShared: false };
+      ignores: (process) => this.isDatabaseServer(host, process),
+      onCall: ({ call, owner, isSynchronous, hold, fail }) => {
+        const source = {
+          from: host,
+          to: DISK,
+          owner,
+          channel: undefined,
+          isHttp: false,
+          isShared: false,
+          isSynchronous,
+        };
         const controls = {
           hold: (part?: string) => (part === undefined ? hold() : undefined),
           fail,
@@ -90,11 +101,21 @@ export class CallWatch {
     void this.databases?.addDisk(host, contents);
   }
 
-  /** The files of a database server are its own business. */
-  addDatabaseServer(host: string): void {
-    this.databaseServers.add(host);
-    if (this.disks.delete(host)) this.sim.machines.get(host)!.traffic.diskGate = null;
-    this.databases?.removeDisk(host);
+  /** The files of a database server are its own business, also if it shares its host. `server` is its end of a connection. */
+  addDatabaseServer(server: StreamSocket): void {
+    this.databaseSockets = this.databaseSockets.filter((socket) => {
+      const process = processOf(socket);
+      if (process !== null) this.databasePrograms.add(programOf(socket.host.name, process));
+      return process === null && socket.isOpen;
+    });
+    this.databaseSockets.push(server);
+  }
+
+  private isDatabaseServer(host: string, process: object): boolean {
+    const program = programOf(host, process);
+    const hasAccepted = (socket: StreamSocket) =>
+      programOf(socket.host.name, processOf(socket) ?? socket) === program;
+    return this.databasePrograms.has(program) || this.databaseSockets.some(hasAccepted);
   }
 
   private reportJob(host: string, name: string, owner: object, finish: () => void): boolean {
@@ -109,4 +130,14 @@ export class CallWatch {
     this.onCall?.(new PendingCall([call], source, { hold, fail() {}, loseResponse() {} }));
     return isHeld;
   }
+}
+
+/** The simulated or traced process that has opened or accepted a connection. */
+export function processOf({ user, owner }: StreamSocket): object | null {
+  return user?.process ?? owner;
+}
+
+/** Identifies a simulated process, or all traced processes of a host that run the same executable. */
+function programOf(host: string, process: { readonly program?: unknown }): string | object {
+  return typeof process.program === 'string' ? `${host} ${process.program}` : process;
 }

@@ -122,7 +122,9 @@ function controlsOf(sim: Simulation, client: StreamSocket, server: StreamSocket)
 }
 
 /** Delays a database when it syncs its log. It has then executed the statement, but other sessions cannot see its effect yet. */
-function holdNextSync({ host: { traffic } }: StreamSocket): Release {
+function holdNextSync({ host: { traffic } }: StreamSocket): Release | undefined {
+  // The gate would hide the file calls of a service on the same host.
+  if (traffic.diskGate !== null) return undefined;
   let resume: (() => void) | undefined;
   traffic.fileGate = (call) => {
     if (resume !== undefined || !call.name.includes('sync')) return false;

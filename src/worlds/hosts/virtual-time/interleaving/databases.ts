@@ -66,10 +66,6 @@ export class Databases {
     return contents.begin();
   }
 
-  removeDisk(host: string): void {
-    this.disks.delete(host);
-  }
-
   /**
    * Reads a database before its first client can change it. Background work or an error handler may use a database that the test itself
    * has never used. Returns undefined if the client need not wait.

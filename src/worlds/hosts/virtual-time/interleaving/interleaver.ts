@@ -1,22 +1,27 @@
 import { generatedWordsIn } from '../../../../../checkers/comparison/generated-values.ts';
-import { OUTCOME_EVENT, UNAVAILABLE_EVENT } from '../../../../../checkers/serial/outcome.ts';
+import { OUTCOME_EVENT, SUITE_WENT_ON, UNAVAILABLE_EVENT } from '../../../../../checkers/serial/outcome.ts';
 import { TRIAL_EVENT } from '../../../../../checkers/serial/serial.ts';
 import type { Fault } from '../../../../core/faults/fault.ts';
 import type { TestRun } from '../../../../core/function-test/run/test-run.ts';
 import type { Step, StepAction } from '../../../../core/function-test/tools/backend.ts';
 import type { HttpMessage } from '../../../../core/protocols/http/reader.ts';
 import type { TestOperation, TestSurvey } from '../../../../core/world/interleaving.ts';
-import { MILLISECOND, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import type { Process } from '../../../node/process/process.ts';
 import { perform } from '../../../sim/faults/inject.ts';
 import type { Endpoint } from '../../../sim/sockets/address.ts';
 import { FIN } from '../../../sim/sockets/segment.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import type { RequestListener, TestRequest } from '../requests/request-log.ts';
 import { Connection, sleep } from './connection.ts';
+import { routeOf } from './created-values.ts';
 import { LegacyObserver } from './legacy/observer.ts';
 import type { InterleaverHosts, Observer } from './observer.ts';
 import { Sender } from './sender.ts';
-import { Survey } from './survey.ts';
+import { ACCEPT_TIME, ClientPrograms } from './suite/client-programs.ts';
+import { clears } from './suite/resets.ts';
+import { dropRunnerTimeouts, PRELOAD, PRELOAD_FILE, TRIAL_FILE } from './suite/runner-timeouts.ts';
+import { Survey, type SurveyedCall } from './survey.ts';
 import { SystemObserver } from './system-observer.ts';
 
 /** The time for the background work of the test's earlier operations to end, before a trial begins. */
@@ -24,6 +29,8 @@ const QUIET_TIME: Nanos = 2 * SECOND;
 
 /** Watches the operations of a function test. At the operation of the run's trial, it suspends the test and performs the trial. */
 export class Interleaver implements RequestListener {
+  /** Undefined in the runs of a trial of release 0.5.0, which ignored the requests of commands. */
+  readonly clients: ClientPrograms | undefined;
   private readonly survey: Survey;
   private readonly run: TestRun;
   private readonly hosts: InterleaverHosts;
@@ -35,16 +42,31 @@ export class Interleaver implements RequestListener {
   private sender: Sender | undefined;
 
   constructor(run: TestRun, hosts: InterleaverHosts) {
+    const { isLegacy } = run.task.interleaving!;
     this.run = run;
     this.hosts = hosts;
     this.survey = new Survey(hosts.sim);
-    this.observer = run.task.interleaving!.isLegacy ? new LegacyObserver(hosts) : new SystemObserver(hosts);
-    this.observer.onCall = (call) => this.survey.onCall(call);
+    this.clients = isLegacy ? undefined : new ClientPrograms(hosts.sim);
+    this.observer = isLegacy ? new LegacyObserver(hosts) : new SystemObserver(hosts);
+    this.observer.onCall = (call) => this.onCall(call);
   }
 
   /** The survey of a run without a trial. */
   get result(): TestSurvey {
-    return this.observer.surveyOf(this.survey);
+    const { clients } = this;
+    const survey = this.observer.surveyOf(this.survey);
+    if (clients === undefined) return survey;
+    return {
+      ...survey,
+      operations: survey.operations.filter(({ number }) => !clients.isOfService(number)),
+      skipped: [...survey.skipped!, ...clients.unreadable],
+      commands: clients.hasOperations ? 'with requests' : clients.hasRun ? 'without requests' : undefined,
+    };
+  }
+
+  /** The script that the traced Node.js processes of commands load first. */
+  get preload(): { readonly path: string; readonly text: string } | undefined {
+    return this.clients && { path: PRELOAD_FILE, text: PRELOAD };
   }
 
   /** The survey on which the run's trial is based. */
@@ -52,26 +74,52 @@ export class Interleaver implements RequestListener {
     return this.run.task.interleaving!.survey!;
   }
 
+  onCommand(): void {
+    if (this.clients !== undefined) this.clients.hasRun = true;
+  }
+
+  /** Receives each simulated process before it runs. */
+  onProcess(process: Process): void {
+    if (this.clients?.addProcess(process))
+      dropRunnerTimeouts(process, () => this.run.trialProgress.isSuspended);
+  }
+
+  /** A test of a suite that fails before the trial's operation has also failed in the survey, which reports it. */
+  ignoresErrorsOf(process: Process): boolean {
+    const { task, trialProgress } = this.run;
+    const isOfCommand = this.clients?.userOf({ owner: process, user: null })?.isOfCommand === true;
+    return isOfCommand && task.interleaving!.trial !== undefined && !trialProgress.hasDiverged;
+  }
+
   onConnection(client: StreamSocket, server: StreamSocket): void {
-    if (!(client.owner instanceof Connection)) this.observer.watch(client, server);
+    if (client.owner instanceof Connection) this.observer.onOwnConnection?.(server);
+    else this.observer.watch(client, server);
   }
 
   onRequest(request: TestRequest): boolean {
     const { client, server } = request;
-    const { isSuspended } = this.run.trialProgress;
-    // An application in the test's process makes its own requests.
-    if (isSuspended && this.sender !== undefined && this.isTesterActive) return false;
-    if (this.observer.isCallback(client, this.survey.isBusy || isSuspended)) return false;
+    const { sim, tester } = this.hosts;
+    const isOfCommand = client.owner !== tester.process;
+    if (!(isOfCommand ? this.isOperationOfCommand(request) : this.isOperationOfTester(client))) return false;
     this.observer.addTestConnection(client);
     this.observer.watchFiles(server.host.name);
-    if (!isSuspended && !this.isTrialOperation(client.remote)) {
-      this.onResponses.set(request, this.survey.beginRequest(request));
+    if (!this.run.trialProgress.isSuspended && !this.isTrialOperation(client.remote)) {
+      const endInSurvey = this.survey.beginRequest(request);
+      const end = this.clients?.begin(this.survey.begun, request);
+      this.onResponses.set(request, (response) => {
+        endInSurvey(response);
+        end?.();
+      });
       return true;
     }
     // The client must notice nothing, and the server must not keep a worker waiting for this request.
     client.directions[0]!.hold();
     client.onReady = () => {};
-    this.hosts.sim.at(this.hosts.sim.now + 100 * MILLISECOND, () => {
+    if (isOfCommand) {
+      this.clients!.suspend(request, this.sender !== undefined);
+      this.hosts.touchIfTraced(client.host.name, TRIAL_FILE);
+    } else this.clients?.addServiceLater(request);
+    sim.at(sim.now + ACCEPT_TIME, () => {
       if (server.isOpen && server.accept(FIN, new Uint8Array())) server.onReadable();
     });
     return false;
@@ -80,6 +128,7 @@ export class Interleaver implements RequestListener {
   onResponse(request: TestRequest, response: HttpMessage | undefined): void {
     this.onResponses.get(request)?.(response);
     this.onResponses.delete(request);
+    this.afterOperation();
   }
 
   onStep(step: Step): StepAction {
@@ -94,6 +143,7 @@ export class Interleaver implements RequestListener {
         onEnd: (result) => {
           this.openSteps--;
           end(result);
+          this.afterOperation();
         },
       };
     }
@@ -104,6 +154,36 @@ export class Interleaver implements RequestListener {
     const [current, next] = [this.operationOf(number), this.operationOf(number + 1)];
     const mayContinue = current?.result !== undefined && next !== undefined && next.request === undefined;
     return mayContinue ? { result: current.result! } : 'suspend';
+  }
+
+  private onCall(call: SurveyedCall): void {
+    const { survey, clients, hosts } = this;
+    survey.onCall(call);
+    if (survey.isBusy || call.effect === 'none' || call.channel === undefined) return;
+    const isOfTest =
+      call.owner === hosts.tester.process || clients?.userOf(call.channel as StreamSocket)?.isOfCommand;
+    if (isOfTest && clears(call.text ?? '')) survey.reset();
+  }
+
+  private afterOperation(): void {
+    const { run, survey } = this;
+    if (survey.begun + 1 === run.task.interleaving!.trial?.operation) run.beforeOperation?.();
+  }
+
+  private isOperationOfTester(client: StreamSocket): boolean {
+    const { isSuspended } = this.run.trialProgress;
+    // An application in the test's process makes its own requests.
+    if (isSuspended && this.sender !== undefined && this.isTesterActive) return false;
+    return !this.observer.isCallback(client, this.survey.isBusy || isSuspended);
+  }
+
+  private isOperationOfCommand(request: TestRequest): boolean {
+    if (this.openSteps + (this.sender?.activeSteps ?? 0) > 0 || !this.clients!.isOperation(request))
+      return false;
+    if (!this.run.trialProgress.isSuspended) return true;
+    // During a trial, a service or a mock inside the command makes requests too. They have other routes than the test's.
+    const [method, path] = routeOf(request.request).split(' ');
+    return this.planned.operations.some(({ route }) => `${route} `.startsWith(`${method} ${path} `));
   }
 
   private operationOf(number: number): TestOperation | undefined {
@@ -170,6 +250,7 @@ export class Interleaver implements RequestListener {
       participants: (trial.with === undefined ? [a] : [a, b]).map(({ number, route, text, mayWrite }, i) => ({
         ...{ label: i === 0 ? ('A' as const) : ('B' as const), number, route, text, isRead: !mayWrite },
       })),
+      hostsWithSuite: this.clients?.hostsWithService ?? new Set(),
       begin: () => recording.observe({ f: TRIAL_EVENT, value: trial }),
       async restart(node) {
         if (inject({ kind: 'process/start', node }) !== 'started') return false;
@@ -177,7 +258,8 @@ export class Interleaver implements RequestListener {
         return true;
       },
     });
-    recording.observe({ f: OUTCOME_EVENT, value: JSON.parse(JSON.stringify(outcome)) });
+    if (this.clients?.hasGoneOn) recording.observe({ f: UNAVAILABLE_EVENT, value: SUITE_WENT_ON });
+    else recording.observe({ f: OUTCOME_EVENT, value: JSON.parse(JSON.stringify(outcome)) });
     run.end();
   }
 }

@@ -19,6 +19,8 @@ export interface InterleaverHosts {
   ready(host: string, done: (error: string | null) => void): void;
   runningOn(host: Host): readonly Running[];
   containerEnvOf(host: Host): Readonly<Record<string, string>>;
+  /** Creates an empty file on a host, if it runs traced programs. */
+  touchIfTraced(host: string, path: string): void;
 }
 
 /** A trial whose test has been suspended. */
@@ -31,6 +33,8 @@ export interface TrialSetting {
   readonly participants: readonly Participant[];
   /** The generated words that existed before the trial. */
   readonly known: Set<string>;
+  /** The hosts on which the service runs inside a command of the test. */
+  readonly hostsWithSuite: ReadonlySet<string>;
   /** Records the beginning of the trial. */
   begin(): void;
   inject(fault: Fault): unknown;
@@ -43,6 +47,8 @@ export interface Observer {
   /** Receives the calls of the undisturbed test. */
   onCall: ((call: SurveyedCall) => void) | undefined;
   watch(client: StreamSocket, server: StreamSocket): void;
+  /** Receives the server's end of each connection that Momus itself opens. */
+  onOwnConnection?(server: StreamSocket): void;
   watchFiles(host: string): void;
   /** Marks a connection on which the test sends its operations. */
   addTestConnection(client: StreamSocket): void;

@@ -17,6 +17,7 @@ export interface CallSource extends Pick<HostCall, 'from' | 'to'>, Pick<Surveyed
   readonly channel: object | undefined;
   /** Whether that connection may carry the calls of several operations at once. */
   readonly isShared: boolean;
+  readonly isSynchronous?: boolean;
 }
 
 const MAX_TEXT = 300;
@@ -39,6 +40,14 @@ export class PendingCall implements SurveyedCall {
 
   get owner(): object | null {
     return this.source.owner;
+  }
+
+  get channel(): object | undefined {
+    return this.source.channel;
+  }
+
+  get text(): string {
+    return this.parts.map(({ text }) => text).join('; ');
   }
 
   get isHttp(): boolean {

@@ -38,7 +38,6 @@ export interface Schedule extends TrialSetting {
   readonly sim: Simulation;
   readonly watch: CallWatch;
   readonly log: CallLog;
-  readonly tester: object;
   /** The host that serves operation A, if it is a request. */
   readonly target: string | undefined;
   /** Waits until the system has settled after the operations. */
@@ -173,13 +172,13 @@ async function burst(schedule: Schedule): Promise<Results> {
 }
 
 async function interrupted(schedule: Schedule): Promise<Results> {
-  const { sim, trial, log, tester, inject, restart } = schedule;
+  const { sim, trial, log, inject, restart } = schedule;
   const kind = trial.kind as 'kill' | 'failed-call' | 'lost-response';
   let restarted: Promise<boolean> | undefined;
   let note: CallNote | undefined;
   atCall(schedule, (call) => {
-    const { from: node, to, owner } = call.source;
-    if (kind === 'kill' && owner === tester) return void log.add(call);
+    const { from: node, to } = call.source;
+    if (kind === 'kill' && log.isFromTest(call)) return void log.add(call);
     note = log.add(call, { disturbance: kind });
     const release = kind === 'kill' ? call.controls.hold() : undefined;
     if (kind === 'lost-response') call.controls.loseResponse();

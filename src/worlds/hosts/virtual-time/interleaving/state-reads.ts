@@ -23,6 +23,7 @@ export async function readState(
   };
   const isGet = ({ request }: TestOperation) => request !== undefined && isSafeMethod(methodOf(request));
   const chosen = all
+    .filter(({ epoch }) => epoch === operations.A.epoch)
     .filter((operation) => (operation.isRead || (isLast && isGet(operation))) && sender.canSend(operation))
     .sort((a, b) => distanceOf(a) - distanceOf(b))
     .filter(isNew)

@@ -19,6 +19,7 @@ import type { TestOperation } from '../../../../core/world/interleaving.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { TestRequest } from '../requests/request-log.ts';
 import { contains, generatedValuesIn, routeOf, valuesIn } from './created-values.ts';
+import { isResetRequest } from './suite/resets.ts';
 
 /** The fields of an operation that depend on its kind. */
 type Description = Pick<TestOperation, 'route' | 'text' | 'request' | 'result' | 'isClient'> & {
@@ -35,6 +36,9 @@ export interface SurveyedCall extends Pick<Call, 'effect'> {
   /** The simulated Node.js process that makes it. */
   readonly owner: object | null;
   readonly isHttp: boolean;
+  /** Absent in the runs of a trial of release 0.5.0. */
+  readonly text?: string | undefined;
+  readonly channel?: object | undefined;
 }
 
 /** Lists the operations of a test while it runs undisturbed. */
@@ -50,6 +54,7 @@ export class Survey {
   /** The calls of each operation, by its number. */
   readonly calls = new Map<number, readonly SurveyedCall[]>();
   private readonly sim: Simulation;
+  private epoch = 0;
   /** The calls since each open operation began. */
   private readonly open = new Set<SurveyedCall[]>();
 
@@ -64,6 +69,11 @@ export class Survey {
 
   onCall(call: SurveyedCall): void {
     for (const calls of this.open) calls.push(call);
+  }
+
+  /** Notes that the test has deleted its data. */
+  reset(): void {
+    this.epoch++;
   }
 
   /** Returns the function to call with the response. */
@@ -125,6 +135,7 @@ export class Survey {
   ): (describe: (calls: readonly SurveyedCall[]) => Description | undefined) => void {
     const number = ++this.begun;
     const began = this.sim.now;
+    const { epoch } = this;
     const calls: SurveyedCall[] = [];
     this.open.add(calls);
     this.calls.set(number, calls);
@@ -132,6 +143,13 @@ export class Survey {
       this.open.delete(calls);
       const description = describe(calls);
       if (description === undefined) return;
+      if (
+        isResetRequest(
+          description.route,
+          calls.map(({ text = '' }) => text),
+        )
+      )
+        return this.reset();
       const { isSafe, hasSucceeded, arguments: text, headers, values, ...fields } = description;
       for (const word of generatedWordsIn(`${text} ${headers}`)) this.words.add(word);
       const creates = Object.entries(values).filter(([, value]) => !this.words.has(value));
@@ -145,6 +163,7 @@ export class Survey {
       const hasWritten = calls.some(({ effect }) => effect !== 'none');
       this.operations.push({
         ...{ number, host, ...fields, needs },
+        ...(epoch > 0 && { epoch }),
         hasSucceeded,
         isRead: isSafe || (hasSucceeded && calls.length > 0 && !hasWritten),
         mayWrite: !isSafe || hasWritten,

@@ -19,7 +19,7 @@ import { MILLISECOND, MINUTE, type Nanos } from '../../../../core/world/nanos.ts
 import { prerequisitesOf } from '../../../../core/world/prerequisites.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import { CallLog } from './call-log.ts';
-import { CallWatch } from './call-watch.ts';
+import { CallWatch, processOf } from './call-watch.ts';
 import { sleep } from './connection.ts';
 import { Databases } from './databases.ts';
 import type { InterleaverHosts, Observer, TrialSetting } from './observer.ts';
@@ -52,6 +52,7 @@ export class SystemObserver implements Observer {
   /** The hosts that have received a call from each other host, as `FROM TO`. */
   private readonly called = new Set<string>();
   private readonly limits = new Set<string>();
+  private isPreparing = false;
 
   constructor(hosts: InterleaverHosts) {
     this.hosts = hosts;
@@ -66,6 +67,10 @@ export class SystemObserver implements Observer {
     if (client.owner === process) return;
     this.called.add(`${client.host.name} ${server.host.name}`);
     this.accepted.set(server.host.name, server);
+  }
+
+  onOwnConnection(server: StreamSocket): void {
+    if (this.isPreparing) this.calls.addDatabaseServer(server);
   }
 
   watchFiles(host: string): void {
@@ -130,8 +135,9 @@ export class SystemObserver implements Observer {
   async prepare(survey: TestSurvey): Promise<void> {
     const { calls, databases } = this;
     const logins = [...(survey.databases as DatabaseLogin[]), ...calls.logins.values()];
-    for (const { host } of logins) calls.addDatabaseServer(host);
+    this.isPreparing = true;
     await databases.begin(logins);
+    this.isPreparing = false;
     calls.databases = databases;
     for (const [host, contents] of calls.disks) await databases.addDisk(host, contents);
   }
@@ -155,13 +161,16 @@ export class SystemObserver implements Observer {
     calls.deliveries = [];
     const earlierTimers = this.timers();
     const now = hosts.date + Math.round(sim.now / MILLISECOND);
-    const log = new CallLog(sim, tester.process);
+    const log = new CallLog(
+      sim,
+      ({ source }) => source.owner === tester.process || setting.hostsWithSuite.has(source.from),
+    );
     calls.onCall = (call) => log.add(call);
     setting.begin();
     const mode = modeOf(trial);
     const hasRetry = trial.with === undefined && mode !== 'burst' && !trial.isProbe;
     const results = await SCHEDULES[kind]({
-      ...{ ...setting, sim, log, watch: calls, tester: tester.process, target: this.targetOf(operations.A) },
+      ...{ ...setting, sim, log, watch: calls, target: this.targetOf(operations.A) },
       settle: async () => {
         log.hasEnded = true;
         await sleep(sim, recovery);
@@ -232,16 +241,30 @@ export class SystemObserver implements Observer {
   }
 
   /** The messages that other hosts have accepted. A host with a database is left out, since that shows their effect. So is a mock's callback. */
-  private requestsOf({ operations: { A, B } }: TrialSetting): Observation['requests'] {
+  private requestsOf({ operations: { A, B }, all }: TrialSetting): Observation['requests'] {
     const { calls, hosts, called } = this;
     const isTarget = (host: string) => [A, B].some((operation) => this.targetOf(operation) === host);
     const byHost = new Map<string, unknown[]>();
     const keys = new Set<string>();
-    for (const { from, to, owner, content, idempotencyKey, hasArrived } of calls.deliveries) {
-      const isOwn = (A.isClient || B.isClient) && owner === hosts.tester.process;
+    const ports = new Set(all.map(({ request }) => request?.port));
+    for (const { from, to, client, server, content, idempotencyKey, hasArrived } of calls.deliveries) {
+      // A suite may run the service and a mock on one host, or even in one process.
+      const receiver = processOf(server);
+      const isToOwnMock =
+        from === to &&
+        !ports.has(server.local.port) &&
+        (receiver === processOf(client) || !calls.databaseClients.has(receiver));
+      const isOwn = (A.isClient || B.isClient) && client.owner === hosts.tester.process;
       const isCallback = isTarget(to) && !isTarget(from) && called.has(`${to} ${from}`);
       const key = `${to} ${idempotencyKey}`;
-      if (isOwn || isCallback || calls.databaseClients.has(to) || !hasArrived() || keys.has(key)) continue;
+      if (
+        isOwn ||
+        isCallback ||
+        (calls.databaseClients.has(to) && !isToOwnMock) ||
+        !hasArrived() ||
+        keys.has(key)
+      )
+        continue;
       if (idempotencyKey !== undefined) keys.add(key);
       if (!byHost.has(to)) byHost.set(to, []);
       byHost.get(to)!.push(content);

@@ -28,7 +28,7 @@ export interface RequestListener {
   onResponse(request: TestRequest, response: HttpMessage | undefined): void;
 }
 
-/** Records the HTTP requests that the test's own process sends, whichever library sends them. */
+/** Records the HTTP requests that the test sends, whichever library sends them. */
 export class RequestLog {
   private readonly listener: RequestListener | undefined;
   /** The requests without a response. */
@@ -40,7 +40,7 @@ export class RequestLog {
     this.recording = recording;
   }
 
-  /** Watches a connection that the test's process has opened. */
+  /** Watches a connection that the test's process or one of its commands has opened. */
   watch(client: StreamSocket, server: StreamSocket): void {
     const { recording, listener } = this;
     const maxBody = listener === undefined ? MAX_RECORDED_BODY : MAX_BODY;
@@ -82,7 +82,7 @@ export class RequestLog {
     if (this.recording.hasOpenOperation(host.name, owner!)) return true;
     for (const { client, server } of this.open) {
       const isSibling = client.remote.address === remote.address && client.remote.port === remote.port;
-      if (server.owner === owner && server.host === host && !isSibling) return true;
+      if (owner !== null && server.owner === owner && server.host === host && !isSibling) return true;
     }
     return false;
   }

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { outside } from '../../../../core/determinism/thread-state.ts';
@@ -39,6 +40,8 @@ export interface TracedOptions extends LauncherOptions {
   readonly recording: Recording;
   readonly scheduling: Scheduling;
   readonly roots: ReadonlyMap<Host, HostRoot>;
+  /** A script that the Node.js processes of commands load first. */
+  readonly preload?: { readonly path: string; readonly text: string } | undefined;
   /** Called before a host gets its kernel. */
   readonly onNewHost?: ((run: TracedRun, hasImage: boolean) => void) | undefined;
 }
@@ -94,7 +97,10 @@ export class TracedLauncher implements Launcher, TracedRun {
         const server = outside(() =>
           root === undefined ? serverFor(program, program.cwd)?.program : programText(found, files),
         );
-        listener.begun(traced.run({ ...found, isCommand: program.isCommand, input: program.input }), server);
+        const { isCommand, input } = program;
+        const preload = isCommand && root === undefined ? this.options.preload : undefined;
+        if (preload !== undefined) outside(() => writeFileSync(files.real(preload.path), preload.text));
+        listener.begun(traced.run({ ...found, isCommand, input, preload: preload?.path }), server);
       }
     });
   }
@@ -109,6 +115,12 @@ export class TracedLauncher implements Launcher, TracedRun {
     const { POSTGRES_DB: database = owner, POSTGRES_PASSWORD: password = '' } = serviceEnv;
     const client = { PGHOST: 'localhost', PGUSER: owner, PGDATABASE: database, PGPASSWORD: password };
     return { ...program, env: { ...client, ...program.env } };
+  }
+
+  /** Creates an empty file on a host that runs traced programs without an image. */
+  touch(host: Host, path: string): void {
+    const { files } = this.tracedHosts.get(host)?.linux ?? {};
+    if (files !== undefined && !files.hasRoot) outside(() => writeFileSync(files.real(path), ''));
   }
 
   /** Gives an unused host the file system of a container. */

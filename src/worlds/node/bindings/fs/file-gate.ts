@@ -71,7 +71,7 @@ function throughDiskGate<T>(
     return isAsync ? (proceeds: boolean) => void (proceeds && resume()) : undefined;
   };
   files.owner.here.network.traffic.diskGate!(
-    { ...described, hold, fail: () => void (fails = true) },
+    { ...described, hold, fail: () => void (fails = true), isSynchronous: !isAsync },
     files.owner,
   );
   return isHeld ? undefined : resume();
@@ -81,7 +81,8 @@ function throughDiskGate<T>(
 export function reportCall(files: ProcessFiles, name: string, path: PathArgument): void {
   const { diskGate } = files.owner.here.network.traffic;
   const described = diskGate === null ? undefined : operationOf(files, name, [path]);
-  if (described !== undefined) diskGate!({ ...described, hold: () => undefined, fail() {} }, files.owner);
+  if (described !== undefined)
+    diskGate!({ ...described, hold: () => undefined, fail() {}, isSynchronous: true }, files.owner);
 }
 
 /** Lets the gate interrupt a function such as `writeFileSync` between opening a file and writing to it. */

@@ -22,7 +22,7 @@ import { pathOf } from '../files/file-names.ts';
 import { absolutePath, realPaths, virtualPathOf } from '../files/real-paths.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
 import { inheritScheduling } from './scheduling.ts';
-import { executablePath, imageExecArguments, scriptExecArguments } from './scripts.ts';
+import { executablePath, imageExecArguments, preloadExecArguments, scriptExecArguments } from './scripts.ts';
 
 // Flags of clone(2).
 const CLONE_PIDFD = 0x1000;
@@ -143,6 +143,8 @@ function execute(thread: Thread, pathArg: number): Outcome {
   const credentials = credentialsAfterExec(thread, script === null ? real : null);
   if (script !== null) return thread.execute(script, credentials);
   if (files.host === null) return thread.execute(realPaths(thread, pathArg), credentials);
+  const preloading = preloadExecArguments(thread, pathArg, () => absolutePath(thread, pathArg));
+  if (preloading !== null) return thread.execute(preloading, credentials);
   // A new process already has its real path.
   const overrides = thread.process.isNew ? {} : realPaths(thread, pathArg);
   if (overrides[pathArg] === undefined) return thread.execute(overrides, credentials);

@@ -6,6 +6,7 @@ import { tryStat } from '../../disk/real-files.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { MachineFiles } from '../../kernel/files/machine-files.ts';
+import type { Job } from '../../kernel/job.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import type { Command } from '../../trace/launch.ts';
@@ -112,6 +113,27 @@ export function scriptExecArguments(
   // A path relative to a descriptor (execveat(2)) would mean nothing to the interpreter.
   const name = pathArg === 0 ? thread.text(thread.argument(pathArg)) : files.seen(real);
   return withArguments(thread, pathArg, interpreter.real, [...interpreter.args, name]);
+}
+
+/** The flags that a program of a job gets before its own arguments. */
+export function preloadFlags({ preload }: Pick<Job, 'preload'>, path: string): string[] {
+  return preload !== undefined && /\/node(js)?$/.test(path) ? ['--require', preload] : [];
+}
+
+/** Returns the replacement arguments of execve(2) for a program that gets `preloadFlags`, and otherwise null. `path` is virtual. */
+export function preloadExecArguments(
+  thread: Thread,
+  pathArg: number,
+  path: () => string,
+): Record<number, number> | null {
+  const { job, machine, isNew } = thread.process;
+  const flags = isNew || job.preload === undefined ? [] : preloadFlags(job, path());
+  if (flags.length === 0) return null;
+  const [name = 0n] = readArgv(thread, thread.argument(pathArg + 1));
+  return withArguments(thread, pathArg, executablePath(path(), machine.files), [
+    thread.text(Number(name)),
+    ...flags,
+  ]);
 }
 
 /** Writes an interpreter's path and `argv` to the shared page, and returns the replacement arguments. */

@@ -44,6 +44,8 @@ export const accept = (flags: number | null, inherit = inheritOptions): Handler 
     if (typeof accepted === 'number')
       return accepted === ERRNO.EAGAIN && socket.blocks ? waitToRead(thread, socket) : accepted;
     accepted.owner = creatorOf(thread);
+    accepted.setUser(thread);
+    thread.isServer = true;
     inherit(accepted, socket);
     bindDescription(thread, fd, accepted, acceptFlags);
     try {
@@ -104,6 +106,7 @@ export const SOCKET_CALLS: HandlerTable = {
     if (!(socket instanceof StreamDescription)) return ERRNO.EOPNOTSUPP;
     const result = socket.listen(thread.int(1));
     if (result === 0 && socket.family !== AF_UNIX) thread.process.listens();
+    thread.isServer ||= result === 0;
     return result;
   }),
   accept: accept(null),
@@ -119,6 +122,7 @@ export const SOCKET_CALLS: HandlerTable = {
       if (error !== 0) return error;
     } else if (!canReach(socket.family, to.address)) return ERRNO.EAFNOSUPPORT;
     const result = socket.connect(to);
+    if (socket instanceof StreamDescription) socket.setUser(thread);
     // A blocking call that restarts after a signal waits for its earlier attempt.
     const isPending = result === ERRNO.EINPROGRESS || result === ERRNO.EALREADY;
     if (!isPending || !socket.blocks) return result;

@@ -13,6 +13,7 @@ export interface DiskCall {
   readonly call: Call;
   /** The simulated Node.js process that makes it. */
   readonly owner: object | null;
+  readonly isSynchronous: boolean;
   /** Delays the call. Returns undefined if it cannot be delayed. Valid only during `onCall`. */
   hold(): Release | undefined;
   /** Makes the call fail with EIO. Valid only during `onCall`. */
@@ -21,6 +22,8 @@ export interface DiskCall {
 
 /** Receives the calls of a host. Only SQLite transactions have results. */
 export interface DiskListener {
+  /** Whether to leave out the files of a process, which is simulated or traced. */
+  ignores(process: object): boolean;
   onCall(call: DiskCall): void;
   onResult(call: Call, result: CallResult): void;
 }
@@ -40,11 +43,18 @@ export class DiskWatch {
         return workingDirectory ?? '/';
       },
       onCall: (call, control) =>
-        listener.onCall({ call, owner, hold: () => control.hold(), fail: () => control.fail() }),
+        listener.onCall({
+          call,
+          owner,
+          isSynchronous: control.isSynchronous === true,
+          hold: () => control.hold(),
+          fail: () => control.fail(),
+        }),
       onResult: (call, result) => listener.onResult(call, result),
     });
     this.contents = decoder.contents;
     machine.traffic.diskGate = (event, caller) => {
+      if (listener.ignores(caller ?? event.thread!.process)) return;
       owner = caller;
       workingDirectory ??= caller?.program.cwd ?? startDirectoryOf(sim, sim.machines.get(host)!);
       decoder.onEvent(event);

@@ -1,0 +1,4 @@
+import urllib.request
+
+for body in (b'', None):
+    assert urllib.request.urlopen('http://api/count', body, timeout=0.5).status == 200
