@@ -1,12 +1,15 @@
 // `npm run bench -- interleave [ROW ...]`: searches the applications in found/applications and the correct controls with `--interleave`,
-// and counts the findings by the classes in each application's package.json. A row is an application, a control, `controls`, or
-// `patterns` for the score of the catalogue in bench/patterns.
-import { basename, join } from 'node:path';
+// and counts the findings by the classes in each application's package.json. A row is an application, a control, `controls`, `patterns`
+// for the score of the catalogue in bench/patterns, or a measure of efficiency.ts. `--beside CHECKOUT` also measures the last two in
+// another built checkout.
+import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 import { ROOT } from '../as-user.ts';
 import { readVariants } from '../patterns/catalogue.ts';
 import { DEFAULT_LIMIT, type Judged, judge } from '../patterns/judge.ts';
 import { printScore } from '../patterns/score.ts';
+import { MEASURES, measureEfficiency } from './efficiency.ts';
 import { type Search, search } from './search.ts';
 import { printHeader, printMachine, printRow } from './table.ts';
 
@@ -125,21 +128,29 @@ async function measureRows(names: Iterable<string>): Promise<void> {
       if (name === 'unclassified') console.log(`\nunclassified in ${title}: ${finding}`);
 }
 
-async function measurePatterns(): Promise<void> {
+async function measurePatterns(root: string): Promise<void> {
   const results: Judged[] = [];
-  for (const variant of readVariants()) results.push(await judge(variant, DEFAULT_LIMIT));
+  for (const variant of readVariants()) results.push(await judge(variant, DEFAULT_LIMIT, root));
+  if (root !== ROOT) console.log(`\n${root}:`);
   printScore(results);
 }
 
-const words = process.argv.slice(2).flatMap((word) => (word === 'controls' ? Object.keys(CONTROLS) : [word]));
-if (words.some((word) => !ROWS.has(word) && word !== 'patterns')) {
+const { values, positionals } = parseArgs({
+  options: { beside: { type: 'string' } },
+  allowPositionals: true,
+});
+const words = positionals.flatMap((word) => (word === 'controls' ? Object.keys(CONTROLS) : [word]));
+const all = [...ROWS.keys(), ...MEASURES.keys(), 'patterns'];
+if (words.some((word) => !all.includes(word))) {
   console.error(
-    `usage: npm run bench -- interleave [${[...ROWS.keys(), 'controls', 'patterns'].join('|')} ...]`,
+    `usage: npm run bench -- interleave [--beside CHECKOUT] [${[...all, 'controls'].join('|')} ...]`,
   );
   process.exit(64);
 }
-const names = new Set(words.length > 0 ? words : [...ROWS.keys(), 'patterns']);
-const hasPatterns = names.delete('patterns');
+const names = [...new Set(words.length > 0 ? words : all)];
+const roots = [ROOT, ...(values.beside === undefined ? [] : [resolve(values.beside)])];
+const [rows, measures] = [ROWS, MEASURES].map((table) => names.filter((name) => table.has(name)));
 printMachine();
-if (names.size > 0) await measureRows(names);
-if (hasPatterns) await measurePatterns();
+if (measures!.length > 0) await measureEfficiency(measures!, roots);
+if (rows!.length > 0) await measureRows(rows!);
+if (names.includes('patterns')) for (const root of roots) await measurePatterns(root);

@@ -27,11 +27,12 @@ export async function search(
   args: readonly string[],
   cwd: string,
   variables: NodeJS.ProcessEnv = {},
+  root = ROOT,
 ): Promise<Search> {
   adoptOrphans();
   const before = ofChildren();
   const flags = ['--seed', '1', '--threads', '1', '--no-report', '--json'];
-  const child = spawn(process.execPath, [join(ROOT, 'bin/momus.mjs'), 'test', ...args, ...flags], {
+  const child = spawn(process.execPath, [join(root, 'bin/momus.mjs'), 'test', ...args, ...flags], {
     cwd,
     env: { ...process.env, ...variables },
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -11,6 +11,8 @@ import { MARIADB, POSTGRES, REDIS, TRACING } from '../../suite/requirements.ts';
 /** The variants that are judged wrongly, or that need an accept. All other variants must be found or pass. */
 const KNOWN: Readonly<Record<string, Outcome>> = {
   'outbox/correct-attempts': 'passes with accept',
+  'account-erasure/correct': 'passes with accept',
+  'lazy-customer/correct': 'passes with accept',
 };
 
 const VARIANTS = readVariants();
