@@ -2,11 +2,15 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { entryPointOf } from '../../src/cli/commands/init/entry-point.ts';
+import { migrationsOf } from '../../src/cli/commands/init/migrations.ts';
+import { ProjectFiles } from '../../src/cli/commands/init/project-files.ts';
 import { projectTest } from '../../src/cli/commands/init/project-test.ts';
-import { readProject } from '../../src/cli/commands/init/read-project.ts';
-import { entryPointOf, migrationOf } from '../../src/cli/commands/init/scripts.ts';
+import { type Project, readProject } from '../../src/cli/commands/init/read-project.ts';
 
-function directoryWith(files: Record<string, string>) {
+type Files = Record<string, string>;
+
+function directoryWith(files: Files) {
   const root = mkdtempSync(join(tmpdir(), 'momus-init-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   for (const [file, text] of Object.entries({ '.git': '', ...files })) {
@@ -16,58 +20,220 @@ function directoryWith(files: Record<string, string>) {
   return root;
 }
 
-const PACKAGE = { 'package.json': '{ "scripts": { "start": "node server.js" } }', 'server.js': '' };
+const manifest = (scripts: Files, ...packages: string[]) => ({
+  'package.json': JSON.stringify({
+    scripts,
+    dependencies: Object.fromEntries(packages.map((name) => [name, '*'])),
+  }),
+});
+const read = (files: Files, only?: string) => readProject(directoryWith(files), only)!;
+const lines = ({ calls }: Project) =>
+  calls.map(({ host, method, words }) => `${host} ${method} ${words.join(' ')}`);
+const envOf = ({ defaults, overrides }: Project) => ({ ...defaults, ...overrides });
 
-test.each<[Record<string, string>, string[] | undefined]>([
-  [{ dev: 'tsx watch --env-file=.env src/main.ts', start: 'next start' }, ['src/main.ts']],
-  [{ start: 'NODE_ENV=production node ./dist/main.js --quiet' }, ['src/main.ts', '--quiet']],
-  [{ start: 'node -r ./src/preload.js dist/src/main' }, ['src/main.ts']],
-  [{ 'start:dev': 'nest start --watch' }, ['src/main.ts']],
-  [{ dev: 'next dev', start: 'next start' }, ['npm', 'run', 'start']],
-  [{ start: 'tsc && node dist/main.js' }, ['npm', 'run', 'start']],
+const SERVICE = { ...manifest({ start: 'node server.js' }), 'server.js': '' };
+const API_TEST = {
+  'test/api/a.test.js': "const request = require('supertest');\ntest('a', () => request(app).get('/'));",
+};
+
+test.each<[Files, string | undefined, Files?]>([
+  [{ dev: 'tsx watch --env-file=.env src/main.ts', start: 'next start' }, 'src/main.ts'],
+  [{ start: 'MODE=web node ./dist/main.js --quiet' }, 'src/main.ts --quiet', { MODE: 'web' }],
+  [
+    { start: 'node -r ./src/preload.js dist/src/main' },
+    'src/main.ts',
+    { NODE_OPTIONS: '-r ./src/preload.js' },
+  ],
+  [
+    { start: 'cross-env A="b c" node --inspect -r dotenv/config bin/www' },
+    'node -r dotenv/config bin/www',
+    { A: 'b c' },
+  ],
+  [{ dev: 'nodemon --watch src -e ts -r ts-node/register src/main.ts' }, 'src/main.ts'],
+  [{ 'start:dev': 'nest start --watch' }, 'src/main.ts'],
+  [{ dev: 'next dev', start: 'next start' }, 'npm run start'],
+  [{ start: 'tsc && node dist/main.js' }, 'src/main.ts'],
+  [{ start: 'node dist/main.js | pino-pretty' }, 'npm run start'],
   [{ test: 'vitest' }, undefined],
-])('the entry point of %j', (scripts, command) => {
-  expect(entryPointOf(scripts, directoryWith({ 'src/main.ts': '', 'src/preload.js': '' }))).toEqual(command);
+])('the entry point of %j', (scripts, command, env = {}) => {
+  const root = directoryWith({
+    ...manifest(scripts),
+    'src/main.ts': '',
+    'src/preload.js': '',
+    'bin/www': '',
+  });
+  const step = entryPointOf(new ProjectFiles(root));
+  expect([step?.words.join(' '), step?.env ?? {}]).toEqual([command, env]);
 });
 
-test.each<[Record<string, string>, string[] | undefined]>([
-  [{ 'migration:generate': 'x', 'migration:run': 'typeorm migration:run' }, ['npm', 'run', 'migration:run']],
-  [{ 'db:migrate': 'prisma migrate dev' }, ['prisma', 'migrate', 'deploy']],
-  [{ migrate: 'tsx migrate.ts up', 'migrate:down': 'x' }, ['migrate.ts', 'up']],
-  [{ start: 'x' }, undefined],
-])('the migration of %j', (scripts, command) => {
-  expect(migrationOf(scripts, directoryWith({ 'migrate.ts': '' }))).toEqual(command);
+test.each<[Files, Files, string[]]>([
+  [
+    { 'migration:generate': 'x', 'migration:run': 'npm run orm -- migration:run', orm: 'typeorm -d a.js' },
+    {},
+    ['typeorm -d a.js migration:run'],
+  ],
+  [{ 'db:migrate': 'prisma migrate dev' }, {}, ['prisma migrate deploy']],
+  [{ premigrate: 'echo a', migrate: 'tsx migrate.ts up', 'migrate:down': 'x' }, {}, ['migrate.ts up']],
+  [
+    {},
+    { 'db/knexfile.js': 'module.exports = { test: {} }' },
+    ['knex migrate:latest --knexfile db/knexfile.js --env test'],
+  ],
+  [{}, { 'alembic.ini': '', '.venv/bin/python': '' }, ['.venv/bin/python -m alembic upgrade head']],
+  [{ start: 'x' }, {}, []],
+])('the migration of %j %j', (scripts, files, commands) => {
+  const root = directoryWith({ ...manifest(scripts), 'migrate.ts': '', ...files });
+  expect(migrationsOf(new ProjectFiles(root), true).map(({ words }) => words.join(' '))).toEqual(commands);
+});
+
+test.each<[Files, string[]]>([
+  [
+    {
+      test: 'docker compose up -d && yarn db:push && jest -i --coverage --maxWorkers 4 && docker compose down',
+      'db:push': 'prisma db push',
+    },
+    ['prisma db push', 'jest test/api/ --runInBand --coverage=false --watchman=false --forceExit'],
+  ],
+  [
+    { test: 'jest', 'test:e2e': 'node --experimental-vm-modules node_modules/jest/bin/jest.js -c e2e.json' },
+    [
+      'node --experimental-vm-modules node_modules/jest/bin/jest.js -c e2e.json --runInBand --coverage=false --watchman=false --forceExit',
+    ],
+  ],
+  [
+    { pretest: 'eslint .', test: 'nyc --reporter text _mocha --parallel test/**/*.js' },
+    ['_mocha test/**/*.js --exit'],
+  ],
+  [
+    { test: 'vitest watch --coverage' },
+    ['vitest test/api/ --run --no-file-parallelism --coverage.enabled=false'],
+  ],
+  [
+    { test: 'node --env-file .env --test test/*/*.js' },
+    ['sh -c node --test --test-concurrency=1 --test-force-exit test/*/*.js'],
+  ],
+  [{ test: 'jest | tee log' }, ['npm run test']],
+])('the suite of %j', (scripts, commands) => {
+  const project = read({ ...manifest(scripts), ...API_TEST, 'test/unit/b.test.js': "test('b', () => {});" });
+  expect(lines(project)).toEqual(commands.map((command) => `api run ${command}`));
 });
 
 test("a package uses its workspace's compose file, whose published ports identify the databases", () => {
   const root = directoryWith({
     'package.json': '{}',
     'compose.yaml': `services:
-  db: { image: 'postgres:16', ports: ['5433:5432'], environment: { POSTGRES_DB: shop } }
+  db: { image: 'postgres:16', ports: ['5433:5432'], environment: { POSTGRES_DB: shop, POSTGRES_USER: app } }
   cache: { image: 'redis:7', ports: ['6379:6379'] }
   jobs: { image: 'valkey/valkey', ports: ['6380:6379'] }
   mail: { image: axllent/mailpit }`,
-    'api/package.json': PACKAGE['package.json'],
+    'api/package.json': SERVICE['package.json'],
     'api/server.js': '',
     'api/.env': 'SECRET=1',
     'api/.env.example':
-      '\ufeffDB_HOST=localhost\r\nDB_PORT=5433\r\nDB_USER=app\r\nQUEUE=redis://:pw@127.0.0.1:6380/1\r\nPORT=8080\r\nHOST=localhost\r\nSELF=http://localhost:8080/a\r\nKEY=\r\n',
+      '\ufeffDB_HOST=localhost\r\nDB_PORT=5433\r\nQUEUE=redis://:pw@127.0.0.1:6380/1\r\nPORT=8080\r\nHOST=localhost\r\nSELF=http://localhost:8080/a\r\nKEY= # fill in\r\nWORD=pa$word\r\n',
   });
-  const { databases, env, notes } = readProject(join(root, 'api'))!;
-  expect(databases.find(({ host }) => host === 'db')?.env).toEqual({
-    POSTGRES_DB: 'shop',
-    POSTGRES_USER: 'app',
-  });
-  expect(env).toEqual({
-    ...{ DB_HOST: 'db', DB_PORT: '5432', DB_USER: 'app', QUEUE: 'redis://jobs:6379/1' },
+  const project = readProject(join(root, 'api'))!;
+  expect(project.calls[0]).toMatchObject({ host: 'db', env: { POSTGRES_DB: 'shop', POSTGRES_USER: 'app' } });
+  expect(envOf(project)).toEqual({
+    ...{ DB_HOST: 'db', DB_PORT: '5432', QUEUE: 'redis://jobs:6379/1', KEY: '', WORD: 'pa$word' },
     ...{ PORT: '8080', HOST: '0.0.0.0', SELF: 'http://api:8080/a' },
   });
-  expect(notes.join()).toContain('mail (axllent/mailpit) is not started');
+  expect(project.notes.join()).toMatch(/mail \(axllent\/mailpit\) is not started.*no value.*KEY/);
+});
+
+test("a compose file gives the service's variables and the init scripts, even if its env_file is missing", () => {
+  const project = read({
+    ...SERVICE,
+    'init/2.sql': '',
+    'init/1.sql': 'create database other;',
+    'init/3.sql.gz': '',
+    'compose.yaml': `services:
+  app: { build: ., env_file: .env, environment: ['A=postgres://u@db/shop', 'B=postgres://u@db/other', 'C=postgres://u@db/\${NAME:-third}'] }
+  db: { image: postgres, volumes: ['./init:/docker-entrypoint-initdb.d:ro'], environment: { POSTGRES_USER: u } }`,
+  });
+  expect(project.calls.map(({ words }) => words.at(-1))).toEqual([
+    'postgres',
+    'init/1.sql',
+    'init/2.sql',
+    'CREATE DATABASE "third"',
+    'server.js',
+  ]);
+  expect(project.notes.join()).toContain('init/3.sql.gz of db is not run');
+});
+
+test('a suite reads .env when it runs, and the test has none of its secrets', () => {
+  const project = read({
+    ...manifest({ test: 'dotenv -e .env.ci -- mocha' }),
+    ...API_TEST,
+    '.env.example': 'TOKEN=example\nLEVEL=info',
+    '.env': 'TOKEN=CANARY\nDATABASE_URL=postgres://ann:CANARY@db.example.com/live?sslmode=require',
+    '.env.ci': 'MYSQL_HOST=localhost\nMYSQL_USER=bob\nMYSQL_PASSWORD=CANARY',
+    'compose.yaml': 'services: { app: { build: ., environment: { COPY: "$TOKEN" } } }',
+  });
+  expect(projectTest(project, '.')).not.toContain('CANARY');
+  expect(project.envFiles).toEqual(['.env', '.env.ci']);
+  expect(project.defaults).not.toHaveProperty('TOKEN');
+  expect(project.overrides).toMatchObject({
+    DATABASE_URL: 'postgres://ann:test@postgres:5432/live',
+    MYSQL_PASSWORD: 'test',
+  });
+  expect(project.calls[1]!.env).toEqual({ MYSQL_USER: 'bob', MYSQL_PASSWORD: 'test' });
+});
+
+test("a database whose address is in the code runs on the suite's host, unless a variable overrides that address", () => {
+  const project = read({
+    ...manifest({ test: 'mocha' }),
+    ...API_TEST,
+    '.env.example': 'REDIS_URL=redis://localhost',
+    'config.js':
+      "const redis = process.env.REDIS_URL || 'redis://localhost';\nconst db = 'mongodb://127.0.0.1:27018/test';",
+  });
+  expect(lines(project)).toEqual([
+    'api start mongodb --port=27018',
+    'redis start redis',
+    'api run mocha --exit',
+  ]);
+});
+
+test('the services and variables of a GitHub workflow stand in for a compose file', () => {
+  const project = read({
+    ...manifest({ test: 'mocha' }),
+    ...API_TEST,
+    '.github/workflows/ci.yml': `jobs:
+  test:
+    services: { pg: { image: postgres, ports: ['5432:5432'], env: { POSTGRES_DB: ci } } }
+    steps: [{ run: npm test, env: { DB_HOST: localhost, KEY: '\${{ secrets.KEY }}' } }]`,
+  });
+  expect(project.calls[0]).toMatchObject({ host: 'pg', env: { POSTGRES_DB: 'ci' } });
+  expect(envOf(project)).toEqual({ DB_HOST: 'pg' });
+});
+
+test('a pytest suite that expects a running service gets one at its port', () => {
+  const project = read({
+    'requirements.txt': 'fastapi\npytest-cov==5',
+    'app/main.py': 'app = FastAPI()',
+    'tests/test_a.py': "import httpx\ndef test_a(): httpx.get('http://localhost:8123/')",
+  });
+  expect(lines(project)).toEqual([
+    'api start python3 -m uvicorn app.main:app --host 0.0.0.0 --port 8123',
+    'api run python3 -m pytest tests --no-cov',
+  ]);
+});
+
+test('a suite without a socket, and an undefined variable of a collection, are noted', () => {
+  const inject = { 'a.test.js': "test('a', () => app.inject('/'));" };
+  expect(read({ ...manifest({ test: 'jest' }), ...inject }).notes.join()).toContain('without a socket');
+  const project = read({
+    ...SERVICE,
+    'a.postman_collection.json': '{ "info": {}, "item": [{ "request": "{{url}}/a" }] }',
+  });
+  expect(lines(project)).toEqual(['api start server.js', 'api run newman run a.postman_collection.json']);
+  expect(project.notes.join()).toContain('does not define {{url}}');
 });
 
 test('without a compose file, the URLs name the databases; values stay text', () => {
-  const example = `DATABASE_URL="postgresql://u:p@localhost/app?schema=public"\nMOTTO="it's \\\\ \\"ok\\"\\n"`;
-  const text = projectTest(readProject(directoryWith({ ...PACKAGE, '.env.example': example }))!, '.');
+  const example = `DATABASE_URL="postgresql://u:p@localhost/app?schema=public"\nMOTTO=\`it's \\ "ok"\n\``;
+  const text = projectTest(read({ ...SERVICE, '.env.example': example }), '.');
   expect(text).toContain(
     "host('postgres').start('postgres', { env: { POSTGRES_USER: 'u', POSTGRES_DB: 'app' } })",
   );
@@ -78,6 +244,16 @@ test('without a compose file, the URLs name the databases; values stay text', ()
   });
 });
 
-test('a package without a compose file or an example of .env is no project', () => {
-  expect(readProject(directoryWith(PACKAGE))).toBeUndefined();
+test('a package without API tests, a compose file or an example of .env is no project', () => {
+  expect(read(SERVICE)).toBeUndefined();
+});
+
+test("a suite's mail goes to a server of the test, without TLS", () => {
+  const project = read({
+    ...manifest({ test: 'mocha' }),
+    ...API_TEST,
+    '.env.example': 'SMTP_HOST=a.example\nSMTP_PORT=465\nSMTP_SECURE=true',
+  });
+  expect(envOf(project)).toEqual({ SMTP_HOST: 'mail', SMTP_PORT: '1025', SMTP_SECURE: 'false' });
+  expect(projectTest(project, '.')).toContain("host('mail').start('node', '-e', mailServer)");
 });

@@ -20,6 +20,11 @@ test.each([
     'written for vitest',
   ],
   ['a suite that uses globals', `describe('exports', () => {});`, 'written for another test runner'],
+  [
+    'a suite',
+    `describe('a', () => {});`,
+    "{ interleave: true }, async ({ host }) => { await host('api').run(",
+  ],
   ['a script', '', 'exports nothing'],
   ['a test file that fails to load', `${BOTH} throw new Error('no configuration');`, 'no configuration'],
   [
@@ -38,4 +43,13 @@ test.each([
   expect(err.replaceAll(/\s+/g, ' ')).toContain(message);
   expect(code).toBe(64);
   expect(readFileSync(join(folder, 'data.txt'), 'utf8')).toBe('mine');
+});
+
+test.each([
+  ['test_shop.py', 'def test_a():\n    pass\n', "'-m', 'pytest'"],
+  ['shop.json', '\ufeff{ "info": {}, "item": [{ "request": "http://api/" }] }', "newman', 'run'"],
+])('for %s, the error has the test that runs it', async (file, source, command) => {
+  const { code, err } = await momus('test', join(projectWith([], { [file]: source }), file));
+  expect(err).toContain(command);
+  expect(code).toBe(64);
 });

@@ -9,7 +9,7 @@ export function initCommand(program: Command, terminal: Terminal, finish: SetExi
     .description('Create a first test for the project in this directory, or an example that finds a bug')
     .argument(
       '[kind]',
-      'what to test: service, library, server, algorithm, or the path of a compose file; default: this project, or else service',
+      'what to test: service, library, server, algorithm, or the path of a compose file or of your API tests; default: this project, or else service',
     )
     .action(async (kind: string | undefined, flags: InitFlags) => {
       const { init } = await import('../commands/init/init.ts');

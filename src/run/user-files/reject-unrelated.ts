@@ -12,12 +12,28 @@ const DECLARES_TEST = /^(?:await )?(?:describe|suite|it|test)(?:\.\w+)*\(/m;
  */
 export function rejectUnrelated(path: string, source: string, exportName: string): void {
   if (mayExport(source, exportName)) return;
-  const runner = IMPORTS_RUNNER.exec(source)?.[2];
-  if (runner !== undefined || DECLARES_TEST.test(source))
+  const runner = runnerOfModule(source);
+  if (runner !== undefined)
     throw new UsageError(
-      `${path}: its tests are written for ${runner ?? 'another test runner'}, so Momus did not run them; declare them with import { test } from 'momus/test', which options such as interleave also need`,
+      `${path}: its tests are written for ${runner}, so Momus did not run them; declare them with import { test } from 'momus/test', which options such as interleave also need`,
     );
   if (!/\bexports?\b/.test(source)) throw missingExport(path, [], exportName);
+}
+
+/** Names the test runner for which a file is written, if its source shows that it is not a system. */
+export function otherRunnerOf(path: string, source: string): string | undefined {
+  if (path.endsWith('.py')) return /^\s*(async )?def test/m.test(source) ? 'pytest' : undefined;
+  if (path.endsWith('.json')) return isPostmanCollection(source) ? 'Postman' : undefined;
+  return mayExport(source, 'system') ? undefined : runnerOfModule(source);
+}
+
+/** Whether a text is a collection that Postman exported. */
+export function isPostmanCollection(text: string): boolean {
+  return /"info"\s*:\s*\{/.test(text) && /"item"\s*:\s*\[/.test(text) && /"request"\s*:/.test(text);
+}
+
+function runnerOfModule(source: string): string | undefined {
+  return IMPORTS_RUNNER.exec(source)?.[2] ?? (DECLARES_TEST.test(source) ? 'another test runner' : undefined);
 }
 
 /** The error for a module that exports only `names`. */

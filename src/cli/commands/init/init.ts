@@ -11,7 +11,9 @@ import { EXIT } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { InitFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { projectTest } from './project-test.ts';
+import { testFilesOf } from './api-tests.ts';
+import { ProjectFiles } from './project-files.ts';
+import { projectTest, testNameOf } from './project-test.ts';
 import { type Project, readProject } from './read-project.ts';
 
 /** The starter test for each kind of program: the file to run, its flags, and its manual page. */
@@ -35,22 +37,36 @@ export function init(
   { dir }: InitFlags,
   terminal: Terminal,
 ): number | Promise<number> {
-  if (kind !== undefined)
-    return /\.ya?ml$/.test(kind) ? initCompose(kind, dir, terminal) : initExample(kind, dir, terminal);
-  const project = readProject('.');
-  return project === undefined ? initExample('service', dir, terminal) : initProject(project, dir, terminal);
+  if (kind !== undefined && /\.ya?ml$/.test(kind)) return initCompose(kind, dir, terminal);
+  const isPath = kind !== undefined && !Object.hasOwn(STARTERS, kind) && existsSync(kind);
+  if (kind !== undefined && !isPath) return initExample(kind, dir, terminal);
+  const project = readProject('.', isPath ? relative('', kind).replaceAll(sep, '/') || '.' : undefined);
+  if (project !== undefined) return initProject(project, dir, terminal);
+  const files = new ProjectFiles('.');
+  if (files.isProject && testFilesOf(files).length > 0)
+    terminal.err(
+      terminal.paintErr.yellow(
+        `None of this project's tests seems to send HTTP requests. If some do, name them: ${terminal.momus} init PATH`,
+      ),
+    );
+  return initExample('service', dir, terminal);
 }
 
 function initProject(project: Project, dir: string, { out, err, momus, paint, paintErr }: Terminal): number {
-  const test = join(dir, 'service.test.mjs');
+  const test = join(dir, testNameOf(project));
   if (existsSync(test)) throw new UsageError(`${test} already exists; choose another directory with --dir`);
   mkdirSync(dir, { recursive: true });
   writeFileSync(test, projectTest(project, relative(dir, '.').replaceAll(sep, '/') || '.'));
   for (const note of project.notes) err(paintErr.yellow(sanitizeName(note)));
-  out(`wrote ${test} from ${project.sources.map((file) => relative('', file)).join(', ')}\n`);
+  out(
+    `wrote ${test}${project.sources.length > 0 ? ` from ${sanitizeName(project.sources.join(', '))}` : ''}\n`,
+  );
   out(`  ${paint.bold(`${momus} test ${quoted(`./${relative('', test)}`)}`)}`);
   const page = fileURLToPath(new URL('docs/start-your-service.md', ROOT));
-  out(`\nstarts your service and crashes it. Then add your own requests and invariant: ${page}`);
+  const effect = project.hasSuite
+    ? 'runs your API tests, and searches their requests for races. If the suite does not pass'
+    : 'starts your service and crashes it. Then add your own requests and invariant';
+  out(`\n${effect}: ${page}`);
   return EXIT.valid;
 }
 

@@ -1,41 +1,71 @@
+import { posix } from 'node:path';
 import { literal } from '../../../core/text/literal.ts';
-import { type Database, type Project, SERVICE_HOST } from './read-project.ts';
-import type { CommandLine } from './scripts.ts';
+import { type Call, SERVICE_HOST } from './database-calls.ts';
+import type { Variables } from './project-files.ts';
+import type { Project } from './read-project.ts';
 
-/** Generates a test that starts a project, kills it under load, and expects it to recover. `cwd` leads from the test to the project. */
-export function projectTest(
-  { entryPoint, migration, databases, env, port, notes }: Project,
-  cwd: string,
-): string {
-  const call = (tool: string, words: CommandLine) =>
-    `  await host('${SERVICE_HOST}').${tool}(${words.map(literal).join(', ')}, options);`;
-  const startup = [
-    ...databases.map(startOf),
-    ...(migration ? [call('run', migration)] : []),
-    call('start', entryPoint),
+/** The name of a project's first test. That of a suite does not end in `.test.mjs`, because the suite's own runner would collect it. */
+export function testNameOf({ hasSuite }: Project): string {
+  return hasSuite ? 'suite.momus.mjs' : 'service.test.mjs';
+}
+
+/** Generates a project's first test. `cwd` leads from the test to the project. */
+export function projectTest(project: Project, cwd: string): string {
+  const { notes, envFiles, hasDotenv } = project;
+  const imports = [
+    ...(envFiles.length === 0
+      ? []
+      : [
+          "import { readFileSync } from 'node:fs';",
+          hasDotenv ? "import { parse } from 'dotenv';" : "import { parseEnv as parse } from 'node:util';",
+        ]),
+    "import { test } from 'momus/test';",
   ];
-  return `import { test } from 'momus/test';
-${notes.map((note) => `\n// ${note.replace(/[\n\r\u2028\u2029]/g, ' ')}`).join('')}${notes.length > 0 ? '\n' : ''}
-const options = {
-  cwd: ${literal(cwd)},
-  env: {
-${propertiesOf(env)
-  .map((property) => `    ${property},`)
-  .join('\n')}
-  },
-};
+  const comments = notes.map((note) => `// ${note.replace(/[\n\r\u2028\u2029]/g, ' ')}`);
+  const parts = [
+    imports.join('\n'),
+    comments.join('\n'),
+    optionsOf(project, cwd),
+    project.hasSuite ? suiteTest(project) : crashTest(project),
+  ];
+  return parts.filter(Boolean).join('\n\n');
+}
 
-/** Returns the response's body. Throws if the service fails. */
+function optionsOf({ defaults, envFiles, overrides }: Project, cwd: string): string {
+  const read = (path: string) =>
+    `...parse(readFileSync(${literal(posix.join(cwd, path))}, 'utf8').trimStart())`;
+  const lines = [...propertiesOf(defaults), ...envFiles.map(read), ...propertiesOf(overrides)];
+  return `const options = {
+  cwd: ${literal(cwd)},
+  env: {${lines.map((line) => `\n    ${line},`).join('')}${lines.length > 0 ? '\n  ' : ''}},
+};`;
+}
+
+/** A test that searches the project's own suite for races. */
+function suiteTest({ calls, mailServer }: Project): string {
+  const source =
+    mailServer &&
+    `// Accepts every mail, and discards it.\nconst mailServer = String.raw\`${mailServer.source}\`;\n\n`;
+  const start = mailServer && `  await host('${mailServer.host}').start('node', '-e', mailServer);\n`;
+  return `${source ?? ''}test('the API tests have no races', { interleave: true }, async ({ host }) => {
+${start ?? ''}${callsOf(calls)}
+});
+`;
+}
+
+/** A test that kills the service under load, and expects it to recover. */
+function crashTest(project: Project): string {
+  return `/** Returns the response's body. Throws if the service fails. */
 async function request(method, path, body) {
   const json = body && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
-  const response = await fetch(\`http://${SERVICE_HOST}:${port}\${path}\`, { method, ...json });
+  const response = await fetch(\`http://${SERVICE_HOST}:${project.port}\${path}\`, { method, ...json });
   const text = await response.text();
   if (response.status >= 500) throw new Error(\`\${response.status} \${text}\`);
   return response.headers.get('content-type')?.includes('json') ? JSON.parse(text) : text;
 }
 
 test.each(5)('the service recovers from crashes', async ({ host, clients, faults, eventually }) => {
-${startup.join('\n')}
+${callsOf(project.calls)}
 
   await Promise.all([
     faults({ for: '10 s', 'kill:duration=200ms': '${SERVICE_HOST}' }),
@@ -49,12 +79,25 @@ ${startup.join('\n')}
 `;
 }
 
-function startOf({ host, server, env }: Database): string {
-  const properties = propertiesOf(env).join(', ');
-  return `  await host(${literal(host)}).start('${server}'${properties && `, { env: { ${properties} } }`});`;
+/** The statements of a test that make these calls. */
+export function callsOf(calls: readonly Call[]): string {
+  return calls.map(statementOf).join('\n');
 }
 
-function propertiesOf(env: Readonly<Record<string, string>>): string[] {
+function statementOf({ host, method, words, env, isInProject, condition }: Call): string {
+  const own = propertiesOf(env).join(', ');
+  const options = isInProject
+    ? own
+      ? `{ ...options, env: { ...options.env, ${own} } }`
+      : 'options'
+    : own && `{ env: { ${own} } }`;
+  const statement = `await host(${literal(host)}).${method}(${[...words.map(literal), options].filter(Boolean).join(', ')});`;
+  return condition === undefined
+    ? `  ${statement}`
+    : `  // ${condition}\n  // ${statement.replace(/[\u2028\u2029]/g, ' ')}`;
+}
+
+function propertiesOf(env: Variables): string[] {
   return Object.entries(env).map(
     ([name, value]) => `${/^[A-Z_]\w*$/i.test(name) ? name : literal(name)}: ${literal(value)}`,
   );

@@ -1,186 +1,166 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { errorMessage } from '../../../core/controller/settle.ts';
-import { UsageError } from '../../../core/errors/usage-error.ts';
-import type { ComposeService } from '../../../worlds/compose/project.ts';
-import { readDotEnv } from '../../../worlds/compose/read/dot-env.ts';
-import { readCompose } from '../../../worlds/compose/read/read-compose.ts';
-import { type CommandLine, entryPointOf, migrationOf } from './scripts.ts';
+import { stepOf } from './commands.ts';
+import { type Call, callsFor, SERVICE_HOST } from './database-calls.ts';
+import { Databases } from './databases.ts';
+import { declaredServices } from './declared-services.ts';
+import { entryPointOf, pythonEntryPointOf } from './entry-point.ts';
+import { readEnvFiles } from './env-files.ts';
+import { findSuite, type Suite } from './find-suite.ts';
+import { type MailServer, mailServerFor } from './mail-server.ts';
+import { isMigration, migrationsOf, seedScriptOf } from './migrations.ts';
+import { ProjectFiles, type Variables } from './project-files.ts';
+import type { Step } from './script-steps.ts';
+import { LOCAL, URL_PARTS } from './servers.ts';
 
-type Variables = Readonly<Record<string, string>>;
-
-/** The host of the project's own service. */
-export const SERVICE_HOST = 'api';
-
-/** The servers that a test can start by name: their port, and how images, URLs and variables refer to them. */
-const SERVERS = {
-  postgres: {
-    port: 5432,
-    image: /postgres|postgis|pgvector|timescale/,
-    scheme: /^postgres/,
-    variable: /^PG|POSTGRES|^DB_|DATABASE/,
-  },
-  redis: { port: 6379, image: /redis|valkey/, scheme: /^(redis|valkey)/, variable: /REDIS|VALKEY/ },
-  mqtt: { port: 1883, image: /mosquitto/, scheme: /^mqtt/, variable: /MQTT/ },
-} as const;
-
-type ServerName = keyof typeof SERVERS;
-
-const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
-
-/** `.env` itself is not read, because the test would copy its secrets. */
-const EXAMPLE_FILES = ['.env.example', '.env.sample', '.env.template'];
-
-const LOCAL = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1?\]?)$/;
-
-const URL_PARTS = /^([a-z][\w+]*):\/\/(?:([^:@/]*)(:[^@/]*)?@)?(\[::1?\]|[^:/?]+)(?::(\d+))?(\/[^?]*)?(.*)$/;
-
-export interface Database {
-  readonly host: string;
-  readonly server: ServerName;
-  /** The ports under which the developer's machine reaches it. */
-  readonly published: readonly number[];
-  readonly env: Record<string, string>;
-}
-
-/** The parts of a Node.js project that a test starts. */
+/** The contents of a project's first test. */
 export interface Project {
-  readonly entryPoint: CommandLine;
-  readonly migration: CommandLine | undefined;
-  readonly databases: readonly Database[];
-  readonly env: Variables;
+  /** Whether the last call runs the project's own suite. Otherwise it starts the service. */
+  readonly hasSuite: boolean;
+  readonly calls: readonly Call[];
+  /** The variables of the project's commands: `defaults`, then the contents of `envFiles`, then `overrides`. */
+  readonly defaults: Variables;
+  readonly envFiles: readonly string[];
+  readonly overrides: Variables;
+  /** Whether the test can import dotenv. */
+  readonly hasDotenv: boolean;
+  readonly mailServer: MailServer | undefined;
   readonly port: number;
   /** The files from which this was derived. */
   readonly sources: readonly string[];
-  /** Things that the user has to complete. */
+  /** Notes on the parts that the user has to check or complete. */
   readonly notes: readonly string[];
 }
 
-/** Reads the project in a directory. Returns undefined unless it has a start script, and a compose file or an example of `.env`. */
-export function readProject(folder: string): Project | undefined {
-  const scripts = scriptsOf(join(folder, 'package.json'));
-  const entryPoint = entryPointOf(scripts, folder);
-  const [composeFile, exampleFile] = [COMPOSE_FILES, EXAMPLE_FILES].map((names) =>
-    findUpwards(folder, names),
+/**
+ * Reads the project in a directory. `only` selects a test file or a directory of tests. Returns undefined unless the project has API tests,
+ * or else a start script and a compose file or an example of `.env`.
+ */
+export function readProject(directory: string, only?: string): Project | undefined {
+  const files = new ProjectFiles(directory);
+  if (!files.isProject && only === undefined) return undefined;
+  const suite = findSuite(files, only);
+  const needsService = suite?.tests.some(({ access }) => access === 'needs-service') ?? true;
+  const entryPoint = needsService && suite?.runner !== 'pytest' ? entryPointOf(files) : undefined;
+  const { example, privateFiles, masked } = readEnvFiles(
+    files,
+    (suite?.command ?? entryPoint)?.envFiles ?? [],
+    suite !== undefined,
   );
-  if (entryPoint === undefined || (composeFile ?? exampleFile) === undefined) return undefined;
-  const notes: string[] = [];
-  const example =
-    exampleFile === undefined
-      ? {}
-      : readDotEnv(readFileSync(exampleFile, 'utf8'), exampleFile, () => undefined);
-  const services = composeFile === undefined ? [] : servicesOf(composeFile, example, notes);
-  const databases = services.flatMap((service) => databaseOf(service) ?? []);
-  for (const { name, image, build } of services)
-    if (build === null && !databases.some(({ host }) => host === name))
-      notes.push(
-        `The service ${name} (${image}) is not started. If yours needs it, start it with compose(...).`,
-      );
-  const given = Object.entries(example).filter(([, value]) => value !== '');
-  const port = Number(example.PORT) || 3000;
-  const env = { ...withTestHosts(Object.fromEntries(given), databases, port), PORT: String(port) };
-  const migration = migrationOf(scripts, folder);
-  if (migration === undefined && databases.some(({ server }) => server === 'postgres'))
-    notes.push(
-      `No script applies migrations. If you need them, add host('${SERVICE_HOST}').run(...) before start.`,
-    );
-  const sources = [join(folder, 'package.json'), composeFile ?? [], exampleFile ?? []].flat();
-  return { entryPoint, migration, databases, env, port, sources, notes };
-}
+  const declared = declaredServices(files, suite?.composeFiles ?? [], { ...example, ...masked });
+  if (suite === undefined && (entryPoint === undefined || files.used.size === 0)) return undefined;
 
-function scriptsOf(file: string): Variables {
-  if (!existsSync(file)) return {};
-  try {
-    return JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')).scripts ?? {};
-  } catch (error) {
-    throw new UsageError(`${file}: ${errorMessage(error)}`);
-  }
-}
-
-/** Searches a package's directory, and those of its workspace. */
-function findUpwards(start: string, names: readonly string[]): string | undefined {
-  const folders = [resolve(start)];
-  while (folders.length < 4 && !existsSync(join(folders.at(-1)!, '.git')))
-    folders.push(dirname(folders.at(-1)!));
-  const root = folders.findLastIndex((folder) => existsSync(join(folder, 'package.json')));
-  return folders
-    .slice(0, root + 1)
-    .flatMap((folder) => names.map((name) => join(folder, name)))
-    .find((file) => existsSync(file));
-}
-
-function servicesOf(file: string, env: Variables, notes: string[]): readonly ComposeService[] {
-  try {
-    return readCompose([file], { env }).services;
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    notes.push(`The compose file was not used: ${error.message.split('\n')[0]}`);
-    return [];
-  }
-}
-
-function databaseOf({ name, image, ports, environment }: ComposeService): Database | undefined {
-  const repository = image?.split('/').at(-1)?.split(':')[0] ?? '';
-  const server = /admin|insight|commander|exporter|postgrest/.test(repository)
-    ? undefined
-    : serverWhere('image', repository);
-  if (server === undefined) return undefined;
-  const names =
-    server === 'postgres' ? ['POSTGRES_USER', 'POSTGRES_DB'].filter((one) => environment[one]) : [];
-  const env = Object.fromEntries(names.map((one) => [one, environment[one]!]));
-  return { host: name, server, published: ports.flatMap(({ published }) => published ?? []), env };
-}
-
-function serverWhere(part: 'image' | 'scheme' | 'variable', text: string): ServerName | undefined {
-  return (Object.keys(SERVERS) as ServerName[]).find((server) => SERVERS[server][part].test(text));
-}
-
-/** Replaces `localhost` in variables with the hosts of the test. Adds the databases that only a variable mentions. */
-function withTestHosts(variables: Variables, databases: Database[], ownPort: number): Variables {
-  const env = { ...variables };
-  const databaseAt = (
-    host: string,
-    port: string | undefined,
-    server: ServerName | undefined,
-  ): Database | undefined => {
-    if (!LOCAL.test(host)) return databases.find((one) => one.host === host);
-    const known =
-      databases.find(({ published }) => published.includes(Number(port))) ??
-      databases.find((one) => one.server === server);
-    if (known !== undefined || server === undefined) return known;
-    databases.push({ host: server, server, published: [], env: {} });
-    return databases.at(-1);
+  const given = { ...example, ...declared.environment };
+  const fixed = {
+    ...(/jest|vitest/.test(suite?.runner ?? '') && { NODE_ENV: 'test' }),
+    ...(suite?.command ?? entryPoint)!.env,
   };
+  const variables = { ...given, ...masked, ...fixed };
+  const databases = new Databases(files, declared.containers);
+  databases.addHardCoded(variables);
+  const redirected = databases.redirect(variables);
+  databases.addUnaddressed();
+  const port = portOf(suite, { ...variables, ...entryPoint?.env }, declared.ownPort);
+  const mailServer = suite && mailServerFor(variables);
+  const overrides: Variables = {
+    ...fixed,
+    ...(needsService && serviceVariables(variables, port, declared.ownName)),
+    ...redirected,
+    ...mailServer?.variables,
+    // Without a user in its URL, a client of PostgreSQL logs in under the name of the Unix user.
+    ...(databases.all.some(({ server, accounts }) => server === 'postgres' && accounts.size === 0) && {
+      PGUSER: 'postgres',
+    }),
+  };
+  const defaults = Object.fromEntries(
+    Object.entries(given).filter(([name]) => !(name in masked || name in overrides)),
+  );
+
+  const call = (method: Call['method'], { words, env }: Step): Call => {
+    const own = Object.entries({ ...env, ...databases.redirect(env) }).filter(
+      ([name, value]) => overrides[name] !== value,
+    );
+    return { host: SERVICE_HOST, method, words, env: Object.fromEntries(own), isInProject: true };
+  };
+  const setup = suite?.setup ?? [];
+  const hasSql = databases.all.some(({ server }) => server === 'postgres' || server === 'mysql');
+  const migrations = setup.some(isMigration) ? [] : migrationsOf(files, suite !== undefined);
+  const service =
+    entryPoint ?? (needsService ? (pythonEntryPointOf(files, port) ?? entryPointOf(files)) : undefined);
+  const seed = needsService && setup.length === 0 ? seedScriptOf(files) : undefined;
+  const programs = [
+    ...[...migrations, ...setup].map((step) => call('run', step)),
+    ...(seed === undefined
+      ? []
+      : [{ ...call('run', stepOf('npm', 'run', seed)), condition: 'If the test needs sample data:' }]),
+    ...(service === undefined ? [] : [call('start', service)]),
+    ...(suite === undefined ? [] : [call('run', suite.command)]),
+  ];
+  const calls = [...databases.all.flatMap((database) => callsFor(database, files)), ...programs];
+
+  const hasSchema = databases.all.some(({ container }) => container?.initScripts.length);
+  if (hasSql && migrations.length === 0 && !setup.some(isMigration) && !hasSchema)
+    files.note(
+      'No migration command was found. If the project does not create its tables itself, add a run(...) for that.',
+    );
+  if (needsService && service === undefined)
+    files.note(
+      `The suite needs a running service, whose command was not found. Add host('${SERVICE_HOST}').start(...) before the suite.`,
+    );
+  noteGaps(files, suite, defaults);
+  return {
+    hasSuite: suite !== undefined,
+    calls,
+    defaults,
+    envFiles: privateFiles,
+    overrides,
+    hasDotenv: files.findUpwards(/^dotenv$/, 'node_modules').length > 0,
+    mailServer,
+    port,
+    sources: [...(files.has('package.json') ? ['package.json'] : []), ...files.used],
+    notes: files.notes,
+  };
+}
+
+/** The port at which the suite expects the service, or else the service's own. */
+function portOf(suite: Suite | undefined, variables: Variables, containerPort: number | undefined): number {
+  const text = suite?.tests.map((test) => test.text).join('\n') ?? '';
+  const expected = /http:\/\/(?:localhost|127\.0\.0\.1):(\d+)/.exec(text)?.[1];
+  const own = ['PORT', 'APP_PORT', 'API_PORT', 'SERVER_PORT', 'HTTP_PORT']
+    .map((name) => Number(variables[name]))
+    .find(Boolean);
+  return Number(expected) || own || containerPort || (suite?.runner === 'pytest' ? 8000 : 3000);
+}
+
+/** The variables that set the service's port, let it accept other hosts' connections, and point to it. */
+function serviceVariables(variables: Variables, port: number, ownName: string | undefined): Variables {
+  const changed: Record<string, string> = { PORT: String(port) };
   for (const [name, value] of Object.entries(variables)) {
-    const [, scheme, user, password = '', host = value, port, path = '', query] = URL_PARTS.exec(value) ?? [];
-    if (scheme !== undefined) {
-      const database = databaseAt(host, port, serverWhere('scheme', scheme));
-      if (database?.server === 'postgres')
-        Object.assign(
-          database.env,
-          user && { POSTGRES_USER: user },
-          path.length > 1 && { POSTGRES_DB: path.slice(1) },
-        );
-      // The servers of a test check no passwords, and Redis rejects one that it does not expect.
-      const login = database?.server === 'postgres' && user ? `${user}${password}@` : '';
-      if (database !== undefined)
-        env[name] = `${scheme}://${login}${database.host}:${SERVERS[database.server].port}${path}${query}`;
-      else if (LOCAL.test(host) && Number(port) === ownPort) env[name] = value.replace(host, SERVICE_HOST);
-    } else if (/^(APP_|SERVER_|HTTP_|LISTEN_)?HOST(NAME)?$/.test(name) && LOCAL.test(value))
-      env[name] = '0.0.0.0';
-    else if (name.endsWith('HOST')) {
-      const sibling = (suffix: string) => name.replace(/HOST$/, suffix);
-      const port = variables[sibling('PORT')];
-      const database = databaseAt(value, port, port === '3306' ? undefined : serverWhere('variable', name));
-      if (database === undefined) continue;
-      env[name] = database.host;
-      if (port !== undefined) env[sibling('PORT')] = String(SERVERS[database.server].port);
-      const firstOf = (...suffixes: string[]) =>
-        suffixes.map((suffix) => variables[sibling(suffix)]).find(Boolean);
-      const [user, db] = [firstOf('USER', 'USERNAME'), firstOf('DB', 'NAME', 'DATABASE')];
-      if (database.server === 'postgres')
-        Object.assign(database.env, user && { POSTGRES_USER: user }, db && { POSTGRES_DB: db });
-    }
+    const [, , , , host = '', urlPort] = URL_PARTS.exec(value) ?? [];
+    if (host === ownName || (LOCAL.test(host) && Number(urlPort) === port))
+      changed[name] = value.replace(`//${host}`, `//${SERVICE_HOST}`);
+    else if (/^(APP_|SERVER_|HTTP_|LISTEN_)?HOST(NAME)?$/.test(name) && LOCAL.test(value))
+      changed[name] = '0.0.0.0';
+    else if (name.endsWith('HOST') && value === ownName) changed[name] = SERVICE_HOST;
   }
-  return env;
+  return changed;
+}
+
+function noteGaps(files: ProjectFiles, suite: Suite | undefined, defaults: Variables): void {
+  const empty = Object.keys(defaults).filter((name) => defaults[name] === '');
+  if (empty.length > 0)
+    files.note(`These variables have no value; set those that the project needs: ${empty.join(', ')}.`);
+  if (
+    files.dependsOn(
+      'testcontainers',
+      '@testcontainers/postgresql',
+      '@testcontainers/mysql',
+      '@testcontainers/mongodb',
+    )
+  )
+    files.note(
+      "Testcontainers cannot start containers in virtual time. Make the suite use the test's databases instead.",
+    );
+  if (suite?.tests.length && suite.tests.every(({ access }) => access === 'no-socket'))
+    files.note(
+      "The suite calls the application without a socket, as Fastify's inject, Starlette's TestClient and Django's test client do, so Momus sees no requests. Start the service, and give the suite an HTTP client for its address.",
+    );
 }

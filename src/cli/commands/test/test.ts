@@ -12,6 +12,7 @@ import { type ChosenTest, chosenTests, warnOfSkipped } from './chosen-tests.ts';
 import { detailReporter } from './detail-reporter.ts';
 import { listReporter } from './list-reporter.ts';
 import { mutateTests } from './mutate-tests.ts';
+import { explainOtherRunner } from './other-runners.ts';
 import { type RunFlags, runTests } from './run-tests.ts';
 import { readTest } from './test-input.ts';
 
@@ -28,6 +29,7 @@ export async function test(
   if (flags.production) process.env.MOMUS_PRODUCTION = 'yes';
   if (flags.dryRun) process.env.MOMUS_DRY_RUN = 'yes';
   if (flags.crashPoints !== undefined || flags.explore || flags.interleave !== undefined) expectSearch();
+  if (await explainOtherRunner(system, terminal)) return EXIT.usage;
   const resolved = await readTest(system, flags);
   const isDry = flags.dryRun || (isDryRun() && resolved.spec.world === 'running');
   if (isDry && resolved.kind === 'system' && !flags.mutate) {
