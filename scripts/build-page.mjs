@@ -25,6 +25,7 @@ const labels = {
 };
 
 await page('main', 'tsx', { banner: { js: `/*! With preact:\n${license}\n*/` } });
+await page('trial', 'ts');
 await page('served', 'ts');
 
 async function page(name, type, more = {}) {

@@ -238,5 +238,12 @@ function entryPoints(): string[] {
     .map((file) => readFileSync(join(ROOT, file), 'utf8'))
     .join();
   const paths = [...manifest.matchAll(/dist\/([\w/-]+)\.js/g)].map(([, path]) => `${path}.ts`);
-  return [...new Set([...paths, 'src/report/browser/main.tsx', 'src/report/browser/served.ts'])];
+  return [
+    ...new Set([
+      ...paths,
+      'src/report/browser/main.tsx',
+      'src/report/browser/served.ts',
+      'src/report/browser/trial.ts',
+    ]),
+  ];
 }

@@ -1,20 +1,31 @@
-// Writes the bug report of a trial that no serial run explains.
+// Builds the report of a trial that no serial run explains.
 
 import { describeDifference, shown } from '../comparison/describe-difference.ts';
+import { conflicts } from './conflicts.ts';
 import type { Match, TrialDifference } from './mismatch.ts';
 import {
   DISK,
   isInterrupted,
+  type Label,
   type Observation,
-  type ObservedCall,
   type Reference,
   type Response,
   type TrialOutcome,
 } from './outcome.ts';
+import { nameOf } from './paths.ts';
+import { reportedCall } from './report/call-text.ts';
+import { diagnoseInterruption } from './report/interruption-patterns.ts';
+import { diagnoseRace, type Pattern } from './report/race-patterns.ts';
+import { cut } from './report/report-lines.ts';
+import { keyStepsOf, type Step, stepsOf } from './report/timeline.ts';
+import type { CallDetails, ReportedRun, TrialReport } from './report/trial-report.ts';
 
-const MAX_DIFFERENCES = 5;
-const MAX_CALLS = 24;
-const MAX_LINE = 240;
+const MAX_CALLS = 300;
+const MAX_DIFFERENCES = 20;
+const MAX_BODY = 300;
+
+/** The terminal shows a response of this length in full. */
+const SHORT_RESPONSE = 70;
 
 /** Describes how a trial was interrupted: `api was killed before it sent "INSERT ..." to db`. */
 export function describeInterruption({ calls }: TrialOutcome): string {
@@ -28,61 +39,118 @@ export function describeInterruption({ calls }: TrialOutcome): string {
   return `${from}'s call ${call} ${disturbance === 'failed-call' ? 'failed' : 'lost its response'}${exit}`;
 }
 
-/** The lines of the report: the operations, their responses in each order, the differing fields, and the calls as they interleaved. */
-export function reportLines(outcome: TrialOutcome, references: readonly Reference[], match: Match): string[] {
+/** Names the operations of a trial: `POST /orders twice`, `two POST /transfers requests`. */
+export function describeOperations({ participants: [a, b], mode }: TrialOutcome): string {
+  if (b === undefined) return mode === 'background' ? `${a!.route} and background work` : a!.route;
+  if (a!.number === b.number) return `${b.route} twice`;
+  return a!.route === b.route
+    ? `two different ${b.route} requests`
+    : [a!.route, b.route].sort().join(' and ');
+}
+
+/** `details` has an entry for each call of the outcome, or none. */
+export function describeTrial(
+  outcome: TrialOutcome,
+  references: readonly Reference[],
+  match: Match,
+  details: readonly CallDetails[],
+): TrialReport {
   const { participants, observations } = outcome;
-  const orders = references.filter(
-    ({ order }, i) =>
-      references.findIndex((other) => other.order === order) === i &&
-      (isInterrupted(outcome) || order.length === participants.length),
+  const isTwice = participants[0]!.number === participants[1]?.number;
+  const steps = stepsOf(outcome, details);
+  const stored = match.mismatches
+    .flatMap(({ differences }) => differences)
+    .filter(({ isVisible }) => !isVisible);
+  const isIn = (name: string) => (difference: TrialDifference) =>
+    difference.path.includes(`.${name}[`) || difference.path.includes(`/${name}[`);
+  const isDamaged = ({ reads, writes }: Step) =>
+    [...reads, ...writes].some((name) => stored.some(isIn(name)));
+  const hasWrongValue = ({ writes }: Step) =>
+    stored.some(
+      (difference) => difference.kind !== 'presence' && writes.some((name) => isIn(name)(difference)),
+    );
+  const relevant = keyStepsOf(steps, outcome, isDamaged);
+  const candidates = steps.filter((step) => relevant.has(step));
+  const pattern: Pattern | undefined = isInterrupted(outcome)
+    ? diagnoseInterruption(candidates, outcome, match)
+    : diagnoseRace({ steps: candidates, outcome, hasWrongValue, isDamaged });
+  // Once the pattern has named its data, other conflicts in that database matter only if they have done damage.
+  const matters = (step: Step) =>
+    isDamaged(step) ||
+    (pattern?.about?.some((cause) => step.to !== cause.to || conflicts(step, cause)) ?? true);
+  const key = keyStepsOf(steps, outcome, isDamaged, matters);
+  const listed = steps.filter(
+    (step, i) => key.has(step) || (i < MAX_CALLS && (!step.isLate || step.effect !== 'none')),
   );
-  const differences = match.mismatches
-    .filter(({ order }, i) => i === 0 || orders.some((other) => other.order === order))
-    .flatMap(({ order, differences }) => [
-      '',
-      `differences from ${orderName(order, outcome)}:`,
-      ...differenceLines(differences),
-    ]);
-  return [
-    '',
-    ...participants.map(({ label, number, text }) => `${label} (operation ${number}): ${text}`),
-    '',
-    ...orders.flatMap((run) => responseLines(orderName(run.order, outcome), run.observations, outcome)),
-    ...responseLines(isInterrupted(outcome) ? 'this run' : 'concurrently', observations, outcome),
-    ...differences,
-    ...callLines(outcome.calls),
-  ].map((line) => cut(line, MAX_LINE));
+  return {
+    title: describeOperations(outcome),
+    operations: participants
+      .slice(0, isTwice ? 1 : undefined)
+      .map(({ label, number, text }) => ({ labels: isTwice ? ['A', 'B'] : [label], number, text })),
+    diagnosis: pattern && { name: pattern.name, explanation: pattern.explanation, remedy: pattern.remedy },
+    calls: listed.map((step) => reportedCall(step, steps, key.has(step))),
+    callCount: steps.length,
+    serial: serialRunsOf(outcome, references, match, isTwice),
+    actual: {
+      name: isInterrupted(outcome) ? 'interrupted' : 'concurrently',
+      responses: responsesOf('AB', observations, outcome),
+      differences: [],
+    },
+  };
+}
+
+function serialRunsOf(
+  outcome: TrialOutcome,
+  references: readonly Reference[],
+  { mismatches }: Match,
+  isTwice: boolean,
+): ReportedRun[] {
+  const isShown = (order: string) =>
+    isInterrupted(outcome) || order.length === outcome.participants.length || order === mismatches[0]?.order;
+  const orders = [...new Set(references.map(({ order }) => order))].filter(isShown);
+  // The two orders of one operation differ only in their labels, so the nearer one is enough.
+  const nearest = mismatches.find(({ order }) => order.length === 2)?.order ?? 'AB';
+  return orders
+    .filter((order) => !isTwice || order.length < 2 || order === nearest)
+    .map((order) => ({
+      name:
+        (isTwice && order.length === 2) || (outcome.mode === 'background' && order === 'A')
+          ? 'one at a time'
+          : orderName(order, outcome),
+      responses: responsesOf(order, references.find((run) => run.order === order)!.observations, outcome),
+      differences: differenceTexts(mismatches.find((one) => one.order === order)?.differences ?? [], outcome),
+    }));
 }
 
 function orderName(order: string, outcome: TrialOutcome): string {
-  if (isInterrupted(outcome)) return order === '' ? 'a run without A' : 'a run that completes A';
-  return order === ''
-    ? `a run without ${outcome.participants.map(({ label }) => label).join(' and ')}`
-    : order.length === 1
-      ? `${order} alone`
-      : [...order].join(' then ');
+  if (isInterrupted(outcome)) return order === '' ? 'A never sent' : 'A completed';
+  if (order === '') return outcome.participants.length === 1 ? 'A never sent' : 'neither sent';
+  return order.length === 1 ? `${order} alone` : [...order].join(' then ');
 }
 
-function responseLines(
-  title: string,
+function responsesOf(
+  order: string,
   [first, retry]: readonly Observation[],
   outcome: TrialOutcome,
-): string[] {
-  const responses = outcome.participants.flatMap(({ label }) => {
-    const response = first!.responses[label];
-    return response === undefined ? [] : [`  ${label}: ${responseText(response)}`];
+): ReportedRun['responses'] {
+  const responses = [...(order as Iterable<Label>)].flatMap((to) => {
+    const response = first!.responses[to];
+    return response === undefined ? [] : { to, text: responseText(response) };
   });
-  const retried = retry === undefined ? [] : [`  retry: ${responseText(retry.responses.A!)}`];
-  return [`${title}:`, ...responses, ...retried];
+  const isRetried = retry !== undefined && isInterrupted(outcome);
+  return isRetried ? [...responses, { to: 'retry', text: responseText(retry.responses.A!) }] : responses;
 }
 
 function responseText({ status, body = null, error }: Response): string {
   if (error !== undefined) return error;
-  if (status === undefined) return shown(body, 80);
-  return body === null ? String(status) : `${status} ${shown(body, 76)}`;
+  if (status === undefined) return shown(body, MAX_BODY);
+  return body === null ? String(status) : `${status} ${shown(body, MAX_BODY)}`;
 }
 
-function differenceLines(all: readonly TrialDifference[]): string[] {
+function differenceTexts(
+  all: readonly TrialDifference[],
+  { participants, observations }: TrialOutcome,
+): string[] {
   // If a response has another status or is missing, its other differences add nothing.
   const responseOf = ({ path }: TrialDifference) =>
     /^(.*?)\.(?:status|error|location|headers|body)\b/.exec(path)?.[1];
@@ -94,15 +162,34 @@ function differenceLines(all: readonly TrialDifference[]): string[] {
     (decisive.find(
       (other) => other.isAfterRetry === one.isAfterRetry && responseOf(other) === responseOf(one),
     ) ?? one);
-  const differences = all
+  // The table of responses shows those of A and B, so the state comes first.
+  const names = participants.map(({ label }) => nameOf(label, participants));
+  const rankOf = (one: TrialDifference) =>
+    3 * Number(one.isAfterRetry) +
+    (names.includes(responseOf(one)!)
+      ? 2
+      : Number(responseOf(one) !== undefined && one.isVisible && !one.path.startsWith('requests.')));
+  const isInTable = (one: TrialDifference) => {
+    const label = participants[names.indexOf(responseOf(one)!)]?.label;
+    const response = label && observations[Number(one.isAfterRetry)]!.responses[label];
+    return (
+      response !== undefined &&
+      !/\.(headers|location)\b/.test(one.path) &&
+      responseText(response).length <= SHORT_RESPONSE
+    );
+  };
+  const keyOf = ({ path, actual }: TrialDifference) => `${path} ${actual === undefined}`;
+  const distinct = all
     .filter((difference) => !isImplied(difference))
-    .filter(({ path }, i, others) => others.findIndex((other) => other.path === path) === i)
-    .sort((a, b) => Number(b.isVisible) - Number(a.isVisible));
-  const lines = differences
+    .filter((one, i, others) => others.findIndex((other) => keyOf(other) === keyOf(one)) === i);
+  return distinct
+    .filter((one) => !isInTable(one) || distinct.every(isInTable))
+    .sort((a, b) => rankOf(a) - rankOf(b))
     .slice(0, MAX_DIFFERENCES)
-    .map((one) => `  ${one.isAfterRetry ? 'after the retry, ' : ''}${differenceText(one)}`);
-  const more = differences.length - lines.length;
-  return more > 0 ? [...lines, `  and ${more} more`] : lines;
+    .map(
+      (one) =>
+        `${one.isAfterRetry ? 'after the retry, ' : rankOf(one) === 1 ? 'afterwards, ' : ''}${differenceText(one)}`,
+    );
 }
 
 function differenceText(difference: TrialDifference): string {
@@ -111,40 +198,4 @@ function differenceText(difference: TrialDifference): string {
   return isError
     ? `${path.replace(/\.error$/, '')} fails: ${actual}`
     : `${path} ${describeDifference(difference)}`;
-}
-
-const DISTURBANCES = {
-  held: 'delayed',
-  released: 'continues',
-  kill: 'killed before',
-  'failed-call': 'fails',
-  'lost-response': 'response lost',
-} as const;
-
-/** Lists the calls in the order in which they were sent. In a long list, only the writes and the calls near the disturbance remain. */
-export function callLines(all: readonly ObservedCall[]): string[] {
-  const calls = all.filter(
-    (call) => !call.isLate || call.effect !== 'none' || call.disturbance !== undefined,
-  );
-  if (calls.length === 0) return [];
-  const disturbed = calls.flatMap(({ disturbance }, i) => (disturbance === undefined ? [] : [i]));
-  const distanceOf = (i: number) =>
-    Math.min(calls.length, ...disturbed.map((other) => Math.abs(other - i))) /
-    (calls[i]!.effect === 'none' ? 1 : 8);
-  const kept = new Set([...calls.keys()].sort((a, b) => distanceOf(a) - distanceOf(b)).slice(0, MAX_CALLS));
-  const lines = calls.flatMap(({ by = ' ', from, to, text, disturbance, heldAt, result }, i) => {
-    if (!kept.has(i)) return i === 0 || kept.has(i - 1) ? ['  …'] : [];
-    const remark =
-      disturbance === undefined
-        ? ''
-        : `[${heldAt === undefined ? '' : `${heldAt} `}${DISTURBANCES[disturbance]}] `;
-    return [
-      `  ${by}  ${cut(`${from} → ${to}  ${remark}${text}${to === DISK && result?.text ? `: ${result.text}` : ''}`, 88)}`,
-    ];
-  });
-  return ['', 'calls, in order:', ...lines];
-}
-
-function cut(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 }

@@ -5,7 +5,7 @@ import { isWithin } from '../comparison/differences.ts';
 import { escapeVerdict } from '../compose.ts';
 import { count } from '../history/describe.ts';
 import { conflictOf } from './conflicts.ts';
-import { callLines, describeInterruption, reportLines } from './describe.ts';
+import { describeInterruption, describeOperations, describeTrial } from './describe.ts';
 import { matchOf } from './match.ts';
 import type { Match, TrialDifference } from './mismatch.ts';
 import {
@@ -19,6 +19,8 @@ import {
   UNAVAILABLE_EVENT,
 } from './outcome.ts';
 import { generalPath, isFileTable, nameOf, REPEATS } from './paths.ts';
+import { reportLines } from './report/report-lines.ts';
+import type { CallDetails, TrialReport } from './report/trial-report.ts';
 
 /** The checker's name in the verdicts of trials and of whole searches. */
 export const SERIAL_CHECKER = 'serial-runs';
@@ -38,7 +40,11 @@ function lastEvent(history: History, f: string): number {
 }
 
 /** Judges the history of a trial by the serial runs that it includes. `acceptedPaths` are the fields that may differ. */
-export function serialVerdict(history: History, acceptedPaths: readonly string[]): Verdict {
+export function serialVerdict(
+  history: History,
+  acceptedPaths: readonly string[],
+  callDetails: readonly CallDetails[] = [],
+): Verdict {
   const outcome = lastValueOf<TrialOutcome>(history, OUTCOME_EVENT);
   const { references = [] } = lastValueOf<{ references: Reference[] }>(history, REFERENCES_EVENT) ?? {};
   const verdict = { checker: SERIAL_CHECKER, anomalies: [], counts: {}, vacuous: [] };
@@ -55,10 +61,13 @@ export function serialVerdict(history: History, acceptedPaths: readonly string[]
   const invocations = [...history.type.keys()].filter(
     (i) => i > begin && history.type[i] === INVOKE && history.process[i] !== NEMESIS,
   );
+  const report = anomaly && describeTrial(outcome, references, match, callDetails);
   return escapeVerdict({
     ...verdict,
     valid: anomaly === undefined,
-    anomalies: anomaly ? [{ ...anomaly, ops: invocations.slice(0, outcome.participants.length) }] : [],
+    anomalies: anomaly
+      ? [{ ...anomaly, stack: reportLines(report!), ops: invocations.slice(0, outcome.participants.length) }]
+      : [],
     ...(references.length > 0 && {
       compared: { count: match.compared.length, unit: 'field' },
       notes: [`compared with ${count(references.length, 'serial run')} from the same state`],
@@ -67,6 +76,7 @@ export function serialVerdict(history: History, acceptedPaths: readonly string[]
       isVisible: isVisible(match),
       isInState: isInState(match, outcome),
       volatile: match.volatile,
+      ...(report && { report }),
       ...(anomaly &&
         outcome.mode !== 'burst' && {
           accept: narrowestAccept(outcome, references, match, acceptedPaths),
@@ -78,6 +88,13 @@ export function serialVerdict(history: History, acceptedPaths: readonly string[]
         }),
     },
   });
+}
+
+/** The report of a trial that no serial run explains. Verdicts of release 0.5.0 have none. */
+export function trialReportIn(verdicts: readonly Verdict[]): TrialReport | undefined {
+  return verdicts.find(({ checker }) => checker === SERIAL_CHECKER)?.details?.report as
+    | TrialReport
+    | undefined;
 }
 
 const NOTHING_COMPARED: Match = {
@@ -97,7 +114,7 @@ export function judgeTrial(
 ): { readonly match: Match; readonly anomaly: Omit<Anomaly, 'ops'> | undefined } {
   if (outcome.mode === 'burst') return { match: NOTHING_COMPARED, anomaly: hangOf(outcome) };
   const match = matchOf(outcome, references, acceptedPaths);
-  return { match, anomaly: anomalyOf(outcome, references, match) };
+  return { match, anomaly: anomalyOf(outcome, match) };
 }
 
 /** The fewest and deepest paths under which a serial run explains the trial. Empty if no such paths were found. */
@@ -127,13 +144,12 @@ function narrowestAccept(
   return [...new Set(choices.find(explains))];
 }
 
-function hangOf({ participants: [a], observations, calls }: TrialOutcome): Omit<Anomaly, 'ops'> | undefined {
+function hangOf({ participants: [a], observations }: TrialOutcome): Omit<Anomaly, 'ops'> | undefined {
   if (observations[0]!.responses.A?.error !== NO_RESPONSE) return undefined;
   return {
     kind: 'race',
     subtype: `${a!.route} in a burst`,
     message: `When many copies of ${a!.route} run at once, some never get a response. They may wait for each other, as for the connections of a pool.`,
-    stack: ['', `A (operation ${a!.number}): ${a!.text}`, ...callLines(calls)],
   };
 }
 
@@ -150,18 +166,11 @@ export function isInState({ mismatches }: Match, { participants }: TrialOutcome)
 }
 
 /** Returns the violation of a trial, if it has one. */
-function anomalyOf(
-  outcome: TrialOutcome,
-  references: readonly Reference[],
-  match: Match,
-): Omit<Anomaly, 'ops'> | undefined {
+function anomalyOf(outcome: TrialOutcome, match: Match): Omit<Anomaly, 'ops'> | undefined {
   const { mismatches, unhandled } = match;
   if (mismatches.length === 0 && unhandled.length === 0) return undefined;
   const conflict = conflictOf(outcome).data;
-  const evidence = {
-    stack: reportLines(outcome, references, match),
-    ...(conflict && mismatches.length > 0 && { conflict }),
-  };
+  const evidence = conflict && mismatches.length > 0 ? { conflict } : {};
   const routes = [...new Set(outcome.participants.map(({ route }) => route))].sort();
   const both =
     outcome.mode === 'background'
@@ -177,11 +186,11 @@ function anomalyOf(
       outcome.unread.length === 0
         ? 'It has no effect, so the state is that of a serial run.'
         : `Its effect is unknown, because Momus cannot read ${outcome.unread[0]}.`;
-    const message = `Running ${both} concurrently makes one of them fail with an unhandled error. ${effect}`;
+    const message = `Running ${describeOperations(outcome)} concurrently makes one of them fail with an unhandled error. ${effect}`;
     return { kind: 'unhandled-conflict', subtype: both, formerSubtypes: [both], message, ...evidence };
   }
   if (!isInterrupted(outcome)) {
-    const message = `Running ${both} concurrently gives a result that no serial order gives. ${who}`;
+    const message = `Running ${describeOperations(outcome)} concurrently gives a result that no serial order gives. ${who}`;
     const formerSubtypes = [both, `${both}, in the database`];
     return {
       kind: 'race',

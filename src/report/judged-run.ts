@@ -1,3 +1,4 @@
+import { SERIAL_CHECKER } from '../../checkers/serial/serial.ts';
 import { counted, grouped } from '../core/text/counts.ts';
 import { formatDuration, type Nanos, SECOND } from '../core/world/nanos.ts';
 import { isSimulated, type WorldKind } from '../core/world/world.ts';
@@ -63,11 +64,13 @@ function earlyEnd({ endedBy, model }: RunRecord): string | undefined {
 export type Pointer = readonly [name: string, what: string];
 
 /** Pointers to the stored run, its HTML report, and the commands that investigate and replay it. */
-export function pointers({ folder, report, commands, why }: RunRecord): Pointer[] {
+export function pointers({ folder, report, commands, why, findings }: RunRecord): Pointer[] {
+  const calls = findings.some(({ checker }) => checker === SERIAL_CHECKER) ? commands.calls : undefined;
   return [
     ...(folder === undefined ? [] : [['kept in', folder] satisfies Pointer]),
     ...(report === undefined ? [] : [['report', report] satisfies Pointer]),
     ...(commands.why === undefined || why !== undefined ? [] : [['why', commands.why] satisfies Pointer]),
+    ...(calls === undefined ? [] : [['all calls', calls] satisfies Pointer]),
     ['replay', commands.replay],
   ];
 }

@@ -87,8 +87,11 @@ function explanation(finding: Finding, output: LastOutput, style: Style): string
   const text = `${wrap(sentences(message), style.width, '  ')}${lines}`;
   // If a test threw, the output of its programs may be the only evidence.
   const printed = checker === 'failures' ? lastOutput(output, style, '    ') : [];
-  const table = operations.length === 0 ? '' : `${sinceText(finding)}${proofTable(finding, style, '    ')}`;
-  return [text, table, faultTable(finding, style, '    '), ...printed];
+  const table =
+    operations.length === 0 || checker === SERIAL_CHECKER
+      ? ''
+      : `${sinceText(finding)}${proofTable(finding, style, '    ')}`;
+  return [text, table, checker === SERIAL_CHECKER ? '' : faultTable(finding, style, '    '), ...printed];
 }
 
 /** Replaces the tabs with which Java and Go indent stack frames, because tabs would be shown as escapes. */

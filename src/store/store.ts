@@ -42,6 +42,12 @@ import { withStoreErrors } from './store-error.ts';
 /** Where runs are stored unless the user says otherwise. */
 export const DEFAULT_STORE = '.momus';
 
+/** The `--store` value with which a command finds the run in this directory. Undefined for the default store. */
+export function storeOptionOf(runFolder: string): string | undefined {
+  const store = dirname(dirname(runFolder));
+  return resolve(store) === resolve(DEFAULT_STORE) ? undefined : store;
+}
+
 /** A line of `index.jsonl`. It may be the only record of its run. */
 export interface IndexLine extends Pick<Outcome, 'spec' | 'valid' | 'fingerprint'> {
   /** The run's directory, if it was kept. */

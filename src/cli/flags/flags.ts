@@ -26,6 +26,14 @@ export type AtFlags = Typed<typeof AT>;
 
 const STRICT = { '--strict': 'treat a pass with a blind spot as unknown (exit code 2)' } as const;
 
+/** The flags of the commands that group failures into findings. */
+export const FINDING_REPORTS = {
+  '--known <file.yaml>': 'fail only on findings that this file does not list',
+  '--update-known <file.yaml>': 'like --known, but create the file or add the new findings to it',
+  '--junit <file.xml>': 'write the findings as a JUnit XML report',
+  '--sarif <file.sarif>': 'write the findings as SARIF 2.1.0, for code scanning',
+} as const;
+
 export const CAMPAIGN = {
   '--seeds <n>': 'without a file: runs per system and workload (default: 5; for a server, no limit)',
   '--seed <n>': 'for a server: the first seed (default: 1)',
@@ -35,10 +43,7 @@ export const CAMPAIGN = {
   '--threads <n>': THREADS,
   '--queue <url>': 'distribute the runs to workers through this Redis or Valkey server: redis://host:6379',
   '--fresh': 'start over instead of resuming an interrupted campaign',
-  '--known <file.yaml>': 'fail only on findings that this file does not list',
-  '--update-known <file.yaml>': 'like --known, but create the file or add the new findings to it',
-  '--junit <file.xml>': 'write the findings as a JUnit XML report',
-  '--sarif <file.sarif>': 'write the findings as SARIF 2.1.0, for code scanning',
+  ...FINDING_REPORTS,
   ...STRICT,
   ...STORE,
   '--no-report': 'write no HTML reports (by default each new finding gets one)',
@@ -237,6 +242,7 @@ export type ServeFlags = Typed<typeof SERVE>;
 
 export const SHOW = {
   '--json': 'print the run record as JSON; see docs/cli.md',
+  '--calls': 'for a finding of --interleave, list all calls instead of the conflicting ones',
   ...STORE,
 } as const;
 export type ShowFlags = Typed<typeof SHOW>;

@@ -17,8 +17,8 @@ const MAX_NAME_LENGTH = 120;
 
 /** Reads the known-findings file that the flags name. Returns undefined if they name no file. Throws a `UsageError`. */
 export function knownFindingsOf(
-  { known, updateKnown }: CampaignFlags,
-  { expect }: Campaign,
+  { known, updateKnown }: Partial<Pick<CampaignFlags, 'known' | 'updateKnown'>>,
+  { expect }: Pick<Campaign, 'expect'> = { expect: 'valid' },
 ): readonly KnownFinding[] | undefined {
   const file = known ?? updateKnown;
   if (file === undefined) return undefined;

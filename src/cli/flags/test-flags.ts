@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import { ALL_SETTINGS, plainValue, type Settings } from '../../core/spec/settings/settings.ts';
 import type { Flag, Typed } from './flag.ts';
-import { IN_CONTAINER, STORE, THREADS } from './flags.ts';
+import { FINDING_REPORTS, IN_CONTAINER, STORE, THREADS } from './flags.ts';
 
 /** The command-line flags for spec settings. Not every setting has a flag. */
 type SettingFlags = {
@@ -30,6 +30,7 @@ export const TEST = {
   },
   '--threads <n>': THREADS,
   '--spec <file>': 'read the test from a YAML file; flags override it',
+  ...FINDING_REPORTS,
   ...STORE,
   '--production': 'running world: inject faults even if a host looks like production',
   '--dry-run': 'running world: print the commands for the hosts without running them',

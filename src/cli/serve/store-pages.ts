@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { statUserPath } from '../../core/runtime/stat-user-path.ts';
 import { html, runsIn } from '../../report/html/html.ts';
+import { trialPage } from '../../report/html/trial/trial-page.ts';
+import { storedTrial } from '../../run/page/shown-trial.ts';
 import { storedRecord } from '../../run/stored-runs/stored-record.ts';
 import { hasFile, textIn } from '../../store/plain-file.ts';
 import { openRun } from '../../store/recorded-run.ts';
@@ -79,7 +81,9 @@ export class StorePages {
   }
 
   /** Extracts the data from a run's stored HTML report and renders it again. The stored file may contain untrusted scripts. */
-  private report(id: string): string | undefined {
+  private async report(id: string): Promise<string | undefined> {
+    const trial = await storedTrial(this.store.folderOf(id), this.momusCommand);
+    if (trial?.report !== undefined) return trialPage(trial);
     const file = join(this.store.folderOf(id), REPORT_FILE);
     const runs = runsIn(textIn(file) ?? '');
     return runs.length === 0 ? undefined : html(id, runs);

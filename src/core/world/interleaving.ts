@@ -149,7 +149,18 @@ export type Interleaving = (
   readonly isLegacy?: boolean | undefined;
   /** Set if the whole test runs under another seed. */
   readonly hasOtherSeed?: boolean | undefined;
+  /** Set if the run only looks for the source lines of calls, in simulated programs or in traced ones too. */
+  readonly findsCallers?: 'simulated' | 'all' | undefined;
 };
+
+/** The code that has made a call of a trial. */
+export interface CallOrigin {
+  /** As V8 formats it. Empty if the caller is unknown. */
+  readonly stack: string;
+  readonly isTraced: boolean;
+  /** The time until its result, if it had one. */
+  readonly duration?: Nanos;
+}
 
 /** How far a run has come on its way to a trial. */
 export interface TrialProgress {

@@ -50,11 +50,12 @@ export function sarif({ cases }: Suite, version: string): string {
 
 /** Turns the blind spots of a case into one extra case, which is reported as a note. */
 function blindSpotsOf(testCase: SuiteCase): SuiteCase[] {
-  const { file, blindSpots, seconds } = testCase;
+  const { file, name, blindSpots, seconds } = testCase;
   if (blindSpots === undefined) return [];
   return [
     {
       file,
+      name,
       state: 'passed',
       kind: BLIND_SPOT,
       found: blindSpotTexts(testCase).join('\n'),
@@ -65,9 +66,9 @@ function blindSpotsOf(testCase: SuiteCase): SuiteCase[] {
 }
 
 function resultOf(testCase: SuiteCase, kinds: readonly string[]) {
-  const { file, state, line, column, finding } = testCase;
+  const { file, state, line, column, finding, name, related = [] } = testCase;
   const rule = ruleOf(testCase);
-  const identity = finding?.id ?? `${file}:${rule}`;
+  const identity = finding?.id ?? [file, name ?? [], rule].flat().join(':');
   const region = { startLine: line ?? 1, ...(column === undefined ? {} : { startColumn: column }) };
   return {
     ruleId: rule,
@@ -75,6 +76,12 @@ function resultOf(testCase: SuiteCase, kinds: readonly string[]) {
     level: state === 'passed' ? 'note' : state === 'unknown' ? 'warning' : 'error',
     message: { text: messageText(failureText(testCase)) },
     locations: [{ physicalLocation: { artifactLocation: { uri: uriOf(file) }, region } }],
+    ...(related.length > 0 && {
+      relatedLocations: related.map((place, id) => ({
+        id,
+        physicalLocation: { artifactLocation: { uri: uriOf(place.file) }, region: { startLine: place.line } },
+      })),
+    }),
     // GitHub identifies an alert by `primaryLocationLineHash` alone. By default that is a hash of the line, which all findings of a campaign share.
     partialFingerprints: {
       [finding === undefined ? 'momus/v1' : 'momusFinding/v1']: identity,

@@ -14,6 +14,8 @@ export type CaseState = 'passed' | 'failed' | 'unknown' | 'crashed' | 'refused' 
 export interface SuiteCase {
   /** Its spec file, relative to the working directory. */
   readonly file: string;
+  /** Its name, if its file or the ID of its finding is not enough. */
+  readonly name?: string | undefined;
   readonly state: CaseState;
   /** The finding in a few words: `stale-read`. */
   readonly found: string;
@@ -38,6 +40,8 @@ export interface SuiteCase {
   /** The position of an error in the file. */
   readonly line?: number | undefined;
   readonly column?: number | undefined;
+  /** The other lines that take part in the failure. */
+  readonly related?: readonly { readonly file: string; readonly line: number }[] | undefined;
 }
 
 /** Tests that ran together. */
@@ -78,6 +82,6 @@ export function countsAsFailure({ state }: SuiteCase): boolean {
 }
 
 /** The name of a case: its file, or the ID of its finding. */
-export function nameOf({ file, finding }: SuiteCase): string {
-  return finding === undefined ? file : `finding ${finding.id}`;
+export function nameOf({ name, file, finding }: SuiteCase): string {
+  return name ?? (finding === undefined ? file : `finding ${finding.id}`);
 }

@@ -32,6 +32,8 @@ export interface Commands {
   readonly replay: string;
   /** Replays the run and prints its whole trace: messages, timers, disks, faults, output. */
   readonly log?: string | undefined;
+  /** Lists all calls of a trial. */
+  readonly calls?: string | undefined;
   /** Finds the moment at which its failure became inevitable. */
   readonly why?: string | undefined;
   /** Finds the smallest test that fails as this run did. */
@@ -57,6 +59,7 @@ export function commandsFor(
     ...(isDeterministic && valid === false && spec.trial === undefined
       ? { why: commandOnRun('why'), shrink: commandOnRun('shrink') }
       : {}),
+    ...(valid === false && spec.trial !== undefined && { calls: `${commandOnRun('show')} --calls` }),
     confirm: `${momus} test --spec ${quoted(`${folder}/spec.yaml`)}${seeds}${inStore(store)}`,
   };
 }

@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import { together } from '../../../checkers/compose.ts';
-import { SERIAL_CHECKER } from '../../../checkers/serial/serial.ts';
+import { SERIAL_CHECKER, trialReportIn } from '../../../checkers/serial/serial.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
 import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
@@ -155,7 +155,9 @@ export function titleOf(
 ): string {
   const { anomalies, reason } = verdicts.find((verdict) => verdict.valid === valid)!;
   const [first] = anomalies;
-  return first === undefined
-    ? `unknown: ${reason}`
-    : `${first.kind}: ${first.subtype ?? first.error ?? first.message}${isSpecific && first.conflict ? `, on ${first.conflict}` : ''}`;
+  if (first === undefined) return `unknown: ${reason}`;
+  // The subtype is part of a finding's ID, and calls any two requests of one route "twice".
+  const { title } = trialReportIn(verdicts) ?? {};
+  const subtype = title === undefined ? first.subtype : first.subtype?.replace(/^.* twice/, () => title);
+  return `${first.kind}: ${subtype ?? first.error ?? first.message}${isSpecific && first.conflict ? `, on ${first.conflict}` : ''}`;
 }

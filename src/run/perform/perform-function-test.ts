@@ -1,4 +1,5 @@
-import { UNAVAILABLE_EVENT } from '../../../checkers/serial/outcome.ts';
+import { OUTCOME_EVENT, type TrialOutcome, UNAVAILABLE_EVENT } from '../../../checkers/serial/outcome.ts';
+import { lastValueOf, serialVerdict } from '../../../checkers/serial/serial.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
 import { acceptedPaths } from '../../core/spec/accept.ts';
@@ -11,6 +12,7 @@ import type { SnapshotUse } from '../../worlds/hosts/worker-process/protocol.ts'
 import type { WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import type { TrialInputs } from '../interleave/explain.ts';
 import { prepareTrial, withEvent, withInputs } from '../interleave/inputs.ts';
+import { findSourceLines } from '../interleave/source-lines/find-source-lines.ts';
 import type { PerformRun } from '../interleave/trial-runner.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 import { performRedacted, secretsOf } from '../secrets/redacted-run.ts';
@@ -49,8 +51,13 @@ async function performWithSecrets(test: FunctionTest, listeners: FunctionTestLis
     survey: inputs.survey,
     isLegacy: isLegacyTrial(trial),
   };
-  const result = await performOnce(test, listeners, interleaving);
-  return withInputs(result, inputs, listeners.onEvent);
+  const result = withInputs(await performOnce(test, listeners, interleaving), inputs, listeners.onEvent);
+  const isWanted = !interleaving.isLegacy && listeners.halt === undefined;
+  if (!isWanted || serialVerdict(result.history, acceptedPaths(test.spec.accept)).valid !== false)
+    return result;
+  const { calls } = lastValueOf<TrialOutcome>(result.history, OUTCOME_EVENT)!;
+  const perform = interleavedRunsOf(test, listeners.signal);
+  return { ...result, callDetails: await findSourceLines({ ...result, ...interleaving, calls }, perform) };
 }
 
 /** Returns the function that performs the runs of a search of interleavings. Their results are not redacted. */
@@ -63,6 +70,8 @@ export function interleavedRunsOf(
   let { spec } = test;
   return async (interleaving) => {
     signal?.throwIfAborted();
+    // No snapshot has programs with trackers.
+    if (interleaving.findsCallers === 'all') return performOnce({ ...test, spec }, { signal }, interleaving);
     if (interleaving.hasOtherSeed) {
       const { sharedStarts: _, ...own } = spec;
       const other = { ...own, seed: `${spec.seed}~` };

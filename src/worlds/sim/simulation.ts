@@ -50,6 +50,11 @@ export class Simulation {
   unsettled = false;
   /** Nodes that an operator has removed from the cluster. */
   readonly left = new Set<NodeId>();
+  /** Changes the environment of each traced program. `realPathOf` translates a path of its host, unless that has an image. */
+  instrument?: (
+    env: Readonly<Record<string, string>>,
+    realPathOf?: (path: string) => string,
+  ) => Record<string, string>;
   /** Whether Node.js's real event loop must run before the next event, because native code has left work for it. */
   needsHost = false;
   /** Whether the next event must be handled by the main loop, and not by `stepWithin` during a program's blocking file call. */

@@ -234,7 +234,7 @@ export class TracedHost implements Machine {
   private begin(running: Running): void {
     const { host, listener, sim } = this;
     const program = running.program as TracedProgram;
-    const { ready, command, env, cwd, user, isFirst = false, container: machine = this.linux } = program;
+    const { ready, command, cwd, user, isFirst = false, container: machine = this.linux } = program;
     const reportReady = (): void => {
       timeout?.finish();
       if (this.running.has(running)) listener.onListening(host, running);
@@ -297,6 +297,9 @@ export class TracedHost implements Machine {
     };
     this.jobs.set(running, job);
     const { files } = machine;
+    const hasImage = machine !== this.linux || this.kernelOptions.root !== undefined;
+    const env =
+      sim.instrument?.(program.env, hasImage ? undefined : (path) => files.real(path)) ?? program.env;
     machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
     timeout?.start();
     this.watches.get(running)?.begin();

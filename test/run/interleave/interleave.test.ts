@@ -1,10 +1,12 @@
 // @module-tag slow
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Verdict } from '../../../checkers/checker.ts';
 import { momus } from '../../cli/momus.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
+import { ROOT } from '../../source-files.ts';
 import { POSTGRES, PYTHON, REDIS, TRACING } from '../../suite/requirements.ts';
 
 const temporary = temporaryFolder();
@@ -63,7 +65,8 @@ describe('a service that keeps a counter in a file', () => {
     const { code, findings, text, runs } = await tested(file, 'racy', '--interleave=2');
     expect([code, findings]).toEqual([1, ['race: POST /count twice']]);
     expect(text).toContain('GET /count.body.count is 1 instead of 2');
-    expect(text).toMatch(/A {2}api → disk {2}\[delayed\].*\n.*B {2}api → disk/);
+    expect(text).toMatch(/^A {2}read count +counter\.mjs:\d+\nB {2}read count/m);
+    expect((await momus('show', runs[0]!, '--calls', ...store())).out).toMatch(/delayed while B ran/);
     expect(await momus('replay', runs[0]!, ...store())).toMatchObject({
       code: 1,
       out: expect.stringContaining('✓ the same run'),
@@ -143,7 +146,9 @@ describe('a service that keeps a counter in a file', () => {
   });
 
   test.runIf(TRACING.isMet() && PYTHON.isMet())('a traced program is delayed at its disk calls', async () => {
-    expect((await interleaved('python', 1)).findings).toEqual(['race: POST /count twice']);
+    const { findings, text } = await interleaved('python', 1);
+    expect(findings).toEqual(['race: POST /count twice']);
+    expect(text).toMatch(/counter\.py:15\s+file\.write_text/);
   });
 
   test('a campaign reports the findings of the test option, and accepts them once they are known', async () => {
@@ -152,6 +157,60 @@ describe('a service that keeps a counter in a file', () => {
     const first = await momus('campaign', campaign, '--threads', '1', '--update-known', known, ...store());
     expect(first.out).toContain('race');
     expect((await momus('campaign', campaign, '--threads', '1', '--known', known, ...store())).code).toBe(0);
+
+    // The same file serves `momus test`.
+    const junit = temporary('known.xml');
+    const accepted = await momus(
+      'test',
+      counterTests,
+      '-t',
+      'declared',
+      '--threads',
+      '1',
+      '--known',
+      known,
+      '--junit',
+      junit,
+      ...store(),
+    );
+    expect(accepted).toMatchObject({ code: 0, out: expect.stringMatching(/✓ 0 new findings, [1-9] known/) });
+    expect(readFileSync(junit, 'utf8')).toContain('<skipped message="known: race: POST /count twice');
+  });
+
+  test('only new findings fail a test, and its reports point at their source lines', async () => {
+    const folder = dirname(copy('ci', 'counter.test.mjs'));
+    const textOf = (file: string) => readFileSync(join(folder, file), 'utf8');
+    const search = async (env: Record<string, string>, flags: string) => {
+      const args = `test counter.test.mjs -t racy --seed 1 --threads 1 ${flags}`.split(' ');
+      const options = { cwd: folder, env: { NO_COLOR: '1', ...env }, reject: false, all: true } as const;
+      const { exitCode, all } = await execa(
+        process.execPath,
+        [join(ROOT, 'bin/momus.mjs'), ...args],
+        options,
+      );
+      return { code: exitCode, text: all };
+    };
+    // A second write adds a second bug.
+    writeFileSync(
+      join(folder, 'counter.mjs'),
+      textOf('counter.mjs').replace(/await rename.*/, "$&\n    await writeFile('copy', String(count));"),
+    );
+    const first = await search({}, '--interleave=1 --no-report --update-known known.yaml');
+    expect(first).toMatchObject({ code: 0, text: expect.stringContaining('added 1 finding to known.yaml') });
+
+    const { code, text } = await search(
+      { GITHUB_ACTIONS: 'true' },
+      '--interleave=6 --known known.yaml --sarif out.sarif',
+    );
+    expect(code, text).toBe(1);
+    expect(text).toMatch(/known +[\da-f]{8} {2}race: POST \/count twice/);
+    const { results, properties } = JSON.parse(textOf('out.sarif')).runs[0];
+    const { artifactLocation, region } = results[0].locations[0].physicalLocation;
+    expect([properties.knownFindings.length, artifactLocation.uri]).toEqual([1, 'counter.mjs']);
+    expect(textOf('counter.mjs').split('\n')[region.startLine - 1]).toMatch(/writeFile|rename/);
+    expect(text).toContain(`::error file=counter.mjs,line=${region.startLine},`);
+    const page = textOf(/all findings {2}(.*)/.exec(text)![1]!);
+    expect(page).toMatch(/race: POST \/count twice.*curl -X POST http:\/\/api/s);
   });
 
   test('a search that can verify nothing says so', async () => {
@@ -195,6 +254,9 @@ describe('a service that keeps a counter in a file', () => {
     expect((await momus('test', 'raft', '--interleave')).err).toContain('only to function tests');
     expect((await momus('test', counterTests, '--interleave', '--explore')).err).toContain(
       'cannot be combined',
+    );
+    expect((await momus('test', counterTests, '--bail', '--known', 'known.yaml')).err).toContain(
+      '--known cannot be combined with --bail',
     );
   });
 });

@@ -7,7 +7,9 @@ import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import type { HappeningListener } from '../../../core/world/happening.ts';
 import { html } from '../../../report/html/html.ts';
 import { shownRun } from '../../../report/html/shown-run.ts';
+import { trialPage } from '../../../report/html/trial/trial-page.ts';
 import { pageFor } from '../../../run/page/packed-run.ts';
+import { shownTrial } from '../../../run/page/shown-trial.ts';
 import { writePage } from '../../../run/page/write-page.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { REPORT_FILE } from '../../../store/run-folder.ts';
@@ -47,7 +49,10 @@ export function replayPage(
       ] as const;
       const origin = { momus, run: folder && basename(folder), versions };
       const shown = shownRun(resolved, outcome, history, origin);
-      const text = html(shown.title, [page.pack({ ...shown, trail: recorded?.trail })]);
+      const trial = shownTrial(outcome, history, momus, folder);
+      const text = trial?.report
+        ? trialPage(trial)
+        : html(shown.title, [page.pack({ ...shown, trail: recorded?.trail })]);
       withWriteErrors('--report', file, () => writeFileSync(file, text));
       return file;
     },

@@ -30,7 +30,7 @@ export function detailReporter(
     },
     onEnd([test], store) {
       const { results, descriptions } = test!;
-      if (results.some(hasTrials)) return printFindings(results, descriptions, terminal);
+      if (results.some(hasTrials)) return printFindings(test!, terminal);
       if (seeds.length > 1) {
         if (flags.explore)
           for (const text of siteCoverageOfRuns(resolved.spec, results, terminal)) terminal.out(`${text}\n`);

@@ -6,8 +6,8 @@ import { cut, sanitizeName, table, wrap } from '../../../report/layout.ts';
 import { titleOf } from '../../../run/interleave/search.ts';
 import { suggestionFor } from '../../../run/interleave/suggestions.ts';
 import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
-import type { RunDescriptions } from '../../reports/many-runs.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import type { FinishedTest } from './test-suite.ts';
 
 /** The most findings that are shown in full. Each is stored, and has a row in the table. */
 const MAX_SHOWN = 5;
@@ -23,10 +23,9 @@ export function hasTrials(result: RunResult): boolean {
   );
 }
 
-/** Prints the distinct findings of a test's searches, the most important first, and then what the searches have covered. */
+/** Prints the distinct findings of a test's searches, the most important first and known findings only in the list, and then what the searches have covered. */
 export function printFindings(
-  results: readonly RunResult[],
-  { record, replay }: RunDescriptions,
+  { results, descriptions: { record, replay }, isKnown = () => false }: FinishedTest,
   terminal: Terminal,
 ): void {
   const { out, paint, width } = terminal;
@@ -34,18 +33,33 @@ export function printFindings(
     .filter(
       (result) => result.state === 'crashed' || (result.state === 'judged' && result.outcome.valid !== true),
     )
-    .filter((result, i, all) => all.findIndex((other) => lineOf(other, true) === lineOf(result, true)) === i);
+    .filter(
+      (result, i, all) =>
+        all.findIndex(
+          (other) => lineOf(other, true) === lineOf(result, true) && isKnown(other) === isKnown(result),
+        ) === i,
+    )
+    .sort((a, b) => Number(isKnown(a)) - Number(isKnown(b)));
   const outcomes = findings.flatMap((result) => (result.state === 'judged' ? [result.outcome] : []));
   const isAmbiguous = (result: RunResult) =>
     findings.some((other) => other !== result && lineOf(other) === lineOf(result));
-  for (const [i, result] of findings.slice(0, MAX_SHOWN).entries()) {
+  for (const [i, result] of findings
+    .filter((result) => !isKnown(result))
+    .slice(0, MAX_SHOWN)
+    .entries()) {
     const report = result.state === 'judged' ? formatFullReport(record(result), terminal) : lineOf(result);
     out(`${paint.bold(`finding ${i + 1} of ${findings.length}`)}  ${report}\n`);
     const suggestion = result.state === 'judged' ? suggestionFor(result.outcome, outcomes) : [];
     if (suggestion.length > 0) out(`${suggestion.map((line) => `  ${printable(line)}`).join('\n')}\n`);
   }
   const rows = findings.flatMap((result, i) => [
-    [`  ${i + 1}`, cut(sanitizeName(lineOf(result, isAmbiguous(result))), width - 6)],
+    [
+      `  ${i + 1}`,
+      cut(
+        sanitizeName(`${isKnown(result) ? 'known ' : ''}${lineOf(result, isAmbiguous(result))}`),
+        width - 6,
+      ),
+    ],
     ['', paint.dim(replay(result))],
   ]);
   out(`${paint.red.bold(`✗ ${counted(findings.length, 'finding')}`)}\n${table(rows)}\n`);

@@ -10,7 +10,8 @@ import { testLine } from '../../reports/test-line.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 import { hasTrials, printFindings } from './interleave-reporter.ts';
-import type { FinishedTest, Reporter, RunFlags } from './run-tests.ts';
+import type { Reporter, RunFlags } from './run-tests.ts';
+import type { FinishedTest } from './test-suite.ts';
 
 /** Maximum number of lines of program output shown per test. */
 const MAX_PRINTED = 10;
@@ -52,13 +53,14 @@ export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, term
 }
 
 /** Prints why a test failed and how to replay it, or the blind spots of a test that passed. */
-function explain({ resolved, seeds, results, descriptions }: FinishedTest, terminal: Terminal): void {
+function explain(test: FinishedTest, terminal: Terminal): void {
+  const { resolved, seeds, results, descriptions } = test;
   const blindSpots = blindSpotList(results, terminal);
   // The test's summary line already says that it was stopped.
   const ended = results.filter(({ state }) => state !== 'stopped');
   const isValid = ended.every((result) => result.state === 'judged' && result.outcome.valid === true);
   if (isValid && blindSpots === '') return;
   terminal.out(`\n${terminal.paint.bold(sanitizeName(resolved.spec.workload))}`);
-  if (results.some(hasTrials)) printFindings(results, descriptions, terminal);
+  if (results.some(hasTrials)) printFindings(test, terminal);
   else terminal.out(isValid ? blindSpots : formatManyRuns(results, seeds.length, descriptions, terminal));
 }

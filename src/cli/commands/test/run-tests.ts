@@ -12,7 +12,6 @@ import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
 import { failuresOf, writeFailurePages } from '../../reports/failure-pages.ts';
-import type { RunDescriptions } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import {
   endOfStopped,
@@ -22,27 +21,25 @@ import {
   warnOfLostRecords,
   worstExitCode,
 } from '../../reports/run-results.ts';
+import { writeSearchPage } from '../../reports/search-page.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
 import { type PrintAbove, withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
+import type { CiFlags } from './ci-reports.ts';
 import { crashLimitOf, searchSeeds } from './crash-points.ts';
+import type { FinishedTest } from './test-suite.ts';
 import { verifyDeterminism } from './verify-determinism.ts';
 import { virtualSearch } from './virtual-search.ts';
 
 export type RunFlags = Pick<
   TestFlags,
   'bail' | 'explore' | 'crashPoints' | 'threads' | 'store' | 'json' | 'verifyDeterminism' | 'report'
->;
+> &
+  CiFlags;
 
 /** The memory that a worker of a search of interleavings may need for its own snapshots of the system, in bytes. */
 const WORKER_MEMORY = 2 * 2 ** 30;
-
-/** A test whose runs have ended. */
-export interface FinishedTest extends ChosenTest {
-  readonly results: readonly RunResult[];
-  readonly descriptions: RunDescriptions;
-}
 
 /** Prints the results as text. Not used with `--json`. */
 export interface Reporter {
@@ -64,6 +61,7 @@ export async function runTests(
   for (const test of tests) validateModes(test, flags);
   const crashLimits = tests.map(({ resolved }) => crashLimitOf(resolved, flags));
   const specs = tests.map(({ resolved }) => resolved.spec);
+  const ci = wantsCiReports(flags) ? new (await import('./ci-reports.ts')).CiReports(flags) : undefined;
   const pool = poolFor(specs, flags.threads);
   for (const { resolved } of tests) warnOfLateVerdict(resolved, terminal);
   if (flags.verifyDeterminism)
@@ -163,9 +161,26 @@ export async function runTests(
       noteRates(test.results, store);
   onResults?.(results);
   if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
-  reporter?.onEnd(finished, store);
-  if (flags.report && !interrupted)
-    await writeFailurePages(failuresOf(results), store, { ...flags, isWhole: total === 1 }, terminal);
+  const compared = (await ci?.add(finished, store)) ?? finished;
+  reporter?.onEnd(compared, store);
+  if (flags.report && !interrupted) {
+    // New findings get their pages first.
+    const [known, fresh] = [true, false].map((wanted) =>
+      results.filter((result) => (compared[0]?.isKnown?.(result) ?? false) === wanted),
+    );
+    await writeFailurePages(
+      failuresOf([...fresh!, ...known!]),
+      store,
+      { ...flags, isWhole: total === 1 },
+      terminal,
+    );
+    await writeSearchPage(
+      finished.flatMap((test) => test.results),
+      store,
+      flags.json === true,
+      terminal,
+    );
+  }
   for (const [i, { resolved }] of tests.entries()) {
     const hasFailed = failuresOf(finished[i]?.results ?? []).length > 0;
     const search = hasFailed && !flags.json ? virtualSearch(resolved) : undefined;
@@ -177,7 +192,18 @@ export async function runTests(
   // Print the JSON last, because its records name the pages that were just written.
   if (flags.json)
     for (const test of finished) printJson(withFurther(test.results), test.descriptions, terminal);
-  return interrupted ? EXIT.interrupted : worstExitCode(results);
+  return (
+    ci?.finish(finished, interrupted, terminal) ?? (interrupted ? EXIT.interrupted : worstExitCode(results))
+  );
+}
+
+function wantsCiReports({ known, updateKnown, junit, sarif }: CiFlags): boolean {
+  const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY } = process.env;
+  return (
+    (known ?? updateKnown ?? junit ?? sarif) !== undefined ||
+    GITHUB_ACTIONS === 'true' ||
+    Boolean(GITHUB_STEP_SUMMARY)
+  );
 }
 
 function validateModes({ resolved, seeds }: ChosenTest, flags: RunFlags): void {

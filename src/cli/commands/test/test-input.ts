@@ -26,6 +26,7 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
     throw new UsageError(
       `--interleave cannot be combined with --${otherMode.replace(/[A-Z]/, (c) => `-${c.toLowerCase()}`)}`,
     );
+  rejectModesWithoutReports(flags);
   const fromFlags = readSpecFlags(settingsOf(system, flags), flagOf);
   const file = flags.spec === undefined ? undefined : readSpecFile(flags.spec);
   const input = {
@@ -54,6 +55,17 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
     // Errors in flags need no file location, because their messages name the flag.
     (path) => (String(path[0]) in fromFlags ? undefined : file?.locate(path)),
   );
+}
+
+/** A mode that has no findings would pass without writing its reports, and `--bail` would stop at a known finding. */
+function rejectModesWithoutReports(flags: TestFlags): void {
+  const given = (names: readonly (keyof TestFlags)[]) =>
+    names.find((name) => flags[name])?.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
+  const known = given(['known', 'updateKnown']);
+  const report = known ?? given(['junit', 'sarif']);
+  const mode = given(['mutate', 'verifyDeterminism', 'dryRun']) ?? (known && given(['bail']));
+  if (report !== undefined && mode !== undefined)
+    throw new UsageError(`--${report} cannot be combined with --${mode}`);
 }
 
 /** Converts the flags to settings, in the shape of a spec file. */

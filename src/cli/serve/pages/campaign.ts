@@ -1,12 +1,12 @@
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
+import { type Markup, markup } from '../../../report/html/markup.ts';
 import { cut, sanitizeName } from '../../../report/layout.ts';
 import type { Finding } from '../../../run/campaign/findings/findings.ts';
 import type { CellCounts } from '../../../run/campaign/tally.ts';
 import { failuresText, formatCoarseDuration, rateText } from '../../reports/campaign-progress.ts';
 import { asExpected } from '../../reports/campaign-report.ts';
 import { findingName, isFailing, needsOf } from '../../reports/finding-list.ts';
-import { type Markup, markup } from '../markup.ts';
 import type { CampaignState } from '../watched-campaign.ts';
 import { ago, frame } from './frame.ts';
 

@@ -1,7 +1,7 @@
 import { MILLISECOND } from '../../../core/world/nanos.ts';
 import { document } from '../../../report/html/document.ts';
+import { type Markup, markup, type Part } from '../../../report/html/markup.ts';
 import { formatCoarseDuration } from '../../reports/campaign-progress.ts';
-import { type Markup, markup, type Part } from '../markup.ts';
 
 /** Wraps content in the layout that all pages share. With `live`, the browser polls for updates. */
 export function frame(

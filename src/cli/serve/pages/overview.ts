@@ -1,8 +1,8 @@
 import type { Validity } from '../../../../checkers/checker.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { headline } from '../../../report/browser/format/headline.ts';
+import { type Markup, markup } from '../../../report/html/markup.ts';
 import { cut } from '../../../report/layout.ts';
-import { type Markup, markup } from '../markup.ts';
 import type { CampaignState } from '../watched-campaign.ts';
 import { campaignLine } from './campaign.ts';
 import { ago, frame, mark } from './frame.ts';

@@ -1,4 +1,4 @@
-import { markup } from '../markup.ts';
+import { markup } from '../../../report/html/markup.ts';
 import { frame } from './frame.ts';
 
 /** Renders an error page. */

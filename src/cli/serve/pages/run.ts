@@ -3,12 +3,12 @@ import { counted, grouped } from '../../../core/text/counts.ts';
 import { remarkLines } from '../../../report/blind-spots.ts';
 import { headlineOf } from '../../../report/browser/format/headline.ts';
 import { faultName } from '../../../report/browser/format/names.ts';
+import { type Markup, markup, type Part } from '../../../report/html/markup.ts';
 import { sentences } from '../../../report/judgement.ts';
 import { sanitizeName } from '../../../report/layout.ts';
 import { earlier, proofLines } from '../../../report/proof-table.ts';
 import type { Check, Finding } from '../../../report/record/judged.ts';
 import type { RunRecord } from '../../../report/record/record.ts';
-import { type Markup, markup, type Part } from '../markup.ts';
 import { command, frame, mark } from './frame.ts';
 
 /** Renders the page of a run: the record that `momus show` prints, a link to its report, and the follow-up commands. */

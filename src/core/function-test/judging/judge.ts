@@ -23,7 +23,7 @@ import { withHints } from '../../spec/hints.ts';
 import type { LastOutput, Outcome } from '../../spec/outcome.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
-import type { Redaction, TestTask } from '../run/task.ts';
+import type { Redaction, TestResult, TestTask } from '../run/task.ts';
 import { TESTER } from '../run/tester.ts';
 import { attempts } from './attempts.ts';
 import { evidenceVerdicts } from './evidence.ts';
@@ -53,6 +53,7 @@ interface RunRecord {
   readonly files?: Outcome['files'];
   readonly images?: TestSpec['images'] | undefined;
   readonly variables?: TestSpec['variables'] | undefined;
+  readonly callDetails?: TestResult['callDetails'];
   /** Likely causes, in case the run fails. */
   readonly hints?: readonly string[] | undefined;
   /** Notes about this machine, which are not part of the history. */
@@ -90,6 +91,7 @@ function judgeOriginal(
     variables,
     notes = [],
     hints,
+    callDetails,
   }: RunRecord,
 ): Outcome {
   const hasTraced = spec.world === 'virtual' || traced.length > 0;
@@ -125,7 +127,8 @@ function judgeOriginal(
     ];
     return withStrictVerdict([...baseVerdicts, ...further], spec);
   };
-  const verdicts = spec.trial === undefined ? verdictsOfTest() : trialVerdicts(baseVerdicts, history, spec);
+  const verdicts =
+    spec.trial === undefined ? verdictsOfTest() : trialVerdicts(baseVerdicts, { history, callDetails }, spec);
   return {
     spec: asPerformed(spec, { traced, sharedStarts, images, variables }),
     valid: together(verdicts.map(({ valid }) => valid)),
@@ -147,7 +150,11 @@ function judgeOriginal(
  * A trial suspends its test, so the test's evidence is incomplete. Only violations count, the comparison with serial runs, and the
  * blind spots of tracing.
  */
-function trialVerdicts(verdicts: readonly Verdict[], history: History, { accept }: TestSpec): Verdict[] {
+function trialVerdicts(
+  verdicts: readonly Verdict[],
+  { history, callDetails }: Pick<RunRecord, 'history' | 'callDetails'>,
+  { accept }: TestSpec,
+): Verdict[] {
   const kept = verdicts.filter(
     ({ valid, checker, vacuous }) =>
       valid === false ||
@@ -156,7 +163,7 @@ function trialVerdicts(verdicts: readonly Verdict[], history: History, { accept 
   );
   return kept.some(({ valid }) => valid === false)
     ? kept
-    : [...kept, serialVerdict(history, acceptedPaths(accept))];
+    : [...kept, serialVerdict(history, acceptedPaths(accept), callDetails)];
 }
 
 /** The checkers that judge how much a whole test has verified. */

@@ -2,7 +2,7 @@ import type { Fault, NodeId } from '../../faults/fault.ts';
 import type { LastOutput, Servers } from '../../spec/outcome.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
-import type { TestSurvey } from '../../world/interleaving.ts';
+import type { CallOrigin, TestSurvey } from '../../world/interleaving.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { TestSuite } from '../../world/test-commands.ts';
 import type { Cancel, World } from '../../world/world.ts';
@@ -49,6 +49,8 @@ export interface Hosts {
   servers?(): Servers;
   /** The operations and databases of the test, if the run belongs to a search of interleavings. */
   survey?(): TestSurvey | undefined;
+  /** The callers of a trial's calls, if the run looks for source lines. */
+  callOrigins?(): readonly CallOrigin[] | undefined;
   /** The images that Compose services use, if any. */
   images?(): TestSpec['images'];
   /** The environment variables that Compose files read, if any. */

@@ -1,5 +1,6 @@
 import type { Verdict } from '../../../../checkers/checker.ts';
 import type { EarlyEnd } from '../../../../checkers/fail-fast.ts';
+import type { CallDetails } from '../../../../checkers/serial/report/trial-report.ts';
 import type { History } from '../../../../histories/history.ts';
 import type { EventListener } from '../../controller/interpreter.ts';
 import type { Moments } from '../../coverage/coverage.ts';
@@ -12,7 +13,7 @@ import type { CrashReport } from '../../world/crash-points.ts';
 import type { Counts, FileSystemName, TestWorld } from '../../world/function-tests.ts';
 import type { Halt } from '../../world/halt.ts';
 import type { HappeningListener } from '../../world/happening.ts';
-import type { Interleaving, TestSurvey } from '../../world/interleaving.ts';
+import type { CallOrigin, Interleaving, TestSurvey } from '../../world/interleaving.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { Seed } from '../../world/random.ts';
 import type { SiteVisits } from '../../world/sites.ts';
@@ -111,6 +112,10 @@ export interface TestResult {
   readonly crash?: CrashReport | undefined;
   /** The operations and databases of the test, for a search of interleavings. */
   readonly survey?: TestSurvey | undefined;
+  /** For a run that looks for source lines: one entry for each call of its trial. */
+  readonly callOrigins?: readonly CallOrigin[] | undefined;
+  /** For a trial with a violation: the source lines and durations of its calls. They are not part of the history. */
+  readonly callDetails?: readonly CallDetails[] | undefined;
   /** Likely causes, in case the run fails. */
   readonly hints?: readonly string[] | undefined;
   readonly sites?: SiteVisits | undefined;

@@ -213,6 +213,7 @@ export class TestRun {
       sites: findings?.sites,
       crash: this.crashRun?.report,
       survey: this.task.interleaving?.trial === undefined ? hosts.survey?.() : undefined,
+      callOrigins: hosts.callOrigins?.(),
       endedBy: this.failFast.end,
       refused: hosts.hints?.whyRefused(undefined, true),
       thrown: this.thrown,

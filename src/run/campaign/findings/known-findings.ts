@@ -47,7 +47,7 @@ const fileSchema = z.strictObject({
 /** An entry of a known-findings file. */
 export type KnownFinding = z.output<typeof entrySchema>;
 
-const HEADER = `# Findings that do not fail \`momus campaign --known\`. Give each a reason or a link, and delete it once it is fixed.
+const HEADER = `# Findings that do not fail a test or a campaign with \`--known\`. Give each a reason or a link, and delete it once it is fixed.
 findings:
 `;
 

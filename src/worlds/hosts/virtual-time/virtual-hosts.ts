@@ -12,7 +12,7 @@ import type { Servers } from '../../../core/spec/outcome.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { type CommandEnd, failedToStart } from '../../../core/world/command-end.ts';
 import { allOf } from '../../../core/world/happening.ts';
-import type { TestSurvey } from '../../../core/world/interleaving.ts';
+import type { CallOrigin, TestSurvey } from '../../../core/world/interleaving.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { semanticsOf, worded } from '../../../core/world/semantics.ts';
 import type { Cancel, World } from '../../../core/world/world.ts';
@@ -130,7 +130,8 @@ export class VirtualHosts implements Hosts {
       this.interleaver?.onConnection(client, server);
     };
     this.states = new ProgramStates(this.sim, (host) => this.runningOn(host));
-    this.listener = this.states.observe(this.programListener());
+    const listener = this.states.observe(this.programListener());
+    this.listener = this.sim.instrument ? this.interleaver!.callers.filterOutput(listener) : listener;
     this.simulated = new NodeLauncher(this.sim, options.inputs);
     watchResponses(this.sim);
     keepScopes(halt?.evaluates ?? false);
@@ -259,6 +260,10 @@ export class VirtualHosts implements Hosts {
 
   survey(): TestSurvey | undefined {
     return this.interleaver?.result;
+  }
+
+  callOrigins(): readonly CallOrigin[] | undefined {
+    return this.run.task.interleaving?.findsCallers && this.interleaver!.callers.origins;
   }
 
   images(): TestSpec['images'] {

@@ -39,6 +39,11 @@ export class CallLog {
     return this.entries.map(({ call, note }) => ({ ...call.data, ...note }));
   }
 
+  /** The objects behind `calls`. */
+  get pendingCalls(): PendingCall[] {
+    return this.entries.map(({ call }) => call);
+  }
+
   /** The time since the operations began. */
   get time(): Nanos {
     return this.sim.now - this.began;

@@ -4,6 +4,7 @@ import type { Contents } from '../../../../core/protocols/contents.ts';
 import type { DatabaseLogin } from '../../../../core/world/interleaving.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
+import type { CallerWatch } from './callers/caller-watch.ts';
 import { watchConnection } from './connection-watch.ts';
 import type { Databases } from './databases.ts';
 import { PendingCall } from './pending-call.ts';
@@ -21,6 +22,8 @@ export interface HostDelivery extends Delivery {
 /** Reports the calls that programs make to other programs, to their disks and to Node's thread pool. */
 export class CallWatch {
   onCall: ((call: PendingCall) => void) | undefined;
+  /** Set in a run that looks for source lines. */
+  callers: CallerWatch | undefined;
   /** Once it is set, it receives the databases and the disks that are found later. */
   databases: Databases | undefined;
   deliveries: HostDelivery[] = [];
@@ -50,7 +53,7 @@ export class CallWatch {
       onCall: (call) => {
         if (!isOfSystem()) return;
         this.watchFiles(from);
-        this.onCall?.(call);
+        this.report(call);
       },
       onLogin: ({ name, contents }, login) => {
         if (contents === undefined) return undefined;
@@ -93,7 +96,7 @@ export class CallWatch {
           loseResponse: fail,
         };
         reported.set(call, new PendingCall([call], source, controls));
-        this.onCall?.(reported.get(call)!);
+        this.report(reported.get(call)!);
       },
       onResult: (call, result) => reported.get(call)?.addResult(call, result),
     });
@@ -118,6 +121,11 @@ export class CallWatch {
     return this.databasePrograms.has(program) || this.databaseSockets.some(hasAccepted);
   }
 
+  private report(call: PendingCall): void {
+    this.callers?.onCall(call);
+    this.onCall?.(call);
+  }
+
   private reportJob(host: string, name: string, owner: object, finish: () => void): boolean {
     const text = name.replace(/Job$/, '');
     const call: Call = { text, pattern: text, effect: 'none', reads: [], writes: [], locks: [] };
@@ -127,7 +135,7 @@ export class CallWatch {
       isHeld = true;
       return (sends: boolean) => sends && finish();
     };
-    this.onCall?.(new PendingCall([call], source, { hold, fail() {}, loseResponse() {} }));
+    this.report(new PendingCall([call], source, { hold, fail() {}, loseResponse() {} }));
     return isHeld;
   }
 }

@@ -13,6 +13,7 @@ import type { Endpoint } from '../../../sim/sockets/address.ts';
 import { FIN } from '../../../sim/sockets/segment.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import type { RequestListener, TestRequest } from '../requests/request-log.ts';
+import { CallerWatch } from './callers/caller-watch.ts';
 import { Connection, sleep } from './connection.ts';
 import { routeOf } from './created-values.ts';
 import { LegacyObserver } from './legacy/observer.ts';
@@ -31,6 +32,7 @@ const QUIET_TIME: Nanos = 2 * SECOND;
 export class Interleaver implements RequestListener {
   /** Undefined in the runs of a trial of release 0.5.0, which ignored the requests of commands. */
   readonly clients: ClientPrograms | undefined;
+  readonly callers: CallerWatch;
   private readonly survey: Survey;
   private readonly run: TestRun;
   private readonly hosts: InterleaverHosts;
@@ -46,6 +48,8 @@ export class Interleaver implements RequestListener {
     this.run = run;
     this.hosts = hosts;
     this.survey = new Survey(hosts.sim);
+    this.callers = new CallerWatch(hosts);
+    if (run.task.interleaving!.findsCallers === 'all') this.callers.instrumentTracedPrograms();
     this.clients = isLegacy ? undefined : new ClientPrograms(hosts.sim);
     this.observer = isLegacy ? new LegacyObserver(hosts) : new SystemObserver(hosts);
     this.observer.onCall = (call) => this.onCall(call);
@@ -251,6 +255,7 @@ export class Interleaver implements RequestListener {
         ...{ label: i === 0 ? ('A' as const) : ('B' as const), number, route, text, isRead: !mayWrite },
       })),
       hostsWithSuite: this.clients?.hostsWithService ?? new Set(),
+      callers: run.task.interleaving!.findsCallers && this.callers,
       begin: () => recording.observe({ f: TRIAL_EVENT, value: trial }),
       async restart(node) {
         if (inject({ kind: 'process/start', node }) !== 'started') return false;

@@ -6,6 +6,7 @@ import type { Host, Running } from '../../../node/machine/host.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import type { TesterProcess } from '../tester-process.ts';
+import type { CallerWatch } from './callers/caller-watch.ts';
 import type { Sender } from './sender.ts';
 import type { Survey, SurveyedCall } from './survey.ts';
 
@@ -35,6 +36,8 @@ export interface TrialSetting {
   readonly known: Set<string>;
   /** The hosts on which the service runs inside a command of the test. */
   readonly hostsWithSuite: ReadonlySet<string>;
+  /** Set in a run that looks for source lines. */
+  readonly callers?: CallerWatch | undefined;
   /** Records the beginning of the trial. */
   begin(): void;
   inject(fault: Fault): unknown;

@@ -29,6 +29,7 @@ const MAX_NAMES = 64;
 export class PendingCall implements SurveyedCall {
   readonly source: CallSource;
   readonly controls: CallControls;
+  onResult: (() => void) | undefined;
   private readonly parts: Call[];
   private result: CallResult | undefined;
 
@@ -78,6 +79,7 @@ export class PendingCall implements SurveyedCall {
   }
 
   addResult(part: Call, { reads = part.reads, writes, locks = part.locks, ...result }: CallResult): void {
+    this.onResult?.();
     const i = this.parts.indexOf(part);
     if (this.result?.error === undefined) this.result = result;
     if (i < 0) return;

@@ -166,6 +166,8 @@ export class SystemObserver implements Observer {
       ({ source }) => source.owner === tester.process || setting.hostsWithSuite.has(source.from),
     );
     calls.onCall = (call) => log.add(call);
+    calls.callers = setting.callers;
+    calls.callers?.begin();
     setting.begin();
     const mode = modeOf(trial);
     const hasRetry = trial.with === undefined && mode !== 'burst' && !trial.isProbe;
@@ -179,6 +181,7 @@ export class SystemObserver implements Observer {
       },
     });
     calls.onCall = undefined;
+    calls.callers?.end(log.pendingCalls);
     const observe = async (own: Partial<Record<string, Result>>, isLast: boolean): Promise<Observation> => {
       for (const label of ['A', 'B']) own[label]?.keep();
       const responses = Object.fromEntries(Object.entries(own).map(([label, one]) => [label, one!.response]));

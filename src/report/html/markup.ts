@@ -1,4 +1,4 @@
-import { xmlText } from '../../report/formats/xml.ts';
+import { xmlText } from '../formats/xml.ts';
 
 /** Trusted HTML that is inserted without escaping. Only `markup` should create it. */
 export class Markup {

@@ -1,0 +1,113 @@
+// Groups the failures of `momus test` into findings, with the IDs that a campaign of the same tests gives them.
+
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { counted } from '../../../core/text/counts.ts';
+import { cut, sanitizeName } from '../../../report/layout.ts';
+import type { Style } from '../../../report/style.ts';
+import type { RunSummary } from '../../../run/campaign/chunk.ts';
+import { type Cause, causesOf, subjectOf, systemOf } from '../../../run/campaign/findings/causes.ts';
+import { type Finding, Findings } from '../../../run/campaign/findings/findings.ts';
+import type { KnownFinding } from '../../../run/campaign/findings/known-findings.ts';
+import { causesFromSummary } from '../../../run/campaign/findings/summary-causes.ts';
+import { reportsOf } from '../../../run/campaign/run-report.ts';
+import { titleOf } from '../../../run/interleave/search.ts';
+import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
+import { openRun } from '../../../store/recorded-run.ts';
+import type { Store } from '../../../store/store.ts';
+import { EXIT } from '../../exit-codes.ts';
+import { worstExitCode } from '../../reports/run-results.ts';
+
+/** A test with its results. */
+interface Tested {
+  readonly resolved: ResolvedSpec;
+  readonly results: readonly RunResult[];
+}
+
+/** The findings of some tests, compared with a known-findings file if there is one. */
+export class TestFindings {
+  readonly hasKnown: boolean;
+  private readonly findings: Findings;
+  private readonly subjects = new Set<string>();
+  private readonly causes = new Map<RunResult, readonly Cause[]>();
+  private readonly results = new Map<RunSummary, RunResult>();
+
+  constructor(known: readonly KnownFinding[] | undefined) {
+    this.hasKnown = known !== undefined;
+    this.findings = new Findings(known);
+  }
+
+  get all(): readonly Finding[] {
+    return this.findings.all;
+  }
+
+  /** The known findings of these tests that no run has shown. */
+  get unseen(): KnownFinding[] {
+    return this.findings.unseen(this.subjects);
+  }
+
+  /** Adds the runs of a test that have a verdict. */
+  async add({ resolved, results }: Tested, store: Store): Promise<void> {
+    const cell = `${this.subjects.size} ${resolved.spec.workload}`;
+    this.subjects.add(subjectOf(resolved)).add(systemOf(resolved.spec));
+    for (const [trial, result] of withFurther(results).entries()) {
+      if (result.state !== 'judged' || result.outcome.valid === true) continue;
+      const { outcome, run } = result;
+      const line = { ...reportsOf({ cell, trial }, [{ ...result, further: [] }])[0]!.line, run };
+      const history =
+        outcome.valid === false && run !== undefined && (await openRun(store.folderOf(run)).history());
+      const exact = history ? causesOf(resolved, outcome, history) : [];
+      const causes = exact.length > 0 ? exact : causesFromSummary(line, resolved.spec, false);
+      this.findings.add(line, resolved.spec, causes);
+      this.causes.set(result, causes);
+      this.results.set(line, result);
+    }
+  }
+
+  /** The smallest run that shows a finding. */
+  runOf({ fastest }: Finding): RunResult {
+    return this.results.get(fastest)!;
+  }
+
+  /** Whether a finding does not fail the command. */
+  isAccepted({ status }: Finding): boolean {
+    return this.hasKnown && status !== 'new';
+  }
+
+  /** Whether a run shows only accepted findings. */
+  isKnown(result: RunResult): boolean {
+    const findings = this.causes.get(result)?.map(({ id }) => this.findings.of(id));
+    return findings?.every((finding) => finding !== undefined && this.isAccepted(finding)) ?? false;
+  }
+
+  /** The exit code without the accepted findings. With `isUpdated`, all findings are accepted. A run without a verdict never is. */
+  exitCode(results: readonly RunResult[], isUpdated: boolean): number {
+    const failing = isUpdated ? [] : this.all.filter((finding) => !this.isAccepted(finding));
+    if (failing.some(({ valid, resembles }) => valid === false && resembles === undefined))
+      return EXIT.invalid;
+    const others = worstExitCode(results.filter((result) => !this.causes.has(result)));
+    return others === EXIT.valid && failing.length > 0 ? EXIT.unknown : others;
+  }
+
+  nameOf(finding: Finding): string {
+    const result = this.runOf(finding);
+    const isTrial = result.state === 'judged' && result.outcome.spec.trial !== undefined;
+    return `${isTrial ? titleOf(result.outcome, true) : finding.kinds[0]} in ${finding.subject}`;
+  }
+
+  /** A line for each finding and each entry that was not seen, and the totals. */
+  format({ paint, width }: Style): string {
+    const line = (status: string, id: string, text: string) =>
+      cut(`  ${status.padEnd(8)}  ${id}  ${sanitizeName(text)}`, width);
+    const statusOf = ({ status, resembles }: Finding) =>
+      resembles ? 'unsure' : status === 'documented' ? 'allowed' : status;
+    const fresh = this.all.filter((finding) => !this.isAccepted(finding)).length;
+    const totals = `${counted(fresh, 'new finding')}, ${this.all.length - fresh} known`;
+    return [
+      fresh === 0 ? paint.green(`✓ ${totals}`) : paint.red(`✗ ${totals}`),
+      ...this.all.map((finding) => line(statusOf(finding), finding.id, this.nameOf(finding))),
+      ...this.unseen.map(({ id, finding, reason, link }) =>
+        line('not seen', id, finding ?? reason ?? link ?? ''),
+      ),
+    ].join('\n');
+  }
+}

@@ -1,0 +1,99 @@
+import type { ObservedCall } from '../../../../checkers/serial/outcome.ts';
+import type { Frame } from '../../../core/errors/stack-frames.ts';
+
+type Stack = readonly Frame[];
+
+/** The most frames between a helper and the code that uses it. Frames further out belong to routes and middleware. */
+const CALLER_DEPTH = 4;
+
+/**
+ * Chooses the frames that show where each call is made, the most useful first. It prefers the project to its libraries, skips helpers
+ * through which different statements pass, and prefers the function that also makes the operation's other calls, since a lock or a
+ * transaction belongs there.
+ */
+export function chooseFrames(
+  calls: readonly Pick<ObservedCall, 'pattern' | 'transaction'>[],
+  stacks: readonly Stack[],
+  namesData: (frame: Frame, call: number) => boolean = () => false,
+): Frame[][] {
+  const preferred = stacks.map((stack) => {
+    const own = stack.filter(({ of }) => of === 'user');
+    return own.length > 0 ? own : stack;
+  });
+  const helpers = helperLines(calls, preferred);
+  const helperFiles = new Set(
+    preferred.flat().flatMap((frame) => (helpers.has(placeOf(frame)) ? frame.file : [])),
+  );
+  const specific = preferred.map((whole, i) => {
+    // The frames inside the one that names the call's table or key only pass the statement on.
+    const stack = whole.slice(
+      Math.max(
+        0,
+        whole.slice(0, CALLER_DEPTH).findIndex((frame) => namesData(frame, i)),
+      ),
+    );
+    const inOtherFiles = stack.filter(({ file }) => !helperFiles.has(file));
+    const onOtherLines = stack.filter((frame) => !helpers.has(placeOf(frame)));
+    // Beyond a file with both helpers and handlers, there is only the router that leads to all calls.
+    const isShared = (frame: Frame) =>
+      preferred.every((other) => other.length === 0 || other.some(isAt(frame)));
+    return (
+      [inOtherFiles.filter((frame) => !isShared(frame)), onOtherLines, stack].find((one) => one.length > 0) ??
+      []
+    );
+  });
+  const linesOfFunctions = new Map<string, Set<number>>();
+  const isStatement = (i: number) => (calls[i]!.transaction ?? 'inside') === 'inside';
+  for (const frame of specific.filter((_, i) => isStatement(i)).flat())
+    linesOfFunctions.set(
+      functionOf(frame),
+      (linesOfFunctions.get(functionOf(frame)) ?? new Set<number>()).add(frame.line),
+    );
+  const statementFiles = new Set(
+    specific.flatMap((stack, i) => (isStatement(i) ? stack.slice(0, 1) : [])).map(({ file }) => file),
+  );
+  return specific.map((stack, i) => {
+    // A helper sends BEGIN and COMMIT for the code that has the statements.
+    const opener = isStatement(i) ? undefined : stack.find(({ file }) => statementFiles.has(file));
+    if (!isStatement(i)) return opener === undefined ? stack.slice(0, 2) : [opener];
+    const deciding = stack.find((frame) => linesOfFunctions.get(functionOf(frame))!.size > 1);
+    return [...new Set([deciding ?? [], stack.slice(0, 1)].flat())];
+  });
+}
+
+/** The lines that send different statements for different callers. */
+function helperLines(calls: readonly Pick<ObservedCall, 'pattern'>[], stacks: readonly Stack[]): Set<string> {
+  const uses = new Map<string, { patterns: Set<string>; callers: Set<string> }>();
+  for (const [i, stack] of stacks.entries())
+    for (const [depth, frame] of stack.slice(0, -1).entries()) {
+      const use = uses.get(placeOf(frame)) ?? { patterns: new Set(), callers: new Set() };
+      use.patterns.add(calls[i]!.pattern);
+      use.callers.add(
+        stack
+          .slice(depth + 1, depth + 1 + CALLER_DEPTH)
+          .map(placeOf)
+          .join(),
+      );
+      uses.set(placeOf(frame), use);
+    }
+  // A stack that has lost its outer frames does not have another caller.
+  const haveFork = (callers: readonly string[]) =>
+    callers.some((one) => callers.some((other) => !one.startsWith(other) && !other.startsWith(one)));
+  return new Set(
+    [...uses].flatMap(([place, { patterns, callers }]) =>
+      patterns.size > 1 && haveFork([...callers]) ? place : [],
+    ),
+  );
+}
+
+function placeOf({ file, line }: Frame): string {
+  return `${file}:${line};`;
+}
+
+function functionOf({ file, called }: Frame): string {
+  return `${file} ${called.replace(/^.*\./, '')}`;
+}
+
+function isAt(frame: Frame): (other: Frame) => boolean {
+  return (other) => placeOf(other) === placeOf(frame);
+}

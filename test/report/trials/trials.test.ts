@@ -1,0 +1,101 @@
+// Whole reports of recorded trials. `record.mjs` adds a trial, and `vitest -u` rewrites the files in `expected`.
+
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Chalk } from 'chalk';
+import { describe, expect, test } from 'vitest';
+import { serialVerdict } from '../../../checkers/serial/serial.ts';
+import { historyOf } from '../../../histories/builder.ts';
+import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
+import { curlOf } from '../../../src/report/html/trial/curl.ts';
+import { findingsContent } from '../../../src/report/html/trial/trial-page.ts';
+import { formatJudgement } from '../../../src/report/judgement.ts';
+import { summarizeVerdicts } from '../../../src/report/record/judged.ts';
+import { shownTrial } from '../../../src/run/page/shown-trial.ts';
+
+const RECORDED = join(import.meta.dirname, 'recorded');
+const PLAIN = { paint: new Chalk({ level: 0 }), width: 100 };
+
+/** `edit` changes the recording's JSON. */
+function judged(name: string, edit = (text: string) => text) {
+  const parts = edit(readFileSync(join(RECORDED, `${name}.jsonl`), 'utf8'))
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const details = parts.pop();
+  const history = historyOf(
+    parts.map((event, index) => ({ index, time: 0, process: 'nemesis', type: 'info', ...event })),
+  );
+  const verdicts = [serialVerdict(history, [], details)];
+  const spec = {
+    system: 'api.test.mjs',
+    workload: name,
+    seed: 1,
+    world: 'sim',
+    trial: parts[0].value,
+  } as TestSpec;
+  return {
+    text: `${formatJudgement(summarizeVerdicts(verdicts, history), PLAIN)}\n`,
+    shown: shownTrial(
+      { spec, verdicts, fingerprint: '0123456789abcdef' },
+      history,
+      'npx momus',
+      `.momus/runs/${name}`,
+    )!,
+  };
+}
+
+test.each(readdirSync(RECORDED).map((file) => file.replace('.jsonl', '')))(
+  'the report of %s',
+  async (name) => {
+    await expect(judged(name).text).toMatchFileSnapshot(`expected/${name}.txt`);
+  },
+);
+
+test('the page of all findings', async () => {
+  const trials = ['deadlock', 'dual-write'].map((name) => judged(name).shown);
+  await expect(findingsContent(trials, ['completed the plan']).text).toMatchFileSnapshot(
+    'expected/findings.html.txt',
+  );
+});
+
+test("the system's text stays text in a page and in the terminal", () => {
+  const hostile = '<img src=x onerror=alert(1)>\\u001b[2J';
+  const { text, shown } = judged('lost-update', (json) =>
+    json.replaceAll('balance', hostile).replaceAll('service.mjs', `\\"${hostile}`),
+  );
+  const page = findingsContent([shown], []).text;
+  expect(page).toContain('&lt;img src=x');
+  expect(page).not.toContain('<img');
+  expect(page + text).not.toContain('\x1b');
+});
+
+describe('a curl command', () => {
+  const request = (target: string, headers: Record<string, string>, body: string) => ({
+    ...{ address: '10.0.0.2', port: 80, line: `POST ${target} HTTP/1.1` },
+    headers: Object.entries({ host: 'api', 'content-length': '9', ...headers }),
+    body: Buffer.from(body).toString('latin1'),
+  });
+
+  test("passes the user's text to curl unchanged", () => {
+    const body = '@file \'a\' "b" $(echo c) `echo d` \\ é\n!x';
+    const command = curlOf(request('/a?b[]=$HOME&c', { 'x-note': "it's; echo", 'x-empty': '' }, body));
+    const output = execFileSync('bash', ['-c', `curl() { printf '%s\\0' "$@"; }\n${command}`], {
+      encoding: 'utf8',
+    });
+    expect(output.split('\0')).toEqual([
+      ...['--globoff', '-X', 'POST', 'http://api/a?b[]=$HOME&c'],
+      ...['-H', "x-note: it's; echo", '-H', 'x-empty;', '--data-raw', body, ''],
+    ]);
+  });
+
+  test('has no credentials', () => {
+    const headers = { Authorization: 'Bearer CANARY', cookie: 'sid=CANARY; b=CANARY' };
+    for (const body of ['{"name":"ann","newPassword":"CAN\\"CANARY"}', 'name=ann&password=CANARY']) {
+      const command = curlOf(request('/a?access_token=CANARY', headers, body));
+      expect(command).toMatch(/Bearer <redacted>.*ann/s);
+      expect(command).not.toContain('CANARY');
+    }
+  });
+});
