@@ -29,6 +29,8 @@ export function trackCallers(
   const recent = new Map<string, Origin>();
   let receiving: { readonly context: Context | undefined; readonly response: Response } | undefined;
   let lastId = 0;
+  /** In the simulator, Momus itself runs during a write, and its promises are not the program's. */
+  let isWriting = false;
 
   /** The frames outside of Node.js and of drivers. */
   const capture = (): Pick<Origin, 'sites' | 'isRelease'> => {
@@ -104,7 +106,7 @@ export function trackCallers(
 
   const onSettled = (id: number): void => {
     const context = promises.get(id);
-    if (receiving !== undefined) {
+    if (receiving !== undefined && !isWriting) {
       const { response } = receiving;
       response.hasSettled = true;
       for (const write of response.writes.splice(0)) correct(write, undefined);
@@ -118,7 +120,7 @@ export function trackCallers(
   };
 
   const init = (id: number, type: string, _: number, resource: object): void => {
-    const context = LONG_LIVED.test(type) ? undefined : currentContext();
+    const context = LONG_LIVED.test(type) || (isWriting && type === 'PROMISE') ? undefined : currentContext();
     if (context === undefined) return void contexts.delete(resource);
     contexts.set(resource, context);
     if (type !== 'PROMISE') return;
@@ -148,9 +150,11 @@ export function trackCallers(
     unanswered.set(socket, [...(unanswered.get(socket) ?? []).slice(-MAX_PIPELINE), write]);
     context?.response?.writes.push(write);
     listener.begin(write.id, stackOf(write.origin));
+    isWriting = true;
     try {
       return proceed();
     } finally {
+      isWriting = false;
       listener.end(write.id);
     }
   });

@@ -1,4 +1,5 @@
-// Traced Node.js and Python programs report their stacks on standard error, as lines of JSON after a marker.
+// Traced Node.js and Python programs report their stacks on standard error, as lines of JSON after a marker. The tracer applies
+// batched writes only at its next stop, so a signal 0 before and after each line keeps lines and calls in order.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +27,9 @@ import { Socket } from 'node:net';
 import { threadId } from 'node:worker_threads';
 const send = (type, id, ...rest) => {
   try {
+    process.kill(process.pid, 0);
     writeSync(2, ${JSON.stringify(MARKER)} + JSON.stringify([type, [process.pid, threadId, id].join(), ...rest]) + '\\n');
+    process.kill(process.pid, 0);
   } catch {}
 };
 (${trackCallers})({ hooks, Socket, Error }, {
@@ -51,7 +54,9 @@ calls = {}
 
 def send(*message):
     try:
+        os.kill(os.getpid(), 0)
         os.write(2, (${JSON.stringify(MARKER)} + json.dumps(message) + '\\n').encode())
+        os.kill(os.getpid(), 0)
     except OSError:
         pass
 
