@@ -10,7 +10,10 @@ import { withWholeHistoryIndices } from './renumbered.ts';
  * Optional fields of an anomaly. If it has edges, `witnesses` defaults to the operations that are not on the
  * cycle.
  */
-export type Evidence = Pick<Anomaly, 'keys' | 'witnesses' | 'entries' | 'loss' | 'subtype'> & {
+export type Evidence = Pick<
+  Anomaly,
+  'keys' | 'witnesses' | 'entries' | 'loss' | 'subtype' | 'formerSubtypes'
+> & {
   readonly edges?: readonly Edge<Words>[] | undefined;
   /** Replaces the usual first sentence for this kind of anomaly. */
   readonly guarantee?: string | undefined;
@@ -88,12 +91,13 @@ export class Findings {
 
 function withWitnesses(
   ops: readonly number[],
-  { keys = [], edges = [], witnesses, entries, loss, subtype }: Evidence = {},
+  { keys = [], edges = [], witnesses, entries, loss, subtype, formerSubtypes }: Evidence = {},
 ): Pick<Anomaly, 'keys' | 'edges' | 'witnesses' | 'entries' | 'loss' | 'subtype'> {
   const onCycle = new Set(edges.flatMap(({ from, to }) => [from, to]));
   const others = witnesses ?? (edges.length === 0 ? [] : ops.filter((i) => !onCycle.has(i)));
   return {
     ...(subtype !== undefined && { subtype }),
+    ...(formerSubtypes && { formerSubtypes }),
     ...(keys.length === 0 ? {} : { keys: [...new Set(keys)] }),
     ...(edges.length === 0
       ? {}

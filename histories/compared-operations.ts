@@ -47,6 +47,44 @@ export interface ComparedContents {
   readonly isFenced: boolean;
 }
 
+/** The argument of `verify`, which native runs and their scripts use to check the contents between two requests. */
+export interface Verification {
+  /** Also compares the contents with those after a clean restart or a kill of all nodes, or with those of a server on a copy of the files. */
+  readonly after?: 'restart' | 'kill' | 'copy' | undefined;
+  /** Whether to close the client and wait for the server's fence first. */
+  readonly fence?: boolean | undefined;
+  /** If set, the contents count only once two dumps this many ms apart are equal. */
+  readonly pause?: number | undefined;
+}
+
+/** The result of `verify`. */
+export interface Verified {
+  /** The number of comparisons. */
+  readonly compared: number;
+  /** The entries in which a node differs from `replica`, or else from its own contents before the recovery. */
+  readonly difference?: {
+    readonly node: string;
+    readonly replica?: string;
+    readonly actual: Contents;
+    readonly expected: Contents;
+  };
+}
+
+/** The argument of `maintain`, which runs a maintenance operation between two requests. */
+export interface Maintenance {
+  readonly operation: string;
+  /** Seeds the operation's random choices. */
+  readonly seed: number;
+}
+
+/** The result of `maintain`. */
+export interface Maintained {
+  /** Why the operation has failed, which is no violation. */
+  readonly error?: string | undefined;
+  /** The corrupt data that it has found. */
+  readonly corruption?: string | undefined;
+}
+
 /** Whether a response is a rejection, which it shows with the field `error` or `_error`. */
 export function isRejection(response: unknown): boolean {
   return typeof response === 'object' && response !== null && ('error' in response || '_error' in response);

@@ -15,7 +15,8 @@ import { threadOf } from '../src/core/generator/context.ts';
 import type { Generator, GeneratorContext, Step, Thread } from '../src/core/generator/generator.ts';
 import { type Draft, once } from '../src/core/generator/operations.ts';
 import { WAIT } from '../src/core/generator/step.ts';
-import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import type { AnyParameterValues, Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
 import { API_CHECKS, COMPARE, type ServerApi } from '../src/core/world/server-api.ts';
 import { compareFinale } from './compare-finale.ts';
 import type { Workload } from './shared/workload.ts';
@@ -72,8 +73,7 @@ function rejectUnknown(noun: string, names: readonly string[] | undefined, known
 /** Asks for the server's commands, and then generates requests. With a reference node, it also asks for comparisons. */
 class Requests implements Generator {
   private readonly api: ServerApi;
-  private readonly interval: number;
-  private readonly pattern: RegExp | undefined;
+  private readonly parameters: Values;
   private described: Described | undefined;
   private requests: Iterator<ApiRequest> | undefined;
   private readonly responses = new Map<string, unknown>();
@@ -85,15 +85,12 @@ class Requests implements Generator {
   /** The node of the only client. */
   private node: string | undefined;
 
-  constructor(api: ServerApi, { interval, commands }: Values) {
+  constructor(api: ServerApi, parameters: Values) {
     this.api = api;
-    this.interval = interval;
-    this.remaining = interval;
-    try {
-      this.pattern = commands === '' ? undefined : new RegExp(commands, 'i');
-    } catch (error) {
-      throw new UsageError(`workload compare: commands: ${(error as Error).message}`);
-    }
+    this.parameters = parameters;
+    this.remaining = parameters.interval;
+    // Reject an invalid pattern before the run.
+    patternOf(parameters);
   }
 
   next(context: GeneratorContext): Step {
@@ -118,7 +115,7 @@ class Requests implements Generator {
     if (f === 'compare') {
       // After the first difference, every later comparison would differ too.
       const { actual, expected } = value as ComparedContents;
-      this.remaining = expected.some((other) => isSame(actual, other)) ? this.interval : Infinity;
+      this.remaining = expected.some((other) => isSame(actual, other)) ? this.parameters.interval : Infinity;
     }
     if (f !== 'request') return;
     const { response, reference } = value as Responded;
@@ -143,16 +140,31 @@ class Requests implements Generator {
     return done ? undefined : { f: 'request', value, node };
   }
 
-  /** Enables a random half of the commands, as in swarm testing (Groce et al. 2012). */
   private start(described: Described, { random }: GeneratorContext): Iterator<ApiRequest> {
     const { commands: descriptions, hasReference } = described;
-    const names = Object.keys(descriptions);
-    const enabled = names.filter((name) => this.pattern?.test(name) ?? random.chance(1 / 2));
-    if (names.length === 0 || (enabled.length === 0 && this.pattern !== undefined))
-      throw new UsageError(
-        `workload compare: the server has no command that matches ${this.pattern ?? 'anything'}`,
-      );
-    const commands = enabled.length > 0 ? enabled : [random.pick(names)];
+    const commands = enabledCommands(descriptions, this.parameters, random);
     return this.api.requests({ random, commands, descriptions, hasReference, responses: this.responses });
+  }
+}
+
+/** Chooses the commands that the parameter `commands` selects, or else a random half, as in swarm testing (Groce et al. 2012). */
+export function enabledCommands(
+  descriptions: Described['commands'],
+  parameters: AnyParameterValues,
+  random: RandomStream,
+): string[] {
+  const pattern = patternOf(parameters as Values);
+  const names = Object.keys(descriptions);
+  const enabled = names.filter((name) => pattern?.test(name) ?? random.chance(1 / 2));
+  if (names.length === 0 || (enabled.length === 0 && pattern !== undefined))
+    throw new UsageError(`workload compare: the server has no command that matches ${pattern ?? 'anything'}`);
+  return enabled.length > 0 ? enabled : [random.pick(names)];
+}
+
+function patternOf({ commands }: Values): RegExp | undefined {
+  try {
+    return commands === '' ? undefined : new RegExp(commands, 'i');
+  } catch (error) {
+    throw new UsageError(`workload compare: commands: ${(error as Error).message}`);
   }
 }

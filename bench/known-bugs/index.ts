@@ -1,6 +1,6 @@
 // Runs the general campaign on the versions of servers that have published bugs, and on their controls.
 //   npm run bench -- known-bugs [--rows 1,4] [--budget 5m] [--starts 3] [--seed 1] [--no-control] [--focus] [--fresh]
-//                               [--set development|evaluation|second-evaluation|mutants]
+//                               [--set development|evaluation|second-evaluation|native|mutants|FILE.mjs]
 //                               [--checkout DIR] [--results DIR] [--versions DIR]
 // --budget is the CPU time of each campaign. --focus runs only the workload in which a row's bug shows: a smoke test, not a measurement.
 // --checkout measures another built checkout of Momus.
@@ -8,7 +8,7 @@
 // Finished campaigns are kept in --results, so an interrupted benchmark resumes with the campaign that it was running.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, join, parse, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { parseDuration, SECOND } from '../../src/core/world/nanos.ts';
@@ -18,6 +18,7 @@ import { ROOT } from '../as-user.ts';
 import { writeResults } from '../result-file.ts';
 import { EVALUATION_ROWS } from './evaluation.ts';
 import { installMutant, MUTANTS, type Mutant } from './mutants.ts';
+import { NATIVE_ROWS } from './native-rows.ts';
 import {
   controlOutcome,
   type Find,
@@ -27,13 +28,20 @@ import {
   type RowOutcome,
   type Search,
 } from './outcome.ts';
-import { ROWS, type Row, type Subject } from './rows.ts';
+import { type Data, numbered, ROWS, type Row, type Subject } from './rows.ts';
 import { replayedOutput, replays, search, trialsIn } from './search.ts';
 import { SECOND_EVALUATION_ROWS } from './second-evaluation.ts';
 import { install } from './versions.ts';
 
 /** Distance between the first seeds of two starts. */
 const SEEDS_PER_START = 1_000;
+
+const SETS: Readonly<Record<string, readonly Row[]>> = {
+  development: ROWS,
+  evaluation: EVALUATION_ROWS,
+  'second-evaluation': SECOND_EVALUATION_ROWS,
+  native: NATIVE_ROWS,
+};
 
 const { values: flags } = parseArgs({
   options: {
@@ -71,17 +79,22 @@ const searched = new Map<string, Search>();
 const table: string[][] = [];
 
 console.log(`${budget} s of CPU time per campaign, ${starts} start${starts === 1 ? '' : 's'}\n`);
-if (flags.set === 'development') await measureRows(selected(ROWS));
-else if (flags.set === 'evaluation') await measureRows(selected(EVALUATION_ROWS));
-else if (flags.set === 'second-evaluation') await measureRows(selected(SECOND_EVALUATION_ROWS));
-else if (flags.set === 'mutants') await measureMutants(selected(MUTANTS));
-else
-  throw new Error(
-    `--set: expected development, evaluation, second-evaluation or mutants, but got "${flags.set}"`,
-  );
+if (flags.set === 'mutants') await measureMutants(selected(MUTANTS));
+else await measureRows(selected(await rowsOf(flags.set)));
 printRates();
 if (flags.rows === undefined && !flags.focus && checkout === resolve(ROOT))
-  writeResults('known-bugs', table, `known-bugs-${flags.set}`);
+  writeResults('known-bugs', table, `known-bugs-${parse(flags.set).name}`);
+
+/** The rows of a built-in set, or of a module that exports them as `DATA`. */
+async function rowsOf(set: string): Promise<readonly Row[]> {
+  if (Object.hasOwn(SETS, set)) return SETS[set]!;
+  const { DATA } = (existsSync(set) ? await import(pathToFileURL(resolve(set)).href) : {}) as {
+    readonly DATA?: readonly Data[];
+  };
+  if (DATA !== undefined) return numbered(DATA);
+  const names = Object.keys(SETS).join(', ');
+  throw new Error(`--set: expected ${names}, mutants, or a module that exports DATA, but got "${set}"`);
+}
 
 function addRow(cells: readonly (string | number)[]): void {
   console.log(`| ${cells.join(' | ')} |`);
@@ -225,11 +238,11 @@ function read<T>(file: string): T | undefined {
 }
 
 function selected<T>(set: readonly T[]): readonly T[] {
-  const numbered = (number: string): T => {
+  const rowAt = (number: string): T => {
     const row = set[Number(number) - 1];
     if (row === undefined)
       throw new Error(`--rows: expected numbers from 1 to ${set.length}, but got "${number}"`);
     return row;
   };
-  return flags.rows?.split(',').map(numbered) ?? set;
+  return flags.rows?.split(',').map(rowAt) ?? set;
 }

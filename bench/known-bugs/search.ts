@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Verdict } from '../../checkers/checker.ts';
 import { withoutGuarantee } from '../../checkers/glossary/guarantees.ts';
+import type { Verification } from '../../histories/compared-operations.ts';
 import type { Op } from '../../histories/op.ts';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import type { RunSummary } from '../../src/run/campaign/chunk.ts';
@@ -114,7 +115,8 @@ function commandIn(checkout: string): string {
   return join(checkout, 'bin/momus.mjs');
 }
 
-function linesIn(store: string): RunSummary[] {
+/** The index lines of the only campaign in a store. */
+export function linesIn(store: string): RunSummary[] {
   const campaigns = join(store, 'campaigns');
   const [name] = existsSync(campaigns) ? readdirSync(campaigns) : [];
   return name === undefined ? [] : jsonLines(join(campaigns, name, 'runs.jsonl'));
@@ -132,9 +134,9 @@ function failureOf(store: string, run: string, seconds: number): Failure {
   const { verdicts } = JSON.parse(readFileSync(join(folder, 'verdict.json'), 'utf8')) as {
     readonly verdicts: readonly Verdict[];
   };
-  const faults = jsonLines<Op>(join(folder, 'history.jsonl')).filter(
-    ({ process, type }) => process === 'nemesis' && type === 'invoke',
-  );
+  const faults = jsonLines<Op>(join(folder, 'history.jsonl'))
+    .filter(({ type }) => type === 'invoke')
+    .flatMap((op) => (op.process === 'nemesis' ? [op] : asFault(op)));
   const anomalies = verdicts.flatMap((verdict) =>
     verdict.anomalies.map(({ kind, message, ops }) => {
       // The anomaly of an integrity check has no events.
@@ -147,6 +149,15 @@ function failureOf(store: string, run: string, seconds: number): Failure {
     }),
   );
   return { run, seconds, workload: workload!, nodes: nodes!, anomalies };
+}
+
+/** The script of a native failure performs its restarts and its maintenance as operations of the client. */
+function asFault(op: Op): Op[] {
+  if (op.f === 'maintain') return [op];
+  const { after } = op.f === 'verify' ? (op.value as Verification) : {};
+  if (after === undefined) return [];
+  // It precedes the difference that the same operation finds.
+  return [{ ...op, index: op.index - 1, f: after === 'restart' ? 'maintenance/restart' : 'process/kill' }];
 }
 
 /** CPU time of all descendants of this process, whether they have ended or not, s. */

@@ -165,5 +165,8 @@ function conclusion(history: History, errors: CommonErrors, reads: readonly numb
     return 'Nothing shows that the acknowledged data still exists';
   if (history.time[reads.at(-1)!]! - history.time[first]! < MIN_OUTAGE)
     return 'The system may only need time to recover: wait until it is ready, and retry the read';
-  return `The system never recovered: the last operation succeeded at ${formatTime(lastSuccess)}, and the last fault ended at ${formatTime(lastRepairTime)}`;
+  const times = `the last operation succeeded at ${formatTime(lastSuccess)}, and the last fault ended at ${formatTime(lastRepairTime)}`;
+  const { reason } = OutageExcuses.of(history);
+  if (reason === undefined) return `The system never recovered: ${times}`;
+  return `The system did not recover: ${times}. That is not reported as never-recovered, because ${reason}, after which a correct system may stay unavailable; to decide, repeat the run without that fault`;
 }

@@ -13,6 +13,7 @@ import { type Operation, operationsOf } from '../history/operations.ts';
 import { checkDumps } from './dumps.ts';
 import { checkReference } from './reference.ts';
 import { Report } from './report.ts';
+import { checkMaintenance, checkVerifications, failedVerification } from './verifications.ts';
 
 /** Options of `comparedRequests`. */
 export interface ComparedRequestsOptions {
@@ -37,8 +38,8 @@ export function comparedRequests(options: ComparedRequestsOptions = {}): Checker
   return {
     name: NAME,
     about: 'replicas are equal, a restart changes nothing, and results equal those of a node without faults',
-    looksAt: ['request', 'compare', 'dump'],
-    covers: ['describe', 'request', 'compare', 'dump', 'restart'],
+    looksAt: ['request', 'compare', 'dump', 'verify'],
+    covers: ['describe', 'request', 'compare', 'dump', 'restart', 'verify', 'maintain'],
     check: (history) => check(history, options),
   };
 }
@@ -47,11 +48,15 @@ function check(
   history: History,
   { replicas = true, caveats = [], uncompared = [] }: ComparedRequestsOptions,
 ): Verdict {
-  const operations = operationsOf(history);
+  const all = operationsOf(history);
+  // Later differences would only be consequences.
+  const end = failedVerification(all)?.begin ?? Number.POSITIVE_INFINITY;
+  const operations = all.filter(({ begin }) => begin <= end);
   const findings = new Findings(history);
   const report = new Report(history, operations, findings, caveats);
   const { responses, contents, volatile } = checkReference(history, operations, report);
-  const dumps = checkDumps(operations, report, replicas);
+  const dumps = checkDumps(operations, report, replicas) + checkVerifications(operations, report);
+  checkMaintenance(operations, findings);
   const commands = commandUseOf(operations);
   const used = Object.values(commands).filter(Boolean).length;
   const notes = [

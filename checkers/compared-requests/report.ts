@@ -8,7 +8,7 @@ import {
 import type { History } from '../../histories/history.ts';
 import { describeDifference } from '../comparison/describe-difference.ts';
 import { type Difference, differencesBetween } from '../comparison/differences.ts';
-import type { Findings } from '../findings.ts';
+import type { Evidence, Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
 import { type FaultSpan, faultsOf } from '../history/fault-spans.ts';
 import type { Operation } from '../history/operations.ts';
@@ -56,18 +56,31 @@ export class Report {
   }
 
   response(request: Operation, sentence: Words, sides: Sides<unknown>): void {
-    this.add('wrong-response', [request], sentence, sides, (request.argument as ApiRequest).command);
+    this.add('wrong-response', [request], sentence, sides, {
+      subtype: (request.argument as ApiRequest).command,
+    });
   }
 
   /** Reports different contents. The counterexample includes the latest requests that name the first differing entry. */
-  contents(kind: AnomalyName, ops: readonly Operation[], sentence: Words, sides: Sides<Contents>): void {
+  contents(
+    kind: AnomalyName,
+    ops: readonly Operation[],
+    sentence: Words,
+    sides: Sides<Contents>,
+    evidence?: Evidence,
+  ): void {
     const entries = differingEntries(sides.actual, sides.expected).map((name) => name.split(' '));
     const kinds = new Set(entries.flatMap((words) => (words.length > 1 ? words[0]! : [])));
     const name = new RegExp(`(?<!\\w)${entries[0]?.at(-1)?.replace(/\W/g, '.')}(?!\\w)`);
     const related = this.requests
       .filter(({ begin, argument }) => begin < ops.at(-1)!.begin && name.test(JSON.stringify(argument)))
       .slice(-MAX_REQUESTS);
-    this.add(kind, [...related, ...ops], sentence, sides, kinds.size === 1 ? [...kinds][0] : undefined);
+    const subtype = kinds.size === 1 ? [...kinds][0] : undefined;
+    // A loss after a fault may hit any field. Without a fault, each field that differs has its own bug.
+    const field = kind === 'wrong-contents' || subtype === undefined ? undefined : firstFieldOf(sides);
+    const subtypes =
+      field === undefined ? { subtype } : { subtype: `${subtype} ${field}`, formerSubtypes: [subtype!] };
+    this.add(kind, [...related, ...ops], sentence, sides, evidence ?? subtypes);
   }
 
   private add(
@@ -75,7 +88,7 @@ export class Report {
     ops: readonly Operation[],
     sentence: Words,
     { actual, expected }: Sides<unknown>,
-    subtype: string | undefined,
+    evidence: Evidence,
   ): void {
     if (this.excuse !== undefined && ops.at(-1)!.event > this.excuse.from) {
       const cause = this.excuse.kind.startsWith('clock/') ? 'a clock fault' : 'the loss of unsynced writes';
@@ -89,9 +102,16 @@ export class Report {
       ops.map(({ event }) => event),
       () => phrase`${sentence}: ${[...all.slice(0, MAX_DIFFERENCES), ...more].join('; ')}.`,
       undefined,
-      () => ({ subtype }),
+      () => evidence,
     );
   }
+}
+
+/** The innermost field of an entry in which the first difference lies. Keys of the data, such as `g0` or `17`, are not fields. */
+function firstFieldOf({ actual, expected }: Sides<Contents>): string | undefined {
+  const [difference] = differencesBetween(comparable(actual), comparable(expected));
+  const [, ...fields] = difference?.path.replaceAll('[]', '').split('.') ?? [];
+  return fields.findLast((name) => /^[a-z][a-z_]{2,23}$/i.test(name));
 }
 
 function described(difference: Difference): string {

@@ -56,7 +56,7 @@ const NON_TRANSACTIONAL = {
   'wrong-response': 'a response differs from that of a single node without faults',
   'wrong-contents': 'the contents differ from those of a single node without faults',
   'unequal-replicas': 'after recovery, two replicas have different contents',
-  'changed-by-restart': 'a clean restart changed the contents',
+  'changed-by-restart': 'a restart changed the contents',
   // Causal consistency: the bad patterns of Bouajjani et al. 2017.
   CyclicCO: 'the causal order of the operations contains a cycle',
   WriteCOInitRead: 'a read returned the initial value, though a write causally preceded it',

@@ -27,6 +27,22 @@ const fault = (f: string): StoryOp => ({ process: 'nemesis', f, argument: { node
 const KILL = [fault('process/kill'), fault('process/start')];
 const RESTART: StoryOp = { ...client, f: 'restart' };
 
+/** A check of a native run that has found a difference in one field of a stream. */
+const verify = (after: string | undefined, replica?: string): StoryOp => ({
+  ...client,
+  f: 'verify',
+  argument: { after },
+  result: {
+    compared: 1,
+    difference: {
+      node: 'n1',
+      replica,
+      actual: { 'stream s': { groups: { g0: { lag: 1 } } } },
+      expected: { 'stream s': { groups: { g0: { lag: 2 } } } },
+    },
+  },
+});
+
 function outcomeOf(story: StoryOp[], caveats: ApiCaveat[] = []): string {
   const { anomalies, vacuous } = check(comparedRequests({ caveats }), historyWith(...story));
   const kinds = anomalies.map(({ kind, subtype }) => `${kind} ${subtype}`).join();
@@ -42,6 +58,13 @@ test.each<[string, string, StoryOp[]]>([
     'wrong-contents string',
     [INDETERMINATE, compare(3, [1, 2], true)],
   ],
+  ['a restart between requests', 'changed-by-restart stream lag', [verify('restart')]],
+  [
+    'a kill between requests, and its consequences',
+    'changed-by-restart kill',
+    [verify('kill'), compare(1, [2])],
+  ],
+  ['replicas that differ between requests', 'unequal-replicas stream lag', [verify(undefined, 'n2')]],
   ['a wrong response', 'wrong-response SET', [request(1, 2), compare(1, [1])]],
   ['a wrong response that wrong contents explain', 'wrong-contents string', [request(1, 2), compare(1, [2])]],
   ['no final comparison', 'blind spot', [compare(1, [1]), request(1)]],

@@ -48,6 +48,9 @@ export const TRACING = provided('ptrace, on Linux for x86-64 or arm64', () =>
 export const PID_NAMESPACES = provided('the right to create PID namespaces', () =>
   succeeds('unshare', '--pid', '--fork', '--mount-proc', 'true'),
 );
+export const SANDBOX = excused('user namespaces', () =>
+  succeeds('unshare', '--user', '--map-user=65534', '--net', '--pid', '--fork', '--mount-proc', 'true'),
+);
 export const GCC = program('gcc');
 export const GDB = program('gdb');
 export const PYTHON = program('python3');
@@ -110,7 +113,7 @@ export const REQUIREMENTS: readonly Requirement[] = [
   ...['nats-server', 'docker-registry', 'zstd', 'curl'].map((name) => program(name)),
   ...[GO, PYTHON_TESTS, program('javac', 'default-jdk-headless')],
   program('aarch64-linux-gnu-as', 'binutils-aarch64-linux-gnu'),
-  ...[CHECKOUT, TUN, excused('/dev/fuse', () => existsSync('/dev/fuse'))],
+  ...[CHECKOUT, TUN, SANDBOX, excused('/dev/fuse', () => existsSync('/dev/fuse'))],
   excused('an x86-64 CPU', () => process.arch === 'x64'),
 ];
 

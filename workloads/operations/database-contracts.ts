@@ -263,7 +263,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         takes: '{ command: string }',
         returns: 'any',
         about:
-          "Sends a request that the deployment's `api` has generated, and returns the response. This is the only operation that reaches the client. The history records `{ response, reference }`, and also the operations `describe`, `compare`, `dump` and `restart`, which Momus performs through `api`.",
+          "Sends a request that the deployment's `api` has generated, and returns the response. This is the only operation that reaches the client. The history records `{ response, reference }`, and also the operations `describe`, `compare`, `dump`, `restart`, `verify` and `maintain`, which Momus performs through `api`.",
       },
     },
   },

@@ -14,6 +14,7 @@ import type { Style } from '../../report/style.ts';
 import { builtInCampaign } from '../../run/campaign/built-in.ts';
 import type { Executor } from '../../run/campaign/chunk.ts';
 import type { Finding } from '../../run/campaign/findings/findings.ts';
+import { NATIVE } from '../../run/campaign/general/kinds.ts';
 import { localExecutor } from '../../run/campaign/local-executor.ts';
 import { queueExecutor } from '../../run/campaign/queue/queue-executor.ts';
 import { CampaignRun, type Ending } from '../../run/campaign/run-campaign.ts';
@@ -45,6 +46,7 @@ import {
   needsOf,
 } from '../reports/finding-list.ts';
 import { findingSuite } from '../reports/finding-suite.ts';
+import { nativePointers, nativeReport } from '../reports/native-runs.ts';
 import { siteCoverageReport } from '../reports/site-coverage.ts';
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
@@ -94,6 +96,7 @@ export async function campaign(
     terminal.out(
       [
         campaignReport(run, report, terminal, isInterrupted),
+        ...nativeReport(run.tally.native, terminal),
         ...apiCoverageReport(run.tally, terminal),
         ...siteCoverageReport(run, terminal),
         conclusion(run, ending, terminal),
@@ -265,11 +268,16 @@ function findingReport(
   store: Store,
   terminal: Terminal,
 ): FindingReport {
-  const pointersOf = ({ smallest: run, fastest: { seed, cell } }: Finding): Pointer[] => {
+  const pointersOf = (finding: Finding): Pointer[] => {
+    const { smallest: run, fastest } = finding;
+    const { seed, cell, native } = fastest;
     const { resolved, draw } = cells.get(cell)!;
     const page = run === undefined ? undefined : join(store.folderOf(run), REPORT_FILE);
     return [
-      ['replay', replayOf({ seed, run }, draw?.(seed) ?? resolved, store, terminal)],
+      ...(native?.notReproduced !== undefined && run === fastest.run
+        ? []
+        : [['replay', replayOf({ seed, run }, draw?.(seed) ?? resolved, store, terminal)] as const]),
+      ...nativePointers(finding, tally.native, store),
       ...(page !== undefined && isFile(page) ? [['report', page] as const] : []),
     ];
   };
@@ -351,8 +359,10 @@ function printJson(
         kinds: Object.fromEntries(kinds),
         ...blindSpotFields(spots.all),
         ...(spots.accepted.length > 0 && { acceptedBlindSpots: spots.accepted }),
+        ...(spots.excusedExits.length > 0 && { excusedExits: spots.excusedExits }),
         ...(stoppedSeeds.length > 0 && { stoppedSeeds }),
         sites: sites.coverageOf(cell.resolved.spec),
+        ...(cell.kinds?.has(NATIVE) && { native: tally.native.of(id) }),
         api: apiCoverageOf(tally, cell.resolved.spec.system),
         spec,
       }),

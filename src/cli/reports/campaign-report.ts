@@ -1,3 +1,4 @@
+import type { ExcusedExit } from '../../core/spec/blind-spots.ts';
 import type { Campaign, Cell } from '../../core/spec/campaign/campaign.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
@@ -146,7 +147,7 @@ function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): 
   const remarks = remarkLines({
     accepted: [...byName.values()],
     limits: tally.blindSpots.limits,
-    excusedExits: tally.blindSpots.excusedExits,
+    excusedExits: byExcuse(tally.blindSpots.excusedExits),
   }).map((line) => wrap(paint.dim(line), width));
   if (spots.length === 0) return remarks.join('\n');
   const lines = spots
@@ -158,6 +159,16 @@ function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): 
     ...[BLIND_SPOTS, ...lines, ...more].map((line) => wrap(paint.yellow(line), width)),
     ...remarks,
   ].join('\n');
+}
+
+/** Merges the exits that have the same excuse, and quotes only the most frequent. */
+function byExcuse(exits: readonly ExcusedExit[]): ExcusedExit[] {
+  const excuseOf = ({ text }: ExcusedExit) => text.split(': ', 1)[0]!;
+  return [...new Set(exits.map(excuseOf))].map((excuse) => {
+    const [first, ...others] = exits.filter((exit) => excuseOf(exit) === excuse);
+    const rest = `; and ${counted(others.length, 'other message')}, which --json lists`;
+    return others.length === 0 ? first! : { ...first!, text: `${first!.text}${rest}` };
+  });
 }
 
 /** Names a test by its system, seeded bugs and workload. */

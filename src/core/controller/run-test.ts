@@ -4,7 +4,7 @@ import { UnsupportedStartError } from '../errors/start-error.ts';
 import { type Bursts, inBursts } from '../generator/bursts.ts';
 import { any } from '../generator/choice.ts';
 import type { Generator, Planned } from '../generator/generator.ts';
-import { timeLimit } from '../generator/limits.ts';
+import { changingTimeLimit, timeLimit } from '../generator/limits.ts';
 import { once } from '../generator/operations.ts';
 import { sleep, stagger } from '../generator/pace.ts';
 import { phases } from '../generator/sequence.ts';
@@ -39,6 +39,8 @@ export interface TestPlan {
   readonly bursts?: Bursts | undefined;
   /** How long the workload and the nemesis run. */
   readonly timeLimit: Nanos;
+  /** Returns the current time limit, if it may be lowered during the run. */
+  readonly timeLimitAfter?: ((elapsed: Nanos) => Nanos) | undefined;
   /** How long the workload continues after all faults are healed. */
   readonly recovery: Nanos;
   /** Transforms each operation that is invoked after healing. */
@@ -134,11 +136,11 @@ function paced({ workload, rate, bursts }: TestPlan): Generator {
 }
 
 function faultPhase(plan: TestPlan, clients: Generator, wake: () => void): Generator {
-  const { nemesis, steerer, timeLimit: duration, random } = plan;
-  if (nemesis === null) return timeLimit(duration, clients);
+  const { nemesis, steerer, timeLimitAfter = () => plan.timeLimit, random } = plan;
+  if (nemesis === null) return changingTimeLimit(timeLimitAfter, clients);
   const steered = steerer?.steer(nemesis, wake) ?? nemesis;
   const seeded = withRandom(random.fork('nemesis'), branching(random.branch, steered));
-  return timeLimit(duration, any(clients, onNemesis(seeded)));
+  return changingTimeLimit(timeLimitAfter, any(clients, onNemesis(seeded)));
 }
 
 function heal(): Generator {

@@ -18,10 +18,16 @@ export function limit(count: number, generator: Generator): Generator {
 
 /** Emits the operations of a generator for `duration` nanoseconds, counted from when it is first asked. */
 export function timeLimit(duration: Nanos, generator: Generator): Generator {
-  let end: Nanos | undefined;
+  return changingTimeLimit(() => duration, generator);
+}
+
+/** Like `timeLimit`, but asks for the duration at each step, with the time that has passed. */
+export function changingTimeLimit(durationAfter: (elapsed: Nanos) => Nanos, generator: Generator): Generator {
+  let start: Nanos | undefined;
   return {
     next(context) {
-      end ??= context.time + duration;
+      start ??= context.time;
+      const end = start + durationAfter(context.time - start);
       if (context.time >= end) return 'done';
       const step = generator.next(context);
       if (step === 'done' || 'op' in step) return step;

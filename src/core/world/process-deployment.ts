@@ -168,6 +168,8 @@ export interface MemberStep {
 /** An operation from the server's manual that must be safe while clients work. */
 export interface MaintenanceOperation {
   readonly about: string;
+  /** Set if it cannot succeed on a single node. The general campaign then draws it only for clusters. */
+  readonly needsPeers?: boolean;
   /** Runs the operation on a node. A rejection is recorded in the history and is not a violation. */
   run(node: NodeLocation, step: MaintenanceStep): Promise<void>;
 }

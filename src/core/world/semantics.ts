@@ -150,6 +150,11 @@ export interface Semantics {
   readonly omitsLoopDelays: boolean;
   /** TypeScript with `import` or `export` always runs as an ES module, and type stripping ignores the options for class fields. */
   readonly typescriptAsModules: boolean;
+  /**
+   * A fault ends a silent node whose threads wait for locks, if another fault prevents a probe of that node. The goroutines of programs
+   * older than Go 1.18 are not seen.
+   */
+  readonly erasesDeadlocks: boolean;
   /** Parts of error messages that tested programs receive, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -220,6 +225,7 @@ export const NEWEST: Semantics = {
   fixedSetupMachine: false,
   omitsLoopDelays: false,
   typescriptAsModules: false,
+  erasesDeadlocks: false,
   wording: [],
 };
 
@@ -313,6 +319,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     omitsWatchDetails: true,
     omitsLoopDelays: true,
     typescriptAsModules: true,
+    erasesDeadlocks: true,
   }),
 ];
 

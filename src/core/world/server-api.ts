@@ -42,6 +42,14 @@ export interface ServerApi {
   fence?(node: NodeLocation, nodes: readonly NodeLocation[]): Promise<void>;
   /** Formats a request in the syntax of the server's own tools. Default: JSON. */
   format?(request: ApiRequest): string;
+  /**
+   * Reads the server's own list of settings, each with values for native runs to draw. They are passed in the parameter `settings`. Leave
+   * out those that waive a guarantee. A run is skipped if the server rejects its settings.
+   */
+  settings?(
+    node: NodeLocation,
+    nodes: readonly NodeLocation[],
+  ): Promise<Readonly<Record<string, readonly (string | number)[]>>>;
   /** The comparisons that the server's settings guarantee. Default: all. */
   readonly checks?: readonly ApiCheck[];
   /** Turns the differences that these caveats may explain into blind spots. */
@@ -61,6 +69,8 @@ export interface RequestContext {
   readonly descriptions: Readonly<Record<string, unknown>>;
   /** Whether a reference node repeats the requests. Each request must then be atomic, and have a deterministic effect. */
   readonly hasReference: boolean;
+  /** Whether to also draw boundary values and rare commands. Half of the native runs set it, since they are cheap enough to waste requests. */
+  readonly isWide?: boolean | undefined;
   /** The latest response to each command that was not a rejection, for IDs, revisions and cursors. It is updated during the run. */
   readonly responses: ReadonlyMap<string, unknown>;
 }

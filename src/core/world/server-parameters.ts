@@ -11,6 +11,12 @@ export const SERVER_PARAMETERS = {
     omitsDefault: true,
     about: 'directory of the version to run: a conda prefix or an unpacked Debian package',
   },
+  'reference-version': {
+    type: 'text',
+    default: '',
+    omitsDefault: true,
+    about: 'directory of another version, which the workload compare runs on its reference node',
+  },
   settings: {
     type: 'text',
     default: '',
@@ -41,6 +47,16 @@ export function installationOf(system: System, { version }: AnyParameterValues):
   if (!String(version).startsWith('/'))
     throw new UsageError(
       `${system.name}: version: expected the absolute path of an installation, but got ${inQuotes(version)}`,
+    );
+  return String(version);
+}
+
+/** Returns the directory that the `reference-version` parameter selects, or undefined if the reference node runs the tested version. */
+export function referenceVersionOf({ 'reference-version': version }: AnyParameterValues): string | undefined {
+  if (!version) return undefined;
+  if (!String(version).startsWith('/'))
+    throw new UsageError(
+      `reference-version: expected the absolute path of an installation, but got ${inQuotes(version)}`,
     );
   return String(version);
 }

@@ -134,6 +134,8 @@ export interface DeployOptions {
   readonly parameters: AnyParameterValues;
   /** Whether the test changes the cluster's membership, which some servers must be configured for. */
   readonly changesMembers?: boolean | undefined;
+  /** Set for the native runs of a campaign, whose nodes have loopback addresses on one machine, and get no faults that need a failover. */
+  readonly isNative?: boolean | undefined;
   /** Set for built-in servers when a stored run replays with the clients and recipes of an earlier release. */
   readonly legacyClients?: boolean | undefined;
   /** Set when a stored run of release 0.4.0 or earlier is replayed. Only built-in servers use it. */

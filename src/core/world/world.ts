@@ -83,8 +83,8 @@ export interface ServerHealth {
   isFrozen(node: NodeId): boolean;
   /** Runs the deployment's readiness check once. Resolves to a description of its failure, or to null. */
   probe(node: NodeId): Promise<string | null>;
-  /** Notes which threads wait for locks. The returned function gives the stacks later. Undefined if threads are not visible. */
-  sample(node: NodeId): (() => Stacks) | undefined;
+  /** Notes which threads wait for locks. The returned function gives the stacks later; a deadlock needs `least` of these threads. Undefined if threads are not visible. */
+  sample(node: NodeId, least?: number): (() => Stacks) | undefined;
 }
 
 /** The environment in which nodes run. Nemeses choose faults; the world injects them. */

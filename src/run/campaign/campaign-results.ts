@@ -95,7 +95,7 @@ export class CampaignResults {
     return Math.min(all, this.campaign.stop.runs ?? Number.POSITIVE_INFINITY);
   }
 
-  private get isGeneral(): boolean {
+  protected get isGeneral(): boolean {
     return this.campaign.cells.some(({ draw }) => draw !== undefined);
   }
 

@@ -4,6 +4,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { Trials } from '../explore/trials.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
+import { NATIVE } from './general/kinds.ts';
 import { Positions } from './positions.ts';
 
 /** Time that a chunk should take, ms: long enough that its transport doesn't count, short enough to share the work well. */
@@ -93,6 +94,7 @@ export class CellRuns {
       spec: inform((cell.draw?.(seeds[0]!) ?? cell.resolved).spec),
       seeds,
       untilInvalid: cell.cellFailures === this.failures + 1,
+      ...(kind === NATIVE && { native: { parameters: cell.resolved.spec.systemParameters, seen: [] } }),
       // A short campaign never returns to a cell, and a run that fails is repeated from time zero.
       ...(this.isGeneral && { skipsSnapshots: 2 * this.failures >= this.runs }),
     };

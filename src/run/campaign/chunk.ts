@@ -9,6 +9,7 @@ import type { Logs } from '../../store/run-folder.ts';
 import type { RunCoverage } from '../explore/run-coverage.ts';
 import type { StoppedRun } from '../pool/run-task.ts';
 import type { Cause } from './findings/causes.ts';
+import type { NativeOptions, NativeSummary } from './native/protocol.ts';
 
 /**
  * A batch of runs that one thread performs in sequence, locally or on another machine. All belong to one cell, which is a
@@ -24,6 +25,11 @@ export interface Chunk {
   readonly untilInvalid: boolean;
   /** Set if a snapshot is unlikely to save time. */
   readonly skipsSnapshots?: boolean | undefined;
+  /** Set if the seed stands for a batch of native runs. */
+  readonly native?: NativeOptions | undefined;
+  /** See `SeedRuns`. The workers of a queue have their own clocks, and ignore `deadline`. */
+  readonly maxTime?: number | undefined;
+  readonly deadline?: number | undefined;
   /** The trial number, counting from 1, if the cell is explored. */
   readonly trial?: number | undefined;
 }
@@ -45,6 +51,8 @@ export interface RunSummary extends Evidence {
   readonly nanos: number;
   /** For the workload `compare`: which commands of the server have succeeded. */
   readonly commands?: CommandUse | undefined;
+  /** Set for a batch of native runs. If one has failed, the other fields describe its repetition in virtual time. */
+  readonly native?: NativeSummary | undefined;
   /** The anomaly kinds, the reasons for an unknown verdict, or the error of a crash. Absent if the run is valid. */
   readonly kinds?: readonly string[] | undefined;
   /** The symptoms of an invalid run, by which it is grouped into findings. The campaign adds them; a worker does not. */

@@ -25,12 +25,15 @@ export async function performChunk(
   pool: RunPool,
   onStopped?: (run: StoppedRun) => void,
 ): Promise<readonly RunReport[]> {
-  const { spec, seeds, untilInvalid, skipsSnapshots } = chunk;
+  const { spec, seeds, untilInvalid, skipsSnapshots, native, maxTime, deadline } = chunk;
   const runs = {
     spec,
     seeds,
     untilInvalid,
     skipsSnapshots,
+    native,
+    maxTime,
+    deadline,
     store: '',
     keep: 'brought',
     bringsLogs: true,

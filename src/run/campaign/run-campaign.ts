@@ -3,7 +3,7 @@ import { counted } from '../../core/text/counts.ts';
 import { LONG_STALL } from '../../core/watchdog/hang.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import { StoreError } from '../../store/store-error.ts';
-import type { StoppedRun } from '../pool/run-task.ts';
+import { isPast, type StoppedRun } from '../pool/run-task.ts';
 import { CampaignResults } from './campaign-results.ts';
 import type { Chunk, Executor } from './chunk.ts';
 import { Announcer } from './findings/announcer.ts';
@@ -15,6 +15,9 @@ const TIME_CHECK_INTERVAL = 200;
 
 /** A campaign with a known-findings file may exceed its time limit by this share, or by this many ms, to finish its reductions. */
 const GRACE = { share: 0.1, least: 30_000 };
+
+/** The real time for one run of a general campaign: a share of the campaign's time limit, within a range of ms. */
+const RUN_TIME = { share: 0.1, least: 10_000, most: 60_000 };
 
 /** Reasons why a campaign is over. */
 export type Ending = 'seeds' | 'failures' | 'distinct' | 'runs' | 'time' | 'interrupted';
@@ -126,11 +129,19 @@ export class CampaignRun extends CampaignResults {
     return this.known !== undefined && this.reductions.hasProvisionalIds && this.elapsed < end;
   }
 
+  /** Whether active runs may still make their final reads after the time limit. They have ended their workloads by then. */
+  private get hasRunsToFinish(): boolean {
+    const { maxTime } = this.timeLimits;
+    const overtime = this.elapsed - (this.campaign.stop.time ?? 0) / MILLISECOND;
+    return maxTime !== undefined && this.activeChunks.size > 0 && overtime < maxTime / 2;
+  }
+
   /** Starts the next piece of work, if there is any for now. */
   private nextWork(executor: Executor, listener: CampaignListener): Promise<void> | undefined {
     this.ending ??= this.reachedStopRule();
     if (this.isStopped) return undefined;
     if (this.isOverdue && !this.isInGracePeriod) {
+      if (this.hasRunsToFinish) return undefined;
       // Wait until a run that makes no progress either resumes or turns out to hang.
       const stall = executor.longestStall?.() ?? 0;
       if (stall > 0 && stall < LONG_STALL) return undefined;
@@ -175,9 +186,24 @@ export class CampaignRun extends CampaignResults {
     let maxRuns = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
     maxRuns -= this.tally.total.runs;
     for (const { seeds } of this.activeChunks) maxRuns -= seeds.length;
-    const chunk = maxRuns > 0 ? this.scheduler.next(maxRuns, capacity) : undefined;
-    if (chunk !== undefined) this.activeChunks.add(chunk);
+    const next = maxRuns > 0 ? this.scheduler.next(maxRuns, capacity) : undefined;
+    if (next === undefined) return undefined;
+    const chunk = {
+      ...next,
+      ...this.timeLimits,
+      ...(next.native && { native: { ...next.native, seen: this.tally.native.seen } }),
+    };
+    this.activeChunks.add(chunk);
     return chunk;
+  }
+
+  /** Limits the runs of a general campaign with a time limit. Without that limit, each run must depend on its seed alone. */
+  private get timeLimits(): Pick<Chunk, 'maxTime' | 'deadline'> {
+    if (!this.isGeneral || this.campaign.stop.time === undefined) return {};
+    const limit = this.campaign.stop.time / MILLISECOND;
+    const maxTime = Math.min(RUN_TIME.most, Math.max(RUN_TIME.least, RUN_TIME.share * limit));
+    // The first run may exceed the campaign's limit.
+    return { maxTime, ...(this.tally.total.runs > 0 && { deadline: Date.now() + limit - this.elapsed }) };
   }
 
   private async performChunk(chunk: Chunk, executor: Executor, listener: CampaignListener) {
@@ -191,7 +217,7 @@ export class CampaignRun extends CampaignResults {
       ];
       if (this.failure !== undefined) return;
       this.announce(this.storeReports(reports, chunk), listener);
-      if (reports.length === 0 && !this.isStopped)
+      if (reports.length === 0 && !this.isStopped && !isPast(chunk.deadline))
         throw new Error(`no results were returned for ${chunk.seeds.length} runs of ${chunk.spec.system}`);
     } finally {
       this.activeChunks.delete(chunk);

@@ -35,7 +35,7 @@ export function crashLine({ cell, trial }: Origin, seed: RunSummary['seed'], err
 
 function judgedReport(
   { cell, trial }: Origin,
-  { seed, outcome, history, logs, took, seen, sites, further }: JudgedRun,
+  { seed, outcome, history, logs, took, seen, sites, further, native }: JudgedRun,
 ): RunReport {
   const { valid, fingerprint, counts } = outcome;
   const evidence = evidenceOf(outcome.verdicts);
@@ -53,6 +53,7 @@ function judgedReport(
     ...(valid === true ? {} : { kinds: failureKinds(outcome) }),
     ...evidence,
     ...(commands && { commands }),
+    ...(native && { native }),
     ...(valid === 'unknown' && { names: { ...evidence.names, ...reasonCodes(outcome.verdicts) } }),
     ...(seen === undefined ? {} : { seen }),
   };

@@ -2,17 +2,26 @@ import type { Cell } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { CellRuns } from './cell-runs.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
+import { NATIVE } from './general/kinds.ts';
 
 /** A run that only repeats findings costs this many times as much. Its pair still gets runs, because a test with one bug often has more. */
 const REPEAT_COST = 4;
 
+/** The share of a campaign's work that goes to native runs, and the number of simulator events that cost as much as 1 ms of them. */
+const NATIVE_SHARE = 1 / 3;
+const EVENTS_PER_MS = 3;
+
 /** The charges of a cell, a kind of run or a pair of both. */
 class Account {
-  weight = 0;
+  weight: number;
   /** Charges in simulator events. */
   events = 0;
   /** Charges in average runs, for runs whose events are unknown or do not matter. */
   averageRuns = 0;
+
+  constructor(weight = 0) {
+    this.weight = weight;
+  }
 
   usage(averageEvents: number): number {
     return (this.events + this.averageRuns * averageEvents) / this.weight;
@@ -25,12 +34,14 @@ interface Pair {
   readonly kind: string;
   /** The accounts of the pair, of its cell, and of its kind in all cells. */
   readonly accounts: readonly Account[];
+  /** Whether it makes native runs. Its charges then go to its own account and to that of all native runs. */
+  isNative: boolean;
 }
 
 /**
  * Chooses the next run of a campaign: the next seed of the pair whose three accounts have the lowest total usage. In a long campaign,
  * each pair gets work in proportion to its weight. A short campaign has fewer runs than pairs, and the accounts of the cells and
- * kinds spread those runs.
+ * kinds spread those runs. Native runs are outside this order: they come next whenever they have had less than their share.
  */
 export class Scheduler {
   /** By cell ID. */
@@ -38,6 +49,8 @@ export class Scheduler {
   private readonly pairs: Pair[] = [];
   /** The runs that were charged by their events. They define the average run. */
   private readonly measured = { runs: 0, events: 0 };
+  /** The charges of all native runs, and of all others. */
+  private readonly totals = { native: new Account(NATIVE_SHARE), other: new Account(1 - NATIVE_SHARE) };
 
   /** `withTriedSites` adds the trials of earlier runs at sites to the spec of a chunk. */
   constructor(cells: ReadonlyMap<string, Cell>, withTriedSites = (spec: TestSpec) => spec) {
@@ -50,7 +63,7 @@ export class Scheduler {
         kindAccounts.set(kind, kindAccounts.get(kind) ?? new Account());
         const accounts = [new Account(), cellAccount, kindAccounts.get(kind)!];
         for (const account of accounts) account.weight += share * (declared.weight ?? 1);
-        this.pairs.push({ cell, kind, accounts });
+        this.pairs.push({ cell, kind, accounts, isNative: kind === NATIVE });
       }
     }
   }
@@ -62,12 +75,8 @@ export class Scheduler {
   next(maxRuns: number, threads: number): Chunk | undefined {
     const { runs, events } = this.measured;
     const average = runs === 0 ? 1 : events / runs;
-    let best: Pair | undefined;
-    let lowest = Number.POSITIVE_INFINITY;
-    for (const pair of this.pairs) {
-      const usage = pair.accounts.reduce((sum, account) => sum + account.usage(average), 0);
-      if (usage < lowest && pair.cell.mayBegin(pair.kind)) [best, lowest] = [pair, usage];
-    }
+    const isNativeDue = this.totals.native.usage(average) <= this.totals.other.usage(average);
+    const best = this.leastUsed(isNativeDue, average) ?? this.leastUsed(!isNativeDue, average);
     if (best === undefined) return undefined;
     // Towards the end, chunks get smaller, so that each thread still gets several.
     const chunk = best.cell.take(best.kind, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
@@ -90,8 +99,11 @@ export class Scheduler {
     const cell = this.cells.get(summary.cell);
     const stored = cell?.record(summary, duration);
     if (cell === undefined || stored === undefined) return undefined;
-    const { seed, events } = summary;
-    const factor = isRepeat ? REPEAT_COST : 1;
+    const { seed, native } = summary;
+    const nativeTime = native === undefined ? 0 : native.counts.cpuTime + native.counts.shrinkTime;
+    const events = summary.events + EVENTS_PER_MS * nativeTime;
+    const factor = isRepeat && native?.failure === undefined ? REPEAT_COST : 1;
+    if (native?.unavailable !== undefined) this.pairOf(cell, seed).isNative = false;
     // A general campaign is charged per event, and a campaign file per run. A run that has crashed reports no events.
     if (cell.isGeneral && events > 0) {
       this.charge(cell, seed, 'events', factor * events);
@@ -122,8 +134,28 @@ export class Scheduler {
     unit: 'averageRuns' | 'events',
     amount: number,
   ): void {
-    const kind = cell.kindOf(seed);
-    const { accounts } = this.pairs.find((pair) => pair.cell === cell && pair.kind === kind)!;
-    for (const account of accounts) account[unit] += amount;
+    const pair = this.pairOf(cell, seed);
+    const total = this.totals[pair.isNative ? 'native' : 'other'];
+    for (const account of [...accountsOf(pair), total]) account[unit] += amount;
   }
+
+  private leastUsed(isNative: boolean, average: number): Pair | undefined {
+    let best: Pair | undefined;
+    let lowest = Number.POSITIVE_INFINITY;
+    for (const pair of this.pairs) {
+      if (pair.isNative !== isNative) continue;
+      const usage = accountsOf(pair).reduce((sum, account) => sum + account.usage(average), 0);
+      if (usage < lowest && pair.cell.mayBegin(pair.kind)) [best, lowest] = [pair, usage];
+    }
+    return best;
+  }
+
+  private pairOf(cell: CellRuns, seed: RunSummary['seed']): Pair {
+    const kind = cell.kindOf(seed);
+    return this.pairs.find((pair) => pair.cell === cell && pair.kind === kind)!;
+  }
+}
+
+function accountsOf({ accounts, isNative }: Pair): readonly Account[] {
+  return isNative ? accounts.slice(0, 1) : accounts;
 }

@@ -4,6 +4,7 @@ import type { RunSummary } from './chunk.ts';
 import { type Finding, Findings } from './findings/findings.ts';
 import type { KnownFinding } from './findings/known-findings.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
+import { NativeTally } from './native/native-tally.ts';
 
 /** Numbers of runs, by result. */
 export interface Counts {
@@ -36,6 +37,7 @@ export class Tally {
   readonly findings: Findings;
   /** For each system that has run the workload `compare`, whether each of its commands has succeeded. */
   readonly commands = new Map<string, Map<string, boolean>>();
+  readonly native = new NativeTally();
   private readonly specs: ReadonlyMap<string, TestSpec>;
   /** Whether the campaign generates a random test for each run. Each anomaly kind then counts as a separate cause. */
   private readonly isGeneralCampaign: boolean;
@@ -66,6 +68,7 @@ export class Tally {
     count(cell, line);
     for (const kind of (line.kinds ?? []).map(withoutNumbers))
       cell.kinds.set(kind, (cell.kinds.get(kind) ?? 0) + 1);
+    this.native.add(line);
     total.operations += line.operations;
     total.faults += line.faults;
     total.nanos += line.nanos;

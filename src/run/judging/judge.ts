@@ -49,6 +49,8 @@ export interface UnjudgedRun {
   readonly isFromSnapshot?: boolean | undefined;
   /** When the servers of the virtual world were ready. The time limit counts from then. */
   readonly readyAt?: Nanos | undefined;
+  /** The time limit, if the run has lowered it because it took too long. */
+  readonly timeLimit?: Nanos | undefined;
   /** The coverage of a steered run. */
   readonly moments?: Moments | undefined;
   /** Verdicts of the checkers that a function test has called. */

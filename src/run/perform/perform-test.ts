@@ -27,6 +27,7 @@ import { withFallbacks } from '../snapshots/fallbacks.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { makeWorld } from '../worlds/make-world.ts';
 import type { WorldListeners } from '../worlds/world-factory.ts';
+import { EarlyCutoff } from './early-cutoff.ts';
 import { withRun } from './failed-assertion.ts';
 import { mayLosePower } from './fault-kinds.ts';
 import { integrityOf } from './integrity.ts';
@@ -47,6 +48,8 @@ export interface PerformListeners
   readonly onRestart?: (() => void) | undefined;
   /** Lets a run of traced servers use snapshots (`snapshotUseOf`). It then reports its events only at its end. */
   readonly snapshots?: SnapshotUse | undefined;
+  /** The real time in ms that a run of servers should not exceed; see `EarlyCutoff`. A run with snapshots ignores it. */
+  readonly maxTime?: number | undefined;
 }
 
 /**
@@ -63,9 +66,9 @@ async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListene
   if (resolved.kind === 'function') return performFunctionTest(resolved, listeners);
   const { spec } = resolved;
   const needsProcess = resolved.servers || listeners.onMessage !== undefined;
-  const { folder, snapshots } = listeners;
+  const { folder, snapshots, maxTime } = listeners;
   if (needsProcess && isSimulated(spec.world) && !hasInternalsFlags())
-    return performInWorker({ module: import.meta.url, spec, folder, snapshots }, listeners);
+    return performInWorker({ module: import.meta.url, spec, folder, snapshots, maxTime }, listeners);
   return performWithLedger(resolved, listeners);
 }
 
@@ -116,7 +119,9 @@ async function performHere(
   };
   const started = spec.world === 'virtual' ? { ...surveyed, start } : surveyed;
   const { health } = started;
-  const stuckWatch = health && !semanticsOf(spec).missesHangs ? new StuckWatch(started, health) : undefined;
+  const semantics = semanticsOf(spec);
+  const stuckWatch =
+    health && !semantics.missesHangs ? new StuckWatch(started, health, semantics) : undefined;
   const world = stuckWatch?.world ?? started;
   // Also watch responses in a resumable run, because its snapshot may be resumed as a test with power failures.
   if (mayLosePower(resolved) || resumable !== undefined) world.watchResponses?.();
@@ -134,8 +139,11 @@ async function performHere(
   });
   const onEvent = listeners.onEvent && wrapAsHostCode(listeners.onEvent);
   const integrity = integrityOf(world, spec);
+  const cutoff =
+    listeners.maxTime === undefined ? undefined : new EarlyCutoff(spec.timeLimit, listeners.maxTime);
   const { history, artifacts } = await runTest({
     ...(attached ?? plan),
+    timeLimitAfter: cutoff?.timeLimitAfter,
     afterFinale:
       stuckWatch === undefined
         ? integrity.check
@@ -165,6 +173,7 @@ async function performHere(
     sites: findings?.sites,
     crash: report(),
     readyAt,
+    timeLimit: cutoff?.timeLimit,
   };
 }
 
@@ -177,7 +186,7 @@ function failFastOf(resolved: SystemTest): FailFast {
 
 /** The entry point in the process that `performTest` starts, which has access to Node's internal bindings. */
 export async function perform(
-  { spec, folder, snapshots }: RunSpecRequest,
+  { spec, folder, snapshots, maxTime }: RunSpecRequest,
   listeners: Pick<PerformListeners, 'onEvent' | 'onHappening' | 'halt'>,
 ): Promise<SpecResult> {
   const registry = await registryWith(spec);
@@ -194,7 +203,7 @@ export async function perform(
     });
     if (result !== null) return result;
   }
-  return withFallbacks(resultOf(await performTest(resolve(spec), { folder, ...listeners })));
+  return withFallbacks(resultOf(await performTest(resolve(spec), { folder, maxTime, ...listeners })));
 }
 
 function resultOf({
@@ -208,6 +217,7 @@ function resultOf({
   crash,
   readyAt,
   files,
+  timeLimit,
 }: UnjudgedRun): SpecResult {
-  return { counts, endedBy, moments, ledger, sabotaged, hints, sites, crash, readyAt, files };
+  return { counts, endedBy, moments, ledger, sabotaged, hints, sites, crash, readyAt, files, timeLimit };
 }

@@ -8,10 +8,17 @@ import type { Fault, NodeId } from '../../core/faults/fault.ts';
 import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import { REPAIRS } from '../../core/faults/repair.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
+import type { Semantics } from '../../core/world/semantics.ts';
 import type { Observation, ServerHealth, World } from '../../core/world/world.ts';
+import { LockSuspects } from './lock-suspects.ts';
 
 /** The events after which nodes may need time to recover, although no fault was injected. */
 const DISRUPTIONS: ReadonlySet<string> = new Set(['process/exit', 'process/crash', 'process/restart']);
+
+/** Many servers exit at these faults. */
+const DISK_ERRORS: ReadonlySet<string> = new Set(['disk/eio', 'disk/enospc']);
+
+const DELAYS: ReadonlySet<string> = new Set(['process/pause', 'disk/slow']);
 
 /**
  * A probe delays the fault, and faults during a recovery find many bugs. So a node is probed only if it has left a request
@@ -48,6 +55,7 @@ export class StuckWatch {
   readonly world: World;
   private readonly health: ServerHealth;
   private readonly excuses = new OutageExcuses();
+  private readonly lockSuspects: LockSuspects | undefined;
   private readonly nodes = new Map<NodeId, NodeState>();
   /** The node of each client's current operation. */
   private readonly targets = new Map<Op['process'], NodeId | undefined>();
@@ -58,8 +66,9 @@ export class StuckWatch {
   private hasFound = false;
   private report: (observation: Observation) => void = () => {};
 
-  constructor(world: World, health: ServerHealth) {
+  constructor(world: World, health: ServerHealth, { erasesDeadlocks }: Pick<Semantics, 'erasesDeadlocks'>) {
     this.health = health;
+    this.lockSuspects = erasesDeadlocks ? undefined : new LockSuspects(health, () => world.now());
     for (const node of world.nodes)
       this.nodes.set(node, { answeredAt: 0, hasWorked: false, waitingSince: null });
     this.world = {
@@ -74,6 +83,8 @@ export class StuckWatch {
           return world.inject(fault, onStrike);
         };
         const suspects = this.suspectsBefore(fault);
+        if (suspects.length === 0 && this.mustSpare(fault))
+          throw new Error('the node may be deadlocked, which a restart would hide');
         return suspects.length === 0 ? inject() : this.examine(suspects, fault.kind).then(inject);
       },
       healAll: () => {
@@ -100,6 +111,7 @@ export class StuckWatch {
       this.targets.delete(process);
       if (state === undefined || !isAnswer(type, error)) return;
       this.noteAnswer(state);
+      this.lockSuspects?.clear(node!);
       // The client has chosen another node, so its first target may have received nothing.
       if (target !== node && this.nodes.has(target ?? '')) this.nodes.get(target!)!.waitingSince = null;
     }
@@ -127,6 +139,18 @@ export class StuckWatch {
       const isFrozen = () => waitingSince !== null && this.health.isFrozen(node);
       return (isSuspect && this.isFaultFree) || isFrozen() ? [node] : [];
     });
+  }
+
+  /** Whether a fault would end a node that may be deadlocked, but cannot be probed now. A later probe decides. */
+  private mustSpare(fault: Fault): boolean {
+    const endsServers = RESTARTS.has(fault.kind) || DISK_ERRORS.has(fault.kind);
+    if (!endsServers || !('node' in fault) || this.hasFound) return false;
+    // A paused thread or a slow sync may hold a lock for long. After a lasting fault, no probe would follow.
+    const isDelayed = this.openFaults.some(
+      (open) => DELAYS.has(open.kind) && 'node' in open && open.node === fault.node,
+    );
+    if (isDelayed || this.excuses.reason !== undefined) return false;
+    return this.lockSuspects?.includes(fault.node) ?? false;
   }
 
   private get isFaultFree(): boolean {
@@ -181,7 +205,9 @@ export class StuckWatch {
 
   private noteFault(fault: Fault): void {
     if (fault.kind === 'maintenance/run') return;
-    const starts = fault.kind === 'process/start' || RESTARTS.has(fault.kind);
+    // The start of a spared node has no effect.
+    const isStart = fault.kind === 'process/start' && !this.lockSuspects?.isSpared(fault.node);
+    const starts = isStart || RESTARTS.has(fault.kind);
     this.disrupt(starts && 'node' in fault ? fault.node : undefined);
     if (fault.kind in REPAIRS) this.openFaults = this.openFaults.filter((open) => !repairs(fault, open));
     else if (findFaultDeclaration(fault.kind)?.repair) this.openFaults.push(fault);
@@ -192,6 +218,7 @@ export class StuckWatch {
     this.tick();
     this.disruptions++;
     for (const state of this.nodes.values()) state.hasWorked = false;
+    if (restarted !== undefined) this.lockSuspects?.clear(restarted);
     if (restarted !== undefined && this.nodes.has(restarted))
       Object.assign(this.nodes.get(restarted)!, { answeredAt: this.faultFreeTime, waitingSince: null });
   }

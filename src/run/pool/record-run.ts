@@ -19,7 +19,15 @@ import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { Recorder } from './recorder.ts';
 import { ReturnedLogs } from './returned-logs.ts';
-import { HEARTBEAT, isStopped, JUDGING, type RunResult, type RunTask, STALLED } from './run-task.ts';
+import {
+  HEARTBEAT,
+  isStopped,
+  JUDGING,
+  type RunResult,
+  type RunTask,
+  STALLED,
+  timeLeftOf,
+} from './run-task.ts';
 
 /**
  * Performs and judges one run, and stores it according to `task.keep`. An exception becomes a `crashed` result.
@@ -45,7 +53,8 @@ export async function recordRun(
     Atomics.store(task.signs, STALLED, stall?.cpuTime ?? 0);
   };
   try {
-    const resolved = resolveSpec({ ...task.spec, seed }, await registryWith(task.spec));
+    const registry = await registryWith(task.spec);
+    let resolved = resolveSpec({ ...task.spec, seed }, registry);
     recorder.begin(resolved.spec);
     const watch = watchStop(resolved, task, recorder);
     // `keep: 'all'` stores the servers' logs, which a snapshot lacks, so it rules out snapshots.
@@ -60,12 +69,14 @@ export async function recordRun(
       ...watch.listeners,
       folder,
       snapshots,
+      maxTime: unconfirmed === undefined ? timeLeftOf(task) : undefined,
       onStall,
       trialInputs: task.trialInputs,
     }).finally(watch.end);
     if (watch.stopped()) return { state: 'stopped', seed, run: recorder.run };
     onStall(null);
-    const { history } = performed;
+    const { history, timeLimit } = performed;
+    if (timeLimit !== undefined) resolved = resolveSpec({ ...resolved.spec, timeLimit }, registry);
     const { outcome: judgedOutcome, ...mutation } = observeMutant(
       await judgeWatched(resolved, performed, task),
       performed,
@@ -76,7 +87,12 @@ export async function recordRun(
     const lacksLogs =
       wantsLogs && logs === undefined && outcome.valid === false && history.fCode(LIVELOCK) < 0;
     if ((isFromSnapshot || lacksLogs) && outcome.valid !== true && !task.isTrial)
-      return await recordRun(seed, task, store, outcome);
+      return await recordRun(
+        seed,
+        { ...task, spec: { ...task.spec, ...(timeLimit && { timeLimit }) } },
+        store,
+        outcome,
+      );
     const took = performance.now() - began;
     // Discard the coverage of a failing run, because branches from it would only repeat the failure.
     const seen = outcome.valid === false ? undefined : runCoverageOf(performed, resolved.spec);

@@ -23,6 +23,7 @@ import {
   type CrashedRun,
   HEARTBEAT,
   isBroken,
+  isPast,
   JUDGING,
   newSharedCounters,
   PROGRESS,
@@ -205,7 +206,7 @@ export class RunPool {
       const broken = results.find(isBroken);
       if (broken !== undefined) this.invariantError ??= new InvariantError(broken.error);
       if (broken !== undefined || (this.stopsAtFailure && results.some(isInvalid))) this.requestStop();
-      if (isCutShort(results, runs) && !this.stopping)
+      if (isCutShort(results, runs) && !this.stopping && !isPast(runs.deadline))
         throw new Error(`${results.length} results were returned for ${counted(runs.seeds.length, 'run')}`);
       // A search of interleavings has one result, but has counted each trial.
       this.finished += Math.max(results.length, Atomics.load(signs, RUNS_DONE));

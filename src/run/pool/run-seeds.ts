@@ -12,6 +12,7 @@ import { recordSearch } from './record-search.ts';
 import {
   HEARTBEAT,
   isBroken,
+  isPast,
   isStopped,
   JUDGING,
   PROGRESS,
@@ -35,10 +36,11 @@ export async function runSeeds(task: RunTask): Promise<Uint8Array[]> {
   const stopHeartbeat = startHeartbeat(signs);
   try {
     for (const seed of task.seeds) {
-      if (isStopped(signs)) break;
+      if (isStopped(signs) || isPast(task.deadline)) break;
       Atomics.add(signs, HEARTBEAT, 1);
       const isSearch = isInterleaveSearch(task.spec) && !task.isTrial;
-      const result = await (isSearch ? recordSearch : recordRun)(seed, task, store);
+      const record = task.native ? (await import('./record-native.ts')).recordNative : recordRun;
+      const result = await (isSearch ? recordSearch : record)(seed, task, store);
       results.push(serialized(result));
       Atomics.add(signs, RUNS_DONE, 1);
       if (isBroken(result)) break;

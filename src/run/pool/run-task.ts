@@ -8,6 +8,7 @@ import type { Seed } from '../../core/world/random.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Judged } from '../../report/record/judged.ts';
 import type { Logs } from '../../store/run-folder.ts';
+import type { NativeOptions, NativeSummary } from '../campaign/native/protocol.ts';
 import type { RunCoverage } from '../explore/run-coverage.ts';
 import type { TrialInputs } from '../interleave/explain.ts';
 import type { MutantFate } from '../mutate/fate.ts';
@@ -50,6 +51,21 @@ export interface SeedRuns {
   /** Set for an interactive search of interleavings. Its trials then count as finished runs. */
   readonly search?: { readonly parallel: number; readonly announces: boolean } | undefined;
   readonly trialInputs?: TrialInputs | undefined;
+  /** Set if each seed stands for a batch of native runs. It needs `keep: 'brought'`. */
+  readonly native?: NativeOptions | undefined;
+  /** The real time that a run of servers in virtual time should not exceed, in ms. It ends its workload early instead. */
+  readonly maxTime?: number | undefined;
+  /** The time by which such a run should be over, in ms since 1970. No run begins after it. */
+  readonly deadline?: number | undefined;
+}
+
+/** The real time that a run which begins now may use, in ms. Undefined if there is no limit. */
+export function timeLeftOf({ maxTime, deadline = Number.POSITIVE_INFINITY }: SeedRuns): number | undefined {
+  return maxTime === undefined ? undefined : Math.max(0, Math.min(maxTime, deadline - Date.now()));
+}
+
+export function isPast(deadline: SeedRuns['deadline']): boolean {
+  return deadline !== undefined && Date.now() >= deadline;
 }
 
 /** The task of a worker thread. */
@@ -113,6 +129,7 @@ export interface JudgedRun {
   /** For a search of interleavings: its other findings, and the verdict that states what it has covered. */
   readonly further?: readonly RunResult[] | undefined;
   readonly searched?: Verdict | undefined;
+  readonly native?: NativeSummary | undefined;
   /** Whether it continued from a snapshot. */
   readonly isFromSnapshot?: boolean | undefined;
   /** The real duration, in ms. */

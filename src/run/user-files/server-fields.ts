@@ -29,7 +29,7 @@ const DEFAULTS = fieldsOf<NonNullable<ProcessDeployment['defaults']>>({
 
 // biome-ignore format: a list
 const API = fieldsOf<NonNullable<ProcessDeployment['api']>>({
-  commands: 0, requests: 0, dump: 0, fence: 0, format: 0, checks: 0, caveats: 0, uncompared: 0,
+  commands: 0, requests: 0, dump: 0, fence: 0, format: 0, settings: 0, checks: 0, caveats: 0, uncompared: 0,
   referenceParameters: 0,
 });
 

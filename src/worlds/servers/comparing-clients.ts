@@ -3,7 +3,10 @@ import {
   type Contents,
   type Described,
   isSame,
+  type Maintained,
+  type Maintenance,
   type Responded,
+  type Verification,
 } from '../../../histories/compared-operations.ts';
 import { CONNECTION_ERRORS, failedBy, internalErrorIn } from '../../core/errors/error-table.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
@@ -15,6 +18,15 @@ import type {
   ServerClientContext,
 } from '../../core/world/process-deployment.ts';
 import type { ServerApi } from '../../core/world/server-api.ts';
+import { type VerifiedCluster, verifyContents } from './verify-contents.ts';
+
+/** The operations on the servers under test, apart from their API. */
+export interface ServerControl extends Pick<VerifiedCluster, 'recover'> {
+  /** Whether the reference node runs another version. */
+  readonly comparesVersions: boolean;
+  /** Resolves to the corruption that the operation has reported, if any. */
+  maintain(maintenance: Maintenance, node: NodeLocation, signal: AbortSignal): Promise<string | undefined>;
+}
 
 /** The state of one client of the controller. */
 interface Session {
@@ -35,7 +47,7 @@ export class ComparingClients {
   private readonly subject: ProcessDeployment;
   private readonly api: ServerApi;
   private readonly reference: ProcessDeployment | undefined;
-  private readonly restart: () => Promise<void>;
+  private readonly control: ServerControl;
   private readonly clients = new Map<Session, Client>();
   private referenceClient: Client | undefined;
   /** Why the reference node can no longer be used. */
@@ -45,17 +57,13 @@ export class ComparingClients {
   private isFenced = true;
   /** The end of the latest operation that uses the reference node. That node finishes its part even after a timeout. */
   private idle: Promise<unknown> = Promise.resolve();
-  private restarting: Promise<void> | undefined;
+  private restarting: Promise<unknown> | undefined;
 
-  constructor(
-    subject: ProcessDeployment,
-    reference: ProcessDeployment | undefined,
-    restart: () => Promise<void>,
-  ) {
+  constructor(subject: ProcessDeployment, reference: ProcessDeployment | undefined, control: ServerControl) {
     this.subject = subject;
     this.api = subject.api!;
     this.reference = reference;
-    this.restart = restart;
+    this.control = control;
   }
 
   newClient(context: ServerClientContext, referenceNode: NodeLocation | undefined): Client {
@@ -87,8 +95,16 @@ export class ComparingClients {
         return reading(() => this.fence(session).then(() => this.api.dump(node, context.nodes, true)));
       case 'restart':
         // A restart may outlast the timeout, so a repeated operation waits for the first restart.
-        await (this.restarting ??= this.restart());
+        await (this.restarting ??= this.control.recover('restart'));
         return { type: 'ok' };
+      case 'verify':
+        return reading(() => this.verify(session, operation.value as Verification));
+      case 'maintain':
+        // As in the nemesis, a failure of the operation is no violation.
+        return this.control.maintain(operation.value as Maintenance, node, session.signal).then(
+          (corruption) => ({ type: 'ok', value: { corruption } satisfies Maintained }),
+          (error) => ({ type: 'ok', value: { error: thrownBy(error).error } satisfies Maintained }),
+        );
       default:
         throw new Error(`the workload compare has no operation ${operation.f}`);
     }
@@ -106,13 +122,17 @@ export class ComparingClients {
     // Fail now if these functions never work. Later that would look like a server that has not recovered.
     await this.api.fence?.(node, context.nodes);
     await this.api.dump(node, context.nodes);
-    return {
-      commands:
-        typeof commands === 'function'
-          ? await commands(node, context.nodes)
-          : Object.fromEntries(commands.map((name) => [name, null])),
-      hasReference: referenceNode !== undefined,
-    };
+    const hasReference = referenceNode !== undefined;
+    if (typeof commands !== 'function')
+      return { commands: Object.fromEntries(commands.map((name) => [name, null])), hasReference };
+    const own = await commands(node, context.nodes);
+    if (!hasReference || !this.control.comparesVersions) return { commands: own, hasReference };
+    // Of two versions, use the shorter description of each command, which has only the older options.
+    const other = await commands(referenceNode, [referenceNode]);
+    const common = Object.keys(own).filter((name) => Object.hasOwn(other, name));
+    const older = (name: string) =>
+      JSON.stringify(own[name]).length <= JSON.stringify(other[name]).length ? own[name] : other[name];
+    return { commands: Object.fromEntries(common.map((name) => [name, older(name)])), hasReference };
   }
 
   private async request(session: Session, request: Invocation): Promise<Completion> {
@@ -127,7 +147,7 @@ export class ComparingClients {
     if (completion?.type !== 'ok') return completion;
     const reference = isRepeated ? await this.repeat(session, request) : undefined;
     const value: Responded = { response: completion.value ?? null, ...(reference && { reference }) };
-    return { ...completion, value };
+    return { ...completion, value: this.control.comparesVersions ? withoutErrorTexts(value) : value };
   }
 
   /** Sends a request to the reference node. Returns undefined if that fails. */
@@ -177,6 +197,20 @@ export class ComparingClients {
     return { equal: equal.size, actual: rest(actual), expected: expected.map(rest), isFenced };
   }
 
+  private async verify(session: Session, verification: Verification): Promise<unknown> {
+    const { context, signal } = session;
+    if (verification.fence) await this.fence(session);
+    const recover: ServerControl['recover'] = async (how) => {
+      // A server may wait for its clients before it shuts down. Before a kill, a disconnection could make it save its data.
+      if (how === 'restart') this.disconnect(session);
+      const nodes = await this.control.recover(how);
+      if (nodes.some(({ address }) => address === session.node.address)) this.disconnect(session);
+      return nodes;
+    };
+    const cluster = { api: this.api, nodes: context.nodes, signal, recover };
+    return unlessClosed(session, () => verifyContents(verification, cluster));
+  }
+
   /** Closes all clients, and waits until their requests can no longer take effect. */
   private async fence(session: Session): Promise<void> {
     if (this.isFenced) return;
@@ -200,6 +234,17 @@ export class ComparingClients {
     Promise.resolve(client?.close()).catch(() => {});
     return undefined;
   }
+}
+
+/** Versions word their errors differently, so only the fact of a rejection is compared. */
+function withoutErrorTexts(responded: Responded): Responded {
+  return JSON.parse(
+    JSON.stringify(responded, (_, part) =>
+      typeof part?.error === 'string' && part.error !== 'rejected'
+        ? { ...part, error: 'rejected', _error: part.error }
+        : part,
+    ),
+  );
 }
 
 /** Runs work on the system under test, which may never finish, and rejects as soon as the client is closed. */

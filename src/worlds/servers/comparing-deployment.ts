@@ -1,5 +1,9 @@
+import type { Maintenance, Verification } from '../../../histories/compared-operations.ts';
+import { own } from '../../core/world/own.ts';
 import type { Cluster, NodeLocation, ProcessDeployment } from '../../core/world/process-deployment.ts';
+import { randomOf } from '../../core/world/random.ts';
 import { COMPARE, REFERENCE, type ServerApi } from '../../core/world/server-api.ts';
+import { referenceVersionOf } from '../../core/world/server-parameters.ts';
 import type { DeployOptions, System } from '../../core/world/system.ts';
 import { ComparingClients } from './comparing-clients.ts';
 import type { ServerCluster } from './server-cluster.ts';
@@ -16,7 +20,23 @@ export function referenceDeployment(
   if (checks?.includes('reference') === false) return undefined;
   const parameters = { ...options.parameters, ...referenceParameters };
   const deployment = system.deploy({ ...options, parameters }) as ProcessDeployment;
-  return deployment.nodes.min <= 1 ? deployment : undefined;
+  if (deployment.nodes.min > 1) return undefined;
+  const version = referenceVersionOf(options.parameters);
+  return version === undefined ? deployment : installedIn(version, deployment);
+}
+
+/** Makes a deployment take its servers and its setup commands from another installation. */
+function installedIn(version: string, deployment: ProcessDeployment): ProcessDeployment {
+  const withVersion = <T>(options: T) => ({ ...options, installedIn: version });
+  return {
+    ...deployment,
+    processes: (...args) => deployment.processes(...args).map(withVersion),
+    bootstrap: (cluster) =>
+      bootstrap(deployment, {
+        ...restricted(cluster, cluster.nodes),
+        run: (node, command, options) => cluster.run(node, command, withVersion(options)),
+      }),
+  };
 }
 
 /**
@@ -38,7 +58,11 @@ export function comparingDeployment(
     node.id === REFERENCE ? referenceIn(nodes) : subjectsIn(nodes);
   const locationOf = (node: NodeLocation) => referenceIn([node])[0] ?? node;
   let cluster: ServerCluster;
-  const clients = new ComparingClients(subject, reference, () => restart(cluster));
+  const clients = new ComparingClients(subject, reference, {
+    comparesVersions: referenceVersionOf(options.parameters) !== undefined,
+    recover: (how) => restart(cluster, how),
+    maintain: (step, node, signal) => maintain(subject, cluster, step, node, signal),
+  });
   return {
     ...subject,
     ...(files && {
@@ -100,14 +124,46 @@ async function bootstrap(deployment: ProcessDeployment, cluster: Cluster): Promi
   await Promise.all(cluster.nodes.map(({ id }) => cluster.ready(id)));
 }
 
-/** Restarts all nodes at once. In a rolling restart, the other nodes could restore what one node has lost. */
-async function restart(cluster: ServerCluster): Promise<void> {
-  const servers = subjectsIn(cluster.nodes).map(({ id }) => cluster.node(id));
-  await Promise.all(
-    servers.map(({ processes }) => processes.shutDown?.(SHUTDOWN_TIMEOUT_MS) ?? processes.stop()),
-  );
+/** A cluster that may be able to start servers on a copy of its files. Otherwise a kill has to do. */
+type CopyingCluster = ServerCluster & { recoverCopy?(): Promise<readonly NodeLocation[]> };
+
+/** Restarts all nodes at once, and returns them. In a rolling restart, the other nodes could restore what one node has lost. */
+async function restart(
+  cluster: CopyingCluster,
+  how: NonNullable<Verification['after']>,
+): Promise<readonly NodeLocation[]> {
+  if (how === 'copy' && cluster.recoverCopy !== undefined) return cluster.recoverCopy();
+  const nodes = subjectsIn(cluster.nodes);
+  const stop = ({ id }: NodeLocation) => {
+    const { processes } = cluster.node(id);
+    if (how !== 'restart') return cluster.kill(id);
+    return processes.shutDown?.(SHUTDOWN_TIMEOUT_MS) ?? processes.stop();
+  };
+  await Promise.all(nodes.map(stop));
   // The dumps that follow show whether a node has recovered.
   await cluster.recover();
+  return nodes;
+}
+
+/** Runs a maintenance operation. Resolves to the corruption that it has reported, if any. */
+async function maintain(
+  { maintenance = {} }: ProcessDeployment,
+  cluster: Cluster,
+  { operation, seed }: Maintenance,
+  node: NodeLocation,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const found = own(maintenance, operation);
+  if (found === undefined) throw new Error(`unknown maintenance operation "${operation}"`);
+  const corruptions: string[] = [];
+  const reportCorruption = (description: string) => void corruptions.push(description);
+  const nodes = subjectsIn(cluster.nodes);
+  await found
+    .run(node, { nodes, cluster, random: randomOf(seed), signal, reportCorruption })
+    .catch((error) => {
+      if (corruptions.length === 0) throw error;
+    });
+  return corruptions[0];
 }
 
 function mapValues<T>(record: Readonly<Record<string, T>>, map: (value: T) => T): Record<string, T> {

@@ -24,6 +24,8 @@ export interface CommandOptions {
   readonly input?: string;
   /** See `Cluster.run`. */
   readonly makes?: string;
+  /** See `ServerProcess.installedIn`. */
+  readonly installedIn?: string;
 }
 
 /** A failed command on a node. The message gives the command, how it failed, and its last output. */

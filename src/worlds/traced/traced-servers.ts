@@ -150,7 +150,7 @@ export class TracedServers implements NodeServers {
 
   perform(
     command: readonly string[],
-    { env, makes, input }: CommandOptions,
+    { env, makes, input, installedIn }: CommandOptions,
     done: (ended: EndedCommand) => void,
   ): void {
     if (makes !== undefined) {
@@ -160,7 +160,9 @@ export class TracedServers implements NodeServers {
       const realEnv = Object.fromEntries(
         Object.entries(env ?? {}).map(([name, value]) => [name, real(value)]),
       );
-      outside(() => placeSetupDirectory(makes, this.commandOf(command.map(real), realEnv), this.machine));
+      outside(() =>
+        placeSetupDirectory(makes, this.commandOf(command.map(real), realEnv, installedIn), this.machine),
+      );
       done({ code: 0, stdout: '', stderr: '' });
       return;
     }
@@ -177,7 +179,7 @@ export class TracedServers implements NodeServers {
       },
     };
     this.commands.set(job, done);
-    this.run(job, command, env);
+    this.run(job, command, env, undefined, installedIn);
   }
 
   terminate(): void {
@@ -213,8 +215,8 @@ export class TracedServers implements NodeServers {
     return isFrozen(this.machine);
   }
 
-  sample(): () => Stacks {
-    return sampleStacks(this.machine);
+  sample(least?: number): () => Stacks {
+    return sampleStacks(this.machine, least);
   }
 
   flush(): void {

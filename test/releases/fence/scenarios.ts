@@ -7,7 +7,7 @@ export interface Scenario {
   /** The scenario's run with the oldest semantics must not replay if any one of these fields is flipped. */
   readonly fences: readonly (keyof Semantics)[];
   /** `image`: a container image with the program built from `probe.c`. Otherwise the program to build from `NAME.c`. */
-  readonly needs?: 'probe' | 'image' | 'ticks' | 'chown' | 'tracing';
+  readonly needs?: 'probe' | 'image' | 'ticks' | 'chown' | 'tracing' | 'lock';
   /** The name of a shared library to build from the same source. */
   readonly library?: string;
   /** Environment variables of Momus. */
@@ -96,6 +96,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       'frozenClockReads',
     ],
     needs: 'probe',
+  },
+  'locked-server': {
+    command: `./locked-server.mjs --world virtual ${SHORT} --time-limit 3s --seed 1 --nemesis kill:interval=2s,duration=100ms,on=time`,
+    fences: ['erasesDeadlocks'],
+    needs: 'lock',
   },
   'crashing-child': {
     command: `./crashing-child.mjs --world virtual ${QUIET} --seed 1`,

@@ -354,6 +354,16 @@ describe('the list of findings', () => {
   });
 });
 
+test('a failed integrity check has one ID for each message, whichever faults preceded it', () => {
+  const failed = (error: string) => [{ kind: 'corrupt-state', subtype: 'saved-users', error }];
+  const id = idOf([POWER_LOSS], failed('n1 has lost user1'));
+  expect(idOf([EIO, KILL, POWER_LOSS], failed('n2 has lost user7'))).toBe(id);
+  expect(idOf([POWER_LOSS], failed('n1 has no users'))).not.toBe(id);
+  const former = idOf([POWER_LOSS], [{ kind: 'corrupt-state', subtype: 'saved-users' }]);
+  const findings = findingsOf([causes([POWER_LOSS], failed('n1 has lost user1'))], [{ id: former }]);
+  expect(findings.all).toMatchObject([{ id: former, status: 'known' }]);
+});
+
 const aof = (error: string) => ({
   kind: 'crashed',
   message: `${error} appendonly.aof.1.incr.aof: use ./redis-check-aof`,
@@ -373,7 +383,8 @@ test.each<[string, object, string, (string | Partial<Anomaly>)[], string]>([
   ],
   ['nats', { sync: 'always' }, 'disk/enospc', ['Raft encountered write error'], 'documented'],
   ['redis-sentinel', {}, POWER_LOSS, [TORN!], 'documented'],
-  ['redis-sentinel', {}, POWER_LOSS, [GARBLED!], 'new'],
+  ['redis-sentinel', {}, POWER_LOSS, [GARBLED!], 'documented'],
+  ['redis-sentinel', {}, KILL, [GARBLED!], 'new'],
   ['redis-sentinel', {}, 'disk/corrupt', [GARBLED!], 'documented'],
   ['zookeeper', {}, CUT, ['stale-read'], 'documented'],
   ['zookeeper', {}, KILL, ['stale-read'], 'new'],

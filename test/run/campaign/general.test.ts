@@ -6,6 +6,7 @@ import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/co
 import { parseDuration } from '../../../src/core/world/nanos.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
+import { noCounts } from '../../../src/run/campaign/native/protocol.ts';
 import { withAllKinds } from '../../../src/run/campaign/run-report.ts';
 import { Scheduler } from '../../../src/run/campaign/scheduler.ts';
 import { registry } from '../../../src/run/registry.ts';
@@ -73,12 +74,12 @@ test("a cell's runs do not depend on which cells are selected", () => {
   expect(first).toContainEqual(campaignOf('postgres', {}, ['bank']).cells[1]!.draw!(1).spec);
 });
 
-test('a campaign of 20 runs tries every workload and every kind of run, in an order that its first seed changes', () => {
+test('a campaign of 30 runs tries every workload and every kind of run, in an order that its first seed changes', () => {
   const pairsFrom = (seed: number) => {
     const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(seed) });
     const byWorkload = new Map(cells.map((cell) => [cell.resolved.spec.workload, cell]));
     const scheduler = new Scheduler(byWorkload);
-    const pairs = Array.from({ length: 20 }, () => {
+    const pairs = Array.from({ length: 30 }, () => {
       const { cell, seeds } = scheduler.next(1, 1)!;
       return { cell, kind: byWorkload.get(cell)!.kindOf!(seeds[0]!) };
     });
@@ -89,6 +90,36 @@ test('a campaign of 20 runs tries every workload and every kind of run, in an or
     return pairs;
   };
   expect(pairsFrom(1)).not.toEqual(pairsFrom(1_001));
+});
+
+test('native runs come first and get a third of the work, unless the servers cannot run natively', () => {
+  const nativeShare = (unavailable?: string) => {
+    const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
+    const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
+    const natives = Array.from({ length: 60 }, () => {
+      const chunk = scheduler.next(1, 1)!;
+      const native = chunk.native && { counts: noCounts(), unavailable };
+      scheduler.record({
+        cell: chunk.cell,
+        seed: chunk.seeds[0]!,
+        valid: true,
+        events: 1_000,
+        native,
+      } as never);
+      scheduler.release(chunk);
+      return native !== undefined;
+    });
+    expect(natives[0]).toBe(true);
+    return natives.filter(Boolean).length / natives.length;
+  };
+  expect(nativeShare()).toBeCloseTo(1 / 3, 1);
+  expect(nativeShare('no namespaces')).toBeLessThan(1 / 8);
+});
+
+test('an operation that needs peers is drawn only for clusters', () => {
+  const specs = drawn('etcd', {}, 12).map(({ spec }) => spec);
+  const sizes = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('move-leader'));
+  expect(Math.min(...sizes.map(({ nodes }) => nodes))).toBe(3);
 });
 
 test('16 seeds of a slow system can share the snapshot of one boot, although their faults and rates differ', () => {

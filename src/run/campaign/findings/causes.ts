@@ -10,7 +10,7 @@ import { ownSettings } from '../../../core/world/server-parameters.ts';
 import type { Weakness } from '../../../core/world/system.ts';
 import { faultsBefore, identifyingFaults, isDamage } from './fault-names.ts';
 import { identifyingFiles, lostFilesBefore } from './lost-files.ts';
-import { keyAfter, type Symptom, summaryOf, symptomsOf } from './symptoms.ts';
+import { keyAfter, normalized, type Symptom, summaryOf, symptomsOf } from './symptoms.ts';
 import { type SourceReader, sourceReader, topFrame } from './top-frame.ts';
 import type { Variant } from './traits.ts';
 
@@ -97,9 +97,13 @@ export function causesOf(
       ...identifyingFiles(files),
       ...(documented ? ['documented'] : []),
     ];
+    const id = findingId(subject, keyAfter(symptom, faults.some(isDamage)), ...parts);
+    // The message of an integrity check identifies a bug, as that of a crash does. Earlier releases used the faults instead.
+    const evidence = anomaly.kind === 'corrupt-state' && !documented && anomaly.error?.split('; ')[0];
     return {
-      id: findingId(subject, keyAfter(symptom, faults.some(isDamage)), ...parts),
+      id: evidence ? findingId(subject, key, normalized(evidence)) : id,
       ...cause,
+      ...(evidence && { formerIds: [id] }),
       ...(files.length > 0 && { files }),
       documented,
     };
@@ -154,7 +158,7 @@ export function subjectOf(test: ResolvedSpec): string {
   if (test.kind !== 'system') return systemOf(test.spec);
   const { system, spec, systemParameters } = test;
   const changed = Object.keys(spec.systemParameters)
-    .filter((name) => name !== 'version' && name !== 'settings')
+    .filter((name) => !['version', 'reference-version', 'settings'].includes(name))
     .filter((name) => systemParameters[name] !== system.parameters[name]?.default)
     .map((name) => `${name}=${spec.systemParameters[name]}`);
   // Ignore the settings of the system's variants, which only make the search more effective.

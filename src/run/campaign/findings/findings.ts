@@ -202,9 +202,10 @@ export class Findings {
         : !this.isDocumented(cause.follows);
       if (isAbsorbed) return primary;
     }
-    const former = this.entryOf(cause.id) ? undefined : cause.formerIds?.find((id) => this.entryOf(id));
-    if (former !== undefined) return former;
     const reduced = this.reductions.get(cause.id)?.cause;
+    const formerIds = [cause, reduced].flatMap((one) => one?.formerIds ?? []);
+    const former = this.entryOf(cause.id) ? undefined : formerIds.find((id) => this.entryOf(id));
+    if (former !== undefined) return former;
     const { id, subject, documented } = reduced ?? cause;
     if (documented !== undefined) return findingId(subject, 'documented', documented.source);
     // An ID under `also` is not enough: another bug may need the very faults that an earlier reduction removed.

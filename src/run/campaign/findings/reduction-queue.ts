@@ -68,6 +68,8 @@ export class ReductionQueue {
     // Skip real-time runs, which do not replay, and crash points and trials, which a script cannot express.
     const { world, crash, interleave, trial } = test.spec;
     if (!isSimulated(world) || (crash ?? interleave ?? trial) !== undefined || line.run === undefined) return;
+    // A native failure has been shrunk already.
+    if (line.native?.failure !== undefined) return;
     for (const cause of line.causes ?? []) {
       if (cause.id === this.current?.id || !this.findings.needsReduction(cause)) continue;
       const queued = this.waiting.get(cause.id);

@@ -153,6 +153,7 @@ export function laggingNode(catchUp: 'interrupted' | 'uninterrupted'): NemesisDr
 export const retries: NemesisDraw = (setting) =>
   ifPermitted(maintenance, setting.model, {
     kinds: ['retry'],
+    operations: setting.operations.join('+'),
     duration: time(setting, 'recovery', 'long'),
     interval: time(setting, 'brief', 'pause'),
   });

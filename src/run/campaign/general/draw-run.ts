@@ -29,7 +29,7 @@ export function drawnRuns(
   const options = { workload: spec.workload, bugs: new Set<string>(), parameters: systemParameters };
   const deployment = deploy(system, options).deployment as ProcessDeployment;
   // Versions and the user's settings do not change the draw, so that two versions meet the same tests.
-  const { version: _, settings: __, ...variant } = spec.systemParameters;
+  const { version: _, 'reference-version': __, settings: ___, ...variant } = spec.systemParameters;
   const name = `general/${spec.workload}/${JSON.stringify(variant)}`;
   const kinds = kindsOf(cell, deployment.nodes.max);
   // Consecutive seeds take these turns. Each cell has another order, so that a few seeds cover many kinds.
@@ -103,7 +103,9 @@ function drawInput({ cell, deployment, kind, nodes }: Subject, random: RandomStr
       nodes,
       model: spec.model,
       beyondModel,
-      operations: cell.operations ?? [],
+      operations: (cell.operations ?? []).filter(
+        (name) => nodes > 1 || !deployment.maintenance?.[name]?.needsPeers,
+      ),
       files: system.checksummedFiles,
       slowness,
     }),

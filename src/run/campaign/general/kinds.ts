@@ -1,6 +1,7 @@
 import type { Traits } from '../../../../workloads/operations/operation.ts';
 import { traitsOf } from '../../../../workloads/operations/traits.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
+import { COMPARE } from '../../../core/world/server-api.ts';
 import { isCluster } from './cluster.ts';
 import {
   corruption,
@@ -52,7 +53,17 @@ const QUIET = {
 /** Isolation bugs need many transactions, which only runs without faults complete. */
 const DENSE = { ...QUIET, operations: [2_400, 4_800], applies: isTransactional } as const;
 
+/** The kind whose seeds each stand for a batch of native runs. Its other fields apply only if the servers cannot run natively. */
+export const NATIVE = 'native';
+
 const KINDS: readonly Kind[] = [
+  {
+    name: NATIVE,
+    weight: 3,
+    size: 'fewest nodes',
+    ...QUIET,
+    applies: ({ spec }) => spec.workload === COMPARE,
+  },
   {
     // Only a node that has fallen behind reaches the code for catching up, which can be interrupted in many ways.
     name: 'lag',

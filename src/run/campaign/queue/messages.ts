@@ -62,12 +62,18 @@ const functionSpec = specSchema.required({
   world: true,
 });
 
+const seenFailure = z.object({ key: text, commands: z.array(text).readonly() });
+
 const chunkSchema = z.object({
   cell: text,
   spec: wholeSpec.or(functionSpec),
   seeds: z.array(seed).min(1).max(MAX_SEEDS).readonly(),
   untilInvalid: z.boolean(),
   skipsSnapshots: z.boolean().optional(),
+  native: z
+    .object({ parameters: wholeSpec.shape.systemParameters, seen: z.array(seenFailure).readonly() })
+    .optional(),
+  maxTime: amount.optional(),
   trial: z.int().min(1).optional(),
 });
 
@@ -92,6 +98,21 @@ const lineSchema = z.object({
   limits: z.array(text).readonly().optional(),
   excused: z.array(text).readonly().optional(),
   isHang: z.literal(true).optional(),
+  native: z
+    .object({
+      counts: z.object({
+        runs: amount,
+        requests: amount,
+        checks: amount,
+        repeats: amount,
+        cpuTime: amount,
+        shrinkTime: amount,
+      }),
+      unavailable: text.optional(),
+      failure: seenFailure.optional(),
+      notReproduced: text.optional(),
+    })
+    .optional(),
   seen: z.object({ features: z.base64(), times: z.base64() }).optional(),
 });
 
@@ -184,7 +205,12 @@ export function readWhole(data: unknown, line: RunSummary, chunk: Chunk): WholeR
   const requestedSpec = JSON.parse(JSON.stringify({ ...chunk.spec, seed: line.seed }));
   // Ignore the fields that a run changes: it records what it found on its machine, and drops `schedule` if it traced nothing.
   const machineFields = { traced: undefined, schedule: undefined, images: undefined, variables: undefined };
-  if (!isDeepStrictEqual({ ...outcome.spec, ...machineFields }, { ...requestedSpec, ...machineFields }))
+  // A native failure has a script with its own settings, and a run that was cut short has a lower time limit.
+  const identityOf = (spec: TestSpec) =>
+    chunk.native === undefined
+      ? { ...spec, ...machineFields, ...(chunk.maxTime !== undefined && { timeLimit: undefined }) }
+      : [spec.system, spec.workload, spec.world, spec.systemParameters?.version];
+  if (!isDeepStrictEqual(identityOf(outcome.spec ?? {}), identityOf(requestedSpec)))
     throw invalidResponse('a run of another test');
   return { outcome, history, logs };
 }

@@ -15,7 +15,7 @@ import { type Body, type EtcdRequest, etcdRequests, LONG_TTL, RPCS } from './req
 
 /** The errors that the store's contents determine. */
 const REJECTION =
-  /key not found|(value|lease) is provided|duplicate key|has been compacted|future revision|lease not found|lease already exists|(user|role) name (already exists|not found)|not granted|permission denied|authentication failed|root user does not|authentication is not enabled/;
+  /key not found|(value|lease) is provided|duplicate key|has been compacted|future revision|lease not found|lease already exists|(user|role) name (already exists|not found)|not granted|permission denied|authentication failed|root user does not|authentication is not enabled|key is not provided|too many operations|too large lease TTL|invalid auth management/;
 
 /** Further errors of the RPCs whose responses are not compared. */
 const VOLATILE_REJECTION =
@@ -26,17 +26,24 @@ const ALL_KEYS = { key: '\0', range_end: '\0' };
 /** The API and the client for the workload `compare`. Automatic compaction changes the contents over time. */
 export function etcdComparison(
   autoCompacts: boolean,
+  skipsSyncs: boolean,
 ): Required<Pick<ProcessDeployment, 'api' | 'newClient'>> {
   const checks: ApiCheck[] = autoCompacts ? ['replicas'] : ['reference', 'replicas', 'restart'];
   return {
     newClient: (context) => new RequestClient(context),
     api: {
       checks,
+      caveats: skipsSyncs ? ['unsynced-writes'] : [],
       commands: Object.keys(RPCS),
       requests: etcdRequests,
       format: (request) => formatRequest(request as EtcdRequest),
       dump,
-      uncompared: ['passwords', 'the values of past revisions that no request reads', 'watch events'],
+      uncompared: [
+        'passwords',
+        'the values of past revisions that no request reads',
+        'watch events',
+        "a follower's own lease TTLs, since the leader responds for it",
+      ],
     },
   };
 }

@@ -25,6 +25,9 @@ export function etcdDeployment({ parameters, workload, legacyClients }: DeployOp
   const autoCompacts = userSettings.some(
     ([name, value]) => /auto.compaction.retention/i.test(name) && value !== '0',
   );
+  const skipsSyncs = userSettings.some(
+    ([name, value]) => /unsafe.no.fsync/i.test(name) && !/^(f|false|0)$/i.test(value),
+  );
   return {
     requires: [ETCD],
     nodes: { default: 5, min: 1, max: 9 },
@@ -53,6 +56,10 @@ export function etcdDeployment({ parameters, workload, legacyClients }: DeployOp
       return workload === 'lease' ? leaseClientFor(context) : new EtcdClient(context, settings);
     },
     // The requests compact the store themselves, and the dumps compare the replicas.
-    ...(isCompared && { ...etcdComparison(autoCompacts), maintenance: WITHOUT_COMPACTION, integrity: {} }),
+    ...(isCompared && {
+      ...etcdComparison(autoCompacts, skipsSyncs),
+      maintenance: WITHOUT_COMPACTION,
+      integrity: {},
+    }),
   };
 }

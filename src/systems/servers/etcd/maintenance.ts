@@ -27,6 +27,7 @@ export const MAINTENANCE: Readonly<Record<string, MaintenanceOperation>> = {
   },
   'move-leader': {
     about: 'transfers the leadership to another member',
+    needsPeers: true,
     async run(node, { nodes, random, signal }) {
       const status = (location: typeof node) => ask<Status>(location, 'maintenance/status', {}, { signal });
       const { leader } = await status(node);

@@ -1,4 +1,5 @@
 import { type ApiRequest, logScale, type RandomStream, type RequestContext } from '../toolkit.ts';
+import { withBoundaries } from './boundaries.ts';
 
 /** A message in the JSON form of the gRPC gateway. Keys and values are plain text until the client converts them. */
 export type Body = Readonly<Record<string, unknown>>;
@@ -295,7 +296,12 @@ export function* etcdRequests(context: RequestContext): Iterator<EtcdRequest> {
   for (;;) {
     const command = random.pick(random.pick([enabled, ofData]));
     const isOfUser = hasUsers && ofData.includes(command) && random.chance(1 / 3);
-    yield { command, body: RPCS[command]!.body(fields), ...(isOfUser && { user: fields.user() }) };
+    const usual = RPCS[command]!.body(fields);
+    const body =
+      context.isWide && !RPCS[command]!.needsCluster && random.chance(1 / 3)
+        ? withBoundaries(usual, random)
+        : usual;
+    yield { command, body, ...(isOfUser && { user: fields.user() }) };
   }
 }
 

@@ -18,6 +18,7 @@ function replicaSetOperations(topology: string): MaintenanceOperations {
   return {
     'step-down': {
       about: 'makes the primary of a replica set step down',
+      needsPeers: true,
       async run(node, { nodes, random, signal }) {
         const members = membersOf(random.pick(replicaSets(topology)), nodes, node);
         const command = { replSetStepDown: 3, secondaryCatchUpPeriodSecs: 2 };

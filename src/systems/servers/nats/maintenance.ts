@@ -11,6 +11,7 @@ export function maintenanceOf(stream: string): Readonly<Record<string, Maintenan
   return {
     'step-down': {
       about: 'makes the leader of the stream step down',
+      needsPeers: true,
       async run(node) {
         await request(node, `STREAM.LEADER.STEPDOWN.${stream}`);
       },

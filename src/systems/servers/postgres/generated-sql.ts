@@ -6,12 +6,21 @@ import {
   SCHEMA_STATEMENTS,
   SWAP_TABLES,
 } from '../shared/sql/generated/grammar.ts';
+import { VIEW, WIDE_STATEMENTS } from '../shared/sql/generated/wide.ts';
 import { ERRORS } from './errors.ts';
+import { readSettings } from './settings.ts';
 
 const indexUsing =
   (method: string, ...columns: readonly string[]) =>
   (c: Choices) =>
     `CREATE INDEX ${c.index} ON ${c.table} USING ${method} (${c.pick(...columns)})`;
+
+/** The name of the materialized view. Dumps treat it like a table. */
+const MATERIALIZED = 't6';
+
+/** Creates or replaces a trigger function, and a trigger that calls it. */
+const trigger = (name: string, body: string, definition: string): string =>
+  `CREATE OR REPLACE FUNCTION ${name}() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN ${body} END $$; CREATE TRIGGER ${name} ${definition} EXECUTE PROCEDURE ${name}()`;
 
 const GRAMMAR: Grammar = {
   payload: (column, size) =>
@@ -85,10 +94,42 @@ const GRAMMAR: Grammar = {
     'DROP INDEX CONCURRENTLY': (c) => `DROP INDEX CONCURRENTLY ${c.index}`,
     'REINDEX CONCURRENTLY': (c) => `REINDEX TABLE CONCURRENTLY ${c.table}`,
   },
+  wide: {
+    transactional: {
+      ...WIDE_STATEMENTS,
+      'UPDATE of a view': (c) => `UPDATE ${VIEW} SET ${c.assignment()} WHERE ${c.where()}`,
+      'CREATE MATERIALIZED VIEW': (c) =>
+        `CREATE MATERIALIZED VIEW ${MATERIALIZED} AS SELECT * FROM ${c.table} WHERE ${c.where()}`,
+      'REFRESH MATERIALIZED VIEW': () => `REFRESH MATERIALIZED VIEW ${MATERIALIZED}`,
+      'DROP MATERIALIZED VIEW': () => `DROP MATERIALIZED VIEW ${MATERIALIZED}`,
+      'DROP TRIGGER': (c) => `DROP TRIGGER ${c.pick('changes_rows', 'counts_rows')} ON ${c.child}`,
+      'ANALYZE of the database': () => 'ANALYZE',
+    },
+    standalone: {
+      'CREATE TRIGGER for rows': (c) =>
+        trigger(
+          'changes_rows',
+          `IF NEW.a = ${c.small()} THEN RETURN NULL; END IF; NEW.b := 'triggered'; RETURN NEW;`,
+          `BEFORE ${c.pick('INSERT', 'UPDATE', 'INSERT OR UPDATE')} ON ${c.child} FOR EACH ROW`,
+        ),
+      'CREATE TRIGGER for statements': (c) =>
+        trigger(
+          'counts_rows',
+          'UPDATE t0 SET p = (SELECT count(*) FROM changed) WHERE id = 1; RETURN NULL;',
+          `AFTER ${c.pick('UPDATE', 'DELETE')} ON ${c.child} REFERENCING OLD TABLE AS changed FOR EACH STATEMENT`,
+        ),
+      'CREATE DATABASE': (c) =>
+        `CREATE DATABASE d0${c.pick('', ' TEMPLATE template0', ' STRATEGY file_copy')}`,
+      'DROP DATABASE': () => 'DROP DATABASE d0',
+      'VACUUM of the database': (c) => `VACUUM${c.pick('', ' FREEZE', ' FULL pg_class')}`,
+      'REINDEX of the database': (c) => `REINDEX ${c.pick('SCHEMA public', 'TABLE pg_class')}`,
+      'CLUSTER of the database': () => 'CLUSTER',
+    },
+  },
 };
 
 /** The SQLSTATEs that the data and the schema determine. For the errors of single rows, it matches only the class. */
-const REJECTION = /^(21|22|23|(0A|27|2B|3B|42|54)...|25P02|25001|55000|55006)/;
+const REJECTION = /^(21|22|23|(0A|27|2B|3B|3D|42|54)...|25P02|25001|55000|55006)/;
 
 const IS_GENERATED = "t.relname ~ '^t[0-9]$'";
 const PREFER_INDEXES =
@@ -97,6 +138,7 @@ const PREFER_INDEXES =
 export const GENERATED_SQL: GeneratedSql = {
   grammar: GRAMMAR,
   errors: ERRORS,
+  settings: readSettings,
   rejectionOf: (error) => REJECTION.exec(String((error as { readonly code?: unknown }).code))?.[0],
   setup: ['SELECT pg_advisory_lock_shared(1)', PREFER_INDEXES],
   fence: ['SELECT pg_advisory_lock(1)'],

@@ -7,7 +7,6 @@ import { PARAMETERS } from '../shared/redis/parameters.ts';
 import { isPrimary, REDIS_SERVER, respondsToPing, serverTime } from '../shared/redis/server.ts';
 import { userAdministration } from '../shared/redis/users.ts';
 import {
-  type ApiCheck,
   type Cluster,
   type DeployOptions,
   MILLISECOND,
@@ -17,6 +16,7 @@ import {
   type ParameterValues,
   type ProcessDeployment,
   SECOND,
+  type ServerApi,
   UsageError,
 } from '../toolkit.ts';
 import { startWithSentinels } from './bootstrap.ts';
@@ -27,19 +27,35 @@ export const SENTINEL_PARAMETERS = {
   standalone: {
     type: 'boolean',
     default: false,
-    about: 'one server with appendfsync always; writes also wait for WAITAOF if the server has it',
+    about: 'one server without sentinels; writes also wait for WAITAOF if the server has it',
+  },
+  sync: {
+    type: 'choice',
+    of: ['always', 'everysec'],
+    default: 'always',
+    omitsDefault: true,
+    about:
+      'appendfsync of a standalone server; with everysec only WAITAOF makes a write durable, which needs version 7.2',
   },
 } as const satisfies Parameters;
 
-export function redisSentinelDeployment({ parameters, workload }: DeployOptions): ProcessDeployment {
-  const { wait, standalone, padding } = parameters as ParameterValues<typeof SENTINEL_PARAMETERS>;
+export function redisSentinelDeployment({
+  parameters,
+  workload,
+  isNative,
+}: DeployOptions): ProcessDeployment {
+  const { wait, standalone, sync, padding } = parameters as ParameterValues<typeof SENTINEL_PARAMETERS>;
   if (standalone && wait > 0)
     throw new UsageError('redis-sentinel: a standalone server has no replica to wait for');
-  const bootstrap = standalone ? startStandalone : startWithSentinels;
+  // Native runs have no failovers, and sentinels would take seconds to find each other.
+  const hasSentinels = !standalone && !isNative;
+  const bootstrap = hasSentinels ? startWithSentinels : startWithoutSentinels;
+  const appendfsync = standalone ? sync : 'everysec';
+  const needsWaitAof = standalone && sync === 'everysec' && workload !== 'compare';
   const userLines = ownSettings(parameters).map(([name, value]) => `${name} ${value}\n`);
   const users = userAdministration(ownSettings(parameters));
   return {
-    requires: [REDIS_SERVER],
+    requires: [{ ...REDIS_SERVER, ...(needsWaitAof && { since: '7.2' }) }],
     npm: [IOREDIS],
     nodes: standalone ? { default: 1, min: 1, max: 1 } : { default: 3, min: 3, max: 9 },
     // A failover takes a few seconds, and the old primary needs a few more to rejoin.
@@ -47,12 +63,12 @@ export function redisSentinelDeployment({ parameters, workload }: DeployOptions)
     startsWithin: 20 * SECOND,
     // Use configuration files instead of flags, because Redis and Sentinel rewrite them when the roles change.
     files: (node, nodes) => ({
-      'redis.conf': redisConfiguration(node, nodes[0]!, standalone) + userLines.join(''),
+      'redis.conf': redisConfiguration(node, nodes[0]!, appendfsync) + userLines.join(''),
       'sentinel.conf': sentinelConfiguration(node),
     }),
     processes: ({ home }) => [
       { name: 'redis', command: ['redis-server', join(home, 'redis.conf')] },
-      ...(standalone
+      ...(!hasSentinels
         ? []
         : [
             {
@@ -79,33 +95,35 @@ export function redisSentinelDeployment({ parameters, workload }: DeployOptions)
       }),
     ...(workload === 'compare' &&
       redisComparison(
-        (node) => new PrimaryLocator(standalone).locate(node),
-        checksFor(standalone, parameters),
+        (node, nodes) => new PrimaryLocator(!hasSentinels).locate(hasSentinels ? node : nodes[0]!),
+        guaranteesOf(standalone, { appendfsync, ...Object.fromEntries(ownSettings(parameters)) }),
       )),
   };
 }
 
 /** A failover may lose acknowledged writes, and so may a log that is not synced after each write. */
-function checksFor(isStandalone: boolean, parameters: DeployOptions['parameters']): ApiCheck[] {
-  const {
-    appendonly = 'yes',
-    appendfsync = 'always',
-    maxmemory = '0',
-  } = Object.fromEntries(ownSettings(parameters));
-  if (appendonly !== 'yes' || maxmemory !== '0') return ['replicas'];
-  return isStandalone && appendfsync === 'always' ? ['reference', 'restart'] : ['replicas', 'restart'];
+function guaranteesOf(
+  isStandalone: boolean,
+  settings: Readonly<Record<string, string>>,
+): Pick<ServerApi, 'checks' | 'caveats'> {
+  const { appendonly = 'yes', appendfsync, maxmemory = '0' } = settings;
+  if (appendonly !== 'yes' || maxmemory !== '0') return { checks: ['replicas'] };
+  if (!isStandalone || appendfsync !== 'always') return { checks: ['replicas', 'restart'] };
+  const skipsSyncs = /^yes$/i.test(settings['no-appendfsync-on-rewrite'] ?? '');
+  return { checks: ['reference', 'restart'], caveats: skipsSyncs ? ['unsynced-writes'] : [] };
 }
 
-async function startStandalone(cluster: Cluster): Promise<void> {
-  const { id } = cluster.nodes[0]!;
-  await cluster.start(id);
-  await cluster.ready(id);
+async function startWithoutSentinels(cluster: Cluster): Promise<void> {
+  for (const { id } of cluster.nodes) {
+    await cluster.start(id);
+    await cluster.ready(id);
+  }
 }
 
 function redisConfiguration(
   { address, data }: NodeLocation,
   primary: NodeLocation,
-  isStandalone: boolean,
+  appendfsync: string,
 ): string {
   const settings = [
     `bind ${address}`,
@@ -113,7 +131,7 @@ function redisConfiguration(
     `port ${REDIS_PORT}`,
     `dir ${data}`,
     'appendonly yes',
-    `appendfsync ${isStandalone ? 'always' : 'everysec'}`,
+    `appendfsync ${appendfsync}`,
     'repl-diskless-sync-delay 0',
     'repl-timeout 10',
     ...(address === primary.address ? [] : [`replicaof ${primary.address} ${REDIS_PORT}`]),

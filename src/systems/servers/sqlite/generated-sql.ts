@@ -5,7 +5,9 @@ import {
   SCHEMA_STATEMENTS,
   SWAP_TABLES,
 } from '../shared/sql/generated/grammar.ts';
+import { VIEW, WIDE_STATEMENTS } from '../shared/sql/generated/wide.ts';
 import { ERRORS } from './connection.ts';
+import { readPragmas } from './pragmas.ts';
 
 const GRAMMAR: Grammar = {
   payload: (column, size) => `printf('%.${32 * size}c', char(97 + abs(${column}) % 26))`,
@@ -38,16 +40,36 @@ const GRAMMAR: Grammar = {
     'PRAGMA wal_checkpoint': (c) =>
       `PRAGMA wal_checkpoint(${c.pick('PASSIVE', 'FULL', 'RESTART', 'TRUNCATE')})`,
   },
+  wide: {
+    transactional: {
+      ...WIDE_STATEMENTS,
+      'CREATE TRIGGER that skips rows': (c) =>
+        `CREATE TRIGGER ${c.child}_trigger BEFORE ${c.pick('INSERT', 'UPDATE')} ON ${c.child} WHEN new.a = ${c.small()} BEGIN SELECT RAISE(IGNORE); END`,
+      'CREATE TRIGGER on deletions': (c) =>
+        `CREATE TRIGGER ${c.child}_trigger ${c.pick('BEFORE', 'AFTER')} DELETE ON ${c.child} BEGIN UPDATE t0 SET p = 'deleted' WHERE id = old.id; END`,
+      'CREATE TRIGGER on a view': (c) =>
+        `CREATE TRIGGER view_trigger INSTEAD OF DELETE ON ${VIEW} BEGIN DELETE FROM ${c.child} WHERE id = old.id; END`,
+      'DELETE from a view': (c) => `DELETE FROM ${VIEW} WHERE ${c.where()}`,
+      'REINDEX of the database': (c) => `REINDEX${c.pick('', ' NOCASE')}`,
+      'ANALYZE of the database': () => 'ANALYZE',
+    },
+    standalone: {
+      'PRAGMA optimize': (c) => `PRAGMA optimize${c.pick('', '(0x10002)')}`,
+      'PRAGMA shrink_memory': () => 'PRAGMA shrink_memory',
+      'PRAGMA page_size': (c) => [`PRAGMA page_size = ${c.pick('512', '1024', '65536')}`, 'VACUUM'],
+    },
+  },
 };
 
 const REJECTION =
-  /constraint failed|no such \w+|unable to identify|already exists|already another|duplicate column|has no column|syntax error|error in (trigger|index|table)|foreign key mismatch|cannot (add|drop|UPDATE|INSERT)/i;
+  /constraint failed|no such \w+|unable to identify|already exists|already another|duplicate column|has no column|syntax error|error in (trigger|index|table|view)|foreign key mismatch|cannot (add|drop|UPDATE|INSERT|modify)|not currently supported/i;
 
 const GENERATED_TABLES = "m.tbl_name GLOB 't[0-9]'";
 
 export const GENERATED_SQL: GeneratedSql = {
   grammar: GRAMMAR,
   errors: ERRORS,
+  settings: readPragmas,
   rejectionOf(error) {
     const { message } = error as Error;
     return message.includes('malformed') ? undefined : REJECTION.exec(message)?.[0];

@@ -66,6 +66,8 @@ export interface RunSpecRequest extends RunOptions {
   /** The directory for the logs of the servers. */
   readonly folder: string | undefined;
   readonly snapshots?: SnapshotUse | undefined;
+  /** The real time after which the run lowers its time limit, in ms. */
+  readonly maxTime?: number | undefined;
 }
 
 /**
@@ -107,6 +109,8 @@ export interface SpecResult {
   readonly files?: FileHashes | undefined;
   /** The time at which the servers of the virtual world were ready. The time limit counts from then. */
   readonly readyAt?: Nanos | undefined;
+  /** The time limit, if the run has lowered it. */
+  readonly timeLimit?: Nanos | undefined;
   /** Whether the run continued from a snapshot. */
   readonly isFromSnapshot?: boolean | undefined;
 }

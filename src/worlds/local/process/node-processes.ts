@@ -88,10 +88,10 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
     },
     // With a missing working directory, spawn would misleadingly report that the program is missing.
     whyNot: ({ folder = location.home }) => (existsSync(folder) ? undefined : `there is no folder ${folder}`),
-    run(command, { user = options.user, env, input }) {
-      const [program, ...args] = group.joining(inNode(command, user));
+    run(command, { user = options.user, env, input, installedIn }) {
+      const [program, ...args] = group.joining(inNode(command, user, installedIn));
       return execa(program!, args, {
-        env: environment(command, env),
+        env: environment(command, env, installedIn),
         extendEnv: false,
         cwd: location.home,
         cleanup: false,

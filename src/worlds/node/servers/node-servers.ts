@@ -34,7 +34,7 @@ export interface NodeServers {
   readonly ioErrorAt?: Nanos | null;
   /** As in `ServerHealth`. Both are absent if threads are not visible. */
   isFrozen?(): boolean;
-  sample?(): () => Stacks;
+  sample?(least?: number): () => Stacks;
   /** Reports the crashes that it has held back. */
   flush?(): void;
   /** Releases the node's resources when the run is over. */

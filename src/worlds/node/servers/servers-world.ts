@@ -207,7 +207,7 @@ class ServersRun {
       isUp: (node) => machine(node).alive && !machine(node).paused,
       isFrozen: (node) => machine(node).isFrozen?.() ?? false,
       probe: (node) => this.control.ask((remote, done) => remote.probe(node, done)) as Promise<string | null>,
-      sample: (node) => machine(node).sample?.(),
+      sample: (node, least) => machine(node).sample?.(least),
     };
   }
 

@@ -44,9 +44,9 @@ export function isFrozen({ processes, futexes, paused }: VirtualKernel): boolean
 
 /**
  * Records which tasks of a machine wait for a lock. Returns a function to call later for the stacks. Tasks that then still wait at the
- * same place are deadlocked.
+ * same place are deadlocked, if there are at least `least`.
  */
-export function sampleStacks(machine: VirtualKernel): () => Stacks {
+export function sampleStacks(machine: VirtualKernel, least = 1): () => Stacks {
   const keyOf = ({ process, id, frames }: Task) => `${process} ${id} ${frames}`;
   const earlier = new Set(tasksOf(machine).filter(waitsForLock).map(keyOf));
   return () => {
@@ -54,7 +54,7 @@ export function sampleStacks(machine: VirtualKernel): () => Stacks {
     const isAll = isFrozen(machine);
     const waiters = tasks.filter((task) => earlier.has(keyOf(task)));
     const lines = format([...waiters, ...tasks.filter((task) => !waiters.includes(task))]);
-    if (!isAll && waiters.length === 0) return { lines };
+    if (!isAll && waiters.length < least) return { lines };
     const places = (waiters.length > 0 ? waiters : tasks).flatMap(
       ({ functions }) => functions.find((name) => !LIBRARY_FUNCTION.test(name)) ?? [],
     );
@@ -72,14 +72,17 @@ function waitsForLock({ functions }: Task): boolean {
   return functions.some((name) => LOCK_FUNCTION.test(name));
 }
 
-function tasksOf({ processes }: VirtualKernel): Task[] {
-  return outside(() => [...processes.values()].filter(({ isNew }) => !isNew).flatMap(tasksOfProcess));
+function tasksOf({ processes, semantics }: VirtualKernel): Task[] {
+  const oldestGo = semantics.erasesDeadlocks ? 18 : undefined;
+  const started = [...processes.values()].filter(({ isNew }) => !isNew);
+  return outside(() => started.flatMap((process) => tasksOfProcess(process, oldestGo)));
 }
 
-function tasksOfProcess({ threads, program, id: pid }: LinuxProcess): Task[] {
+function tasksOfProcess({ threads, program, id: pid }: LinuxProcess, oldestGo: number | undefined): Task[] {
   const process = `${program} (pid ${pid})`;
   const [first] = threads;
-  const goroutines = first === undefined || globalThis.process.arch !== 'x64' ? null : goroutinesOf(first);
+  const goroutines =
+    first === undefined || globalThis.process.arch !== 'x64' ? null : goroutinesOf(first, oldestGo);
   if (goroutines !== null)
     return goroutines.flatMap(({ id, state, frames: all }) => {
       const frames = all.filter(({ name }) => !name.startsWith('runtime.')).slice(0, MAX_FRAMES);

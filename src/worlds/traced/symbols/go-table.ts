@@ -52,9 +52,14 @@ export class GoTable {
     );
   }
 
-  /** The offset of the function names in a table that starts with `header`. Null unless it is a table of Go 1.18 or later. */
+  /** The offset of the function names in a table that starts with `header`. Null unless it is a table of Go 1.16 or later. */
   static namesOffsetIn(header: Buffer): number | null {
-    return header.length >= HEADER.names + 8 && layoutOf(header) >= 18 ? wordAt(header, HEADER.names) : null;
+    return header.length >= HEADER.names + 8 && layoutOf(header) >= 16 ? partOf(header, 'names') : null;
+  }
+
+  /** The Go release that introduced the layout of a table that starts with `header`, or 0 if it is no table. */
+  static layoutIn(header: Buffer): number {
+    return header.length >= 4 ? layoutOf(header) : 0;
   }
 
   constructor(bytes: Buffer, text: number) {
@@ -73,7 +78,7 @@ export class GoTable {
     return i === null ? null : { name: this.nameOf(i), start: this.startOf(i), end: this.startOf(i + 1) };
   }
 
-  /** The position of an instruction, and the bytes between the stack pointer and the return address there. Null outside of Go code. Needs Go 1.18. */
+  /** The position of an instruction, and the bytes between the stack pointer and the return address there. Null outside of Go code. */
   frameAt(address: number): (GoFrame & { readonly size: number }) | null {
     const i = this.indexOf(address);
     if (i === null) return null;
@@ -81,11 +86,15 @@ export class GoTable {
     const field = (offset: number) => bytes.readUInt32LE(this.fieldsOf(i) + offset);
     const value = (offset: number) => this.valueAt(field(offset), address - this.startOf(i));
     const file = value(FUNCTION.file);
-    const fileAt = wordAt(bytes, HEADER.units) + 4 * (field(FUNCTION.unit) + file);
+    // Before Go 1.16, the offset of a single list of files follows the index.
+    const fileAt =
+      this.layout >= 16
+        ? partOf(bytes, 'units') + 4 * (field(FUNCTION.unit) + file)
+        : bytes.readUInt32LE(this.index + 16 * this.count + 8) + 4 * file;
     const hasFile = file >= 0 && fileAt + 4 <= bytes.length;
     return {
       name: this.nameOf(i),
-      file: hasFile ? stringAt(bytes, wordAt(bytes, HEADER.files) + bytes.readUInt32LE(fileAt)) : '',
+      file: hasFile ? stringAt(bytes, partOf(bytes, 'files') + bytes.readUInt32LE(fileAt)) : '',
       line: value(FUNCTION.line),
       size: value(FUNCTION.frame),
     };
@@ -104,7 +113,7 @@ export class GoTable {
   /** Decodes pairs of varints, a change of the value and a length of code, up to an offset in the function. Returns -1 if there is no value. */
   private valueAt(table: number, offset: number): number {
     if (table === 0) return -1;
-    const start = wordAt(this.bytes, HEADER.values) + table;
+    const start = partOf(this.bytes, 'values') + table;
     let at = start;
     const varint = () => {
       let sum = 0;
@@ -141,6 +150,12 @@ export class GoTable {
 /** The Go release whose layout a table has, or 0 if the bytes are not a table. */
 function layoutOf(bytes: Buffer): number {
   return LAYOUTS[bytes.readUInt32LE(0)] ?? 0;
+}
+
+/** The offset of a part of a table. Before Go 1.18 the header lacks the field `text`, and before 1.16 the table has no parts. */
+function partOf(bytes: Buffer, part: Exclude<keyof typeof HEADER, 'text'>): number {
+  const layout = layoutOf(bytes);
+  return layout < 16 ? 0 : wordAt(bytes, HEADER[part] - (layout < 18 ? 8 : 0));
 }
 
 function isHeader(bytes: Buffer, at: number): boolean {

@@ -43,8 +43,9 @@ describe.runIf(TRACING.isMet() && GCC.isMet())('a traced server', () => {
     expect(anomaly!.stack!.join('\n')).toContain('update in server');
   });
 
-  test('is found deadlocked while another thread still runs', async () => {
-    const { found, anomaly } = await run('partial-deadlock', RESTART);
+  test('is found deadlocked while another thread still runs, although a fault prevents a probe before the kill', async () => {
+    const drift: ScriptedFault = { at: 0.1e9, kind: 'clock/drift', node: 'n1', ppm: 1 };
+    const { found, anomaly } = await run('partial-deadlock', [drift, ...RESTART]);
     expect([found, anomaly!.message]).toEqual([['deadlock'], expect.stringContaining('2 threads wait')]);
   });
 

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import type {
-  ApiCheck,
   Completion,
   Invocation,
   NodeLocation,
   ProcessDeployment,
+  ServerApi,
   ServerClientContext,
 } from '../../toolkit.ts';
 import { ConnectedClient } from '../connected-client.ts';
@@ -15,6 +15,7 @@ import { REDIS_PORT, withConnection } from './connection.ts';
 import { dumpOf, ExpiringFields } from './dump.ts';
 import { REDIS_ERRORS } from './errors.ts';
 import { formatRequest, type RedisRequest, redisRequests, SHORT_EXPIRY } from './requests.ts';
+import { readSettings } from './settings.ts';
 
 /** Opens a connection to the primary. */
 type ConnectToPrimary = (node: NodeLocation, nodes: readonly NodeLocation[]) => Promise<Redis>;
@@ -32,7 +33,7 @@ const TRANSIENT =
 /** The API and the client for the workload `compare`. */
 export function redisComparison(
   connect: ConnectToPrimary,
-  checks?: readonly ApiCheck[],
+  guarantees: Pick<ServerApi, 'checks' | 'caveats'> = {},
 ): Required<Pick<ProcessDeployment, 'api' | 'newClient'>> {
   const onPrimary = async <T>(
     node: NodeLocation,
@@ -45,9 +46,10 @@ export function redisComparison(
   return {
     newClient: (context) => new RequestClient(context, connect),
     api: {
-      ...(checks && { checks }),
+      ...guarantees,
       commands: (node, nodes) => onPrimary(node, nodes, readCommands),
       requests: redisRequests,
+      settings: (node, nodes) => onPrimary(node, nodes, readSettings),
       format: (request) => formatRequest(request as RedisRequest),
       fence: (node, nodes) => onPrimary(node, nodes, fence),
       uncompared: ['expiry times within a day', 'the idle times of consumers'],

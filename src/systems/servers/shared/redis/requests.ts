@@ -1,4 +1,5 @@
 import { type ApiRequest, logScale, type RandomStream, type RequestContext } from '../../toolkit.ts';
+import { boundaryOf, MANY } from './boundaries.ts';
 import type { Argument, Command } from './commands.ts';
 
 /** One command with its arguments. A character stands for one byte. */
@@ -60,7 +61,8 @@ export function* redisRequests(context: RequestContext): Iterator<RedisRequest> 
     const library = `library${random.int(2)}`;
     if (command === 'MULTI') {
       const end = random.chance(7 / 8) ? 'EXEC' : 'DISCARD';
-      yield { ...request, outputs, lines: [['WATCH', writer.key()], ['MULTI'], ...lines, [end]] };
+      const watched = Array.from({ length: context.isWide ? random.between(1, 8) : 1 }, () => writer.key());
+      yield { ...request, outputs, lines: [['WATCH', ...watched], ['MULTI'], ...lines, [end]] };
     } else if (command === 'EVAL')
       yield { ...request, lines: [['EVAL', RUN('ARGV'), '0', JSON.stringify(lines)]] };
     else if (command === 'FCALL')
@@ -113,6 +115,7 @@ class LineWriter {
     // Many elements at once make a value change its encoding.
     const isLarge = CREATORS.test(name) && name !== 'XREADGROUP' && random.chance(1 / 16);
     this.count = isLarge ? logScale(random, 4, 256) : random.between(1, 3);
+    if (this.context.isWide && random.chance(1 / 32)) this.count = random.pick(MANY);
     for (;;) {
       const line = [...name.split(' '), ...command.arguments.flatMap((argument) => this.words(argument))];
       if (this.isDeterministic(line)) return line;
@@ -151,8 +154,14 @@ class LineWriter {
     return [type === 'key' && !argument.name.endsWith('pattern') ? this.key() : String(this.value(argument))];
   }
 
-  private value({ name, type, token }: Argument): string | number {
+  private value(argument: Argument): string | number {
+    const { name, type, token } = argument;
     const { random, name: command } = this;
+    // Most commands should stay valid, also those with many arguments.
+    if (this.context.isWide && random.chance(1 / (3 + this.count))) {
+      const boundary = boundaryOf(command, argument, random);
+      if (boundary !== undefined) return boundary;
+    }
     if (/^num(keys|fields|ids)$/.test(name)) return this.count;
     if (name === 'timeout') return 0.01;
     if (token === 'BLOCK') return 10;

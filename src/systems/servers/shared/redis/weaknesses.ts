@@ -43,4 +43,13 @@ export const DAMAGED_LOGS: readonly Weakness[] = [
     after: ['corruption'],
     message: /(redis|valkey)-check-aof/,
   },
+  {
+    about:
+      'Redis does not start with a torn write in its append-only file until redis-check-aof has repaired it',
+    source: PERSISTENCE,
+    anomalies: ['crashed'],
+    after: ['power loss'],
+    // A base file is synced before it is used, so it cannot be torn.
+    message: /Bad file format reading the append only file(?! \S*\.base\.)/,
+  },
 ];

@@ -34,13 +34,13 @@ export interface Goroutine {
   readonly frames: readonly GoFrame[];
 }
 
-/** The stacks of the live goroutines of a thread's process. Null unless it is a Go program whose runtime has started. */
-export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
+/** The stacks of the live goroutines of a thread's process. Null unless it is a program of Go 1.`oldest` or later whose runtime has started. */
+export function goroutinesOf({ process, tracee }: Thread, oldest?: number): Goroutine[] | null {
   const memory = new AddressSpace(tracee.tid);
   try {
     const regions = memory.regions();
     const data = readDataSegment(memory, regions, readlinkSync(`/proc/${tracee.tid}/exe`));
-    const functionTable = loadedGoTable(memory, data);
+    const functionTable = loadedGoTable(memory, data, oldest);
     const addresses = functionTable === null ? [] : findGoroutineAddresses(memory, data);
     // The first goroutine has ID 1, which identifies the right offset.
     const idOffset = ID_OFFSETS.find(

@@ -34,6 +34,8 @@ export interface GeneratedSql {
   readonly checksum?: string;
   /** Conditions that a dump evaluates on each table, so that it also reads the indexes. */
   readonly probes?: readonly string[];
+  /** See `ServerApi.settings`. */
+  settings?(session: SqlSession): ReturnType<NonNullable<ServerApi['settings']>>;
 }
 
 type Connect = (node: NodeLocation, nodes: readonly NodeLocation[]) => Promise<SqlSession>;
@@ -58,6 +60,8 @@ export function sqlComparison(
       ...checks,
       commands: commandsOf(sql.grammar),
       requests: (context) => sqlRequests(sql.grammar, context),
+      settings: (node, nodes) =>
+        withSession(connect(node, nodes), async (session) => sql.settings?.(session) ?? {}),
       format: (request) => (request as SqlRequest).statements.map((statement) => `${statement};`).join('\n'),
       uncompared: ['which constraint a rejected statement has violated'],
       fence: (node, nodes) => withSession(connect(node, nodes), (session) => runAll(session, sql.fence)),

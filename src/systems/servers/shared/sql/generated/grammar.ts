@@ -47,6 +47,11 @@ export class Choices {
     return this.random.pick(alternatives);
   }
 
+  /** See `Grammar.payload`. */
+  payload(column: string, size: number): string {
+    return this.grammar.payload(column, size);
+  }
+
   small(): number {
     return this.random.between(1, 8);
   }
@@ -140,6 +145,8 @@ export interface Grammar {
   readonly standalone: Productions;
   /** Statements that a crash may leave half done. A run with a reference node omits them. */
   readonly nonAtomic?: Productions;
+  /** Further statements, of which a run with wide inputs enables a random half. */
+  readonly wide?: Pick<Grammar, 'transactional' | 'standalone'>;
 }
 
 /** Queries and changes of rows that all databases share. */
@@ -193,18 +200,25 @@ export function commandsOf({ transactional, standalone, nonAtomic }: Grammar): s
 /** Creates and fills the tables, and then generates statements and transactions. */
 export function* sqlRequests(grammar: Grammar, context: RequestContext): Iterator<SqlRequest> {
   const { random, commands, hasReference } = context;
+  const wide = context.isWide ? grammar.wide : undefined;
+  const transactional = { ...grammar.transactional, ...wide?.transactional };
   const productions = {
-    ...grammar.transactional,
+    ...transactional,
     ...grammar.standalone,
+    ...wide?.standalone,
     ...(!hasReference && grammar.nonAtomic),
   };
   const produce = (command: string, table?: string) =>
     [productions[command]!(new Choices(random, grammar, table))].flat();
   // Without these commands, the tables would soon be empty or missing.
-  const enabled = [...new Set([...commands, 'INSERT', 'CREATE TABLE'])];
+  const required = ['INSERT', 'CREATE TABLE'];
+  const further = Object.keys({ ...wide?.transactional, ...wide?.standalone }).filter(() =>
+    random.chance(1 / 2),
+  );
+  const enabled = [...new Set([...commands, ...required, ...further])];
   const single = enabled.filter((command) => command in productions);
   const ofRows = single.filter((command) => /^(INSERT|UPDATE|DELETE|SELECT|MERGE|REPLACE)/.test(command));
-  const inTransaction = single.filter((command) => command in grammar.transactional);
+  const inTransaction = single.filter((command) => command in transactional);
   const kinds = [single, ofRows, enabled.filter((command) => TRANSACTION_CONTROL.includes(command))];
   const step = () => produce(random.pick(random.chance(3 / 4) ? ofRows : inTransaction));
 

@@ -1,0 +1,166 @@
+import type { ApiRequest, Verification } from '../../../../histories/compared-operations.ts';
+import { StartError } from '../../../core/errors/start-error.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { nodesOf } from '../../../core/spec/resolve.ts';
+import { ownSettings } from '../../../core/world/server-parameters.ts';
+import { minimize } from '../../shrink/minimize.ts';
+import { plainSetup } from './draw-native.ts';
+import { keyAfterRestart, symptomOf } from './judge-native.ts';
+import { NativeRun, type Step } from './native-run.ts';
+import type { Setup, Subject } from './subject.ts';
+
+/** The pause between two equal dumps that shows a difference to be lasting, in ms. */
+const CONFIRMING_PAUSE = 500;
+
+/** The steps of a run, and its servers. */
+interface Candidate {
+  readonly setup: Setup;
+  readonly steps: readonly Step[];
+}
+
+/** Repeats a failed native run with fewer steps, nodes and settings, and keeps the smallest run with the same symptom. */
+export class NativeShrinker {
+  private readonly subject: Subject;
+  /** The keys of the symptom. Until the failure is confirmed, a clean restart may replace a kill. */
+  private keys: readonly (string | undefined)[];
+  /** The number of trials that may run at once. */
+  private readonly lanes: number;
+  private best: NativeRun;
+  private deadline = Number.POSITIVE_INFINITY;
+
+  constructor(subject: Subject, failed: NativeRun, lanes: number) {
+    this.subject = subject;
+    this.best = failed;
+    this.keys = [symptomOf(failed.test, failed.events)!.key, keyAfterRestart(failed.test, failed.events)];
+    this.lanes = lanes;
+  }
+
+  /**
+   * Repeats the failure in a form that also runs in virtual time, and with a last check that waits until the contents are stable.
+   * Resolves to undefined if it does not recur.
+   */
+  async confirm(): Promise<NativeRun | undefined> {
+    const { setup, steps } = this.best;
+    const last = steps.at(-1)!;
+    // These checks have changed nothing.
+    const earlier = steps
+      .slice(0, -1)
+      .filter((step) => step.f !== 'compare' && (step.f !== 'verify' || isRecovery(step)));
+    const { after } = last.f === 'verify' ? (last.value as Verification) : {};
+    // A bug that a clean restart shows too should not be reported as needing a kill.
+    const recoveries = after === 'kill' || after === 'copy' ? (['restart', 'kill'] as const) : [after];
+    const candidates = recoveries.map((recovery) => ({
+      setup,
+      steps: [...earlier, changed(last, { after: recovery, pause: CONFIRMING_PAUSE })],
+    }));
+    if ((await this.firstFailing([...candidates, candidates.at(-1)!])) < 0) return undefined;
+    this.keys = [symptomOf(this.best.test, this.best.events)!.key];
+    return this.best;
+  }
+
+  /** Shrinks a confirmed failure for about `time` ms, and confirms the result. */
+  async shrink(time: number): Promise<NativeRun> {
+    const confirmed = this.best;
+    this.deadline = performance.now() + time;
+    const plain = plainSetup(this.subject);
+    if (this.best.setup.hasReference) await this.trySetup({ hasReference: false });
+    if (this.best.setup.nodes > plain.nodes) await this.trySetup({ nodes: plain.nodes });
+    // Whole commands go first, because that takes the fewest trials.
+    const commands = [...new Set(this.earlierSteps.map(commandOf))];
+    await this.minimizeSteps(commands, (steps, kept) =>
+      steps.filter((step) => kept.includes(commandOf(step))),
+    );
+    await this.minimizeSteps(this.earlierSteps, (_, kept) => kept);
+    await this.minimizeSettings();
+    this.deadline = Number.POSITIVE_INFINITY;
+    return this.best === confirmed ? confirmed : ((await this.confirm()) ?? confirmed);
+  }
+
+  private get earlierSteps(): readonly Step[] {
+    return this.best.steps.slice(0, -1);
+  }
+
+  /** The last step, without a pause. */
+  private get lastStep(): Step {
+    return changed(this.best.steps.at(-1)!, { pause: undefined });
+  }
+
+  private async minimizeSteps<Item>(
+    items: readonly Item[],
+    select: (steps: readonly Step[], kept: readonly Item[]) => readonly Step[],
+  ): Promise<void> {
+    const { earlierSteps, lastStep, best } = this;
+    const candidateOf = (kept: readonly Item[]) => ({
+      setup: best.setup,
+      steps: [...select(earlierSteps, kept), lastStep],
+    });
+    await minimize(items, (candidates) => this.firstFailing(candidates.map(candidateOf)), true);
+  }
+
+  private async minimizeSettings(): Promise<void> {
+    const { setup } = this.best;
+    const { parameters } = plainSetup(this.subject);
+    const fixed = ownSettings(parameters).map((pair) => pair.join('='));
+    const all = ownSettings(setup.parameters).map((pair) => pair.join('='));
+    const steps = [...this.earlierSteps, this.lastStep];
+    if ((await this.firstFailing([{ setup: { ...setup, parameters }, steps }])) === 0) return;
+    const candidateOf = (kept: readonly string[]) => ({
+      setup: { ...setup, parameters: { ...setup.parameters, settings: [...kept, ...fixed].join(';') } },
+      steps,
+    });
+    const drawn = all.filter((setting) => !fixed.includes(setting));
+    await minimize(drawn, (candidates) => this.firstFailing(candidates.map(candidateOf)), true);
+  }
+
+  private async trySetup(changes: Partial<Setup>): Promise<void> {
+    const setup = { ...this.best.setup, ...changes };
+    const [node] = nodesOf(this.best.test);
+    const steps = [...this.earlierSteps, this.lastStep].map((step) => ({ ...step, node: node! }));
+    await this.firstFailing([{ setup, steps }]);
+  }
+
+  private async firstFailing(candidates: readonly Candidate[]): Promise<number> {
+    for (let from = 0; from < candidates.length && performance.now() < this.deadline; from += this.lanes) {
+      const runs = await Promise.all(candidates.slice(from, from + this.lanes).map((one) => this.trial(one)));
+      const index = runs.findIndex((run) => run !== undefined);
+      if (index < 0) continue;
+      this.best = runs[index]!;
+      return from + index;
+    }
+    return -1;
+  }
+
+  /** Resolves to the run if it has the symptom. */
+  private async trial({ setup, steps }: Candidate): Promise<NativeRun | undefined> {
+    let run: NativeRun | undefined;
+    try {
+      run = new NativeRun(this.subject, setup);
+      await run.start();
+      for (const step of steps) if (!run.hasFailed) await run.perform(step);
+      const symptom = run.hasFailed ? symptomOf(run.test, run.events) : undefined;
+      const isSame = symptom !== undefined && this.keys.includes(symptom.key);
+      return isSame && run.steps.length > 0 && run.exceededLimit() === undefined ? run : undefined;
+    } catch (error) {
+      // Not every subset of the settings is valid.
+      if (error instanceof StartError || error instanceof UsageError) return undefined;
+      throw error;
+    } finally {
+      await run?.end();
+    }
+  }
+}
+
+/** The name of a request's command, or else the name of the step. */
+export function commandOf({ f, value }: Step): string {
+  return f === 'request' ? (value as ApiRequest).command : f;
+}
+
+function isRecovery({ value }: Step): boolean {
+  const { after } = value as Verification;
+  return after === 'restart' || after === 'kill';
+}
+
+/** Changes a `verify` step, and leaves any other unchanged. */
+function changed(step: Step, changes: Verification): Step {
+  return step.f === 'verify' ? { ...step, value: { ...(step.value as Verification), ...changes } } : step;
+}

@@ -1,0 +1,35 @@
+import { outside } from '../../core/determinism/thread-state.ts';
+import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
+
+/** The share of a run's real time that its workload may use. The rest is for the start and the final reads. */
+const WORKLOAD_SHARE = 0.6;
+
+/** A lowered time limit is a multiple of this, and at least this far ahead, so that it has not affected the run so far. */
+const STEP: Nanos = 500 * MILLISECOND;
+
+/**
+ * Lowers the time limit of a run in virtual time that uses too much real time. The run then heals, makes its final reads and is
+ * checked as usual. It is the same run as one that had the lower limit from its start, so it replays.
+ */
+export class EarlyCutoff {
+  /** The lowered time limit, if there is one. */
+  timeLimit: Nanos | undefined;
+  private readonly original: Nanos;
+  private readonly maxTime: number;
+  private began: number | undefined;
+
+  /** `maxTime` is the real time for the whole run, in ms. */
+  constructor(timeLimit: Nanos, maxTime: number) {
+    this.original = timeLimit;
+    this.maxTime = maxTime;
+  }
+
+  readonly timeLimitAfter = (elapsed: Nanos): Nanos => {
+    if (this.timeLimit !== undefined) return this.timeLimit;
+    const now = outside(() => performance.now());
+    const lowered = (Math.ceil(elapsed / STEP) + 1) * STEP;
+    const isOverdue = now - (this.began ??= now) >= WORKLOAD_SHARE * this.maxTime;
+    if (isOverdue && lowered < this.original) this.timeLimit = lowered;
+    return this.timeLimit ?? this.original;
+  };
+}
