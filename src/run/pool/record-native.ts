@@ -70,7 +70,9 @@ export async function recordNative(seed: Seed, task: RunTask, store: Store): Pro
   const native: NativeSummary = {
     ...result.native,
     counts,
-    ...(failure && { failure: { key: failure.key, commands: failure.commands } }),
+    ...(failure && {
+      failure: { key: failure.key, commands: failure.commands, isPartial: failure.isPartial },
+    }),
   };
   return { ...result, seed, native, took: performance.now() - began };
 }

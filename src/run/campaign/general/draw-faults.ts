@@ -25,6 +25,8 @@ export interface FaultSetting {
   readonly beyondModel: boolean;
   /** The names of the system's maintenance operations. */
   readonly operations: readonly string[];
+  /** The operations that cannot succeed on this number of nodes. */
+  readonly impossible: readonly string[];
   /** The files that may be corrupted, as `System.checksummedFiles` names them. */
   readonly files: string | undefined;
   /** The factor by which this system's faults must last longer than usual. */
@@ -153,7 +155,9 @@ export function laggingNode(catchUp: 'interrupted' | 'uninterrupted'): NemesisDr
 export const retries: NemesisDraw = (setting) =>
   ifPermitted(maintenance, setting.model, {
     kinds: ['retry'],
-    operations: setting.operations.join('+'),
+    ...(setting.impossible.length > 0 && {
+      operations: setting.operations.filter((name) => !setting.impossible.includes(name)).join('+'),
+    }),
     duration: time(setting, 'recovery', 'long'),
     interval: time(setting, 'brief', 'pause'),
   });
@@ -181,7 +185,8 @@ export function maintenanceOf(amount: 'few' | 'some' | 'most'): NemesisDraw {
       .map((name) => {
         const interval = time(setting, 'brief', 'recovery');
         return { name: maintenance.name, parameters: { kinds: ['operation'], operations: name, interval } };
-      });
+      })
+      .filter(({ parameters }) => !setting.impossible.includes(parameters.operations));
 }
 
 /** Graceful restarts, in every run or in one of four. */

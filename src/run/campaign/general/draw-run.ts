@@ -84,7 +84,7 @@ interface Subject {
 
 /** `boot` draws what must be known before the servers start. */
 function drawInput({ cell, deployment, kind, nodes }: Subject, random: RandomStream, boot: RandomStream) {
-  const { spec, system, workload, workloadOptions } = cell;
+  const { spec, system, workload, workloadOptions, operations = [] } = cell;
   // A server that takes long to settle also takes long to fail over, so its faults must last longer.
   const slowness = Math.min(3, Math.max(1, (deployment.defaults?.settle ?? 0) / (10 * SECOND)));
   const needsQuiet =
@@ -103,9 +103,8 @@ function drawInput({ cell, deployment, kind, nodes }: Subject, random: RandomStr
       nodes,
       model: spec.model,
       beyondModel,
-      operations: (cell.operations ?? []).filter(
-        (name) => nodes > 1 || !deployment.maintenance?.[name]?.needsPeers,
-      ),
+      operations,
+      impossible: operations.filter((name) => nodes === 1 && deployment.maintenance?.[name]?.needsPeers),
       files: system.checksummedFiles,
       slowness,
     }),

@@ -21,12 +21,6 @@ import type { Subject } from './subject.ts';
 /** A batch starts runs for the first of these times, and ends those that are still active at the second, in ms. */
 const BATCH_TIME = { starts: 3_000, ends: 8_000 };
 
-/** The number of runs that overlap, because servers spend much of their start and shutdown waiting. */
-const LANES = 4;
-
-/** The share of the sandbox's limits that the idle servers of all lanes may use. */
-const IDLE_SHARE = 0.6;
-
 /** The most failures with one symptom that a campaign shrinks. */
 const MAX_PER_SYMPTOM = 3;
 
@@ -70,9 +64,7 @@ class Batch {
     this.request = request;
     const { min, max } = subject.deploy(subject.cell).deployment.nodes;
     // A run may also have a reference node or a copy.
-    const nodes = Math.max(min, Math.min(max, SMALLEST_CLUSTER)) + 1;
-    const fitting = Math.floor(IDLE_SHARE / (nodes * subject.nodeSize));
-    this.lanes = subject.sharesMachine ? Math.max(1, Math.min(LANES, fitting)) : 1;
+    this.lanes = subject.lanesFor(Math.max(min, Math.min(max, SMALLEST_CLUSTER)) + 1);
   }
 
   get result(): BatchResult {
@@ -93,11 +85,12 @@ class Batch {
       // A crash needs no confirmation, but a difference may only have been temporary.
       const isCrash = run.events.some(({ process }) => process === 'nemesis') && !isCopy;
       if (isCrash) onFound(failureOf(run));
-      const shrinker = new NativeShrinker(this.subject, run, this.lanes);
+      const shrinker = new NativeShrinker(this.subject, run);
       const confirmed = run.steps.length === 0 ? undefined : await shrinker.confirm();
       if (confirmed !== undefined) {
         onFound(failureOf(confirmed));
-        return failureOf(await shrinker.shrink(this.request.shrinkTime));
+        const shrunk = await shrinker.shrink(this.request.shrinkTime);
+        return failureOf(shrunk, shrinker.isPartial);
       }
       if (isCrash) return failureOf(run);
       this.doubts.add(
@@ -180,12 +173,15 @@ function isSeen(seen: readonly SeenFailure[], key: string | undefined, { steps }
   const used = new Set(steps.map(commandOf));
   const alike = seen.filter((failure) => failure.key === key);
   return (
-    alike.length >= MAX_PER_SYMPTOM || alike.some(({ commands }) => commands.every((name) => used.has(name)))
+    alike.length >= MAX_PER_SYMPTOM ||
+    alike.some(({ commands, isPartial }) => isPartial || commands.every((name) => used.has(name)))
   );
 }
 
 /** Most runs leave out the last command of earlier failures, so that a frequent bug does not end them before they reach a rare one. */
 function avoidedCommands(seen: readonly SeenFailure[], random: RandomStream): Set<string> {
   const share = random.pick([1 / 2, 1]);
-  return new Set(seen.flatMap(({ commands }) => (random.chance(share) ? commands.slice(-1) : [])));
+  const culpritOf = ({ commands, isPartial }: SeenFailure) =>
+    (isPartial ? random.shuffle([...new Set(commands)]) : commands).slice(-1);
+  return new Set(seen.filter(() => random.chance(share)).flatMap(culpritOf));
 }

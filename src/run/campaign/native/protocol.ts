@@ -11,6 +11,8 @@ export interface SeenFailure {
   readonly key: string;
   /** The commands of its requests, in order. */
   readonly commands: readonly string[];
+  /** Set if it was not shrunk completely, so that it may not need all of these commands. */
+  readonly isPartial?: boolean | undefined;
 }
 
 /** The settings of a batch of native runs. */

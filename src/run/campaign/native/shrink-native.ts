@@ -20,19 +20,18 @@ interface Candidate {
 
 /** Repeats a failed native run with fewer steps, nodes and settings, and keeps the smallest run with the same symptom. */
 export class NativeShrinker {
+  /** Whether the time has run out before the steps were minimal. */
+  isPartial = false;
   private readonly subject: Subject;
   /** The keys of the symptom. Until the failure is confirmed, a clean restart may replace a kill. */
   private keys: readonly (string | undefined)[];
-  /** The number of trials that may run at once. */
-  private readonly lanes: number;
   private best: NativeRun;
   private deadline = Number.POSITIVE_INFINITY;
 
-  constructor(subject: Subject, failed: NativeRun, lanes: number) {
+  constructor(subject: Subject, failed: NativeRun) {
     this.subject = subject;
     this.best = failed;
     this.keys = [symptomOf(failed.test, failed.events)!.key, keyAfterRestart(failed.test, failed.events)];
-    this.lanes = lanes;
   }
 
   /**
@@ -71,9 +70,12 @@ export class NativeShrinker {
       steps.filter((step) => kept.includes(commandOf(step))),
     );
     await this.minimizeSteps(this.earlierSteps, (_, kept) => kept);
+    this.isPartial = performance.now() >= this.deadline;
     await this.minimizeSettings();
     this.deadline = Number.POSITIVE_INFINITY;
-    return this.best === confirmed ? confirmed : ((await this.confirm()) ?? confirmed);
+    const shrunk = this.best === confirmed ? confirmed : await this.confirm();
+    this.isPartial ||= shrunk === undefined;
+    return shrunk ?? confirmed;
   }
 
   private get earlierSteps(): readonly Step[] {
@@ -120,8 +122,9 @@ export class NativeShrinker {
   }
 
   private async firstFailing(candidates: readonly Candidate[]): Promise<number> {
-    for (let from = 0; from < candidates.length && performance.now() < this.deadline; from += this.lanes) {
-      const runs = await Promise.all(candidates.slice(from, from + this.lanes).map((one) => this.trial(one)));
+    const lanes = this.subject.lanesFor(this.best.cluster.nodes.length);
+    for (let from = 0; from < candidates.length && performance.now() < this.deadline; from += lanes) {
+      const runs = await Promise.all(candidates.slice(from, from + lanes).map((one) => this.trial(one)));
       const index = runs.findIndex((run) => run !== undefined);
       if (index < 0) continue;
       this.best = runs[index]!;

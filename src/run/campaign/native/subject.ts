@@ -8,6 +8,12 @@ import { requirePrograms } from '../../../worlds/local/programs/missing.ts';
 import { commandsWith, type FindCommand } from '../../../worlds/local/programs/required.ts';
 import { requireReferenceVersion } from '../../worlds/reference-node.ts';
 
+/** The number of runs that overlap, because servers spend much of their start and shutdown waiting. */
+const LANES = 4;
+
+/** The share of the sandbox's limits that the idle servers of all lanes may use. */
+const IDLE_SHARE = 0.6;
+
 /** The servers of one native run. */
 export interface Setup {
   readonly parameters: PlainParameters;
@@ -48,6 +54,12 @@ export class Subject {
       if (!found.has(key)) found.set(key, find(program, installedIn));
       return found.get(key)!;
     };
+  }
+
+  /** How many runs with this number of nodes may overlap. */
+  lanesFor(nodes: number): number {
+    const fitting = Math.floor(IDLE_SHARE / (nodes * this.nodeSize));
+    return this.sharesMachine ? Math.max(1, Math.min(LANES, fitting)) : 1;
   }
 
   /** The test without faults that has these servers. Only a test with one client gets a reference node. */

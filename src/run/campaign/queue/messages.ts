@@ -62,7 +62,11 @@ const functionSpec = specSchema.required({
   world: true,
 });
 
-const seenFailure = z.object({ key: text, commands: z.array(text).readonly() });
+const seenFailure = z.object({
+  key: text,
+  commands: z.array(text).readonly(),
+  isPartial: z.boolean().optional(),
+});
 
 const chunkSchema = z.object({
   cell: text,

@@ -13,7 +13,18 @@ import { ETCD, etcdProcess } from './process.ts';
 
 const { compact: _, ...WITHOUT_COMPACTION } = MAINTENANCE;
 
-export function etcdDeployment({ parameters, workload, legacyClients }: DeployOptions): ProcessDeployment {
+/** A single member waits for an election timeout after each restart, which would be most of a native run. */
+const QUICK_START = [
+  ['heartbeat-interval', '10'],
+  ['election-timeout', '50'],
+] as const;
+
+export function etcdDeployment({
+  parameters,
+  workload,
+  legacyClients,
+  isNative,
+}: DeployOptions): ProcessDeployment {
   const pollOptions = legacyClients ? {} : { agent: new HttpPool() };
   const settings = parameters as Settings;
   const isCompared = workload === 'compare';
@@ -32,7 +43,12 @@ export function etcdDeployment({ parameters, workload, legacyClients }: DeployOp
     requires: [ETCD],
     nodes: { default: 5, min: 1, max: 9 },
     startsWithin: 30 * SECOND,
-    processes: (node, members, start) => [etcdProcess(node, members, start, userSettings)],
+    processes: (node, members, start) => [
+      etcdProcess(node, members, start, [
+        ...userSettings,
+        ...(isNative && members.length === 1 ? QUICK_START : []),
+      ]),
+    ],
     members: etcdMembers,
     maintenance: MAINTENANCE,
     integrity: INTEGRITY,
