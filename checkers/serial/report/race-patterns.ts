@@ -5,7 +5,15 @@ import { DISK, NO_RESPONSE, type TrialOutcome } from '../outcome.ts';
 import { nameOfActor } from './call-text.ts';
 import { insertRemedy, remediesFor } from './remedies.ts';
 import { capitalized } from './report-lines.ts';
-import { dataOf, haveOtherRows, isCacheWrite, isInsert, isRelative, isSqlite } from './statements.ts';
+import {
+  dataOf,
+  dataRead,
+  haveOtherRows,
+  isCacheWrite,
+  isInsert,
+  isRelative,
+  isSqlite,
+} from './statements.ts';
 import { isBoundary, isOtherSide, isWrite, type Step, transactionOf } from './timeline.ts';
 import type { Diagnosis } from './trial-report.ts';
 
@@ -110,7 +118,7 @@ function staleCacheFill({ read, change, later }: StaleRead, { steps }: Race): Pa
   return (
     fill && {
       name: 'stale cache fill',
-      explanation: `${who(read)} read ${dataOf(change)} before ${nameOfActor(change.actor)} changed it, and cached the old value as ${dataOf(fill)} after the invalidation.`,
+      explanation: `${who(read)} read ${dataRead(read, change)} before ${nameOfActor(change.actor)} changed it, and cached the old value as ${dataOf(fill)} after the invalidation.`,
       remedy:
         'Store a version with the entry and never replace a newer one, or put the version into the key.',
     }
@@ -148,7 +156,7 @@ function writeAfterStaleRead({ read, change, later }: StaleRead, race: Race): Pa
   // The other side must have decided without seeing this write.
   const isUnseen = (step: Step) => steps.indexOf(transactionOf(step, steps).at(-1)!) > steps.indexOf(change);
   const writes = later.filter((step) => (isWrite(step) || step.result?.error) && isUnseen(step));
-  const [both, data] = [`${who(read)} and ${nameOfActor(change.actor)}`, dataOf(change)];
+  const [both, data] = [`${who(read)} and ${nameOfActor(change.actor)}`, dataRead(read, change)];
   const otherReads = steps.filter((step) => step.actor === change.actor && step.effect === 'none');
   const isMutual = (write: Step) => otherReads.some((step) => writesWhatWasRead(write, step));
   const write =
@@ -242,7 +250,7 @@ function actionAfterStaleRead({ read, change, later }: StaleRead, { steps }: Rac
   return (
     action && {
       name: 'check then act',
-      explanation: `${who(read)} read ${dataOf(change)}, ${nameOfActor(change.actor)} changed it, and ${nameOfActor(read.actor)} then wrote ${dataOf(action)} on the basis of its outdated read.`,
+      explanation: `${who(read)} read ${dataRead(read, change)}, ${nameOfActor(change.actor)} changed it, and ${nameOfActor(read.actor)} then wrote ${dataOf(action)} on the basis of its outdated read.`,
       remedy: 'Hold a lock from the read to the write, or make the write conditional on what was read.',
     }
   );

@@ -17,6 +17,15 @@ export function dataOf({ writes, to }: Step): string {
         .join(' and ');
 }
 
+/** Names the data that one step has read and another has changed. A transaction of SQLite shows only its file. */
+export function dataRead(read: Step, change: Step): string {
+  const common = change.writes.filter((name) => read.reads.includes(name));
+  return dataOf({
+    ...read,
+    writes: common.length > 0 ? common : read.reads.map((name) => name.replace(/\/\*$/, '')),
+  });
+}
+
 export function isSql({ text }: Step): boolean {
   return /^(insert into|update \S+ .*set |delete from|replace into|with |commit)/i.test(text);
 }

@@ -6,6 +6,9 @@ type Stack = readonly Frame[];
 /** The most frames between a helper and the code that uses it. Frames further out belong to routes and middleware. */
 const CALLER_DEPTH = 4;
 
+/** Only this many of the innermost frames can be helpers. */
+const MAX_HELPERS = 8;
+
 /**
  * Chooses the frames that show where each call is made, the most useful first. It prefers the project to its libraries, skips helpers
  * through which different statements pass, and prefers the function that also makes the operation's other calls, since a lock or a
@@ -18,29 +21,26 @@ export function chooseFrames(
 ): Frame[][] {
   const preferred = stacks.map((stack) => {
     const own = stack.filter(({ of }) => of === 'user');
-    return own.length > 0 ? own : stack;
+    // A line that passes a callback to a helper is on the stack twice.
+    return (own.length > 0 ? own : stack).filter((frame, i, all) => all.findIndex(isAt(frame)) === i);
   });
   const helpers = helperLines(calls, preferred);
   const helperFiles = new Set(
     preferred.flat().flatMap((frame) => (helpers.has(placeOf(frame)) ? frame.file : [])),
   );
-  const specific = preferred.map((whole, i) => {
-    // The frames inside the one that names the call's table or key only pass the statement on.
-    const stack = whole.slice(
-      Math.max(
-        0,
-        whole.slice(0, CALLER_DEPTH).findIndex((frame) => namesData(frame, i)),
-      ),
-    );
-    const inOtherFiles = stack.filter(({ file }) => !helperFiles.has(file));
-    const onOtherLines = stack.filter((frame) => !helpers.has(placeOf(frame)));
-    // Beyond a file with both helpers and handlers, there is only the router that leads to all calls.
-    const isShared = (frame: Frame) =>
-      preferred.every((other) => other.length === 0 || other.some(isAt(frame)));
-    return (
-      [inOtherFiles.filter((frame) => !isShared(frame)), onOtherLines, stack].find((one) => one.length > 0) ??
-      []
-    );
+  // Beyond a file with both helpers and handlers, there is only the router that leads to all calls.
+  const isShared = (frame: Frame) =>
+    preferred.every((other) => other.length === 0 || other.some(isAt(frame)));
+  const specific = preferred.map((stack, i) => {
+    const starts = [
+      stack.slice(0, CALLER_DEPTH).findIndex((frame) => namesData(frame, i)),
+      stack.findIndex((frame) => !helperFiles.has(frame.file) && !isShared(frame)),
+      stack.findIndex((frame) => !helpers.has(placeOf(frame))),
+    ];
+    const [first, ...outer] = stack.slice(starts.find((start) => start >= 0));
+    return first === undefined
+      ? []
+      : [first, ...outer.filter(({ file }) => file === first.file || !helperFiles.has(file))];
   });
   const linesOfFunctions = new Map<string, Set<number>>();
   const isStatement = (i: number) => (calls[i]!.transaction ?? 'inside') === 'inside';
@@ -54,7 +54,7 @@ export function chooseFrames(
   );
   return specific.map((stack, i) => {
     // A helper sends BEGIN and COMMIT for the code that has the statements.
-    const opener = isStatement(i) ? undefined : stack.find(({ file }) => statementFiles.has(file));
+    const opener = isStatement(i) ? undefined : preferred[i]!.find(({ file }) => statementFiles.has(file));
     if (!isStatement(i)) return opener === undefined ? stack.slice(0, 2) : [opener];
     const deciding = stack.find((frame) => linesOfFunctions.get(functionOf(frame))!.size > 1);
     return [...new Set([deciding ?? [], stack.slice(0, 1)].flat())];
@@ -65,7 +65,7 @@ export function chooseFrames(
 function helperLines(calls: readonly Pick<ObservedCall, 'pattern'>[], stacks: readonly Stack[]): Set<string> {
   const uses = new Map<string, { patterns: Set<string>; callers: Set<string> }>();
   for (const [i, stack] of stacks.entries())
-    for (const [depth, frame] of stack.slice(0, -1).entries()) {
+    for (const [depth, frame] of stack.slice(0, -1).slice(0, MAX_HELPERS).entries()) {
       const use = uses.get(placeOf(frame)) ?? { patterns: new Set(), callers: new Set() };
       use.patterns.add(calls[i]!.pattern);
       use.callers.add(

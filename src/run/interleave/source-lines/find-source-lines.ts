@@ -35,9 +35,9 @@ export async function findSourceLines(
   const stacks = calls.map((_, i) => files.framesOf(simulated[i]?.stack || traced[i]?.stack || ''));
   const namesData = (frame: Frame, i: number) => {
     const words = new Set(files.statementAt(frame).toLowerCase().match(/\w+/g));
-    return [...calls[i]!.reads, ...calls[i]!.writes].some((name) =>
-      words.has(/^\w+/.exec(name.toLowerCase())?.[0] ?? ''),
-    );
+    const { reads, writes, text } = calls[i]!;
+    const path = /^[A-Z]+ \/(\w+)/.exec(text)?.[1] ?? '';
+    return [...reads, ...writes, path].some((name) => words.has(/^\w+/.exec(name.toLowerCase())?.[0] ?? ''));
   };
   return chooseFrames(calls, stacks, namesData).map((frames, i) => ({
     source: frames.map((frame) => files.lineOf(frame)),

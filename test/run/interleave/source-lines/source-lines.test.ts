@@ -103,6 +103,17 @@ describe('the chosen frame', () => {
     ).toEqual(['pay.js:4', 'pay.js:6']);
   });
 
+  test('is not in the router if a handler passes a callback to a transaction', () => {
+    const outer = ['@pay.js:19', 'transaction@db.js:14', 'handle@pay.js:19', 'route@http.js:23'];
+    expect(
+      chosen(
+        ['a', 'sql@db.js:6', 'pay@pay.js:13', ...outer],
+        ['b', 'post@http.js:41', 'charge@pay.js:9', 'pay@pay.js:14', ...outer],
+        ['c', 'sql@db.js:6', 'charge@pay.js:10', 'pay@pay.js:14', ...outer],
+      ),
+    ).toEqual(['pay.js:13', 'pay.js:9 < http.js:41', 'pay.js:10']);
+  });
+
   test('is in the function that makes both calls, followed by the statement', () => {
     expect(
       chosen(['a', 'find@users.js:2', 'signUp@auth.js:4'], ['b', 'add@users.js:8', 'signUp@auth.js:6']),
