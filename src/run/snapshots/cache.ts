@@ -9,6 +9,7 @@ import type { SnapshotRecord } from './snapshot-record.ts';
 const PR_SET_CHILD_SUBREAPER = 36;
 const WNOHANG = 1;
 const EINTR = 4;
+const STATUS = Buffer.allocUnsafeSlow(128);
 
 /** The number of snapshots that a worker process keeps, unless a search asks for more, and the most that it can keep. */
 const USUAL_SLOTS = 10;
@@ -24,6 +25,8 @@ const MAX_SILENT_POLLS = 60;
  */
 export class SnapshotCache {
   readonly channel = new Channel(SLOTS);
+  /** How the latest process of a snapshot has ended by itself. */
+  lastDeath: string | undefined;
   /** The least recently used snapshot comes first. */
   private snapshots: SnapshotRecord[] = [];
   /** The PIDs of snapshot processes that have not been reaped. Only these are safe to signal, since other PIDs may be reused. */
@@ -126,9 +129,11 @@ export class SnapshotCache {
   /** Reaps exited children: traced processes, and snapshot processes that died unexpectedly. */
   private reap(): void {
     for (;;) {
-      const pid = systemCall('wait4', -1, 0, WNOHANG);
+      const pid = systemCall('wait4', -1, STATUS, WNOHANG);
       if (pid <= 0) return;
-      this.children.delete(pid);
+      if (!this.children.delete(pid)) continue;
+      const status = STATUS.readInt32LE();
+      this.lastDeath = (status & 0x7f) === 0 ? `exit code ${status >> 8}` : `signal ${status & 0x7f}`;
     }
   }
 }

@@ -88,6 +88,7 @@ async function perform<S extends SnapshotRecord, Job, Result>(
     }
     if (report === 'abandoned') throw new AbandonedCopy();
     if (report === 'failed') throw new Error(cache.channel.take<string>());
+    if (report === 'died') throw new Error(`the process that continued from it died with ${cache.lastDeath}`);
     if (report !== 'unusable') throw new Error(`the process that continued from it ${report}`);
     cache.remove(snapshot);
   }
