@@ -70,8 +70,6 @@ export function interleavedRunsOf(
   let { spec } = test;
   return async (interleaving) => {
     signal?.throwIfAborted();
-    // No snapshot has programs with trackers.
-    if (interleaving.findsCallers === 'all') return performOnce({ ...test, spec }, { signal }, interleaving);
     if (interleaving.hasOtherSeed) {
       const { sharedStarts: _, ...own } = spec;
       const other = { ...own, seed: `${spec.seed}~` };

@@ -19,6 +19,9 @@ export interface ConfirmedTrial extends Pick<TestResult, 'programs' | 'images'> 
   readonly calls: readonly ObservedCall[];
 }
 
+/** A traced program with a tracker may create other IDs and tokens, so its test is surveyed again, once per search. */
+const trackedSurveys = new WeakMap<TestSurvey, TestSurvey>();
+
 /** Returns the source lines and the duration of each call, as far as they can be found. */
 export async function findSourceLines(
   confirmed: ConfirmedTrial,
@@ -52,8 +55,9 @@ async function originsOf(
 ): Promise<(CallOrigin | undefined)[]> {
   const tracking: PerformRun = (interleaving) => perform({ ...interleaving, findsCallers });
   try {
-    // A traced program with a tracker may create other IDs and tokens, so its test is surveyed again.
-    const runner = new TrialRunner(findsCallers === 'all' ? (await tracking({})).survey! : survey, tracking);
+    if (findsCallers === 'all' && !trackedSurveys.has(survey))
+      trackedSurveys.set(survey, (await tracking({})).survey!);
+    const runner = new TrialRunner(findsCallers === 'all' ? trackedSurveys.get(survey)! : survey, tracking);
     const located = locate(trial, runner.survey.operations);
     if (typeof located === 'string') return [];
     const { outcome, result } = await runner.run(located);

@@ -35,6 +35,7 @@ export function keyOf({ branch, steering, script, crash, interleaving, ...rest }
       timeLimit,
       rest.variables,
       interleaving.isLegacy === true,
+      interleaving.findsCallers === 'all',
     ]);
   }
   const steered = steering && { ...steering, branches: [] };
