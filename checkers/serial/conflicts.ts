@@ -39,7 +39,7 @@ function overlaps(names: readonly string[], others: readonly string[]): boolean 
 
 /** The bug that a trial shows, as far as its calls identify it. */
 export interface Conflict {
-  /** The kinds of the two calls that the delay has separated. Empty if there is no delay, or if it has separated no conflicting calls. */
+  /** The kinds of the two calls that the delay has separated. Empty unless they conflict with the other side, and one of them writes: unrelated handlers begin with the same reads. */
   readonly calls: readonly string[];
   /** The data that the second call touches, without IDs, as in `orders, stock`. */
   readonly data: string | undefined;
@@ -66,7 +66,10 @@ export function conflictOf({ mode, calls }: TrialOutcome): Conflict {
     (name) => name !== '#',
   );
   return {
-    calls: before && after ? [before, after].map(kindOf) : [],
+    calls:
+      before && after && [before, after].some(({ effect }) => effect !== 'none')
+        ? [before, after].map(kindOf)
+        : [],
     data: data.sort().join(', ') || undefined,
   };
 }

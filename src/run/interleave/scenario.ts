@@ -49,6 +49,8 @@ export interface Turn {
   others: number;
   /** Whether the next trial is more promising than a new pair of operations. */
   isPromising: boolean;
+  /** Whether a constraint has caught a race, so that the next trials may well show one. */
+  isClose: boolean;
   readonly findings: Finding[];
   /** The comparisons of the trials that passed. */
   readonly matches: Match[];
@@ -96,6 +98,7 @@ export class ScenarioSearch {
       planned: 0,
       others: 0,
       isPromising: false,
+      isClose: false,
       serial: undefined,
       ...lists,
     };
@@ -232,7 +235,10 @@ export class ScenarioSearch {
     };
     this.report(this.judge(trial, explanation.run, inputs), inputs, keysOf(explanation));
     // A constraint has caught this race. With another delay the operation may get past it.
-    if (explanation.anomaly.kind === 'unhandled-conflict') this.promising = new Set(this.remaining!.planned);
+    if (explanation.anomaly.kind === 'unhandled-conflict') {
+      this.promising = new Set(this.remaining!.planned);
+      turn.isClose = true;
+    }
     if (explanation.anomaly.kind !== 'race') return false;
     for (const path of wrongPathsOf(explanation.match)) this.wrongPaths.add(path);
     return true;

@@ -108,7 +108,7 @@ export async function searchInterleavings(
       // Every kind of operation has a turn before any has its second.
       const firstPair = plan.findIndex(({ scenario }) => isPair(scenario));
       const precedesPairs = turn.isPromising && !isPair(task.scenario) && firstPair >= 0;
-      if (turn.planned > 0) plan.splice(precedesPairs ? firstPair : plan.length, 0, task);
+      if (turn.planned > 0) plan.splice(turn.isClose ? 0 : precedesPairs ? firstPair : plan.length, 0, task);
       else if (goesOn) others.push(task);
       for (const finding of turn.findings) {
         if (!finding.keys.some((key) => reported.has(key))) await options.onFinding(finding);

@@ -12,6 +12,9 @@ import { MARIADB, POSTGRES, REDIS, TRACING } from '../../suite/requirements.ts';
 const KNOWN: Readonly<Record<string, Outcome>> = {
   'outbox/correct-attempts': 'passes with accept',
   'account-erasure/correct': 'passes with accept',
+  'partial-refund/correct': 'passes with accept',
+  'search-reindex/correct': 'passes with accept',
+  'waitlist-promotion/correct': 'passes with accept',
   'lazy-customer/correct': 'passes with accept',
 };
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ObservedCall } from '../../../checkers/serial/outcome.ts';
+import { conflictOf } from '../../../checkers/serial/conflicts.ts';
+import type { ObservedCall, TrialOutcome } from '../../../checkers/serial/outcome.ts';
 import type { TestOperation, Trial } from '../../../src/core/world/interleaving.ts';
 import { prerequisitesOf } from '../../../src/core/world/prerequisites.ts';
 import { scenariosLike, scenariosOf } from '../../../src/run/interleave/choose-scenarios.ts';
@@ -189,6 +190,26 @@ describe('steps', () => {
       'failed-call read new',
     ]);
   });
+});
+
+test('two findings are not one bug merely because a delay has separated the same two reads', () => {
+  const conflictAfter = (next: string) => {
+    const [first, second, other] = calls('read users', next, 'write users') as [
+      ObservedCall,
+      ObservedCall,
+      ObservedCall,
+    ];
+    const held = { ...second, by: 'A' } as const;
+    const log = [
+      { ...first, by: 'A' },
+      { ...held, disturbance: 'held' },
+      { ...other, by: 'B' },
+      { ...held, disturbance: 'released' },
+    ];
+    return conflictOf({ mode: 'pair', calls: log } as TrialOutcome).calls;
+  };
+  expect(conflictAfter('write users')).toHaveLength(2);
+  expect(conflictAfter('read users')).toEqual([]);
 });
 
 describe('a stored trial', () => {
