@@ -244,6 +244,18 @@ test('without a compose file, the URLs name the databases; values stay text', ()
   });
 });
 
+test("a workspace's .env is noted, since the test cannot read it", () => {
+  const root = directoryWith({
+    '.env': 'A=1',
+    'api/package.json': '{}',
+    'api/a.test.js': API_TEST['test/api/a.test.js'],
+  });
+  expect(readProject(join(root, 'api'))).toMatchObject({
+    envFiles: [],
+    notes: expect.arrayContaining([expect.stringContaining('cannot read ../.env')]),
+  });
+});
+
 test('a package without API tests, a compose file or an example of .env is no project', () => {
   expect(read(SERVICE)).toBeUndefined();
 });
@@ -256,4 +268,24 @@ test("a suite's mail goes to a server of the test, without TLS", () => {
   });
   expect(envOf(project)).toEqual({ SMTP_HOST: 'mail', SMTP_PORT: '1025', SMTP_SECURE: 'false' });
   expect(projectTest(project, '.')).toContain("host('mail').start('node', '-e', mailServer)");
+});
+
+test("the test section of Sequelize's configuration names the database", () => {
+  const login = (database: string) => ({
+    username: 'ann',
+    password: 'pw',
+    database,
+    host: '127.0.0.1',
+    port: 3307,
+  });
+  const { calls } = read({
+    ...manifest({ test: 'mocha' }, 'mysql2'),
+    ...API_TEST,
+    'config/config.json': JSON.stringify({ development: login('dev'), test: login('shop_test') }),
+  });
+  expect(calls[0]).toMatchObject({
+    host: 'api',
+    env: { MYSQL_DATABASE: 'shop_test', MYSQL_USER: 'ann', MYSQL_PASSWORD: 'pw' },
+  });
+  expect(calls[0]!.words.at(-1)).toBe('--port=3307');
 });

@@ -1,6 +1,8 @@
 import type { Container } from './declared-services.ts';
+import { hardCodedLogin, hardCodedUrls } from './hard-coded.ts';
 import type { ProjectFiles, Variables } from './project-files.ts';
 import {
+  isSql,
   LOCAL,
   SERVERS,
   type ServerName,
@@ -24,13 +26,6 @@ export interface Database {
   readonly databases: Set<string>;
   readonly accounts: Map<string, string>;
 }
-
-/** The files in which a project may hard-code the address of a database. */
-const CONFIGURATION =
-  /(^|\/)[^/]*(config|knexfile|settings|setup|database|data-?source|connect|conftest|helper|\bdb\b|\benv\b)[^/]*(\/|$)|^(src\/)?(app|server|index|main)\.\w+$|(^|\/)tests?\//i;
-const NOT_CONFIGURATION = /compose|lock|^docs?\/|\.momus\./;
-
-const LOCAL_URL = /\b[a-z][\w+]*:\/\/(?:[^\s'"`/]*@)?(?:localhost|127\.0\.0\.1)(?::\d+)?(?:\/[\w-]*)?/g;
 
 /** The databases of a project. Call the methods in the order of their declaration. */
 export class Databases {
@@ -60,26 +55,15 @@ export class Databases {
 
   /** Adds the databases whose URL on localhost is in a source file, unless that is merely the default of one of `variables`. */
   addHardCoded(variables: Variables): void {
-    const { files } = this;
-    for (const path of files.sources.filter((one) => CONFIGURATION.test(one) && !NOT_CONFIGURATION.test(one)))
-      for (const line of files.read(path).split('\n')) {
-        if (/^\s*(\/\/|#|\*)/.test(line)) continue;
-        for (const match of line.matchAll(LOCAL_URL)) {
-          const server = serverOfUrl(match[0]);
-          const names = line.slice(0, match.index).match(/\b[A-Z][A-Z\d_]+\b(?!['"\]]*\s*=[^=])/g) ?? [];
-          const isDefault = names.some((name) => serverOfUrl(variables[name] ?? '') !== undefined);
-          if (server === undefined || isDefault) continue;
-          const [, , user, password, , port = SERVERS[server].port, name] = URL_PARTS.exec(match[0])!;
-          const database =
-            this.all.find((one) => one.server === server && one.localPort) ??
-            this.at('localhost', port, server)!;
-          // A URL with a database for tests decides the port.
-          if (database.localPort === undefined || /test/.test(match[0])) database.localPort = Number(port);
-          const isLiteral = !/[${]/.test(match[0]);
-          if (isLiteral) this.use(database, user, server === 'mysql' ? password : '', name?.slice(1));
-          files.used.add(path);
-        }
-      }
+    for (const url of hardCodedUrls(this.files, variables)) {
+      const server = serverOfUrl(url)!;
+      const [, , user, password, , port = SERVERS[server].port, name] = URL_PARTS.exec(url)!;
+      const database =
+        this.all.find((one) => one.server === server && one.localPort) ?? this.at('localhost', port, server)!;
+      // A URL with a database for tests decides the port.
+      if (database.localPort === undefined || /test/.test(url)) database.localPort = Number(port);
+      if (!/[${]/.test(url)) this.use(database, user, server === 'mysql' ? password : '', name?.slice(1));
+    }
   }
 
   /** Returns the variables that must change so that the project uses the test's databases. */
@@ -96,13 +80,12 @@ export class Databases {
   /** Adds the databases that only a driver among the dependencies suggests, and places those that no variable names. */
   addUnaddressed(): void {
     const { files } = this;
-    const hasSql = this.all.some(({ server }) => server === 'postgres' || server === 'mysql');
     for (const [server, { drivers }] of Object.entries(SERVERS) as [
       ServerName,
       (typeof SERVERS)[ServerName],
     ][]) {
       const isOwn = server === 'mongodb' && files.dependsOn('mongodb-memory-server');
-      const isAlternative = hasSql && server !== 'redis';
+      const isAlternative = server !== 'redis' && this.all.some((one) => isSql(one.server));
       if (
         !files.dependsOn(...drivers) ||
         isOwn ||
@@ -119,15 +102,18 @@ export class Databases {
       ({ isAddressed, localPort }) => !isAddressed && localPort === undefined,
     )) {
       const { server, container } = database;
-      if (!this.all.some((one) => one.server === server && one.localPort))
-        database.localPort = container?.published[0] ?? SERVERS[server].port;
+      if (this.all.some((one) => one.server === server && one.localPort)) continue;
+      const login = isSql(server) ? hardCodedLogin(files) : undefined;
+      if (login !== undefined)
+        this.use(database, login.user, server === 'mysql' ? login.password : '', login.database);
+      database.localPort = login?.port ?? container?.published[0] ?? SERVERS[server].port;
     }
   }
 
   private redirectUrl(name: string, url: string): string {
     const [, scheme, user, password, host, port, path = '', query] = URL_PARTS.exec(url)!;
     const database = this.at(host!, port, serverOfUrl(url))!;
-    const hasAccounts = database.server === 'postgres' || database.server === 'mysql';
+    const hasAccounts = isSql(database.server);
     database.isAddressed = true;
     this.use(database, user && decoded(user), password && decoded(password), decoded(path.slice(1)));
     if (/replicaSet/.test(query!))

@@ -48,9 +48,14 @@ export function readEnvFiles(files: ProjectFiles, named: readonly string[], isSu
     files.findUpwards(name).slice(0, 1),
   );
   const wanted = [...usual.filter((path) => isSuite && !named.includes(path)), ...named];
-  const privateFiles = [...new Set(wanted)].filter(
-    (path) => files.has(path) && files.pathsIn(path).length === 0,
-  );
+  const existing = [...new Set(wanted)].filter((path) => files.has(path) && files.pathsIn(path).length === 0);
+  // A test sees only the files of its own package.
+  const root = posix.dirname(files.findUpwards(/^package\.json$/)[0] ?? '.');
+  const privateFiles = existing.filter((path) => !posix.relative(root, path).startsWith('..'));
+  for (const path of existing.filter((one) => !privateFiles.includes(one)))
+    files.note(
+      `The test cannot read ${path}, which is outside this package. If the project needs it, copy it here and run init again.`,
+    );
   for (const path of [...examples, ...privateFiles]) files.used.add(path);
   const secrets = Object.entries(variablesIn(files, privateFiles, true));
   const masked = Object.fromEntries(secrets.map(([name, value]) => [name, mask(name, value)]));

@@ -21,6 +21,17 @@ export interface Suite {
 const API_SCRIPT = /e2e|api|integ|\bint\b|http|accept|functional|feature|routes/i;
 const UNSUITABLE_SCRIPT = /^(pre|post)|watch|debug|docker|\bui\b|load|perf|bench|lint/i;
 
+/** Common packages that the simulator cannot load. */
+const NATIVE_ADDONS = [
+  'bcrypt',
+  'argon2',
+  'sharp',
+  'sqlite3',
+  'better-sqlite3',
+  '@swc/jest',
+  '@node-rs/argon2',
+];
+
 /** Finds the command that runs a project's API tests, or only the test file or directory `only`. */
 export function findSuite(files: ProjectFiles, only?: string): Suite | undefined {
   if (only !== undefined && /\.(json|sh)$/.test(only)) return fileSuite(files, only);
@@ -96,9 +107,11 @@ function commandOf(step: Step, files: ProjectFiles): Pick<Suite, 'runner' | 'com
   const command = runnable({ ...step, words: sequential(step.words), globs }, files);
   if (!/^(node|tsx|sh)$|node_modules/.test(command.words[0]!))
     files.note(`${command.words[0]} is not installed in node_modules. Install it before you run the test.`);
-  // These runners load native code. A command on the PATH is traced at once, without an attempt in the simulator.
+  // A command on the PATH is traced at once, which saves an attempt in the simulator.
   const isNative =
-    name === 'vitest' || (name === 'jest' && files.findUpwards(/^unrs-resolver$/, 'node_modules').length > 0);
+    name === 'vitest' ||
+    (name !== 'newman' && files.dependsOn(...NATIVE_ADDONS)) ||
+    (name === 'jest' && files.findUpwards(/^unrs-resolver$/, 'node_modules').length > 0);
   const words =
     isNative && command.words[0]!.endsWith(`.bin/${name}`) ? command.words.with(0, name) : command.words;
   return { runner: name, command: { ...command, words } };

@@ -9,7 +9,7 @@ import { type MailServer, mailServerFor } from './mail-server.ts';
 import { isMigration, migrationsOf, seedScriptOf } from './migrations.ts';
 import { ProjectFiles, type Variables } from './project-files.ts';
 import type { Step } from './script-steps.ts';
-import { LOCAL, URL_PARTS } from './servers.ts';
+import { isSql, LOCAL, URL_PARTS } from './servers.ts';
 
 /** The contents of a project's first test. */
 export interface Project {
@@ -81,7 +81,7 @@ export function readProject(directory: string, only?: string): Project | undefin
     return { host: SERVICE_HOST, method, words, env: Object.fromEntries(own), isInProject: true };
   };
   const setup = suite?.setup ?? [];
-  const hasSql = databases.all.some(({ server }) => server === 'postgres' || server === 'mysql');
+  const hasSql = databases.all.some(({ server }) => isSql(server));
   const migrations = setup.some(isMigration) ? [] : migrationsOf(files, suite !== undefined);
   const service =
     entryPoint ?? (needsService ? (pythonEntryPointOf(files, port) ?? entryPointOf(files)) : undefined);

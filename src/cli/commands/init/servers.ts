@@ -85,3 +85,8 @@ export function serverOfUrl(url: string): ServerName | undefined {
   const scheme = URL_PARTS.exec(url)?.[1];
   return scheme === undefined ? undefined : serverWhere((one) => one.scheme.test(scheme));
 }
+
+/** Whether a server has accounts, databases that must be created, and migrations. */
+export function isSql(server: ServerName): boolean {
+  return server === 'postgres' || server === 'mysql';
+}
