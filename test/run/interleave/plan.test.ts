@@ -206,7 +206,7 @@ test('two findings are not one bug merely because a delay has separated the same
       { ...other, by: 'B' },
       { ...held, disturbance: 'released' },
     ];
-    return conflictOf({ mode: 'pair', calls: log } as TrialOutcome).calls;
+    return conflictOf({ mode: 'pair', calls: log } as unknown as TrialOutcome).calls;
   };
   expect(conflictAfter('write users')).toHaveLength(2);
   expect(conflictAfter('read users')).toEqual([]);
