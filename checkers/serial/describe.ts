@@ -20,6 +20,9 @@ import { cut } from './report/report-lines.ts';
 import { keyStepsOf, type Step, stepsOf } from './report/timeline.ts';
 import type { CallDetails, ReportedRun, TrialReport } from './report/trial-report.ts';
 
+/** The origin of a server in the test's own process, whose port is arbitrary. */
+const LOOPBACK_ORIGIN = /(?<=^\S+ )http:\/\/(127\.0\.0\.1|localhost|\[::1?\])(:\d+)?(?=\/)/;
+
 const MAX_CALLS = 300;
 const MAX_DIFFERENCES = 20;
 const MAX_BODY = 300;
@@ -86,7 +89,11 @@ export function describeTrial(
     title: describeOperations(outcome),
     operations: participants
       .slice(0, isTwice ? 1 : undefined)
-      .map(({ label, number, text }) => ({ labels: isTwice ? ['A', 'B'] : [label], number, text })),
+      .map(({ label, number, text }) => ({
+        labels: isTwice ? ['A', 'B'] : [label],
+        number,
+        text: text.replace(LOOPBACK_ORIGIN, ''),
+      })),
     diagnosis: pattern && { name: pattern.name, explanation: pattern.explanation, remedy: pattern.remedy },
     calls: listed.map((step) => reportedCall(step, steps, key.has(step))),
     callCount: steps.length,

@@ -19,8 +19,13 @@ export class SourceFiles {
 
   /** The frames of a stack outside of Node.js and Momus, innermost first. */
   framesOf(stack: string): Frame[] {
-    return framesOf(stack, '')
-      .filter(({ of }) => of !== 'momus')
+    const frames = framesOf(stack, '').filter(({ of }) => of !== 'momus');
+    // Code that was compiled in memory without a source map has positions that its file lacks.
+    const isOutside = ({ file, line, column, of }: Frame) =>
+      of === 'user' &&
+      this.linesOf(file) !== undefined &&
+      column > (this.linesOf(file)![line - 1]?.length ?? 0) + 1;
+    return (frames.some(isOutside) ? [] : frames)
       .filter((frame, i) => i > 0 || !this.isFunctionEntry(frame))
       .map((frame) => this.original(frame))
       .map((frame) =>

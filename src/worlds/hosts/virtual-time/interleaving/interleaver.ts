@@ -48,7 +48,7 @@ export class Interleaver implements RequestListener {
     this.run = run;
     this.hosts = hosts;
     this.survey = new Survey(hosts.sim);
-    this.callers = new CallerWatch(hosts);
+    this.callers = new CallerWatch(hosts.sim);
     if (run.task.interleaving!.findsCallers === 'all') this.callers.instrumentTracedPrograms();
     this.clients = isLegacy ? undefined : new ClientPrograms(hosts.sim);
     this.observer = isLegacy ? new LegacyObserver(hosts) : new SystemObserver(hosts);
@@ -84,6 +84,7 @@ export class Interleaver implements RequestListener {
 
   /** Receives each simulated process before it runs. */
   onProcess(process: Process): void {
+    this.callers.onProcess(process);
     if (this.clients?.addProcess(process))
       dropRunnerTimeouts(process, () => this.run.trialProgress.isSuspended);
   }

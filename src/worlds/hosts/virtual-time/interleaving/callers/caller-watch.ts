@@ -2,19 +2,12 @@ import { DISK, THREAD_POOL } from '../../../../../../checkers/serial/outcome.ts'
 import type { CallOrigin } from '../../../../../core/world/interleaving.ts';
 import type { Nanos } from '../../../../../core/world/nanos.ts';
 import { pathsOf } from '../../../../node/files/program-paths.ts';
-import type { Host, HostListener, Running } from '../../../../node/machine/host.ts';
+import type { HostListener } from '../../../../node/machine/host.ts';
 import type { Process } from '../../../../node/process/process.ts';
 import type { Simulation } from '../../../../sim/simulation.ts';
 import type { PendingCall } from '../pending-call.ts';
 import { trackCallers } from './node-tracker.ts';
 import { type CallerKind, type CallerMessage, MARKER, withPreloads } from './preloads.ts';
-
-interface WatchedHosts {
-  readonly sim: Simulation;
-  readonly names: readonly string[];
-  add(name: string): Host;
-  runningOn(host: Host): readonly Running[];
-}
 
 /** The code that is making a call. */
 interface Caller {
@@ -32,21 +25,22 @@ interface Observed {
 
 /** Finds the stack and the duration of each call of a trial. It changes the programs, so it is used only in a run that is not stored. */
 export class CallerWatch {
-  private readonly hosts: WatchedHosts;
+  private readonly sim: Simulation;
   private readonly observed = new Map<PendingCall, Observed>();
   /** The callers by their IDs, for each simulated process and each host with traced programs. */
   private readonly callers = new Map<unknown, { all: Map<string, Caller>; active: Set<Caller> }>();
   private readonly currentStacks = new Map<object | null, () => string>();
   private readonly partialLines = new Map<object, string>();
+  private processes: readonly Process[] = [];
   private calls: readonly PendingCall[] = [];
 
-  constructor(hosts: WatchedHosts) {
-    this.hosts = hosts;
+  constructor(sim: Simulation) {
+    this.sim = sim;
   }
 
   /** One entry for each call of the trial's outcome. */
   get origins(): CallOrigin[] {
-    const paths = pathsOf(this.hosts.sim);
+    const paths = pathsOf(this.sim);
     return this.calls.map((call) => {
       const { caller, began, ended } = this.observed.get(call)!;
       return {
@@ -59,19 +53,22 @@ export class CallerWatch {
 
   /** Makes the traced programs report their stacks. Call it before the first one starts. */
   instrumentTracedPrograms(): void {
-    this.hosts.sim.instrument = withPreloads;
+    this.sim.instrument = withPreloads;
+  }
+
+  /** Receives each simulated process and thread, including the children of commands. */
+  onProcess(process: Process): void {
+    this.processes = [...this.processes.filter(({ alive }) => alive), process];
   }
 
   /** Begins to track the simulated processes. */
   begin(): void {
-    const { hosts } = this;
-    for (const name of hosts.names)
-      for (const { process } of hosts.runningOn(hosts.add(name))) if (process) this.track(process);
+    for (const process of this.processes) this.track(process);
   }
 
   /** Call it in the middle of the call. */
   onCall(call: PendingCall): void {
-    const { sim } = this.hosts;
+    const { sim } = this;
     const observed: Observed = { caller: this.callerOf(call), began: sim.now };
     this.observed.set(call, observed);
     call.onResult = () => void (observed.ended = sim.now);
