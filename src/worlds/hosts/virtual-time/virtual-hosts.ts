@@ -131,7 +131,7 @@ export class VirtualHosts implements Hosts {
     };
     this.states = new ProgramStates(this.sim, (host) => this.runningOn(host));
     const listener = this.states.observe(this.programListener());
-    this.listener = this.sim.instrument ? this.interleaver!.callers.filterOutput(listener) : listener;
+    this.listener = this.sim.instrument ? this.interleaver!.callers.filterLines(listener) : listener;
     this.simulated = new NodeLauncher(this.sim, options.inputs);
     watchResponses(this.sim);
     keepScopes(halt?.evaluates ?? false);

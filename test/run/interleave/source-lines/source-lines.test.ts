@@ -12,7 +12,7 @@ import { chooseFrames } from '../../../../src/run/interleave/source-lines/choose
 import { matchCalls } from '../../../../src/run/interleave/source-lines/find-source-lines.ts';
 import { SourceFiles } from '../../../../src/run/interleave/source-lines/source-files.ts';
 import {
-  MARKER,
+  CALLER_FIELD,
   withPreloads,
 } from '../../../../src/worlds/hosts/virtual-time/interleaving/callers/preloads.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
@@ -29,16 +29,16 @@ async function portOf(server: Server): Promise<string> {
 
 test('concurrent requests on shared pools get their own lines, with pg, Knex, Kysely and ioredis', async () => {
   const ports = await Promise.all([fakePostgres(), fakeRedis()].map(portOf));
-  const { stderr } = await run(process.execPath, ['-r', './print-writes.cjs', 'drivers.mjs', ...ports], {
+  const log = temporary('callers.jsonl');
+  await run(process.execPath, ['-r', './print-writes.cjs', 'drivers.mjs', ...ports], {
     cwd: import.meta.dirname,
-    env: withPreloads({}, undefined),
-    maxBuffer: 2 ** 26,
+    env: withPreloads({ LOG: log }, undefined, log),
   });
   const writes = new Map<string, { tag: string; stack: string }>();
   let last = { tag: '', stack: '' };
-  for (const line of stderr.split('\n')) {
+  for (const line of readFileSync(log, 'utf8').split('\n')) {
     if (line.startsWith('sending ')) last.tag = line.slice('sending '.length);
-    const [type, id, ...rest] = line.startsWith(MARKER) ? JSON.parse(line.slice(MARKER.length)) : [];
+    const [type, id, ...rest] = line.startsWith('{') ? JSON.parse(line)[CALLER_FIELD] : [];
     if (type === 'begin') writes.set(id, (last = { tag: '', stack: rest[1] }));
     else if (type === 'correct' && writes.has(id)) writes.get(id)!.stack = rest[0];
   }

@@ -7,7 +7,7 @@ import type { Process } from '../../../../node/process/process.ts';
 import type { Simulation } from '../../../../sim/simulation.ts';
 import type { PendingCall } from '../pending-call.ts';
 import { trackCallers } from './node-tracker.ts';
-import { type CallerKind, type CallerMessage, MARKER, withPreloads } from './preloads.ts';
+import { CALLER_FIELD, type CallerKind, type CallerMessage, withPreloads } from './preloads.ts';
 
 /** The code that is making a call. */
 interface Caller {
@@ -30,7 +30,6 @@ export class CallerWatch {
   /** The callers by their IDs, for each simulated process and each host with traced programs. */
   private readonly callers = new Map<unknown, { all: Map<string, Caller>; active: Set<Caller> }>();
   private readonly currentStacks = new Map<object | null, () => string>();
-  private readonly partialLines = new Map<object, string>();
   private processes: readonly Process[] = [];
   private calls: readonly PendingCall[] = [];
 
@@ -78,28 +77,15 @@ export class CallerWatch {
     this.calls = calls;
   }
 
-  /** Takes the trackers' messages out of the output of traced programs. */
-  filterOutput(listener: HostListener): HostListener {
+  /** Takes the trackers' messages out of the lines that programs write for their test. */
+  filterLines(listener: HostListener): HostListener {
     return {
       ...listener,
-      onOutput: (host, running, stream, text) => {
-        const rest = stream === 'stderr' ? this.withoutMessages(host.name, running, text) : text;
-        if (rest !== '') listener.onOutput(host, running, stream, rest);
+      onLine: (host, running, line) => {
+        if (line.startsWith(`{"${CALLER_FIELD}":`)) this.onMessage(host.name, JSON.parse(line)[CALLER_FIELD]);
+        else listener.onLine?.(host, running, line);
       },
     };
-  }
-
-  private withoutMessages(host: string, program: object, text: string): string {
-    const partial = this.partialLines.get(program) ?? '';
-    this.partialLines.delete(program);
-    return (partial + text).replace(
-      new RegExp(`${MARKER}(.*)(\n?)`, 'g'),
-      (all, json: string, end: string) => {
-        if (end === '') this.partialLines.set(program, all);
-        else if (json.endsWith(']')) this.onMessage(host, JSON.parse(json));
-        return '';
-      },
-    );
   }
 
   private track(process: Process): void {

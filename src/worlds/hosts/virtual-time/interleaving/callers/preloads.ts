@@ -1,13 +1,14 @@
-// Traced Node.js and Python programs report their stacks on standard error, as lines of JSON after a marker. The tracer applies
-// batched writes only at its next stop, so a signal 0 before and after each line keeps lines and calls in order.
+// Traced Node.js and Python programs report their stacks as lines of JSON, in the file for messages to their test. Unlike standard
+// error, no parent forwards it and the tracer does not batch its writes, so lines and calls stay in order.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { outside } from '../../../../../core/determinism/thread-state.ts';
+import { LINES_FILE } from '../../../../../core/world/program-lines.ts';
 import { trackCallers } from './node-tracker.ts';
 
-/** The beginning of each line. */
-export const MARKER = '\x1emomus-caller ';
+/** The only field of each line. */
+export const CALLER_FIELD = 'momus_caller';
 
 /** `database` is a call of a driver, whose database may be a file or a server. */
 export type CallerKind = 'socket' | 'file' | 'database';
@@ -20,16 +21,16 @@ export type CallerMessage =
 
 const PYTHON_DIRECTORY = '/tmp/.momus-callers';
 
-function nodePreload(): string {
+function nodePreload(file: string): string {
   const code = `import hooks from 'node:async_hooks';
-import { writeSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { threadId } from 'node:worker_threads';
+const append = appendFileSync;
 const send = (type, id, ...rest) => {
   try {
-    process.kill(process.pid, 0);
-    writeSync(2, ${JSON.stringify(MARKER)} + JSON.stringify([type, [process.pid, threadId, id].join(), ...rest]) + '\\n');
-    process.kill(process.pid, 0);
+    const message = [type, [process.pid, threadId, id].join(), ...rest];
+    append(${JSON.stringify(file)}, JSON.stringify({ ${CALLER_FIELD}: message }) + '\\n');
   } catch {}
 };
 (${trackCallers})({ hooks, Socket, Error }, {
@@ -54,9 +55,9 @@ calls = {}
 
 def send(*message):
     try:
-        os.kill(os.getpid(), 0)
-        os.write(2, (${JSON.stringify(MARKER)} + json.dumps(message) + '\\n').encode())
-        os.kill(os.getpid(), 0)
+        file = os.open('${LINES_FILE}', os.O_WRONLY)
+        os.write(file, (json.dumps({'${CALLER_FIELD}': message}) + '\\n').encode())
+        os.close(file)
     except OSError:
         pass
 
@@ -94,12 +95,13 @@ threading.setprofile(profile)
 sys.setprofile(profile)
 `;
 
-/** Adds the variables that load the trackers. `realPathOf` translates a path of the program's host, unless that has an image. */
+/** Adds the variables that load the trackers. `realPathOf` translates a path of the program's host, unless that has an image. Node.js writes to `file`. */
 export function withPreloads(
   env: Readonly<Record<string, string>>,
   realPathOf: ((path: string) => string) | undefined,
+  file: string = LINES_FILE,
 ): Record<string, string> {
-  const node = { ...env, NODE_OPTIONS: `${env.NODE_OPTIONS ?? ''} --import=${nodePreload()}`.trim() };
+  const node = { ...env, NODE_OPTIONS: `${env.NODE_OPTIONS ?? ''} --import=${nodePreload(file)}`.trim() };
   if (realPathOf === undefined) return node;
   outside(() => {
     const directory = realPathOf(PYTHON_DIRECTORY);
