@@ -155,6 +155,8 @@ export interface Semantics {
    * older than Go 1.18 are not seen.
    */
   readonly erasesDeadlocks: boolean;
+  /** The event for a crash of Redis or Valkey quotes the end of its bug report, and not the cause. */
+  readonly ignoresBugReports: boolean;
   /** Parts of error messages that tested programs receive, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -226,6 +228,7 @@ export const NEWEST: Semantics = {
   omitsLoopDelays: false,
   typescriptAsModules: false,
   erasesDeadlocks: false,
+  ignoresBugReports: false,
   wording: [],
 };
 
@@ -320,6 +323,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     omitsLoopDelays: true,
     typescriptAsModules: true,
     erasesDeadlocks: true,
+    ignoresBugReports: true,
   }),
 ];
 

@@ -34,7 +34,7 @@ interface Pair {
   readonly kind: string;
   /** The accounts of the pair, of its cell, and of its kind in all cells. */
   readonly accounts: readonly Account[];
-  /** Whether it makes native runs. Its charges then go to its own account and to that of all native runs. */
+  /** Whether it has the share of native runs. Its charges then go to its own account and to that of all native runs. */
   isNative: boolean;
 }
 
@@ -58,12 +58,14 @@ export class Scheduler {
     for (const [id, declared] of cells) {
       const cell = new CellRuns(id, declared, withTriedSites);
       const cellAccount = new Account();
+      // Native runs have no snapshots, so they gain little if the servers start slowly. They are then a kind like any other.
+      const startsSlowly = declared.resolved.kind === 'system' && declared.resolved.system.slowStart;
       this.cells.set(id, cell);
       for (const [kind, share] of cell.kinds) {
         kindAccounts.set(kind, kindAccounts.get(kind) ?? new Account());
         const accounts = [new Account(), cellAccount, kindAccounts.get(kind)!];
         for (const account of accounts) account.weight += share * (declared.weight ?? 1);
-        this.pairs.push({ cell, kind, accounts, isNative: kind === NATIVE });
+        this.pairs.push({ cell, kind, accounts, isNative: kind === NATIVE && !startsSlowly });
       }
     }
   }

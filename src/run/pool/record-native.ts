@@ -87,7 +87,9 @@ async function handOver(
   const test = resolveSpec(failure.spec, await registryWith(failure.spec)) as SystemTest;
   const verdicts = nativeVerdicts(test, failure.events);
   const kindsIn = (all: readonly Verdict[]) =>
-    all.flatMap(({ valid, anomalies }) => (valid === false ? anomalies.map(({ kind }) => kind) : []));
+    all.flatMap(({ valid, anomalies }) =>
+      valid === false ? anomalies.map(({ kind }) => familyOf(kind)) : [],
+    );
   const logs = { [REQUESTS_LOG]: failure.text };
   let reason = 'the campaign ended first';
   let other: JudgedRun | undefined;
@@ -123,6 +125,11 @@ async function handOver(
     native: { counts: batch.counts, notReproduced: reason },
     ...(other && { further: [other] }),
   };
+}
+
+/** In virtual time, a wrong response is followed by a comparison of the contents, which is reported instead if it fails. */
+function familyOf(kind: string): string {
+  return kind === 'wrong-response' ? 'wrong-contents' : kind;
 }
 
 function passOf(spec: TestSpec, { counts, commands, doubts }: BatchResult): JudgedRun {

@@ -5,6 +5,7 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { type Circumstances, judgeExit } from '../../core/ledger/exit-judge.ts';
 import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
+import { bugReportIn } from './bug-report.ts';
 import { crashCause, lastLines, lastLoggedError } from './crash-cause.ts';
 import { diagnosisIn } from './unsupported-features.ts';
 
@@ -77,14 +78,18 @@ const SILENT_SIGNALS = ['SIGKILL', 'SIGSEGV', 'SIGBUS', 'SIGTERM', 'SIGINT', 'SI
 export function unexpectedExit(
   end: Pick<UnexpectedExit, 'process' | 'code' | 'signal'>,
   output: string,
-  { ignoresStackTraces }: Pick<Semantics, 'ignoresStackTraces'> = NEWEST,
+  {
+    ignoresStackTraces,
+    ignoresBugReports,
+  }: Pick<Semantics, 'ignoresStackTraces' | 'ignoresBugReports'> = NEWEST,
 ): UnexpectedExit {
   const execFailure = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(output)?.[1];
   if (execFailure !== undefined) return { ...end, error: `cannot execute ${execFailure}`, log: [] };
   const diagnosis = diagnosisIn(output);
   if (diagnosis !== undefined)
     return { ...end, error: diagnosis, log: lastLines(output, LAST_LINES + 1).slice(0, -1) };
-  const cause = ignoresStackTraces ? lastLoggedError(output) : crashCause(output);
+  const report = ignoresBugReports ? undefined : bugReportIn(output);
+  const cause = report ?? (ignoresStackTraces ? lastLoggedError(output) : crashCause(output));
   const signal = signalOf(end);
   if (cause !== undefined && (cause.fatal || !SILENT_SIGNALS.includes(signal ?? '')))
     return { ...end, error: cause.message, log: cause.lines };

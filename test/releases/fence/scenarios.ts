@@ -81,6 +81,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./hanging-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['missesHangs'],
   },
+  'reporting-server': {
+    command: `./reporting-server.mjs --world sim ${QUIET} --rate 5 --time-limit 6s --seed 1`,
+    fences: ['ignoresBugReports'],
+  },
   'crashing-server': {
     command: `./crashing-server.mjs --world sim ${QUIET} --rate 3 --time-limit 8s --seed 1`,
     fences: ['endlessCrashLoops', 'ignoresStackTraces'],

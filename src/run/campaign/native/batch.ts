@@ -116,7 +116,7 @@ class Batch {
         random,
         avoided,
         startTime,
-        isOver: () => this.isPast(BATCH_TIME.ends),
+        isOver: () => this.isPast(BATCH_TIME.ends + 2 * startTime),
       });
       this.note(run);
     } finally {

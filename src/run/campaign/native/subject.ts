@@ -59,7 +59,8 @@ export class Subject {
   /** How many runs with this number of nodes may overlap. */
   lanesFor(nodes: number): number {
     const fitting = Math.floor(IDLE_SHARE / (nodes * this.nodeSize));
-    return this.sharesMachine ? Math.max(1, Math.min(LANES, fitting)) : 1;
+    // A slow start keeps the CPU busy.
+    return this.sharesMachine && !this.cell.system.slowStart ? Math.max(1, Math.min(LANES, fitting)) : 1;
   }
 
   /** The test without faults that has these servers. Only a test with one client gets a reference node. */

@@ -62,6 +62,10 @@ function wordsOf(template: string | undefined, fields: Body): string[] | undefin
   const words = template?.split(' ');
   const flags = Object.keys(fields).filter((name) => !words?.includes(`$${name}`));
   if (words === undefined || flags.some((name) => FLAGS[name] === undefined)) return undefined;
+  // Boundary values, such as an empty key or a negative ID, do not survive a command line.
+  const isPlain = ([name, value]: [string, unknown]) =>
+    typeof value === 'object' || /^\w+$/.test(String(value)) || (name === 'range_end' && value === '\0');
+  if (!Object.entries(fields).every(isPlain)) return undefined;
   const argumentOf = (name: string): string[] => {
     const value = fields[name];
     if (value === undefined) return [];
