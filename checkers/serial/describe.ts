@@ -87,13 +87,11 @@ export function describeTrial(
   );
   return {
     title: describeOperations(outcome),
-    operations: participants
-      .slice(0, isTwice ? 1 : undefined)
-      .map(({ label, number, text }) => ({
-        labels: isTwice ? ['A', 'B'] : [label],
-        number,
-        text: text.replace(LOOPBACK_ORIGIN, ''),
-      })),
+    operations: participants.slice(0, isTwice ? 1 : undefined).map(({ label, number, text }) => ({
+      labels: isTwice ? ['A', 'B'] : [label],
+      number,
+      text: text.replace(LOOPBACK_ORIGIN, ''),
+    })),
     diagnosis: pattern && { name: pattern.name, explanation: pattern.explanation, remedy: pattern.remedy },
     calls: listed.map((step) => reportedCall(step, steps, key.has(step))),
     callCount: steps.length,

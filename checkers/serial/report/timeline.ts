@@ -119,7 +119,8 @@ export function keyStepsOf(
     relevant.length === 0
       ? nearest(
           steps.filter(({ isLate }) => !isLate),
-          MAX_NEARBY_CALLS,
+          // Release 0.5.0 recorded no accesses, so any call may conflict.
+          outcome.mode === undefined ? MAX_KEY_CALLS : MAX_NEARBY_CALLS,
         )
       : nearest(preferred.length > 1 ? preferred : relevant, MAX_KEY_CALLS);
   const errors = nearest(
