@@ -68,6 +68,9 @@ export default defineConfig(({ mode }) => {
       hookTimeout: 180_000,
       expect: { poll: { timeout: 120_000 } },
       env: {
+        // In a workflow, the failures that tests provoke must not become its annotations.
+        GITHUB_ACTIONS: '',
+        GITHUB_STEP_SUMMARY: '',
         MOMUS_FUZZ: String(effort),
         // Tests build their images locally, or name a registry on this machine.
         MOMUS_PULL: 'never',
