@@ -1,6 +1,6 @@
 // Runs the general campaign on the versions of servers that have published bugs, and on their controls.
 //   npm run bench -- known-bugs [--rows 1,4] [--budget 5m] [--starts 3] [--seed 1] [--no-control] [--focus] [--fresh]
-//                               [--set development|evaluation|second-evaluation|native|mutants|FILE.mjs]
+//                               [--set development|evaluation|second-evaluation|third-evaluation|native|mutants|FILE.mjs]
 //                               [--checkout DIR] [--results DIR] [--versions DIR]
 // --budget is the CPU time of each campaign. --focus runs only the workload in which a row's bug shows: a smoke test, not a measurement.
 // --checkout measures another built checkout of Momus.
@@ -31,6 +31,7 @@ import {
 import { type Data, numbered, ROWS, type Row, type Subject } from './rows.ts';
 import { replayedOutput, replays, search, trialsIn } from './search.ts';
 import { SECOND_EVALUATION_ROWS } from './second-evaluation.ts';
+import { THIRD_EVALUATION_ROWS } from './third-evaluation.ts';
 import { install } from './versions.ts';
 
 /** Distance between the first seeds of two starts. */
@@ -40,6 +41,7 @@ const SETS: Readonly<Record<string, readonly Row[]>> = {
   development: ROWS,
   evaluation: EVALUATION_ROWS,
   'second-evaluation': SECOND_EVALUATION_ROWS,
+  'third-evaluation': THIRD_EVALUATION_ROWS,
   native: NATIVE_ROWS,
 };
 
