@@ -118,6 +118,21 @@ test.each<[Files, string[]]>([
   expect(lines(project)).toEqual(commands.map((command) => `api run ${command}`));
 });
 
+test('an old vitest gets flags that it has', () => {
+  const installed = { 'node_modules/vitest/package.json': '{ "version": "0.28.4" }' };
+  const project = read({ ...manifest({ test: 'vitest' }), ...API_TEST, ...installed });
+  expect(lines(project)).toEqual([expect.stringMatching(/vitest .*--run --no-threads$/)]);
+});
+
+test('a Flask application whose main block creates its tables runs as a script', () => {
+  const project = read({
+    'requirements.txt': 'flask\npytest\n',
+    'app.py': "app = Flask(__name__)\nif __name__ == '__main__':\n    db.create_all()\n    app.run()\n",
+    'test_api.py': "import requests\nrequests.get('http://localhost:5000')\n",
+  });
+  expect(lines(project)).toContain('api start python3 app.py');
+});
+
 test("a package uses its workspace's compose file, whose published ports identify the databases", () => {
   const root = directoryWith({
     'package.json': '{}',

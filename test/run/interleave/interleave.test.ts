@@ -298,6 +298,18 @@ describe('the requests of a command', LONG, () => {
     const { findings } = await search('failing suite', 1);
     expect(findings).toContain('race: POST /count twice');
     expect(findings.length).toBeGreaterThan(1);
+    const file = join(temporary('project'), 'commands.test.mjs');
+    const { code, out } = await momus(
+      'test',
+      file,
+      '-t',
+      'only failure',
+      '--threads',
+      '1',
+      '--no-report',
+      ...store(),
+    );
+    expect([code, out]).toEqual([1, expect.stringContaining('tried 1 of 2 operations')]);
   });
 
   test('give no verdict if their client gives up during a trial', async () => {

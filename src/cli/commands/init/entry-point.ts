@@ -5,6 +5,9 @@ import { type Step, stepsOfScript } from './script-steps.ts';
 /** The scripts that may start a service. Those for development come first, because they name the source. */
 const START_SCRIPTS = ['start:test', 'dev', 'start:dev', 'serve', 'start'];
 
+/** A main block that does other work before it starts the server, such as creating tables. */
+const MAIN_WITH_SETUP = /^if __name__ ?== ?.__main__.:\s+(?!import |#|port\b)\S.*\n[^]*\.run\(/m;
+
 /** The entry point of a package: its source file if a script names one, and otherwise the script. */
 export function entryPointOf(files: ProjectFiles): Step | undefined {
   const names = START_SCRIPTS.filter((name) => Object.hasOwn(files.scripts, name));
@@ -35,6 +38,7 @@ export function pythonEntryPointOf(files: ProjectFiles, port: number): Step | un
     const [, name, framework] =
       /^(\w+)(?:: *\w+)? *= *(?:\w+\.)?(FastAPI|Starlette|Flask)\(/m.exec(text) ?? [];
     const factory = /^def (create_app|make_app|get_app\w*)\(/m.exec(text)?.[1];
+    if (framework !== undefined && MAIN_WITH_SETUP.test(text)) return stepOf(python, file);
     if (framework === 'Flask' || (factory !== undefined && /\bFlask\(/.test(text)))
       return stepOf(python, '-m', 'flask', '--app', file, 'run', '--no-reload', ...address);
     if (name === undefined && (factory === undefined || !/\b(FastAPI|Starlette)\(/.test(text))) continue;

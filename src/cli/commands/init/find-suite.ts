@@ -104,7 +104,7 @@ function commandOf(step: Step, files: ProjectFiles): Pick<Suite, 'runner' | 'com
   const { name } = runnerIn(step.words)!;
   // Other runners expand globs themselves.
   const globs = name === 'node:test' ? step.globs : [];
-  const command = runnable({ ...step, words: sequential(step.words), globs }, files);
+  const command = runnable({ ...step, words: sequential(step.words, files), globs }, files);
   if (!/^(node|tsx|sh)$|node_modules/.test(command.words[0]!))
     files.note(`${command.words[0]} is not installed in node_modules. Install it before you run the test.`);
   // A command on the PATH is traced at once, which saves an attempt in the simulator.
@@ -136,7 +136,7 @@ function narrowed(
     return { ...step, words: [...step.words.filter((word, i) => !isPath(word, i)), only] };
   const takesFilter =
     (name === 'jest' || name === 'vitest') &&
-    sequential(step.words)
+    sequential(step.words, files)
       .slice(at)
       .every((word) => word.startsWith('-'));
   return directory !== undefined && takesFilter ? { ...step, words: [...step.words, `${directory}/`] } : step;

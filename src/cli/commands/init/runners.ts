@@ -1,4 +1,5 @@
 // The test runners that `momus init` recognizes, and their flags.
+import type { ProjectFiles } from './project-files.ts';
 import { programName } from './script-steps.ts';
 
 interface Runner {
@@ -8,6 +9,8 @@ interface Runner {
   readonly dropsWithValue?: RegExp;
   /** The flags that make it run one test at a time, without coverage, and exit at the end. */
   readonly adds: readonly string[];
+  /** Returns other flags for an installed version that lacks those. */
+  addsIn?(major: number, minor: number): readonly string[] | undefined;
 }
 
 const RUNNERS = {
@@ -21,6 +24,12 @@ const RUNNERS = {
     drops:
       /^(run|watch|dev|-w|--(run|watch|ui|coverage(\..*)?|(no-)?file-parallelism|(no-)?fileParallelism))$/,
     adds: ['--run', '--no-file-parallelism', '--coverage.enabled=false'],
+    addsIn: (major, minor) =>
+      major === 0
+        ? ['--run', '--no-threads']
+        : major === 1 && minor === 0
+          ? ['--run', '--pool=forks', '--poolOptions.forks.singleFork']
+          : undefined,
   },
   mocha: {
     drops: /^(-[pwb]|--(parallel|watch|exit|colors?|bail))$/,
@@ -54,9 +63,15 @@ export function runnerIn(
 }
 
 /** Rewrites the command of a test runner so that its tests run one at a time, and cheaply. */
-export function sequential(words: readonly string[]): string[] {
+export function sequential(words: readonly string[], files: Pick<ProjectFiles, 'read'>): string[] {
   const { name, at } = runnerIn(words)!;
-  const { drops, dropsWithValue, adds }: Runner = RUNNERS[name];
+  const { drops, dropsWithValue, ...runner }: Runner = RUNNERS[name];
+  const [major, minor] =
+    /"version":\s*"(\d+)\.(\d+)/
+      .exec(files.read(`node_modules/${name}/package.json`))
+      ?.slice(1)
+      .map(Number) ?? [];
+  const adds = (major === undefined ? undefined : runner.addsIn?.(major, minor!)) ?? runner.adds;
   const kept: string[] = [];
   for (let i = at; i < words.length; i++) {
     const [flag = '', value] = words[i]!.split('=');

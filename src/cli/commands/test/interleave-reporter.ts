@@ -16,7 +16,7 @@ const MAX_SHOWN = 5;
 export function hasTrials(result: RunResult): boolean {
   if (result.state !== 'judged') return false;
   // A suite with a failing test has been searched all the same. Its failure is stored as a plain run.
-  const isFailedSuite = result.searched?.valid === true && result.outcome.spec.interleave === undefined;
+  const isFailedSuite = result.searched?.valid === true && result.further !== undefined;
   return (
     isFailedSuite ||
     withFurther([result]).some((one) => one.state === 'judged' && one.outcome.spec.trial !== undefined)

@@ -9,6 +9,10 @@ const suites = {
 for (const [name, env] of Object.entries(suites))
   test(`${name} suite`, ({ host }) => host('ci').run('runner.mjs', { env }));
 
+test('only failure', { interleave: 1 }, ({ host }) =>
+  host('ci').run('runner.mjs', { env: { ...suites.correct, FAIL: 'yes' } }),
+);
+
 // The script replaces NODE_OPTIONS, and the runner starts a process for the file.
 test('traced runner', ({ host }) =>
   host('ci').run('sh', '-c', 'NODE_OPTIONS=--no-warnings node --test runner.mjs', { env: suites.correct }));
