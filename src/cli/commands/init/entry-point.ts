@@ -6,7 +6,7 @@ import { type Step, stepsOfScript } from './script-steps.ts';
 const START_SCRIPTS = ['start:test', 'dev', 'start:dev', 'serve', 'start'];
 
 /** A main block that does other work before it starts the server, such as creating tables. */
-const MAIN_WITH_SETUP = /^if __name__ ?== ?.__main__.:\s+(?!import |#|port\b)\S.*\n[^]*\.run\(/m;
+const MAIN_WITH_SETUP = /^if __name__ ?== ?.__main__.:\s+(?!import |#|port\b)\S.*\n[\s\S]*\.run\(/m;
 
 /** The entry point of a package: its source file if a script names one, and otherwise the script. */
 export function entryPointOf(files: ProjectFiles): Step | undefined {
