@@ -33,6 +33,15 @@ export function diagnoseInterruption(
       remedy:
         'Make all the changes in one transaction, or check whether the call took effect before undoing anything.',
     };
+  const isRedone = (step: Step) =>
+    later.some(({ pattern, result }) => pattern === step.pattern && !result?.error);
+  const failed = last === fault ? undefined : transactionOf(fault, steps).find(isWrite);
+  if (failed !== undefined && isRedone(failed) && isRedone(last))
+    return {
+      name: 'retry without idempotency',
+      explanation: `The write to ${dataOf(failed)} failed, so the service repeated its work, including the write to ${dataOf(last)} that had already taken effect.`,
+      remedy: 'Make both writes in one transaction, or give the first an idempotency key.',
+    };
   if (isOnlyRetry) return last === fault ? repeatedEffect(fault, 'the retry') : undefined;
   const missing = missingEffect(
     fault,

@@ -48,13 +48,27 @@ export function diagnoseRace(race: Race): Pattern | undefined {
     starvation(race) ??
     first(staleCacheFill) ??
     earlyInvalidation(race) ??
-    first(writeAfterStaleRead) ??
+    likeliest(
+      stale.map((one) => writeAfterStaleRead(one, race)),
+      race,
+    ) ??
     writesAfterBothReads(race) ??
     uncommittedCheck(race) ??
     first(readSkew) ??
     first(actionAfterStaleRead) ??
     intermediateState(race) ??
     lateWrite(race)
+  );
+}
+
+/** An inserted row with a wrong value, rather than a further row, follows from an outdated read of other data if there is one. */
+function likeliest(patterns: readonly (Pattern | undefined)[], { hasWrongValue }: Race): Pattern | undefined {
+  const first = patterns.find((pattern) => pattern !== undefined);
+  const isConsequence = first?.name === 'check then insert' && first.about!.some(hasWrongValue);
+  return (
+    (isConsequence &&
+      patterns.find((pattern) => /^(lost update|check then act)$/.test(pattern?.name ?? ''))) ||
+    first
   );
 }
 
