@@ -8,6 +8,14 @@ const START_SCRIPTS = ['start:test', 'dev', 'start:dev', 'serve', 'start'];
 /** A main block that does other work before it starts the server, such as creating tables. */
 const MAIN_WITH_SETUP = /^if __name__ ?== ?.__main__.:\s+(?!import |#|port\b)\S.*\n[\s\S]*\.run\(/m;
 
+/** Runs a Flask script without its reloader, which polls all modules every second. */
+const WITHOUT_RELOADER = [
+  'import flask, functools, os, runpy, sys',
+  'flask.Flask.run = functools.partialmethod(flask.Flask.run, use_reloader=False)',
+  'sys.path[0] = os.path.dirname(sys.argv[1])',
+  'runpy.run_path(sys.argv[1], run_name="__main__")',
+].join('; ');
+
 /** The entry point of a package: its source file if a script names one, and otherwise the script. */
 export function entryPointOf(files: ProjectFiles): Step | undefined {
   const names = START_SCRIPTS.filter((name) => Object.hasOwn(files.scripts, name));
@@ -38,7 +46,10 @@ export function pythonEntryPointOf(files: ProjectFiles, port: number): Step | un
     const [, name, framework] =
       /^(\w+)(?:: *\w+)? *= *(?:\w+\.)?(FastAPI|Starlette|Flask)\(/m.exec(text) ?? [];
     const factory = /^def (create_app|make_app|get_app\w*)\(/m.exec(text)?.[1];
-    if (framework !== undefined && MAIN_WITH_SETUP.test(text)) return stepOf(python, file);
+    if (framework !== undefined && MAIN_WITH_SETUP.test(text))
+      return framework === 'Flask' && /debug ?= ?True/.test(text)
+        ? stepOf(python, '-c', WITHOUT_RELOADER, file)
+        : stepOf(python, file);
     if (framework === 'Flask' || (factory !== undefined && /\bFlask\(/.test(text)))
       return stepOf(python, '-m', 'flask', '--app', file, 'run', '--no-reload', ...address);
     if (name === undefined && (factory === undefined || !/\b(FastAPI|Starlette)\(/.test(text))) continue;
