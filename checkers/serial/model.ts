@@ -4,7 +4,7 @@ import { isRecord, pathTo } from '../comparison/differences.ts';
 import { ownIdsIn } from '../comparison/generated-values.ts';
 import { isSuccess, type Participant, type Reference } from './outcome.ts';
 import { generalPath } from './paths.ts';
-import { type Evidence, patternOf, patternWithIds, type Samples, Template } from './template.ts';
+import { type Evidence, patternOf, patternWithIds, type Samples, Template, withTimesOf } from './template.ts';
 import { isInDocument, type View, viewOf } from './view.ts';
 
 /** A serial run that may explain a trial. */
@@ -37,13 +37,11 @@ export function modelsOf(
   const models = references
     .filter(({ hasOtherSeed }) => !hasOtherSeed)
     .map((reference): Model => {
-      const alike = references.filter(
+      const variants = references.filter(
         (other) => other !== reference && scheduleOf(other) === scheduleOf(reference),
       );
-      const family = alike.filter((other) => statusesOf(other) === statusesOf(reference));
-      const isOnlyForTimes = family.length === 0;
-      const variants = isOnlyForTimes ? alike : family;
       const hasOtherSeed = variants.map((variant) => variant.hasOtherSeed === true);
+      const isOnlyForTimes = variants.map((variant) => statusesOf(variant) !== statusesOf(reference));
       const learner = new Learner(
         { now: reference.now!, known, hasOtherSeed, isOnlyForTimes },
         volatile,
@@ -75,15 +73,20 @@ function statusesOf({ observations }: Reference): string {
 /** Stands for the value of a variant that lacks the enclosing field. */
 const UNKNOWN = Symbol('unknown');
 
+interface VariantEvidence extends Evidence {
+  /** For each variant, whether it took another path through the service. It then shows only which words are times. */
+  readonly isOnlyForTimes: readonly boolean[];
+}
+
 class Learner {
-  private readonly evidence: Evidence;
+  private readonly evidence: VariantEvidence;
   private readonly volatile: Set<string>;
   /** The new IDs that no variant can change, such as SQLite's row IDs or a counter in memory, and the columns that hold such IDs. */
   private readonly fixedIds = new Set<string>();
   private readonly idColumns = new Set<string>();
 
   constructor(
-    evidence: Evidence,
+    evidence: VariantEvidence,
     volatile: Set<string>,
     { observations }: Reference,
     participants: readonly Participant[],
@@ -153,10 +156,14 @@ class Learner {
         if (other !== UNKNOWN && other !== value) this.note('value', path, i);
       return value;
     }
+    const { isOnlyForTimes, now } = this.evidence;
     const text = String(value);
     const samples: Samples = [
       text,
-      ...others.map((other) => (other === UNKNOWN ? undefined : String(other))),
+      ...others.map((other, i) => {
+        if (other === UNKNOWN) return undefined;
+        return isOnlyForTimes[i] ? withTimesOf(text, String(other), now) : String(other);
+      }),
     ];
     const isConstant = samples.every((sample) => sample === undefined || sample === text);
     const pattern = isConstant ? text : patternOf(samples, this.evidence);
@@ -178,7 +185,7 @@ class Learner {
 
   /** Another seed also changes the state before the trial, so only the generated words of such a variant count. */
   private note(kind: string, path: string, variant: number): void {
-    if (this.evidence.isOnlyForTimes) return;
+    if (this.evidence.isOnlyForTimes[variant]) return;
     if (!this.evidence.hasOtherSeed[variant] || kind === 'order')
       this.volatile.add(`${kind} ${generalPath(path)}`);
   }

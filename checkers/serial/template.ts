@@ -48,16 +48,19 @@ export interface Evidence {
   readonly known: ReadonlySet<string>;
   /** For each variant, whether the whole test ran under another seed. It then also differs in the words that existed before the trial. */
   readonly hasOtherSeed: readonly boolean[];
-  /** Set if the variants took other paths through the service. They then show only which words are times. */
-  readonly isOnlyForTimes: boolean;
 }
 
 /** Finds the generated words of a text. */
 export function patternOf(samples: Samples, evidence: Evidence): Pattern {
-  return (
-    split(samples, WORDS, (word) => wordPattern(word, evidence)) ??
-    (evidence.isOnlyForTimes ? samples[0] : volatile(samples))
-  );
+  return split(samples, WORDS, (word) => wordPattern(word, evidence)) ?? volatile(samples);
+}
+
+/** Replaces the times in a text by those that another text has in the same places. */
+export function withTimesOf(text: string, other: string, now: number): string {
+  const [words, others] = [text.split(WORDS), other.split(WORDS)];
+  const isTime = (word: string) => timeOf(word, now) !== undefined;
+  if (words.length !== others.length) return text;
+  return words.map((word, i) => (isTime(word) && isTime(others[i]!) ? others[i] : word)).join('');
 }
 
 /** A path in which the segments in `ids` are holes, although no variant has shown that. */
@@ -76,7 +79,6 @@ function wordPattern(all: Samples, evidence: Evidence): Pattern {
   // A time that does not move with the clock follows from the earlier state, as an extended expiry does.
   if (isConstant(sameSeed) && (isTime || known.has(word))) return word;
   if (isTime) return { kind: 'time', scope: '', samples: all };
-  if (evidence.isOnlyForTimes) return word;
   if (every(all, (sample) => /^\d+$/.test(sample))) return integerHole(all, sameSeed);
   if (every(all, (sample) => /^-?[\d.]+(e[+-]?\d+)?$/.test(sample))) return volatile(all);
   const [first] = word.split('/');

@@ -140,7 +140,9 @@ export class Coverage {
       ...(this.isPlanComplete ? [this.describePlan()] : []),
       ...(missed === 0
         ? []
-        : [`did not count ${counted(missed, 'trial')} whose call was not made, or was synchronous`]),
+        : [
+            `did not count ${counted(missed, 'trial')} whose call was not made, or whose serial runs did not finish`,
+          ]),
       `compared ${counted(compared.size, 'field')} in ${list(sources)}, up to generated IDs, tokens and times`,
       ...(ignored.size === 0
         ? []

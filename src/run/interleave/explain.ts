@@ -48,7 +48,7 @@ export interface ExplainOptions {
 /** One variation of the serial runs. */
 type Variation = Pick<Trial, 'variant' | 'restarts'> & { readonly hasOtherSeed?: true };
 
-/** Returns undefined if no serial run has finished. `first` must have an outcome. */
+/** Returns undefined if too few serial runs have finished. `first` must have an outcome. */
 export async function explain(first: TrialRun, options: ExplainOptions): Promise<Explanation | undefined> {
   const short = await compareWithSerialRuns(first, undefined, options);
   if (short === undefined || isDecided(short, options)) return short;
@@ -86,9 +86,10 @@ async function compareWithSerialRuns(
   const references: Reference[] = [];
   const mainOrders = trial.with === undefined ? ['A'] : ['AB', 'BA'];
   let explanation: Explanation | undefined;
+  let hasVariant = false;
   for (const variation of variationsFor(outcome)) {
     if (variation.hasOtherSeed && !mayNeedOtherSeed(explanation!.match)) continue;
-    const orders = [...mainOrders];
+    const [orders, before] = [[...mainOrders], references.length];
     for (const order of orders) {
       for (const timing of timingsFor(trial, recovery)) {
         const reference = await referenceFor(trial, order, { ...variation, ...timing }, options);
@@ -100,22 +101,32 @@ async function compareWithSerialRuns(
       if (order === mainOrders.at(-1)) orders.push(...ordersWithoutAborted(outcome, references));
     }
     if (explanation === undefined || isDecided(explanation, options)) return explanation;
+    hasVariant ||= variation.variant !== undefined && references.length > before;
   }
-  return explanation;
+  // Without a variant, a time or an ID cannot be distinguished from a wrong value.
+  return hasVariant ||
+    explanation!.match.mismatches.every(({ differences }) => differences.some(isStructural))
+    ? explanation
+    : undefined;
 }
 
 /**
- * Another seed costs a whole run of the test, and shows only generated values. It cannot explain a missing row or another status. It is
- * then needed only to keep generated values out of the report.
+ * Another seed costs a whole run of the test, and shows only generated values. With a structural difference, it is
+ * needed only to keep generated values out of the report.
  */
 function mayNeedOtherSeed({ mismatches }: Match): boolean {
-  const isStructural = ({ kind, path, actual }: TrialDifference) =>
-    (kind === 'presence' && path.endsWith('[]')) ||
-    (/^[A-Z]+ [^.]*\.status$/.test(path) && typeof actual === 'number');
   const hasGeneratedWord = ({ kind, actual }: TrialDifference) =>
     kind !== 'presence' && generatedWordsIn(JSON.stringify(actual)).length > 0;
   return mismatches.some(
     ({ differences }) => !differences.some(isStructural) || differences.some(hasGeneratedWord),
+  );
+}
+
+/** Whether a difference is a missing or a further element, or another status. No generated value explains those. */
+function isStructural({ kind, path, actual }: TrialDifference): boolean {
+  return (
+    (kind === 'presence' && path.endsWith('[]')) ||
+    (/^[A-Z]+ [^.]*\.status$/.test(path) && typeof actual === 'number')
   );
 }
 

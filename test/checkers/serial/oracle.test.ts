@@ -242,6 +242,19 @@ test('variants with other statuses show the times, and nothing else', () => {
   expect([kindWith(1), kindWith(2)]).toEqual([undefined, 'race']);
 });
 
+test('a time is learned although only the run under another seed has the same statuses', () => {
+  // The test reads a row by a fixed ID, which a variant with other sequences does not create.
+  const run =
+    (delay: number): Run =>
+    (c) => ({
+      ...BOTH,
+      reads: { 'GET /x/1': { status: c.sequence(1) === 1 ? 200 : 404 } },
+      ...rows([{ created: c.time(delay), token: c.generator(1) }]),
+    });
+  expect(judged('pair', run(600), { AB: run(0) }).anomaly).toBeUndefined();
+  expect(judged('pair', run(600_000), { AB: run(0) }).anomaly?.kind).toBe('race');
+});
+
 describe('an operation without an effect', () => {
   const sold = (stock: number) => ok({ status: 'sold', stock, errors: null, notes: [] });
   const serial = {

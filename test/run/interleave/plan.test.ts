@@ -1,11 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { conflictOf } from '../../../checkers/serial/conflicts.ts';
 import type { ObservedCall, TrialOutcome } from '../../../checkers/serial/outcome.ts';
+import { HistoryBuilder } from '../../../histories/builder.ts';
+import type { TestResult } from '../../../src/core/function-test/run/task.ts';
 import type { TestOperation, Trial } from '../../../src/core/world/interleaving.ts';
 import { prerequisitesOf } from '../../../src/core/world/prerequisites.ts';
 import { scenariosLike, scenariosOf } from '../../../src/run/interleave/choose-scenarios.ts';
 import { disturbancesOf, interleavingsOf, type Step } from '../../../src/run/interleave/choose-steps.ts';
+import { explain } from '../../../src/run/interleave/explain.ts';
 import { locate, namesOf } from '../../../src/run/interleave/operation-names.ts';
+import { TrialRunner } from '../../../src/run/interleave/trial-runner.ts';
 import { LookAhead } from '../../../src/run/search/look-ahead.ts';
 import { clears } from '../../../src/worlds/hosts/virtual-time/interleaving/suite/resets.ts';
 
@@ -210,6 +214,46 @@ test('two findings are not one bug merely because a delay has separated the same
   };
   expect(conflictAfter('write users')).toHaveLength(2);
   expect(conflictAfter('read users')).toEqual([]);
+});
+
+test('a time is no race if the serial runs with other clocks did not finish', async () => {
+  const participants = ['A', 'B'].map((label) => ({
+    label,
+    number: 1,
+    route: 'POST /x',
+    text: 'POST /x',
+    isRead: false,
+  }));
+  const runner = new TrialRunner(survey([['POST /x']]), async ({ trial, hasOtherSeed }) => {
+    const history = new HistoryBuilder();
+    const response = { status: 201, body: `2026-01-05 09:00:0${trial?.kind === 'serial' ? 3 : 4}` };
+    const observations = [
+      { responses: { A: response, B: response }, reads: {}, tables: {}, requests: {}, time: 2_000 },
+    ];
+    const value = {
+      mode: 'pair',
+      participants,
+      observations,
+      calls: [],
+      known: [],
+      now: 0,
+      databases: [],
+      unread: [],
+    };
+    if (!hasOtherSeed && trial!.variant === undefined)
+      history.append({ time: 0, process: 'nemesis', type: 'info', f: 'trial/outcome', value });
+    return { history: history.build() } as TestResult;
+  });
+  const run = await runner.run({
+    operation: 1,
+    with: 1,
+    names: ['POST /x', 'POST /x'],
+    kind: 'random',
+    order: 'AB',
+    settle: 1,
+  });
+  expect(run.outcome).toBeDefined();
+  expect(await explain(run, { runner, acceptedPaths: [], recoveryTime: 1 })).toBeUndefined();
 });
 
 describe('a stored trial', () => {

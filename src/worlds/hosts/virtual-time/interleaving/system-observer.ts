@@ -148,8 +148,8 @@ export class SystemObserver implements Observer {
     const { trial, known, participants, sender, operations, all } = setting;
     const { kind, variant = 0, settle, recovery = settle } = trial;
     if (kind === 'serial' && variant > 0) {
-      await databases.varyIds(variant);
-      // One variant also shifts the times that are rounded to minutes.
+      // The second variant shifts the times that are rounded to minutes. It keeps the IDs, since a test may read a row by a fixed ID.
+      if (variant !== 2) await databases.varyIds(variant);
       await sleep(sim, variant * SHIFT + (variant === 2 ? MINUTE : 0));
     }
     sender.takesAnyWord = true;
