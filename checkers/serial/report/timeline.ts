@@ -24,7 +24,7 @@ export function stepsOf({ calls, mode }: TrialOutcome, details: readonly CallDet
     calls.findIndex(({ disturbance }) => disturbance === name),
   ) as [number, number];
   const actorOf = ({ by, isLate }: ObservedCall): Actor =>
-    by ?? (mode === 'background' || isLate ? 'bg' : '?');
+    by ?? (mode === 'background' || mode === 'interruption' || isLate ? 'bg' : '?');
   const steps: Step[] = calls.map((call, i) => ({
     // Release 0.5.0 recorded no accesses.
     ...{ reads: [], writes: [], locks: [], pattern: call.text, source: [] },

@@ -7,6 +7,9 @@ import type { Machine } from '../../../../sim/machine.ts';
 import type { Simulation } from '../../../../sim/simulation.ts';
 import type { Release } from '../../../../sim/traffic.ts';
 
+/** The home directory of a host's programs. */
+const SHARED_HOME = '/home';
+
 /** A file operation or an SQLite transaction that a program is about to begin. */
 export interface DiskCall {
   /** Its accesses name files by their paths, and SQLite tables as in `site.db/users`. A name that ends in `*` covers all with that prefix. */
@@ -67,6 +70,8 @@ function startDirectoryOf(
   machine: Machine & { running?: Set<Running> },
 ): string | undefined {
   const programs = [...(machine.running ?? [])].map(({ program }) => program);
-  const program = programs.find(({ isCommand }) => !isCommand) ?? programs[0];
+  // A database server on the same host runs in the home directory.
+  const own = programs.filter(({ cwd }) => cwd !== SHARED_HOME);
+  const program = own.find(({ isCommand }) => !isCommand) ?? own[0] ?? programs[0];
   return program && pathsOf(sim).seen(program.cwd);
 }

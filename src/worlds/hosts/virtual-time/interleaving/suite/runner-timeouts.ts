@@ -30,8 +30,16 @@ const INSTALL = `(timers, isInTrial) => {
   globalThis.setTimeout = timers.setTimeout = setTimeout;
 }`;
 
-/** The content of `PRELOAD_FILE`. */
-export const PRELOAD = `const { existsSync } = require('node:fs');\n(${INSTALL})(require('node:timers'), () => existsSync('${TRIAL_FILE}'));\n`;
+/** The content of `PRELOAD_FILE`. A worker thread with its own flags would not load it, so it is added to those. */
+export const PRELOAD = `const { existsSync } = require('node:fs');
+(${INSTALL})(require('node:timers'), () => existsSync('${TRIAL_FILE}'));
+const threads = require('node:worker_threads');
+threads.Worker = class Worker extends threads.Worker {
+  constructor(file, options) {
+    super(file, options?.execArgv ? { ...options, execArgv: [...options.execArgv, '--require', __filename] } : options);
+  }
+};
+`;
 
 /** Does the same for a simulated process. */
 export function dropRunnerTimeouts({ realm }: Process, isInTrial: () => boolean): void {
