@@ -22,9 +22,10 @@ const OBSERVATIONS: readonly (number | undefined)[] = [401, 403, 404, 410];
 /** The operations of a trial that were refused or have failed. `references` show what their successful responses look like. */
 export function abortedIn(outcome: TrialOutcome, references: readonly Reference[]): Label[] {
   const { responses } = outcome.observations[0]!;
-  const isAborted = ({ label, isRead }: Participant): boolean => {
+  const isAborted = ({ label, isRead, route }: Participant): boolean => {
     const response = responses[label];
-    if (isSuccess(response)) return !isRead && isRefusal(response!, references);
+    // A successful GET states a fact, even if it has also written.
+    if (isSuccess(response)) return !isRead && !route.startsWith('GET ') && isRefusal(response!, references);
     if (isInterrupted(outcome)) return true;
     // A request that hangs has not been rejected.
     if (response?.error === NO_RESPONSE) return false;

@@ -168,8 +168,9 @@ function conflictBetween(
   const conflicting = (own: Operation, other: Operation) =>
     own.calls.filter((call) => other.calls.some((one) => conflicts(call, one)));
   const sides = [conflicting(a, b), conflicting(b, a)] as const;
-  // In an earlier state, a rejected request may go on to write.
-  const isRejected = b.mayWrite && !b.hasSucceeded;
+  // In an earlier state, a request that was rejected, or that found nothing to do, may go on to write.
+  const isRejected =
+    b.mayWrite && (!b.hasSucceeded || (b.isWrite && !b.hasWritten && b.number > a.number && !isQuery(b)));
   if (sides[0].length === 0 || (!isRejected && sides.every((calls) => calls.length < 2))) return undefined;
   const updates = (calls: readonly CallAccess[]) =>
     calls.some((call, i) => calls.slice(0, i).some((read) => writesWhatWasRead(call, read)));
@@ -179,6 +180,11 @@ function conflictBetween(
     .join('\n\n');
   const isUpdate = (b.hasWritten || isRejected) && sides.some(updates);
   return { rank: isUpdate ? RANK.lostUpdate : RANK.pair, key: isRejected ? `${key} ${b.kind}` : key };
+}
+
+/** Whether an operation is a POST of a route that never writes, as many queries of GraphQL are. */
+function isQuery({ isRead, route }: Operation): boolean {
+  return isRead && route.startsWith('POST ');
 }
 
 /** Adds a value to a set, and returns whether it was missing. */

@@ -282,6 +282,19 @@ describe('an operation without an effect', () => {
     ['a hang', { error: 'no response within 60 s' }, 'race'],
   ])('%s', (_, response, kind) => expect(kindWith(response)).toBe(kind));
 
+  test('another flag in the response to a GET is no refusal', () => {
+    const [usual, wrong] = [ok({ inStock: true }), ok({ inStock: false })];
+    const serial = { AB: () => ({ A: usual, B: usual }), A: () => ({ A: usual }) };
+    const { outcome, references } = experiment('pair', () => ({ A: usual, B: wrong }), serial);
+    const kindOn = (route: string) =>
+      judgeTrial(
+        { ...outcome, participants: outcome.participants.map((one) => ({ ...one, route })) },
+        references,
+        [],
+      ).anomaly?.kind;
+    expect([kindOn('POST /x'), kindOn('GET /x')]).toEqual([undefined, 'race']);
+  });
+
   test('a refusal that has an effect is a race', () => {
     expect(judged('pair', () => ({ A: sold(4), B: ok('sorry'), ...read(3) }), serial).anomaly?.kind).toBe(
       'race',

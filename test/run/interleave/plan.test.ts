@@ -102,6 +102,15 @@ describe('scenarios', () => {
     expect(scenariosOf({ ...rejected, calls: { 1: calls('read users') } }, 0)).toEqual([]);
   });
 
+  test('a request that found nothing to delete is paired with the earlier write', () => {
+    expect(
+      planOf([
+        ['PUT /lock', 'write lock'],
+        ['DELETE /lock', 'read lock'],
+      ]),
+    ).toContain('1 2');
+  });
+
   test('operations are not paired across a reset', () => {
     const both = survey([
       ['POST /a', 'read n', 'write n'],
