@@ -21,7 +21,7 @@ const RECHECK_FACTOR = 10;
 const MIN_QUEUED = 8;
 
 /** The number of turns per worker that may run ahead of the search. Turns differ much in length. */
-const REACH = 3;
+const REACH = 6;
 
 export interface InterleaveOptions {
   readonly perform: PerformRun;

@@ -15,7 +15,8 @@ export class LookAhead<T> {
   private readonly reach: number;
   /** The tasks that have begun, and whose results the search has not taken. */
   private readonly begun = new Map<string, Promise<T>>();
-  private readonly running = new Set<Promise<unknown>>();
+  /** The ends of the running tasks, each with its snapshot. */
+  private readonly running = new Map<Promise<unknown>, number | undefined>();
   /** The tasks that may run, in order. */
   private upcoming: readonly SearchTask<T>[] = [];
 
@@ -29,7 +30,7 @@ export class LookAhead<T> {
   async take(task: SearchTask<T>, following: readonly SearchTask<T>[]): Promise<T> {
     this.upcoming = [task, ...following.slice(0, this.reach - 1)];
     this.fill();
-    while (!this.begun.has(task.id)) await Promise.race(this.running);
+    while (!this.begun.has(task.id)) await Promise.race(this.running.keys());
     return this.begun.get(task.id)!.finally(() => {
       this.begun.delete(task.id);
       this.upcoming = this.upcoming.slice(1);
@@ -42,12 +43,17 @@ export class LookAhead<T> {
     await Promise.allSettled(this.begun.values());
   }
 
-  /** The worker that has just ended a task has that task's `snapshot`, so a task that needs it goes first. */
+  /**
+   * The worker that has just ended a task has that task's `snapshot`, so a task that needs it goes first. A task whose snapshot another
+   * worker is using goes last, since that worker can take it without starting the system again.
+   */
   private fill(snapshot?: number): void {
     while (this.running.size < this.parallel) {
       const waiting = this.upcoming.filter(({ id }) => !this.begun.has(id));
-      const mayChoose = snapshot !== undefined && waiting[0] !== this.upcoming[0];
-      const task = (mayChoose && waiting.find((one) => one.snapshot === snapshot)) || waiting[0];
+      const inUse = new Set(this.running.values());
+      const free = waiting.filter((one) => one.snapshot === undefined || !inUse.has(one.snapshot));
+      const mayChoose = snapshot !== undefined && free[0] !== this.upcoming[0];
+      const task = (mayChoose && free.find((one) => one.snapshot === snapshot)) || free[0] || waiting[0];
       if (task === undefined) return;
       const result = task.perform();
       // An error is thrown when the search takes this task.
@@ -56,7 +62,7 @@ export class LookAhead<T> {
         this.fill(task.snapshot);
       });
       this.begun.set(task.id, result);
-      this.running.add(ended);
+      this.running.set(ended, task.snapshot);
     }
   }
 }
