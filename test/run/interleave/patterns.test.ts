@@ -14,7 +14,7 @@ const KNOWN: Readonly<Record<string, Outcome>> = {
   'account-erasure/correct': 'false alarm',
   'partial-refund/correct': 'passes with accept',
   'search-reindex/buggy': 'missed',
-  'search-reindex/correct': 'passes with accept',
+  'search-reindex/correct': 'accept hides the bug',
   'waitlist-promotion/correct': 'passes with accept',
   'lazy-customer/correct': 'passes with accept',
 };
