@@ -14,7 +14,9 @@ const F_SETLK = 6;
 const F_OFD_SETLK = 37;
 const LOCK_NB = 4;
 const KCMP_FILE = 0;
-const DELETED = ' (deleted)';
+
+/** The suffix of an unlinked file's path in /proc. */
+export const DELETED = ' (deleted)';
 
 interface Lock {
   readonly kind: string;

@@ -2,10 +2,10 @@ import { detailedRegionsOf } from '../../../core/runtime/regions.ts';
 import { tryLstat } from '../disk/real-files.ts';
 import { readMemory, writeMemory } from '../trace/libc.ts';
 import { type Injector, SCRATCH_BYTES } from './injector.ts';
+import { DELETED } from './open-files.ts';
 
 const PAGE = 4096;
 const MADV_REMOVE = 9;
-const DELETED = ' (deleted)';
 /** `readMemory` returns at most this many pages. */
 const PAGES_AT_ONCE = 256;
 
