@@ -29,6 +29,8 @@ import { serialTrial, type TrialRun, type TrialRunner } from './trial-runner.ts'
 /** How long a probe watches for the background work of an operation, and for periodic jobs. */
 const PROBE_TIME: Nanos = 2 * MINUTE;
 
+const NOT_COMPARED = 'some trials could not be judged, because their serial runs did not finish';
+
 /** A trial that did not pass. */
 export interface Finding {
   /** Trials that share one of these keys show the same bug. */
@@ -220,6 +222,7 @@ export class ScenarioSearch {
       onRun: (other) => this.hasPassed(other),
       isReported: (one) => this.isReported(one),
     });
+    if (explanation === undefined) turn.blindSpots.push(blindSpot('unrepeatable-operations', NOT_COMPARED));
     const hasReachedCall =
       trial.at === undefined || run.outcome!.calls.some(({ disturbance }) => disturbance !== undefined);
     if (explanation?.anomaly === undefined) {

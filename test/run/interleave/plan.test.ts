@@ -11,7 +11,7 @@ import { explain } from '../../../src/run/interleave/explain.ts';
 import { locate, namesOf } from '../../../src/run/interleave/operation-names.ts';
 import { TrialRunner } from '../../../src/run/interleave/trial-runner.ts';
 import { LookAhead } from '../../../src/run/search/look-ahead.ts';
-import { clears } from '../../../src/worlds/hosts/virtual-time/interleaving/suite/resets.ts';
+import { clears, isResetRequest } from '../../../src/worlds/hosts/virtual-time/interleaving/suite/resets.ts';
 
 /** Makes calls from texts such as `read users` and `write users`. */
 function calls(...texts: string[]): ObservedCall[] {
@@ -134,6 +134,15 @@ describe('scenarios', () => {
     ['DELETE FROM users WHERE id = $1', false],
     ['users.delete {"deletes":[{"q":{"id":1},"limit":0}]}', false],
   ])('%s resets the data: %s', (text, isReset) => expect(clears(text)).toBe(isReset));
+
+  test.each([
+    ['POST /test/reset', true],
+    ['POST /__reset', true],
+    ['DELETE /contests', false],
+    ['DELETE /presets', false],
+  ])('%s exists only for tests: %s', (route, isReset) =>
+    expect(isResetRequest(route, ['DELETE FROM t'])).toBe(isReset),
+  );
 
   test('B gets the earlier steps that do not depend on A', () => {
     const all = [

@@ -6,7 +6,7 @@ const REDIS = /^flush(all|db)\b/i;
 const MONGODB = /^(dropDatabase\b|\S+\.drop\b|\S+\.delete .*"q":\{\})/;
 
 /** The route of an endpoint that exists only for tests. */
-const RESET_ROUTE = /reset|clean|truncate|seed|fixture|test/i;
+const RESET_ROUTE = /(?<![a-z])(reset|clean|truncate|seed|fixture|test)/i;
 
 /** Whether a call empties a table or a database. `text` may have several statements. */
 export function clears(text: string): boolean {
