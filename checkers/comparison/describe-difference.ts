@@ -4,7 +4,8 @@ const MAX_LENGTH = 200;
 
 /** Describes a difference without its path: `is 2 instead of 1`, `lacks {"id":7}`. */
 export function describeDifference({ kind, actual, expected }: Difference): string {
-  if (kind === 'identity') return `is ${shown(actual)}, which is not equal to the same other fields`;
+  if (kind === 'identity')
+    return `is ${shown(actual)}, a generated value that repeats another field in only one of the two runs`;
   if (kind === 'presence')
     return actual === undefined ? `lacks ${shown(expected)}` : `also has ${shown(actual)}`;
   return `is ${shown(actual)} instead of ${shown(expected)}`;

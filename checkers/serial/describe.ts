@@ -1,6 +1,6 @@
 // Builds the report of a trial that no serial run explains.
 
-import { describeDifference, shown } from '../comparison/describe-difference.ts';
+import { describeDifference } from '../comparison/describe-difference.ts';
 import { conflicts } from './conflicts.ts';
 import type { Match, TrialDifference } from './mismatch.ts';
 import {
@@ -9,7 +9,6 @@ import {
   type Label,
   type Observation,
   type Reference,
-  type Response,
   type TrialOutcome,
 } from './outcome.ts';
 import { nameOf } from './paths.ts';
@@ -17,6 +16,8 @@ import { reportedCall } from './report/call-text.ts';
 import { diagnoseInterruption } from './report/interruption-patterns.ts';
 import { diagnoseRace, type Pattern } from './report/race-patterns.ts';
 import { cut } from './report/report-lines.ts';
+import { isShort, responseText } from './report/response-texts.ts';
+import { incrementedColumnsOf } from './report/statements.ts';
 import { keyStepsOf, type Step, stepsOf } from './report/timeline.ts';
 import type { CallDetails, ReportedRun, TrialReport } from './report/trial-report.ts';
 
@@ -25,10 +26,6 @@ const LOOPBACK_ORIGIN = /(?<=^\S+ )http:\/\/(127\.0\.0\.1|localhost|\[::1?\])(:\
 
 const MAX_CALLS = 300;
 const MAX_DIFFERENCES = 20;
-const MAX_BODY = 300;
-
-/** The terminal shows a response of this length in full. */
-const SHORT_RESPONSE = 70;
 
 /** Describes how a trial was interrupted: `api was killed before it sent "INSERT ..." to db`. */
 export function describeInterruption({ calls }: TrialOutcome): string {
@@ -68,14 +65,17 @@ export function describeTrial(
     difference.path.includes(`.${name}[`) || difference.path.includes(`/${name}[`);
   const isDamaged = ({ reads, writes }: Step) =>
     [...reads, ...writes].some((name) => stored.some(isIn(name)));
-  const hasWrongValue = ({ writes }: Step) =>
+  const hasWrongValue = (step: Step) =>
     stored.some(
-      (difference) => difference.kind !== 'presence' && writes.some((name) => isIn(name)(difference)),
+      (difference) =>
+        difference.kind !== 'presence' &&
+        step.writes.some((name) => isIn(name)(difference)) &&
+        !incrementedColumnsOf(step).some((column) => difference.path.endsWith(`].${column}`)),
     );
   const relevant = keyStepsOf(steps, outcome, isDamaged);
   const candidates = steps.filter((step) => relevant.has(step));
   const pattern: Pattern | undefined = isInterrupted(outcome)
-    ? diagnoseInterruption(candidates, outcome, match)
+    ? diagnoseInterruption(candidates, outcome, match, references)
     : diagnoseRace({ steps: candidates, outcome, hasWrongValue, isDamaged });
   // Once the pattern has named its data, other conflicts in that database matter only if they have done damage.
   const matters = (step: Step) =>
@@ -98,7 +98,7 @@ export function describeTrial(
     serial: serialRunsOf(outcome, references, match, isTwice),
     actual: {
       name: isInterrupted(outcome) ? 'interrupted' : 'concurrently',
-      responses: responsesOf('AB', observations, outcome),
+      responses: responsesOf('AB', observations, outcome, match),
       differences: [],
     },
   };
@@ -107,9 +107,10 @@ export function describeTrial(
 function serialRunsOf(
   outcome: TrialOutcome,
   references: readonly Reference[],
-  { mismatches }: Match,
+  match: Match,
   isTwice: boolean,
 ): ReportedRun[] {
+  const { mismatches } = match;
   const isShown = (order: string) =>
     isInterrupted(outcome) || order.length === outcome.participants.length || order === mismatches[0]?.order;
   const orders = [...new Set(references.map(({ order }) => order))].filter(isShown);
@@ -122,7 +123,12 @@ function serialRunsOf(
         (isTwice && order.length === 2) || (outcome.mode === 'background' && order === 'A')
           ? 'one at a time'
           : orderName(order, outcome),
-      responses: responsesOf(order, references.find((run) => run.order === order)!.observations, outcome),
+      responses: responsesOf(
+        order,
+        references.find((run) => run.order === order)!.observations,
+        outcome,
+        match,
+      ),
       differences: differenceTexts(mismatches.find((one) => one.order === order)?.differences ?? [], outcome),
     }));
 }
@@ -137,19 +143,23 @@ function responsesOf(
   order: string,
   [first, retry]: readonly Observation[],
   outcome: TrialOutcome,
+  { mismatches }: Match,
 ): ReportedRun['responses'] {
+  const differing = mismatches
+    .flatMap(({ differences }) => differences)
+    .filter(
+      ({ path, kind }) =>
+        kind !== 'presence' && outcome.participants.some(({ route }) => path.startsWith(route)),
+    )
+    .flatMap(({ path }) => /\.body\.([^.[]+)/.exec(path)?.[1] ?? []);
   const responses = [...(order as Iterable<Label>)].flatMap((to) => {
     const response = first!.responses[to];
-    return response === undefined ? [] : { to, text: responseText(response) };
+    return response === undefined ? [] : { to, text: responseText(response, differing) };
   });
   const isRetried = retry !== undefined && isInterrupted(outcome);
-  return isRetried ? [...responses, { to: 'retry', text: responseText(retry.responses.A!) }] : responses;
-}
-
-function responseText({ status, body = null, error }: Response): string {
-  if (error !== undefined) return error;
-  if (status === undefined) return shown(body, MAX_BODY);
-  return body === null ? String(status) : `${status} ${shown(body, MAX_BODY)}`;
+  return isRetried
+    ? [...responses, { to: 'retry', text: responseText(retry.responses.A!, differing) }]
+    : responses;
 }
 
 function differenceTexts(
@@ -177,11 +187,7 @@ function differenceTexts(
   const isInTable = (one: TrialDifference) => {
     const label = participants[names.indexOf(responseOf(one)!)]?.label;
     const response = label && observations[Number(one.isAfterRetry)]!.responses[label];
-    return (
-      response !== undefined &&
-      !/\.(headers|location)\b/.test(one.path) &&
-      responseText(response).length <= SHORT_RESPONSE
-    );
+    return response !== undefined && !/\.(headers|location)\b/.test(one.path) && isShort(response);
   };
   const keyOf = ({ path, actual }: TrialDifference) => `${path} ${actual === undefined}`;
   const distinct = all

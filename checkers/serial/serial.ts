@@ -178,9 +178,7 @@ function anomalyOf(outcome: TrialOutcome, match: Match): Omit<Anomaly, 'ops'> | 
       : routes.length === 1
         ? `${routes[0]} twice`
         : routes.join(' and ');
-  const who = isVisible(match)
-    ? 'Clients can see the difference.'
-    : 'Only the stored data shows the difference.';
+  const who = isVisible(match) ? 'Clients can see the difference.' : 'The stored data shows the difference.';
   if (mismatches.length === 0) {
     const effect =
       outcome.unread.length === 0

@@ -73,7 +73,7 @@ function resultOf(step: Step): string {
   return rows === undefined ? '' : `${rows} ${rows === 1 ? 'row' : 'rows'}`;
 }
 
-function disturbanceOf({ disturbance, heldAt, delay, hasExited, from, to }: Step): string {
+function disturbanceOf({ disturbance, heldAt, isAhead, delay, hasExited, from, to }: Step): string {
   const exit = hasExited ? `; ${from} exited and was restarted` : '';
   if (disturbance === 'kill') return `${from} was killed just before this call`;
   if (disturbance === 'lost-response') return `this call took effect, but its response was lost${exit}`;
@@ -82,6 +82,8 @@ function disturbanceOf({ disturbance, heldAt, delay, hasExited, from, to }: Step
   const others =
     delay?.meanwhile.map((actor) => (actor === '?' ? 'the other request' : nameOfActor(actor))) ?? [];
   const length = delay === undefined || delay.length < 1e9 ? '' : ` for ${seconds(delay.length)}`;
+  if (isAhead && others.length > 0)
+    return `this call was delayed${length} until ${others.join(' and ')} had sent a call behind it on the same connection`;
   const during = others.length === 0 ? '' : ` while ${others.join(' and ')} ran`;
   return `${heldAt === undefined ? 'this call' : `its ${heldAt}`} was delayed${length}${during}`;
 }

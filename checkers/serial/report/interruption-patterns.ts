@@ -1,9 +1,9 @@
 // Names the pattern of a half-done operation, if its calls and its differences prove it.
 
 import type { Match } from '../mismatch.ts';
-import { DISK, isSuccess, type TrialOutcome } from '../outcome.ts';
+import { DISK, isSuccess, type Reference, type TrialOutcome } from '../outcome.ts';
 import { isFileTable } from '../paths.ts';
-import { dataOf, isSql, isSqlite } from './statements.ts';
+import { dataOf, isDequeue, isSql, isSqlite } from './statements.ts';
 import { isWrite, type Step, transactionOf } from './timeline.ts';
 import type { Diagnosis } from './trial-report.ts';
 
@@ -11,6 +11,7 @@ export function diagnoseInterruption(
   steps: readonly Step[],
   outcome: TrialOutcome,
   { mismatches }: Match,
+  references: readonly Reference[],
 ): Diagnosis | undefined {
   const at = steps.findIndex(({ disturbance }) => disturbance !== undefined);
   const fault = steps[at];
@@ -19,6 +20,18 @@ export function diagnoseInterruption(
     step.effect === 'write' && (step === fault ? fault.disturbance === 'lost-response' : !step.result?.error);
   const done = steps.slice(0, at + 1).filter(hasTakenEffect);
   const last = done.at(-1);
+  if (
+    isBlockedByMemory(
+      outcome,
+      references,
+      done.filter((step) => step !== fault),
+    )
+  )
+    return {
+      name: 'missing cleanup',
+      explanation: `After the error, the retry was rejected although no stored data had changed. Most likely, ${fault.from} has kept a lock, a flag or a failed result in memory.`,
+      remedy: 'Release or reset that state when this call fails.',
+    };
   if (last === undefined) return undefined;
   const isOnlyRetry = mismatches.some(({ differences }) =>
     differences.every(({ isAfterRetry }) => isAfterRetry),
@@ -42,7 +55,15 @@ export function diagnoseInterruption(
       explanation: `The write to ${dataOf(failed)} failed, so the service repeated its work, including the write to ${dataOf(last)} that had already taken effect.`,
       remedy: 'Make both writes in one transaction, or give the first an idempotency key.',
     };
-  if (isOnlyRetry) return last === fault ? repeatedEffect(fault, 'the retry') : undefined;
+  const dequeue = done.findLast((step) => step.actor === 'bg' && isDequeue(step));
+  if (dequeue !== undefined && failed !== undefined && !isRedone(failed))
+    return {
+      name: 'lost background work',
+      explanation: `The worker removed the job from ${dataOf(dequeue)} before it had done the work, so nothing repeated the interrupted call.`,
+      remedy: 'Remove or acknowledge a job only after it has finished, and make the job idempotent.',
+    };
+  if (isOnlyRetry && last === fault) return repeatedEffect(fault, 'the retry');
+  if (isOnlyRetry && (failed === undefined || isRedone(failed))) return undefined;
   const missing = missingEffect(
     fault,
     steps,
@@ -59,8 +80,8 @@ export function diagnoseInterruption(
       remedy:
         'Record the intent in the database first, as in an outbox, and let a job repeat the other call with an idempotency key until it succeeds.',
     };
-  const kept = [...new Set(done.map(dataOf))].slice(0, 3).join(' and ');
-  const explanation = `The write to ${kept} took effect, but the ${kept === missing.data ? 'next write to it' : `write to ${missing.data}`} did not.`;
+  const kept = [...new Set(done.map(dataOf))].slice(0, 3);
+  const explanation = `The ${kept.length > 1 ? 'writes' : 'write'} to ${kept.join(' and ')} took effect, but the ${kept.includes(missing.data) ? 'next ' : ''}write to ${missing.data} did not.`;
   if (last.to === DISK && !isSqlite(last))
     return {
       name: 'non-atomic file write',
@@ -81,6 +102,23 @@ export function diagnoseInterruption(
       ? 'Make these writes in one transaction.'
       : 'Make these writes in one transaction, script or command.';
   return { name: 'writes without a transaction', explanation, remedy };
+}
+
+/** Whether the retry has failed before it sent or stored anything, although it succeeds in every serial run. `earlier` are the writes before the fault. */
+function isBlockedByMemory(
+  { observations: [first, retry], calls, unread }: TrialOutcome,
+  references: readonly Reference[],
+  earlier: readonly Step[],
+): boolean {
+  return (
+    retry !== undefined &&
+    earlier.length + unread.length === 0 &&
+    !calls.some(({ disturbance, hasExited }) => disturbance === 'kill' || hasExited) &&
+    !isSuccess(retry.responses.A) &&
+    references.every(({ observations }) => isSuccess(observations[1]?.responses.A)) &&
+    Object.keys({ ...first!.tables, ...retry.tables }).length === 0 &&
+    JSON.stringify(first!.requests) === JSON.stringify(retry.requests)
+  );
 }
 
 function repeatedEffect(fault: Step, repeater: string): Diagnosis {

@@ -3,7 +3,7 @@
 import { conflicts, writesWhatWasRead } from '../conflicts.ts';
 import { DISK, NO_RESPONSE, type TrialOutcome } from '../outcome.ts';
 import { nameOfActor } from './call-text.ts';
-import { insertRemedy, remediesFor } from './remedies.ts';
+import { insertRemedy, REMEDY_ACROSS_SYSTEMS, remediesFor } from './remedies.ts';
 import { capitalized } from './report-lines.ts';
 import {
   dataOf,
@@ -21,7 +21,7 @@ import type { Diagnosis } from './trial-report.ts';
 export interface Race {
   readonly steps: readonly Step[];
   readonly outcome: TrialOutcome;
-  /** Whether the data that a step writes has a wrong value, rather than a missing or a further row. */
+  /** Whether the data that a step overwrites has a wrong value, rather than a missing or a further row. */
   hasWrongValue(step: Step): boolean;
   /** Whether the data that a step touches differs from that of a serial run. */
   isDamaged(step: Step): boolean;
@@ -40,7 +40,10 @@ interface StaleRead {
 }
 
 export function diagnoseRace(race: Race): Pattern | undefined {
-  const stale = staleReadsIn(race);
+  const all = staleReadsIn(race);
+  // The delayed side usually acts last, so its view is the stale one. The other side acts last if it has waited for a lock.
+  const delayed = race.steps.find(({ delay }) => delay !== undefined)?.actor;
+  const stale = all.filter(({ read }) => read.actor === (delayed ?? read.actor));
   const first = (diagnose: (one: StaleRead, race: Race) => Pattern | undefined) =>
     stale.map((one) => diagnose(one, race)).find((diagnosis) => diagnosis !== undefined);
   return (
@@ -57,7 +60,12 @@ export function diagnoseRace(race: Race): Pattern | undefined {
     first(readSkew) ??
     first(actionAfterStaleRead) ??
     intermediateState(race) ??
-    lateWrite(race)
+    lateWrite(race) ??
+    first(sharedWriteAfterStaleRead) ??
+    likeliest(
+      all.map((one) => writeAfterStaleRead(one, race)),
+      race,
+    )
   );
 }
 
@@ -86,13 +94,11 @@ function staleReadsIn({ steps, isDamaged }: Race): StaleRead[] {
         later: statements.slice(i + 1).filter(({ actor }) => actor === read.actor),
       })),
   );
-  // The delayed side has acted last, so its view is the stale one.
-  const delayed = steps.find(({ delay }) => delay !== undefined)?.actor;
   const hasFailed = ({ change, later }: StaleRead) =>
     later.some(({ pattern, result }) => pattern === change.pattern && result?.error !== undefined);
   const weightOf = (one: StaleRead) => 2 * Number(hasFailed(one)) + Number(isDamaged(one.change));
   return all
-    .filter(({ read }) => read.actor !== '?' && read.actor === (delayed ?? read.actor))
+    .filter(({ read }) => read.actor !== '?')
     .sort((a, b) => weightOf(b) - weightOf(a) || steps.indexOf(b.read) - steps.indexOf(a.read));
 }
 
@@ -207,7 +213,9 @@ function writeAfterStaleRead({ read, change, later }: StaleRead, race: Race): Pa
     : {
         name: 'check then act',
         explanation: `${story} acted on its outdated check.`,
-        remedy: remedies.check,
+        remedy: later.some((step) => isWrite(step) && step.to !== write.to)
+          ? REMEDY_ACROSS_SYSTEMS
+          : remedies.check,
       };
 }
 
@@ -218,8 +226,11 @@ function writesAfterBothReads(race: Race): Pattern | undefined {
     among.some((other) => isOtherSide(step, other) && other.pattern === step.pattern);
   const write = steps.find((step) => step.actor === '?' && isWrite(step) && hasTwin(step, steps));
   const reads = steps
-    .slice(0, steps.findIndex(isWrite))
-    .filter((step) => write && writesWhatWasRead(write, step));
+    .filter((step) => write && step.effect === 'none' && writesWhatWasRead(write, step))
+    .filter(
+      (step) =>
+        !steps.slice(0, steps.indexOf(step)).some((one) => isWrite(one) && writesWhatWasRead(one, step)),
+    );
   const read = reads.find((step) => hasTwin(step, reads));
   if (write === undefined || read === undefined || race.outcome.mode !== 'pair') return undefined;
   const explanation = `A and B both read ${dataOf({ ...read, writes: read.reads })} before either had changed it, and then both wrote.`;
@@ -227,6 +238,19 @@ function writesAfterBothReads(race: Race): Pattern | undefined {
   return isOverwrite(write, race)
     ? { name: 'lost update', explanation, remedy: remediesFor(write).update }
     : { name: 'check then act', explanation, remedy: remediesFor(write).check };
+}
+
+/** On a shared connection, the write that follows an outdated read belongs to neither side. */
+function sharedWriteAfterStaleRead({ read, change }: StaleRead, { steps }: Race): Pattern | undefined {
+  const write = steps
+    .slice(steps.indexOf(change) + 1)
+    .find((step) => step.actor === '?' && isWrite(step) && writesWhatWasRead(step, read));
+  if (write === undefined || change.actor === '?') return undefined;
+  return {
+    name: 'check then act',
+    explanation: `${who(read)} read ${dataRead(read, change)}, and ${nameOfActor(change.actor)} changed it. The next write, most likely by ${nameOfActor(read.actor)}, ignored that change.`,
+    remedy: remediesFor(write).check,
+  };
 }
 
 function isOverwrite(write: Step, { hasWrongValue }: Race): boolean {

@@ -26,6 +26,10 @@ const FILE_REMEDIES = {
     'Hold a lock from the check to the write, or use a call that fails if the check no longer holds, such as an exclusive create.',
 };
 
+/** The usual fix of an outdated check that leads to effects in several systems. */
+export const REMEDY_ACROSS_SYSTEMS =
+  'Hold a lock from the check to the last write, or make the call to the other system idempotent.';
+
 /** The usual fixes of a lost update and of an outdated check, in the store of this write. */
 export function remediesFor(write: Step): { readonly update: string; readonly check: string } {
   if (write.to === DISK) return isSqlite(write) ? SQLITE_REMEDIES : FILE_REMEDIES;
@@ -36,6 +40,8 @@ export function remediesFor(write: Step): { readonly update: string; readonly ch
 export function insertRemedy(read: Step, write: Step): string {
   if (write.to === DISK) return 'Create it exclusively, so that the second attempt fails, and handle EEXIST.';
   if (write.result?.error) return 'Handle the error of the insert like a failed check, or use an upsert.';
+  if (/\bon conflict\b|^insert (or )?ignore\b/i.test(write.text))
+    return 'Make the insert first, in the same transaction as the other writes, and continue only if it has added a row.';
   return /\b(count|sum|max)\s*\(/i.test(read.text)
     ? 'Lock a parent row with SELECT … FOR UPDATE before the check, in the same transaction, or let a constraint or a sequence enforce the rule.'
     : 'Add a unique constraint and handle its violation, or lock a parent row before the check.';

@@ -12,10 +12,14 @@ const MAX_LINE = 280;
 /** The operations, the key calls, the responses in each order, the differences, the source lines and the remedy. */
 export function reportLines(report: TrialReport): string[] {
   const { operations, calls, diagnosis } = report;
+  const key = calls.filter(({ isKey }) => isKey);
   const sections = [
     diagnosis === undefined ? [] : [`${capitalized(diagnosis.name)}: ${diagnosis.explanation}`],
     operations.map(({ labels, text }) => `${labels.join(', ')}  ${text}`),
-    callLines(withoutRepeats(calls.filter(({ isKey }) => isKey))),
+    [
+      ...callLines(withoutRepeats(key)),
+      ...(key.some(({ by }) => by === '?') ? ['(A/B: a call of either request)'] : []),
+    ],
     responseLines(report),
     differenceLines(report),
     columns(keyLinesOf(report).map((source) => [`${source.file}:${source.line}`, codeOf(source) ?? ''])),

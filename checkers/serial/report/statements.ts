@@ -51,6 +51,16 @@ export function isRelative({ text }: Step): boolean {
   );
 }
 
+/** The columns that an UPDATE changes relative to their stored values. */
+export function incrementedColumnsOf({ text }: Step): string[] {
+  return [...text.matchAll(/(?:\bset|,) (\w+) = \1 ?[-+]/gi)].map(([, column]) => column!);
+}
+
+/** Whether a call takes an item out of a queue. */
+export function isDequeue({ text }: Step): boolean {
+  return /^(b?[lr]pop|spop|b?zpop(min|max)|b?[lz]mpop) |^delete\b.*\bskip locked\b/i.test(text);
+}
+
 /** Whether two statements select their rows by the same columns, but with other values. */
 export function haveOtherRows(a: Step, b: Step): boolean {
   const [one, other] = [a, b].map(

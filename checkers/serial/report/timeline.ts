@@ -15,6 +15,8 @@ const MIN_WAIT = 200e6;
 /** One call of a trial. A delayed call is a single step. */
 export interface Step extends ObservedCall, CallDetails {
   readonly actor: Actor;
+  /** Set for a delayed call that has kept its place ahead of the other side's calls on a shared connection. */
+  readonly isAhead?: boolean | undefined;
   /** For a delayed call: the length of the delay in ns, and the other sides that made calls meanwhile. */
   readonly delay?: { readonly length: number; readonly meanwhile: readonly Actor[] } | undefined;
 }
@@ -38,10 +40,10 @@ export function stepsOf({ calls, mode }: TrialOutcome, details: readonly CallDet
   const length = steps[released]!.time - call.time;
   const delayed = {
     ...call,
+    isAhead: call.heldAt === undefined && call.isShared && steps[released - 1]!.isShared,
     delay: { length, meanwhile: meanwhile.filter((actor) => actor !== call.actor) },
   };
-  // On a shared connection, the other side's calls wait behind the delayed call.
-  const isEarly = call.heldAt !== undefined || (call.isShared && steps[released - 1]!.isShared);
+  const isEarly = call.heldAt !== undefined || delayed.isAhead;
   return steps.flatMap((step, i) =>
     i !== held && i !== released ? step : i === (isEarly ? held : released) ? delayed : [],
   );

@@ -31,9 +31,15 @@ export function chooseFrames(
   // Beyond a file with both helpers and handlers, there is only the router that leads to all calls.
   const isShared = (frame: Frame) =>
     preferred.every((other) => other.length === 0 || other.some(isAt(frame)));
+  const patternCount = patternCounter(calls, preferred);
   const specific = preferred.map((stack, i) => {
+    const named = stack.slice(0, CALLER_DEPTH).findIndex((frame) => namesData(frame, i));
+    // A route or the line that builds a key names the data too, but leads to more statements than a line further in.
+    const counts = stack
+      .slice(0, named + 1)
+      .map((frame, depth) => (depth < named && helpers.has(placeOf(frame)) ? Infinity : patternCount(frame)));
     const starts = [
-      stack.slice(0, CALLER_DEPTH).findIndex((frame) => namesData(frame, i)),
+      counts.lastIndexOf(Math.min(...counts)),
       stack.findIndex((frame) => !helperFiles.has(frame.file) && !isShared(frame)),
       stack.findIndex((frame) => !helpers.has(placeOf(frame))),
     ];
@@ -59,6 +65,18 @@ export function chooseFrames(
     const deciding = stack.find((frame) => linesOfFunctions.get(functionOf(frame))!.size > 1);
     return [...new Set([deciding ?? [], stack.slice(0, 1)].flat())];
   });
+}
+
+/** Returns a function that counts the different statements to which a line leads. */
+function patternCounter(
+  calls: readonly Pick<ObservedCall, 'pattern'>[],
+  stacks: readonly Stack[],
+): (frame: Frame) => number {
+  const patterns = new Map<string, Set<string>>();
+  for (const [i, stack] of stacks.entries())
+    for (const place of stack.map(placeOf))
+      patterns.set(place, (patterns.get(place) ?? new Set<string>()).add(calls[i]!.pattern));
+  return (frame) => patterns.get(placeOf(frame))!.size;
 }
 
 /** The lines that send different statements for different callers. */

@@ -78,7 +78,7 @@ test.each(['linked', 'inline'] as const)(
 );
 
 describe('the chosen frame', () => {
-  /** Each call is its pattern and its frames, as in `find@db.js:3`. */
+  /** Each call is its pattern and its frames, as in `find@db.js:3`. The lines of the function `named` mention the call's data. */
   const chosen = (...calls: readonly (readonly [pattern: string, ...frames: string[]])[]) => {
     const stackOf = (frames: readonly string[]) =>
       frames.map((frame) => frame.replace(/(\w*)@(.*)/, '    at $1 (/app/$2:1)')).join('\n');
@@ -86,6 +86,7 @@ describe('the chosen frame', () => {
     return chooseFrames(
       calls.map(([pattern]) => ({ pattern })),
       stacks,
+      ({ called }) => called === 'named',
     ).map((frames) => frames.map(({ file, line }) => `${file.slice('/app/'.length)}:${line}`).join(' < '));
   };
 
@@ -112,6 +113,13 @@ describe('the chosen frame', () => {
         ['c', 'sql@db.js:6', 'charge@pay.js:10', 'pay@pay.js:14', ...outer],
       ),
     ).toEqual(['pay.js:13', 'pay.js:9 < http.js:41', 'pay.js:10']);
+  });
+
+  test('names the data, unless that line leads to several statements', () => {
+    expect(chosen(['a', 'sql@db.js:2', 'named@pay.js:4'])).toEqual(['pay.js:4']);
+    expect(
+      chosen(['a', 'guess@otp.js:2', 'named@otp.js:9'], ['b', 'guess@otp.js:4', 'named@otp.js:9']),
+    ).toEqual(['otp.js:2', 'otp.js:4']);
   });
 
   test('is in the function that makes both calls, followed by the statement', () => {
