@@ -136,6 +136,8 @@ export interface TestSurvey {
   readonly calls?: Readonly<Record<number, readonly CallAccess[]>> | undefined;
   /** Descriptions of the requests that cannot be sent again. */
   readonly skipped?: readonly string[] | undefined;
+  /** Descriptions of the requests that Momus has not counted as operations of the test, with the reason. */
+  readonly excluded?: readonly string[] | undefined;
   /** Whether a command of the test has sent an operation, and whether any has run. */
   readonly commands?: 'with requests' | 'without requests' | undefined;
 }

@@ -138,6 +138,7 @@ export class Coverage {
     const notes = [
       `tried ${operations} of ${counted(this.survey.operations.length, 'operation')}: ${counted(counts.interleavings, 'interleaving')} of ${counted(pairs, 'pair')}, and ${counted(interruptions, 'interruption')}`,
       ...(this.isPlanComplete ? [this.describePlan()] : []),
+      ...(this.survey.excluded ?? []).map((requests) => `did not try ${requests}`),
       ...(missed === 0
         ? []
         : [

@@ -321,6 +321,13 @@ describe('the requests of a command', LONG, () => {
     expect((await search('python client', 1)).findings).toEqual(['race: POST /count twice']);
   });
 
+  test('are named in a pass if they are not searched, as are files that are not compared', async () => {
+    const { text } = await search('embedded', 1);
+    expect(text).toContain('did not try POST /cleanup, which looks like a reset');
+    expect(text).toContain('did not try the requests to api');
+    expect(text).toContain('the files of a service on ci');
+  });
+
   test('are missed with a reason if there is no socket, or if they are encrypted', async () => {
     expect(await search('no socket')).toMatchObject({
       code: 2,

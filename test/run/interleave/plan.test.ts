@@ -138,6 +138,8 @@ describe('scenarios', () => {
   test.each([
     ['POST /test/reset', true],
     ['POST /__reset', true],
+    ['POST /resetTables', true],
+    ['DELETE /testimonials', false],
     ['DELETE /contests', false],
     ['DELETE /presets', false],
   ])('%s exists only for tests: %s', (route, isReset) =>

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import type { Disk, Entry } from '../disk.ts';
+import { isTooDeep } from '../http/content.ts';
 
 /** A larger file is compared by its hash. */
 const MAX_TEXT_BYTES = 2 ** 20;
@@ -32,7 +33,8 @@ function parsed(text: string): unknown {
   // A number that JavaScript would round must stay text.
   if (/(^|[:,[])\s*-?\d{16}/.test(text)) return text;
   try {
-    return JSON.parse(text);
+    const value: unknown = JSON.parse(text);
+    return isTooDeep(value) ? text : value;
   } catch {
     return text;
   }

@@ -22,6 +22,11 @@ test('python client', async ({ host }) => {
   await host('ci').run('python3', 'client.py');
 });
 
+test('embedded', async ({ host }) => {
+  await host('api').start('counter.mjs', 'conflict');
+  await host('ci').run('embedded.mjs');
+});
+
 test('no socket', ({ host }) => host('ci').run('node', '-e', '1'));
 
 test('encrypted', async ({ host }) => {

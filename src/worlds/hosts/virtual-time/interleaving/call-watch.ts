@@ -40,6 +40,8 @@ export class CallWatch {
   /** The connections that database servers may not have accepted yet, and the programs of those that they have. */
   private databaseSockets: StreamSocket[] = [];
   private readonly databasePrograms = new Set<string | object>();
+  /** The processes that have logged in to a database on their own host. */
+  private readonly localClients = new Set<object | null>();
   private readonly sim: Simulation;
 
   constructor(sim: Simulation) {
@@ -61,6 +63,7 @@ export class CallWatch {
         if (!this.logins.has(key))
           this.logins.set(key, { key, protocol: name, host: to, ...server.local, login });
         this.databaseClients.add(from).add(processOf(client));
+        if (from === to) this.localClients.add(processOf(client));
         this.addDatabaseServer(server);
         return this.databases?.beforeUse(this.logins.get(key)!, client);
       },
@@ -79,7 +82,14 @@ export class CallWatch {
     if (this.disks.has(host)) return;
     const reported = new WeakMap<Call, PendingCall>();
     const { contents } = new (loadedProtocols().DiskWatch)(this.sim, host, {
-      ignores: (process) => this.isDatabaseServer(host, process),
+      ignores: (process) => {
+        if (!this.isDatabaseServer(host, process)) return false;
+        if (this.localClients.has(process))
+          this.opaque.add(
+            `the files of a service on ${host}, because its database runs as the same program; give the database its own host`,
+          );
+        return true;
+      },
       onCall: ({ call, owner, isSynchronous, hold, fail }) => {
         const source = {
           from: host,

@@ -60,8 +60,15 @@ export class Interleaver implements RequestListener {
     const { clients } = this;
     const survey = this.observer.surveyOf(this.survey);
     if (clients === undefined) return survey;
+    const excluded = [
+      ...[...this.survey.resets].map((route) => `${route}, which looks like a reset of the test's data`),
+      ...[...clients.otherHosts].map(
+        (host) => `the requests to ${host}, which may come from the application inside the suite's process`,
+      ),
+    ];
     return {
       ...survey,
+      ...(excluded.length > 0 && { excluded }),
       operations: survey.operations.filter(({ number }) => !clients.isOfService(number)),
       skipped: [...survey.skipped!, ...clients.unreadable],
       commands: clients.hasOperations ? 'with requests' : clients.hasRun ? 'without requests' : undefined,

@@ -51,6 +51,8 @@ export class Survey {
   begun = 0;
   /** Descriptions of the requests that are too large to be sent again. */
   readonly skipped: string[] = [];
+  /** The routes of the requests that count as resets. */
+  readonly resets = new Set<string>();
   /** The calls of each operation, by its number. */
   readonly calls = new Map<number, readonly SurveyedCall[]>();
   private readonly sim: Simulation;
@@ -143,13 +145,11 @@ export class Survey {
       this.open.delete(calls);
       const description = describe(calls);
       if (description === undefined) return;
-      if (
-        isResetRequest(
-          description.route,
-          calls.map(({ text = '' }) => text),
-        )
-      )
+      const statements = calls.map(({ text = '' }) => text);
+      if (isResetRequest(description.route, statements)) {
+        this.resets.add(description.route);
         return this.reset();
+      }
       const { isSafe, hasSucceeded, arguments: text, headers, values, ...fields } = description;
       for (const word of generatedWordsIn(`${text} ${headers}`)) this.words.add(word);
       const creates = Object.entries(values).filter(([, value]) => !this.words.has(value));

@@ -28,6 +28,8 @@ export class ClientPrograms {
   readonly unreadable = new Set<string>();
   /** The hosts on which a command contains the service. Killing the service there would end the command. */
   readonly hostsWithService = new Set<string>();
+  /** The other hosts to which a process with both tests and a service has sent requests between its operations. */
+  readonly otherHosts = new Set<string>();
   private readonly sim: Simulation;
   private readonly simulated = new WeakMap<object, SocketUser>();
   /** The simulated processes of commands, as `HOST PID`. */
@@ -109,6 +111,7 @@ export class ClientPrograms {
     const { process } = this.userOf(client)!;
     const isElsewhere = server.host !== client.host && this.selfServing.has(process);
     const isCallback = this.open.size > 0 && this.called.some((one) => this.userOf(one)?.process === process);
+    if (isElsewhere && this.open.size === 0) this.otherHosts.add(server.host.name);
     return !isElsewhere && !isCallback && !this.isServing(client);
   }
 
