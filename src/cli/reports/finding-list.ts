@@ -7,6 +7,7 @@ import type { Finding } from '../../run/campaign/findings/findings.ts';
 import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts';
 import { normalized } from '../../run/campaign/findings/symptoms.ts';
 import { TRAITS, type Trait } from '../../run/campaign/findings/traits.ts';
+import { REQUESTS_LOG } from '../../run/campaign/native/protocol.ts';
 
 /** Maximum number of findings listed per section. */
 export const MAX_FINDINGS = 20;
@@ -37,8 +38,10 @@ export function isFailing({ status }: Finding, hasKnown: boolean): boolean {
  * Describes the faults that a finding needs: `['needs', 'kill, partition']`. If the run was not reduced, lists the
  * faults that preceded the finding.
  */
-export function needsOf({ valid, needs, isReduced }: Finding): Pointer[] {
+export function needsOf({ valid, needs, isReduced, fastest }: Finding): Pointer[] {
   if (valid !== false) return [];
+  // The kills and restarts of a native run are steps of its client.
+  if (needs.length === 0 && fastest.native?.failure) return [['needs', `only the steps in ${REQUESTS_LOG}`]];
   if (needs.length === 0) return [['needs', 'no fault']];
   return [isReduced ? ['needs', needs.join(', ')] : ['after', `${needs.join(', ')} (not reduced)`]];
 }
@@ -90,17 +93,34 @@ function traitFacts({ traits: { frames = [], errors = [], tests = [] } }: Findin
   return lists.flatMap(([name, values]) => values.map((value): Pointer => [TRAIT_LABELS[name], value]));
 }
 
-/** Groups the findings that quote the same evidence from one system. They usually are one bug, under other parameters or faults. */
-function bySameEvidence(findings: readonly Finding[]): Finding[][] {
+/** Whether a finding's ID may depend on faults that it does not need. */
+function isProvisional({ valid, isReduced, needs }: Finding): boolean {
+  return valid === false && !isReduced && needs.length > 0;
+}
+
+/**
+ * Groups the findings that usually are one bug, under other parameters or faults: those that quote the same evidence from one system,
+ * and each unreduced finding with another that has its symptom.
+ */
+function byLikelyBug(findings: readonly Finding[]): Finding[][] {
+  const leaders = findings
+    .filter(({ isQuoted }) => !isQuoted)
+    .sort((a, b) => Number(isProvisional(a)) - Number(isProvisional(b)));
+  const leaderOf = (finding: Finding) =>
+    isProvisional(finding) && finding.status === 'new'
+      ? leaders.find(({ subject, symptom }) => subject === finding.subject && symptom === finding.symptom)!
+      : finding;
   const groups = new Map<string, Finding[]>();
   for (const finding of findings) {
-    const { id, system, bugs, summary, isQuoted, traits } = finding;
-    const key = isQuoted ? JSON.stringify([system, bugs, normalized(summary), traits.frames]) : id;
+    const { system, bugs, summary, isQuoted, traits } = finding;
+    const key = isQuoted
+      ? JSON.stringify([system, bugs, normalized(summary), traits.frames])
+      : leaderOf(finding).id;
     groups.set(key, [...(groups.get(key) ?? []), finding]);
   }
   // A reduced finding says best what the bug needs.
   return [...groups.values()].map((group) =>
-    group.toSorted((a, b) => Number(b.isReduced) - Number(a.isReduced)),
+    group.toSorted((a, b) => Number(isProvisional(a)) - Number(isProvisional(b))),
   );
 }
 
@@ -110,7 +130,7 @@ export function findingList(report: FindingReport, style: Style): string {
   const { paint, width } = style;
   const withStatus = (status: Finding['status']) => findings.filter((finding) => finding.status === status);
   const entries = (status: Finding['status']) =>
-    bySameEvidence(withStatus(status)).map(([first, ...others]) => entry(first!, others, report, style));
+    byLikelyBug(withStatus(status)).map(([first, ...others]) => entry(first!, others, report, style));
   const line = (id: string, text: string, note = '') =>
     cut(`  ${id}  ${sanitizeName(text)}${note && `: ${sanitizeName(note)}`}`, width);
   const knownLines = withStatus('known').map((finding) =>
@@ -152,7 +172,7 @@ function entry(
   const evidence = evidenceOf(finding, width / 2);
   const rowsOf = (facts: readonly Pointer[]) => facts.map(([name, text]) => [paint.dim(name), text]);
   const otherEntry = (other: Finding) => [
-    `    the same evidence: ${other.id}  ${findingName(other, width / 2)}, ${counted(other.count, 'run')}`,
+    `    the same ${other.isQuoted ? 'evidence' : 'symptom'}: ${other.id}  ${findingName(other, width / 2)}, ${counted(other.count, 'run')}`,
     table(rowsOf(factsOf(other, report)), '      '),
   ];
   return [

@@ -87,6 +87,15 @@ describe('IDs', () => {
     `);
   });
 
+  test('of an earlier release stay known if a subtype has become more specific, but only with the same faults', () => {
+    const kind = 'unequal-replicas';
+    const current = causes([KILL], [{ kind, subtype: 'stream count', formerSubtypes: ['stream'] }]);
+    const statusWith = (faults: string[]) =>
+      findingsOf([current], [{ id: idOf(faults, [{ kind, subtype: 'stream' }]), also: [] } as never]).all[0]!
+        .status;
+    expect([statusWith([KILL]), statusWith([])]).toEqual(['known', 'new']);
+  });
+
   test('ignore the workload, the wording, the version, and which fault delayed messages', () => {
     const id = idOf([CUT], ['lost']);
     expect(idOf([PAUSE, CUT], [{ kind: 'stale-read', message: 'other words', loss: 'gone' }])).toBe(id);
@@ -337,6 +346,18 @@ describe('the list of findings', () => {
     const text = listOf(findings).replace(/\s+/g, ' ');
     expect(text.split(error)).toHaveLength(2);
     expect(text).toContain('the same evidence:');
+  });
+
+  test('has one entry for the unreduced findings of a symptom, with all of their IDs', () => {
+    const findings = findingsOf([
+      causes([POWER_LOSS], ['lost'], ETCD, ['wal']),
+      causes([POWER_LOSS, EIO], ['lost'], ETCD, ['snap']),
+      causes([CUT], ['stale-read']),
+    ]);
+    const text = listOf(findings);
+    expect(text.match(/of 9 runs/g)).toHaveLength(2);
+    expect(text.match(/the same symptom: \w+ +lost/g)).toHaveLength(1);
+    for (const { id } of findings.all) expect(text).toContain(id);
   });
 
   test('omits the faults that had no effect, although they are part of the ID', () => {

@@ -74,9 +74,6 @@ export function causesOf(
       variants,
       faults,
       ...(ineffective.length > 0 && { ineffective }),
-      ...(anomaly.formerSubtypes && {
-        formerIds: anomaly.formerSubtypes.map((subtype) => findingId(subject, `${anomaly.kind} ${subtype}`)),
-      }),
     };
     const weakness = weaknessOf(anomaly);
     const documented = weakness && { about: weakness.about, source: weakness.source };
@@ -100,10 +97,13 @@ export function causesOf(
     const id = findingId(subject, keyAfter(symptom, faults.some(isDamage)), ...parts);
     // The message of an integrity check identifies a bug, as that of a crash does. Earlier releases used the faults instead.
     const evidence = anomaly.kind === 'corrupt-state' && !documented && anomaly.error?.split('; ')[0];
+    const formerIds = evidence
+      ? [id]
+      : anomaly.formerSubtypes?.map((subtype) => findingId(subject, `${anomaly.kind} ${subtype}`, ...parts));
     return {
       id: evidence ? findingId(subject, key, normalized(evidence)) : id,
       ...cause,
-      ...(evidence && { formerIds: [id] }),
+      ...(formerIds && { formerIds }),
       ...(files.length > 0 && { files }),
       documented,
     };
