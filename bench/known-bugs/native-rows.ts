@@ -1,13 +1,14 @@
 // Bugs that need only requests and a restart. Native runs were developed on them.
 import { DAMAGE } from './evaluation.ts';
-import { conda, type Data, ETCD_FIXED, numbered, type Row, redis, sqlite } from './rows.ts';
+import { conda, type Data, numbered, type Row, redis, sqlite } from './rows.ts';
 
 const DATA: readonly Data[] = [
   [
     'etcd#18667: members diverge after a transaction that reads a compacted revision',
     'etcd',
     { version: conda('etcd', '3.4.7') },
-    ETCD_FIXED,
+    // etcd 3.5.30 still has it.
+    null,
     {
       anomaly: /^(unequal-replicas|changed-by-restart|wrong-contents): .*revision/s,
       workload: 'compare',
@@ -19,7 +20,8 @@ const DATA: readonly Data[] = [
     'sqlite',
     { version: conda('sqlite', '3.49.2', ['sqlite=3.49.2', 'libsqlite=3.49.2', 'python=3.12']) },
     sqlite('3.53.4'),
-    { anomaly: /^changed-by-restart: After a kill/, workload: 'compare' },
+    // SIGTERM also leaves a log that the next start recovers.
+    { anomaly: /^changed-by-restart: /, workload: 'compare' },
   ],
   [
     'Redis 7.0.4: a restart changes a stream',

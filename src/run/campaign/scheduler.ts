@@ -51,6 +51,8 @@ export class Scheduler {
   private readonly measured = { runs: 0, events: 0 };
   /** The charges of all native runs, and of all others. */
   private readonly totals = { native: new Account(NATIVE_SHARE), other: new Account(1 - NATIVE_SHARE) };
+  /** The symptoms that native runs have shown. */
+  private readonly nativeSymptoms = new Set<string>();
 
   /** `withTriedSites` adds the trials of earlier runs at sites to the spec of a chunk. */
   constructor(cells: ReadonlyMap<string, Cell>, withTriedSites = (spec: TestSpec) => spec) {
@@ -102,8 +104,7 @@ export class Scheduler {
     const stored = cell?.record(summary, duration);
     if (cell === undefined || stored === undefined) return undefined;
     const { seed, native } = summary;
-    const nativeTime = native === undefined ? 0 : native.counts.cpuTime + native.counts.shrinkTime;
-    const events = summary.events + EVENTS_PER_MS * nativeTime;
+    const events = this.costOf(summary);
     const factor = isRepeat && native?.failure === undefined ? REPEAT_COST : 1;
     if (native?.unavailable !== undefined) this.pairOf(cell, seed).isNative = false;
     // A general campaign is charged per event, and a campaign file per run. A run that has crashed reports no events.
@@ -128,6 +129,16 @@ export class Scheduler {
   /** Whether a cell may end before its seeds do, so that the number of runs left is unknown. */
   get mayEndEarly(): boolean {
     return [...this.cells.values()].some(({ mayEndEarly }) => mayEndEarly);
+  }
+
+  /** In simulator events. Shrinking and reproducing a new violation is free, so that one bug does not delay the search for the next. */
+  private costOf({ valid, events, native }: RunSummary): number {
+    if (native === undefined) return events;
+    const { counts, failure } = native;
+    if (valid !== false || failure === undefined || this.nativeSymptoms.has(failure.key))
+      return events + EVENTS_PER_MS * (counts.cpuTime + counts.shrinkTime);
+    this.nativeSymptoms.add(failure.key);
+    return EVENTS_PER_MS * counts.cpuTime;
   }
 
   private charge(

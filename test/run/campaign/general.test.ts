@@ -116,6 +116,26 @@ test('native runs come first and get a third of the work, unless the servers can
   expect(nativeShare('no namespaces')).toBeLessThan(1 / 8);
 });
 
+test('shrinking delays the next native runs only if its symptom is not new', () => {
+  const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
+  const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
+  const failed = { counts: { ...noCounts(), cpuTime: 100, shrinkTime: 30_000 }, failure: { key: 'a' } };
+  const natives = Array.from({ length: 6 }, () => {
+    const chunk = scheduler.next(1, 1)!;
+    const native = chunk.native && failed;
+    scheduler.record({
+      cell: chunk.cell,
+      seed: chunk.seeds[0]!,
+      valid: !native,
+      events: 1_000,
+      native,
+    } as never);
+    scheduler.release(chunk);
+    return native !== undefined;
+  });
+  expect(natives).toEqual([true, false, true, false, false, false]);
+});
+
 test('an operation that needs peers is drawn only for clusters', () => {
   const specs = drawn('etcd', {}, 12).map(({ spec }) => spec);
   const sizes = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('move-leader'));

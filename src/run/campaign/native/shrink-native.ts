@@ -1,12 +1,17 @@
-import type { ApiRequest, Verification } from '../../../../histories/compared-operations.ts';
+import {
+  type ApiRequest,
+  isRejection,
+  type Responded,
+  type Verification,
+} from '../../../../histories/compared-operations.ts';
 import { StartError } from '../../../core/errors/start-error.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { nodesOf } from '../../../core/spec/resolve.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
-import { minimize } from '../../shrink/minimize.ts';
 import { plainSetup } from './draw-native.ts';
 import { keyAfterRestart, symptomOf } from './judge-native.ts';
 import { NativeRun, type Step } from './native-run.ts';
+import { removeChunks } from './remove-chunks.ts';
 import type { Setup, Subject } from './subject.ts';
 
 /** The pause between two equal dumps that shows a difference to be lasting, in ms. */
@@ -61,21 +66,26 @@ export class NativeShrinker {
   async shrink(time: number): Promise<NativeRun> {
     const confirmed = this.best;
     this.deadline = performance.now() + time;
-    const plain = plainSetup(this.subject);
-    if (this.best.setup.hasReference) await this.trySetup({ hasReference: false });
-    if (this.best.setup.nodes > plain.nodes) await this.trySetup({ nodes: plain.nodes });
+    await this.simplify();
     // Whole commands go first, because that takes the fewest trials.
     const commands = [...new Set(this.earlierSteps.map(commandOf))];
     await this.minimizeSteps(commands, (steps, kept) =>
       steps.filter((step) => kept.includes(commandOf(step))),
     );
-    await this.minimizeSteps(this.earlierSteps, (_, kept) => kept);
+    for (let length = Infinity; this.best.steps.length < length; ) {
+      length = this.best.steps.length;
+      await this.minimizeSteps(this.earlierSteps, (_, kept) => kept);
+    }
     this.isPartial = performance.now() >= this.deadline;
     await this.minimizeSettings();
     this.deadline = Number.POSITIVE_INFINITY;
     const shrunk = this.best === confirmed ? confirmed : await this.confirm();
     this.isPartial ||= shrunk === undefined;
     return shrunk ?? confirmed;
+  }
+
+  private get lanes(): number {
+    return this.subject.lanesFor(this.best.cluster.nodes.length);
   }
 
   private get earlierSteps(): readonly Step[] {
@@ -96,7 +106,7 @@ export class NativeShrinker {
       setup: best.setup,
       steps: [...select(earlierSteps, kept), lastStep],
     });
-    await minimize(items, (candidates) => this.firstFailing(candidates.map(candidateOf)), true);
+    await this.remove(items, candidateOf);
   }
 
   private async minimizeSettings(): Promise<void> {
@@ -111,26 +121,64 @@ export class NativeShrinker {
       steps,
     });
     const drawn = all.filter((setting) => !fixed.includes(setting));
-    await minimize(drawn, (candidates) => this.firstFailing(candidates.map(candidateOf)), true);
+    await this.remove(drawn, candidateOf);
   }
 
-  private async trySetup(changes: Partial<Setup>): Promise<void> {
-    const setup = { ...this.best.setup, ...changes };
-    const [node] = nodesOf(this.best.test);
-    const steps = [...this.earlierSteps, this.lastStep].map((step) => ({ ...step, node: node! }));
-    await this.firstFailing([{ setup, steps }]);
+  /** Removes the parts that few failures need: further nodes, earlier restarts and maintenance, and rejected requests. */
+  private async simplify(): Promise<void> {
+    const { earlierSteps, lastStep } = this;
+    const { setup, events, test } = this.best;
+    const { nodes } = plainSetup(this.subject);
+    const results = events.filter(({ process, type }) => process === 0 && type !== 'invoke');
+    const isRejected = (i: number) => isRejection((results[i]!.value as Responded).response);
+    const candidateOf = (kept: readonly string[]): Candidate => ({
+      setup: {
+        ...setup,
+        hasReference: kept.includes('reference'),
+        nodes: kept.includes('cluster') ? setup.nodes : nodes,
+      },
+      steps: [
+        ...earlierSteps.filter(({ f }, i) =>
+          f === 'request' ? !isRejected(i) || kept.includes('rejected') : kept.includes('others'),
+        ),
+        lastStep,
+      ].map((step) => (kept.includes('cluster') ? step : { ...step, node: nodesOf(test)[0]! })),
+    });
+    const parts = [
+      earlierSteps.some(({ f }, i) => f === 'request' && isRejected(i)) && 'rejected',
+      earlierSteps.some(({ f }) => f !== 'request') && 'others',
+      setup.nodes > nodes && 'cluster',
+      setup.hasReference && 'reference',
+    ].filter((part) => part !== false);
+    if (parts.length > 1 && (await this.firstFailing([candidateOf([])])) === 0) return;
+    await this.remove(parts, candidateOf);
+  }
+
+  private async remove<Item>(
+    items: readonly Item[],
+    candidateOf: (kept: readonly Item[]) => Candidate,
+  ): Promise<void> {
+    await removeChunks(items, {
+      lanes: this.lanes,
+      fail: (candidates) => this.tryAll(candidates.map(candidateOf)),
+      isOver: () => performance.now() >= this.deadline,
+    });
   }
 
   private async firstFailing(candidates: readonly Candidate[]): Promise<number> {
-    const lanes = this.subject.lanesFor(this.best.cluster.nodes.length);
+    const { lanes } = this;
     for (let from = 0; from < candidates.length && performance.now() < this.deadline; from += lanes) {
-      const runs = await Promise.all(candidates.slice(from, from + lanes).map((one) => this.trial(one)));
-      const index = runs.findIndex((run) => run !== undefined);
-      if (index < 0) continue;
-      this.best = runs[index]!;
-      return from + index;
+      const index = (await this.tryAll(candidates.slice(from, from + lanes))).indexOf(true);
+      if (index >= 0) return from + index;
     }
     return -1;
+  }
+
+  /** Runs the candidates at once, and keeps the first that has the symptom. */
+  private async tryAll(candidates: readonly Candidate[]): Promise<boolean[]> {
+    const runs = await Promise.all(candidates.map((one) => this.trial(one)));
+    this.best = runs.find((run) => run !== undefined) ?? this.best;
+    return runs.map((run) => run !== undefined);
   }
 
   /** Resolves to the run if it has the symptom. */
