@@ -1,13 +1,18 @@
 import { connect } from 'node:net';
 
-/** Sends one JetStream request to the host `nats` on a new connection, and returns the JSON response. */
-export function request(subject, body = '') {
+/** Sends one JetStream request to the host `nats` on a new connection, and returns the JSON response. `header` is one line. */
+export function request(subject, body = '', header) {
   const payload = typeof body === 'string' ? body : JSON.stringify(body);
   return new Promise((resolve, reject) => {
     let received = '';
     const socket = connect(4222, 'nats').setEncoding('latin1');
-    socket.write('CONNECT {"verbose":false}\r\nSUB reply 1\r\n');
-    socket.write(`PUB ${subject} reply ${payload.length}\r\n${payload}\r\n`);
+    const head = header && `NATS/1.0\r\n${header}\r\n\r\n`;
+    socket.write(`CONNECT ${JSON.stringify({ verbose: false, headers: head && true })}\r\nSUB reply 1\r\n`);
+    socket.write(
+      head
+        ? `HPUB ${subject} reply ${head.length} ${head.length + payload.length}\r\n${head}${payload}\r\n`
+        : `PUB ${subject} reply ${payload.length}\r\n${payload}\r\n`,
+    );
     socket.on('data', (chunk) => {
       received += chunk;
       const message = /\r\nMSG .*\r\n(.*)\r\n/.exec(received);

@@ -1,0 +1,4 @@
+import { test } from 'momus/test';
+import { replicateExpiringField } from './scenario.mjs';
+
+test.each(5)('a replica syncs over one channel', () => replicateExpiringField('no'));
