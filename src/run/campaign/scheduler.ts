@@ -7,7 +7,7 @@ import { NATIVE } from './general/kinds.ts';
 /** A run that only repeats findings costs this many times as much. Its pair still gets runs, because a test with one bug often has more. */
 const REPEAT_COST = 4;
 
-/** The share of a campaign's work that goes to native runs, and the number of simulator events that cost as much as 1 ms of them. */
+/** The share of a campaign's time that goes to native runs, and the number of simulator events that cost as much as 1 ms of them. */
 const NATIVE_SHARE = 1 / 3;
 const EVENTS_PER_MS = 3;
 
@@ -49,7 +49,7 @@ export class Scheduler {
   private readonly pairs: Pair[] = [];
   /** The runs that were charged by their events. They define the average run. */
   private readonly measured = { runs: 0, events: 0 };
-  /** The charges of all native runs, and of all others. */
+  /** The charges of all native runs, and of all others. They follow the measured time, since the cost of an event depends on the server. */
   private readonly totals = { native: new Account(NATIVE_SHARE), other: new Account(1 - NATIVE_SHARE) };
   /** The symptoms that native runs have shown. */
   private readonly nativeSymptoms = new Set<string>();
@@ -104,12 +104,13 @@ export class Scheduler {
     const stored = cell?.record(summary, duration);
     if (cell === undefined || stored === undefined) return undefined;
     const { seed, native } = summary;
-    const events = this.costOf(summary);
+    const nativeTime = native === undefined ? 0 : native.counts.cpuTime + native.counts.shrinkTime;
+    const events = summary.events + EVENTS_PER_MS * nativeTime;
     const factor = isRepeat && native?.failure === undefined ? REPEAT_COST : 1;
     if (native?.unavailable !== undefined) this.pairOf(cell, seed).isNative = false;
     // A general campaign is charged per event, and a campaign file per run. A run that has crashed reports no events.
     if (cell.isGeneral && events > 0) {
-      this.charge(cell, seed, 'events', factor * events);
+      this.charge(cell, seed, 'events', factor * events, EVENTS_PER_MS * this.timeOf(summary, duration));
       this.measured.runs++;
       this.measured.events += events;
     } else this.charge(cell, seed, 'averageRuns', factor);
@@ -131,14 +132,17 @@ export class Scheduler {
     return [...this.cells.values()].some(({ mayEndEarly }) => mayEndEarly);
   }
 
-  /** In simulator events. Shrinking and reproducing a new violation is free, so that one bug does not delay the search for the next. */
-  private costOf({ valid, events, native }: RunSummary): number {
-    if (native === undefined) return events;
+  /**
+   * The time that counts towards the share of native runs, in ms. Shrinking and reproducing a new violation is free, so that one bug
+   * does not delay the search for the next.
+   */
+  private timeOf({ valid, events, native }: RunSummary, duration = events / EVENTS_PER_MS): number {
+    if (native === undefined) return duration;
     const { counts, failure } = native;
     if (valid !== false || failure === undefined || this.nativeSymptoms.has(failure.key))
-      return events + EVENTS_PER_MS * (counts.cpuTime + counts.shrinkTime);
+      return Math.max(duration, counts.cpuTime + counts.shrinkTime);
     this.nativeSymptoms.add(failure.key);
-    return EVENTS_PER_MS * counts.cpuTime;
+    return counts.cpuTime;
   }
 
   private charge(
@@ -146,10 +150,12 @@ export class Scheduler {
     seed: RunSummary['seed'],
     unit: 'averageRuns' | 'events',
     amount: number,
+    totalAmount = amount,
   ): void {
     const pair = this.pairOf(cell, seed);
     const total = this.totals[pair.isNative ? 'native' : 'other'];
-    for (const account of [...accountsOf(pair), total]) account[unit] += amount;
+    for (const account of accountsOf(pair)) account[unit] += amount;
+    total[unit] += totalAmount;
   }
 
   private leastUsed(isNative: boolean, average: number): Pair | undefined {

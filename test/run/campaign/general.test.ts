@@ -116,6 +116,24 @@ test('native runs come first and get a third of the work, unless the servers can
   expect(nativeShare('no namespaces')).toBeLessThan(1 / 8);
 });
 
+test.each([1_000, 100_000])(
+  'native runs get a third of the time if other runs have %i events per second',
+  (events) => {
+    const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
+    const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
+    const natives = Array.from({ length: 30 }, () => {
+      const chunk = scheduler.next(1, 1)!;
+      const work = chunk.native
+        ? { events: 0, native: { counts: { ...noCounts(), cpuTime: 100 } } }
+        : { events };
+      scheduler.record({ cell: chunk.cell, seed: chunk.seeds[0]!, valid: true, ...work } as never, 1_000);
+      scheduler.release(chunk);
+      return chunk.native;
+    });
+    expect(natives.filter(Boolean)).toHaveLength(10);
+  },
+);
+
 test('shrinking delays the next native runs only if its symptom is not new', () => {
   const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
   const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
