@@ -67,7 +67,9 @@ async function hashAt(redis: Redis, key: string): Promise<unknown> {
   const [reply, length] = await Promise.all([redis.call(...REDIS_READS.hash(key)), redis.call('HLEN', key)]);
   const values = fieldsOf(reply);
   const names = Object.keys(values);
-  if (names.length !== length || length === 0) throw new ExpiringFields('a hash still has expired fields');
+  // The last field may just have expired. A hash that stays empty is a bug.
+  if (length === 0) throw new ExpiringFields(`the hash ${key} exists without any field`);
+  if (names.length !== length) throw new ExpiringFields('a hash still has expired fields');
   const ttls = (await ifSupported(redis.call('HPTTL', key, 'FIELDS', names.length, ...names))) as unknown[];
   return Object.fromEntries(
     names.map((name, i) => {
