@@ -129,7 +129,8 @@ const DATA: readonly Data[] = [
     redis('7.0.0'),
     redis('7.2.11'),
     {
-      anomaly: new RegExp(`${LOSS.source}|^crashed: .*(manifest|doesn't exist)`),
+      // Lost users are the bug of ACL SAVE.
+      anomaly: new RegExp(`(?!.*saved-users)${LOSS.source}|^crashed: .*(manifest|doesn't exist)`),
       // With replicas, lost writes are documented.
       nodes: 1,
       faults: [POWER_LOSS],

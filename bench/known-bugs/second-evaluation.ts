@@ -106,5 +106,5 @@ const DATA: readonly Data[] = [
   ],
 ];
 
-/** The second evaluation set: ten published bugs that were not used for tuning. */
+/** The second evaluation set: ten published bugs. */
 export const SECOND_EVALUATION_ROWS: readonly Row[] = numbered(DATA);
