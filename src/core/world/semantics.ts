@@ -157,7 +157,7 @@ export interface Semantics {
   readonly erasesDeadlocks: boolean;
   /** The event for a crash of Redis or Valkey quotes the end of its bug report, and not the cause. */
   readonly ignoresBugReports: boolean;
-  /** Parts of error messages that tested programs receive, each with the wording that this version used. */
+  /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
 
@@ -324,6 +324,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     typescriptAsModules: true,
     erasesDeadlocks: true,
     ignoresBugReports: true,
+    wording: [['a hash exists without any field', 'a hash still has expired fields']],
   }),
 ];
 
@@ -344,8 +345,8 @@ export function semanticsOf(spec: VersionedSpec): Semantics {
 }
 
 /**
- * Rewrites an error message to the wording of an older version. Use it only for errors that tested programs
- * receive, since they may record or act on the text.
+ * Rewrites an error message to the wording of an older version. Use it only for the errors of operations, and for
+ * those that tested programs receive, since they may record or act on the text.
  */
 export function worded(message: string, { wording }: Semantics): string {
   return wording.reduce((text, [current, former]) => text.replaceAll(current, former), message);

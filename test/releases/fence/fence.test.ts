@@ -27,7 +27,7 @@ test('semantics versions 1 to 5 keep their flags', () => {
     );
   const fieldsOf = (version: number) => FIELDS.filter((field) => lastOldVersion(field) === version).sort();
   expect(versions.slice(0, 5).map(fieldsOf)).toEqual([
-    ['ignoresShell', 'omitsLineVariables', 'separateKernels', 'timedLogging', 'wording'],
+    ['ignoresShell', 'omitsLineVariables', 'separateKernels', 'timedLogging'],
     [
       'endlessCrashLoops',
       'evenClockReads',

@@ -68,7 +68,7 @@ async function hashAt(redis: Redis, key: string): Promise<unknown> {
   const values = fieldsOf(reply);
   const names = Object.keys(values);
   // The last field may just have expired. A hash that stays empty is a bug.
-  if (length === 0) throw new ExpiringFields(`the hash ${key} exists without any field`);
+  if (length === 0) throw new ExpiringFields('a hash exists without any field');
   if (names.length !== length) throw new ExpiringFields('a hash still has expired fields');
   const ttls = (await ifSupported(redis.call('HPTTL', key, 'FIELDS', names.length, ...names))) as unknown[];
   return Object.fromEntries(

@@ -3,6 +3,7 @@ import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { Client } from '../../../../core/world/client.ts';
 import type { ProcessDeployment } from '../../../../core/world/process-deployment.ts';
 import { randomOf } from '../../../../core/world/random.ts';
+import { worded } from '../../../../core/world/semantics.ts';
 import { clientFlagsOf } from './legacy-flags.ts';
 import type { ControlTask } from './protocol.ts';
 
@@ -33,7 +34,10 @@ export class Clients {
 
   /** Performs an `Invocation`, given as JSON. Returns a `Completion`. */
   async invoke(number: number, operation: string): Promise<unknown> {
-    return plainValue(await this.clients.get(number)!.invoke(JSON.parse(operation)));
+    const completion = await this.clients.get(number)!.invoke(JSON.parse(operation));
+    // A user's client may return anything.
+    if (typeof completion?.error !== 'string') return plainValue(completion);
+    return plainValue({ ...completion, error: worded(completion.error, this.task.semantics) });
   }
 
   async close(number: number): Promise<void> {
