@@ -129,6 +129,7 @@ export class NativeShrinker {
     const { earlierSteps, lastStep } = this;
     const { setup, events, test } = this.best;
     const { nodes } = plainSetup(this.subject);
+    const firstNode = nodesOf(test)[0]!;
     const results = events.filter(({ process, type }) => process === 0 && type !== 'invoke');
     const isRejected = (i: number) => isRejection((results[i]!.value as Responded).response);
     const candidateOf = (kept: readonly string[]): Candidate => ({
@@ -142,12 +143,12 @@ export class NativeShrinker {
           f === 'request' ? !isRejected(i) || kept.includes('rejected') : kept.includes('others'),
         ),
         lastStep,
-      ].map((step) => (kept.includes('cluster') ? step : { ...step, node: nodesOf(test)[0]! })),
+      ].map((step) => (kept.includes('cluster') ? step : { ...step, node: firstNode })),
     });
     const parts = [
       earlierSteps.some(({ f }, i) => f === 'request' && isRejected(i)) && 'rejected',
       earlierSteps.some(({ f }) => f !== 'request') && 'others',
-      setup.nodes > nodes && 'cluster',
+      (setup.nodes > nodes || this.best.steps.some(({ node }) => node !== firstNode)) && 'cluster',
       setup.hasReference && 'reference',
     ].filter((part) => part !== false);
     if (parts.length > 1 && (await this.firstFailing([candidateOf([])])) === 0) return;
