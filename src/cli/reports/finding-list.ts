@@ -38,11 +38,11 @@ export function isFailing({ status }: Finding, hasKnown: boolean): boolean {
  * Describes the faults that a finding needs: `['needs', 'kill, partition']`. If the run was not reduced, lists the
  * faults that preceded the finding.
  */
-export function needsOf({ valid, needs, isReduced, fastest }: Finding): Pointer[] {
+export function needsOf({ valid, kinds, needs, isReduced, fastest }: Finding): Pointer[] {
   if (valid !== false) return [];
   // The kills and restarts of a native run are steps of its client.
   if (needs.length === 0 && fastest.native?.failure) return [['needs', `only the steps in ${REQUESTS_LOG}`]];
-  if (needs.length === 0) return [['needs', 'no fault']];
+  if (needs.length === 0) return [['needs', kinds[0] === 'half-done' ? 'an interrupted call' : 'no fault']];
   return [isReduced ? ['needs', needs.join(', ')] : ['after', `${needs.join(', ')} (not reduced)`]];
 }
 
@@ -169,15 +169,19 @@ function entry(
   const { id, count, status, valid } = finding;
   const color = status === 'new' && valid !== 'unknown' ? paint.red : paint.yellow;
   const title = `${id}  ${color(findingName(finding, width / 2))}, ${count} of ${counted(report.runs, 'run')}`;
-  const evidence = evidenceOf(finding, width / 2);
+  const evidenceLines = (one: Finding, indent: string) => {
+    const evidence = evidenceOf(one, width / 2);
+    return evidence === '' ? [] : [wrap(printable(evidence), width, indent)];
+  };
   const rowsOf = (facts: readonly Pointer[]) => facts.map(([name, text]) => [paint.dim(name), text]);
   const otherEntry = (other: Finding) => [
     `    the same ${other.isQuoted ? 'evidence' : 'symptom'}: ${other.id}  ${findingName(other, width / 2)}, ${counted(other.count, 'run')}`,
+    ...(other.isQuoted || other.summary === finding.summary ? [] : evidenceLines(other, '      ')),
     table(rowsOf(factsOf(other, report)), '      '),
   ];
   return [
     `  ${title}`,
-    ...(evidence === '' ? [] : [wrap(printable(evidence), width, '    ')]),
+    ...evidenceLines(finding, '    '),
     table(rowsOf(factsOf(finding, report)), '    '),
     ...others.flatMap(otherEntry),
   ].join('\n');

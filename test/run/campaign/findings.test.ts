@@ -329,7 +329,7 @@ test.each([
 });
 
 describe('the list of findings', () => {
-  const listOf = ({ all }: Findings) =>
+  const listOf = ({ all }: Pick<Findings, 'all'>) =>
     findingList(
       { findings: all, unseen: [], hasKnown: false, runs: 9, pointersOf: () => [] },
       { ...processTerminal(), width: 80 },
@@ -358,6 +358,8 @@ describe('the list of findings', () => {
     expect(text.match(/of 9 runs/g)).toHaveLength(2);
     expect(text.match(/the same symptom: \w+ +lost/g)).toHaveLength(1);
     for (const { id } of findings.all) expect(text).toContain(id);
+    const all = findings.all.map((finding, i) => ({ ...finding, summary: `summary ${i}` }));
+    expect(listOf({ all }).match(/summary \d/g)).toHaveLength(3);
   });
 
   test('omits the faults that had no effect, although they are part of the ID', () => {
