@@ -19,6 +19,7 @@ import {
 } from './outcome.ts';
 import { generalPath, isFileTable, nameOf, REPEATS } from './paths.ts';
 import { findConflict } from './renaming.ts';
+import { temporaryFilesOf } from './temporary-files.ts';
 import { expiringRows, hasLastingChanges, untouchedRows, type View, viewOf } from './view.ts';
 
 /** The comparison of a trial with one serial run, without the responses of `skipped`. */
@@ -56,7 +57,7 @@ export function matchOf(
   const runs = [outcome, ...references.filter(({ hasOtherSeed }) => !hasOtherSeed)];
   const known = new Set(runs.flatMap((run) => [...run.known, ...run.observations.flatMap(replacedWords)]));
   const { models, volatile } = modelsOf(references, participants, known);
-  const temporary = new Set(references.flatMap((reference) => reference.temporary ?? []));
+  const { temporary, ambiguous } = temporaryFilesOf(references);
   const views = observations.map((observation) =>
     viewOf(withoutUnwrittenFiles(observation, references), participants),
   );
@@ -99,6 +100,7 @@ export function matchOf(
     volatile: [...new Set(ignored.map((entry) => entry.slice(entry.indexOf(' ') + 1))), ...best.unchecked],
     accepted: [...accepted],
     harmless: isExplained ? [...harmlessTables(outcome, best.reference, temporary), ...best.leftovers] : [],
+    ambiguous,
   };
 }
 

@@ -27,4 +27,6 @@ export interface Match {
   readonly accepted: readonly string[];
   /** The tables and hosts that differ only in bookkeeping, such as expiring rows and temporary files. */
   readonly harmless: readonly string[];
+  /** The tables of files that were not compared, because they have both lasting and temporary files. */
+  readonly ambiguous?: readonly string[];
 }

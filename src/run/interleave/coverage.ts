@@ -105,6 +105,8 @@ export class Coverage {
       for (const path of match.volatile) this.ignored.add(path);
       for (const path of match.accepted) this.accepted.add(path);
       for (const table of match.harmless) this.harmless.add(table);
+      for (const table of match.ambiguous ?? [])
+        this.unread.add(`${table}, whose names look like those of temporary files`);
     }
     const { route, hasSucceeded } = this.survey.operations.find(
       ({ number }) => number === scenario.operation,

@@ -63,14 +63,6 @@ export class FileContents implements Contents {
         this.replaced.add(inner);
         if (isNew && disk.entry(inner) !== undefined) this.transientTables.add(this.tableOf(inner));
       }
-    if (
-      kind === 'rename' &&
-      this.tableOf(from!) === this.tableOf(path) &&
-      this.transientTables.has(this.tableOf(path))
-    )
-      this.blindSpots.add(
-        `the files ${this.shapeAt(path)}, whose names look like those of their temporary files`,
-      );
     if (kind === 'rename' || kind === 'copy') {
       for (const inner of this.walk(disk, path)) {
         this.save(disk, inner);

@@ -65,14 +65,6 @@ test('an asynchronous read can be delayed, and a synchronous one can only fail',
   expect(finish()).toBe('later\nEIO\n');
 });
 
-test('files that cannot be distinguished from their temporary files are a blind spot', () => {
-  const { watched, finish } = simulated(`
-    fs.writeFileSync('17.tmp.json', '1');
-    fs.renameSync('17.tmp.json', '17.json');`);
-  finish();
-  expect(watched.contents.unread).toEqual([expect.stringContaining('the files #.json')]);
-});
-
 test('deeply nested JSON is compared as text', async () => {
   const content = '['.repeat(9_000) + ']'.repeat(9_000);
   const { watched, finish } = simulated(`fs.writeFileSync('deep.json', '${content}');`);
