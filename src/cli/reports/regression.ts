@@ -4,6 +4,7 @@ import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import type { FailureRate } from '../../core/spec/past-failure.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { remarkLines } from '../../report/blind-spots.ts';
+import { sourcePlacesOf } from '../../report/formats/source-places.ts';
 import type { SuiteCase } from '../../report/formats/suite-case.ts';
 import { formatRunVerdicts, pointers } from '../../report/judged-run.ts';
 import { wrap } from '../../report/layout.ts';
@@ -131,7 +132,11 @@ function caseOfRun(
   const seconds = took / 1000;
   const explained = () => {
     const record = recordOf(result);
-    return { explanation: formatRunVerdicts(record, style), look: pointers(record) };
+    return {
+      explanation: formatRunVerdicts(record, style),
+      look: pointers(record),
+      ...sourcePlacesOf(outcome.verdicts),
+    };
   };
   if (outcome.valid === 'unknown') {
     const found = `unknown: ${undecidedCheckers(outcome)}`;

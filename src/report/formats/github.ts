@@ -47,7 +47,8 @@ function levelOf({ state }: SuiteCase): 'error' | 'warning' {
 }
 
 function annotation(testCase: SuiteCase, rest = ''): string {
-  const { file, found, line, column } = testCase;
+  const { found, column, source } = testCase;
+  const { file, line } = source?.[0] ?? testCase;
   const title = cut(found, LONGEST_TITLE);
   const location = { file, line: line ?? 1, ...(column === undefined ? {} : { col: column }), title };
   const properties = Object.entries(location).map(

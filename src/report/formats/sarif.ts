@@ -66,9 +66,11 @@ function blindSpotsOf(testCase: SuiteCase): SuiteCase[] {
 }
 
 function resultOf(testCase: SuiteCase, kinds: readonly string[]) {
-  const { file, state, line, column, finding, name, related = [] } = testCase;
+  const { state, column, finding, name, source = [] } = testCase;
+  const { file, line } = source[0] ?? testCase;
+  const related = source.slice(1);
   const rule = ruleOf(testCase);
-  const identity = finding?.id ?? [file, name ?? [], rule].flat().join(':');
+  const identity = finding?.id ?? [testCase.file, name ?? [], rule].flat().join(':');
   const region = { startLine: line ?? 1, ...(column === undefined ? {} : { startColumn: column }) };
   return {
     ruleId: rule,

@@ -40,8 +40,8 @@ export interface SuiteCase {
   /** The position of an error in the file. */
   readonly line?: number | undefined;
   readonly column?: number | undefined;
-  /** The other lines that take part in the failure. */
-  readonly related?: readonly { readonly file: string; readonly line: number }[] | undefined;
+  /** The lines of the system under test that take part in the failure. Alerts point at the first, instead of `file`. */
+  readonly source?: readonly { readonly file: string; readonly line: number }[] | undefined;
 }
 
 /** Tests that ran together. */

@@ -1,8 +1,9 @@
 // Groups the failures of `momus test` into findings, with the IDs that a campaign of the same tests gives them.
 
+import { printable } from '../../../../histories/text/printable.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { counted } from '../../../core/text/counts.ts';
-import { cut, sanitizeName } from '../../../report/layout.ts';
+import { wrap } from '../../../report/layout.ts';
 import type { Style } from '../../../report/style.ts';
 import type { RunSummary } from '../../../run/campaign/chunk.ts';
 import { type Cause, causesOf, subjectOf, systemOf } from '../../../run/campaign/findings/causes.ts';
@@ -96,8 +97,10 @@ export class TestFindings {
 
   /** A line for each finding and each entry that was not seen, and the totals. */
   format({ paint, width }: Style): string {
-    const line = (status: string, id: string, text: string) =>
-      cut(`  ${status.padEnd(8)}  ${id}  ${sanitizeName(text)}`, width);
+    const line = (status: string, id: string, text: string) => {
+      const head = `  ${status.padEnd(8)}  ${id}  `;
+      return head + wrap(printable(text), width, ' '.repeat(head.length)).trimStart();
+    };
     const statusOf = ({ status, resembles }: Finding) =>
       resembles ? 'unsure' : status === 'documented' ? 'allowed' : status;
     const fresh = this.all.filter((finding) => !this.isAccepted(finding)).length;

@@ -1,9 +1,8 @@
 import { Chalk } from 'chalk';
-import { keyLinesOf, mainLineOf, type SourceLine } from '../../../../checkers/serial/report/trial-report.ts';
-import { trialReportIn } from '../../../../checkers/serial/serial.ts';
 import { BlindSpots, evidenceOf } from '../../../core/spec/blind-spots.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { remarkLines } from '../../../report/blind-spots.ts';
+import { sourcePlacesOf } from '../../../report/formats/source-places.ts';
 import type { Suite, SuiteCase } from '../../../report/formats/suite-case.ts';
 import { formatRunVerdicts, pointers } from '../../../report/judged-run.ts';
 import { blindSpotFields } from '../../../report/record/judged.ts';
@@ -92,20 +91,11 @@ function findingCase(finding: Finding, test: FinishedTest, findings: TestFinding
   const { id, valid, kinds, status, resembles, reference } = finding;
   const result = findings.runOf(finding) as JudgedRun;
   const record = test.descriptions.record(result);
-  const report = trialReportIn(result.outcome.verdicts);
-  // An alert must be at a file of the repository.
-  const isInRepository = ({ file, isInLibrary, excerpt }: SourceLine) =>
-    !isInLibrary && excerpt !== undefined && !/^(\.\.)?\//.test(file);
-  const lines =
-    report === undefined ? [] : [mainLineOf(report) ?? [], keyLinesOf(report)].flat().filter(isInRepository);
   const isAccepted = findings.isAccepted(finding);
   const name = findings.nameOf(finding);
   return {
-    file: lines[0]?.file ?? fileOf(test),
-    line: lines[0]?.line,
-    related: lines
-      .filter(({ file, line }) => file !== lines[0]!.file || line !== lines[0]!.line)
-      .map(({ file, line }) => ({ file, line })),
+    file: fileOf(test),
+    ...sourcePlacesOf(result.outcome.verdicts),
     name: `${name} (${id})`,
     state: isAccepted ? 'known' : valid === false && resembles === undefined ? 'failed' : 'unknown',
     found: findings.hasKnown ? `${status}: ${name}` : name,
