@@ -20,6 +20,7 @@ import { isShort, responseText } from './report/response-texts.ts';
 import { incrementedColumnsOf } from './report/statements.ts';
 import { keyStepsOf, type Step, stepsOf } from './report/timeline.ts';
 import type { CallDetails, ReportedRun, TrialReport } from './report/trial-report.ts';
+import { stallOf } from './stall.ts';
 
 /** The origin of a server in the test's own process, whose port is arbitrary. */
 const LOOPBACK_ORIGIN = /(?<=^\S+ )http:\/\/(127\.0\.0\.1|localhost|\[::1?\])(:\d+)?(?=\/)/;
@@ -72,7 +73,9 @@ export function describeTrial(
         step.writes.some((name) => isIn(name)(difference)) &&
         !incrementedColumnsOf(step).some((column) => difference.path.endsWith(`].${column}`)),
     );
-  const relevant = keyStepsOf(steps, outcome, isDamaged);
+  // The calls after a stall only follow from its timeout.
+  const causes = steps.slice(0, stallOf(outcome)?.end);
+  const relevant = keyStepsOf(causes, outcome, isDamaged);
   const candidates = steps.filter((step) => relevant.has(step));
   const pattern: Pattern | undefined = isInterrupted(outcome)
     ? diagnoseInterruption(candidates, outcome, match, references)
@@ -81,7 +84,7 @@ export function describeTrial(
   const matters = (step: Step) =>
     isDamaged(step) ||
     (pattern?.about?.some((cause) => step.to !== cause.to || conflicts(step, cause)) ?? true);
-  const key = keyStepsOf(steps, outcome, isDamaged, matters);
+  const key = keyStepsOf(causes, outcome, isDamaged, matters);
   const listed = steps.filter(
     (step, i) => key.has(step) || (i < MAX_CALLS && (!step.isLate || step.effect !== 'none')),
   );
@@ -162,10 +165,10 @@ function responsesOf(
     : responses;
 }
 
-function differenceTexts(
-  all: readonly TrialDifference[],
-  { participants, observations }: TrialOutcome,
-): string[] {
+function differenceTexts(all: readonly TrialDifference[], outcome: TrialOutcome): string[] {
+  const { participants, observations } = outcome;
+  const afterwards =
+    isInterrupted(outcome) && observations.length > 1 ? 'before the retry, ' : 'afterwards, ';
   // If a response has another status or is missing, its other differences add nothing.
   const responseOf = ({ path }: TrialDifference) =>
     /^(.*?)\.(?:status|error|location|headers|body)\b/.exec(path)?.[1];
@@ -199,7 +202,7 @@ function differenceTexts(
     .slice(0, MAX_DIFFERENCES)
     .map(
       (one) =>
-        `${one.isAfterRetry ? 'after the retry, ' : rankOf(one) === 1 ? 'afterwards, ' : ''}${differenceText(one)}`,
+        `${one.isAfterRetry ? 'after the retry, ' : rankOf(one) === 1 ? afterwards : ''}${differenceText(one)}`,
     );
 }
 

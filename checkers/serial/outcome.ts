@@ -94,7 +94,7 @@ export interface TrialOutcome {
    * - `pair`: two operations run at once.
    * - `background`: one operation runs at once with background work, such as a job or a webhook.
    * - `interruption`: a call of one operation fails.
-   * - `burst`: many copies of one operation run at once. The response is that of a copy that hangs, if there is one.
+   * - `burst`: many copies of one operation run at once. The response is that of a copy that hangs or fails, if there is one.
    * - absent in a trial of release 0.5.0.
    */
   readonly mode?: 'pair' | 'background' | 'interruption' | 'burst';
@@ -102,6 +102,8 @@ export interface TrialOutcome {
   /** After the operations. A trial with one operation has a second observation, after a retry. */
   readonly observations: readonly Observation[];
   readonly calls: readonly ObservedCall[];
+  /** For a burst: how long the operation took in the test, in ns. */
+  readonly usualDuration?: number;
   /** The words in the observations that look generated, but existed before the trial. */
   readonly known: readonly string[];
   /** The date at which the operations began, in ms since 1970. */

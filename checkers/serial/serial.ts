@@ -19,8 +19,10 @@ import {
   UNAVAILABLE_EVENT,
 } from './outcome.ts';
 import { generalPath, isFileTable, nameOf, REPEATS } from './paths.ts';
+import { seconds } from './report/call-text.ts';
 import { reportLines } from './report/report-lines.ts';
 import type { CallDetails, TrialReport } from './report/trial-report.ts';
+import { stallOf } from './stall.ts';
 
 /** The checker's name in the verdicts of trials and of whole searches. */
 export const SERIAL_CHECKER = 'serial-runs';
@@ -144,12 +146,17 @@ function narrowestAccept(
   return [...new Set(choices.find(explains))];
 }
 
-function hangOf({ participants: [a], observations }: TrialOutcome): Omit<Anomaly, 'ops'> | undefined {
-  if (observations[0]!.responses.A?.error !== NO_RESPONSE) return undefined;
+function hangOf(outcome: TrialOutcome): Omit<Anomaly, 'ops'> | undefined {
+  const [a] = outcome.participants;
+  const stall = stallOf(outcome);
+  if (stall === undefined && outcome.observations[0]!.responses.A?.error !== NO_RESPONSE) return undefined;
+  const problem = stall
+    ? `they make no progress for ${seconds(stall.length)}, and then some fail`
+    : 'some never get a response';
   return {
     kind: 'race',
     subtype: `${a!.route} in a burst`,
-    message: `When many copies of ${a!.route} run at once, some never get a response. They may wait for each other, as for the connections of a pool.`,
+    message: `When many copies of ${a!.route} run at once, ${problem}. They may wait for each other, as for the connections of a pool.`,
   };
 }
 

@@ -25,6 +25,7 @@ export function reportedCall(step: Step, steps: readonly Step[], isKey: boolean)
     ...(blocker && {
       wait: `waited ${waited} for ${blocker.heldAt === 'commit' ? 'the commit' : 'a lock'} of ${nameOfActor(blocker.actor)}`,
     }),
+    ...(isKey && step.isOutsideTransaction && { isOutsideTransaction: true }),
     ...(isBoundary(step) && { isBoundary: true }),
     ...(isKey && { isKey }),
     source: isKey ? source : source.slice(0, 1).map(({ excerpt: _, ...line }) => line),
@@ -88,6 +89,6 @@ function disturbanceOf({ disturbance, heldAt, isAhead, delay, hasExited, from, t
   return `${heldAt === undefined ? 'this call' : `its ${heldAt}`} was delayed${length}${during}`;
 }
 
-function seconds(nanos: number): string {
+export function seconds(nanos: number): string {
   return `${Number((nanos / 1e9).toFixed(1))} s`;
 }

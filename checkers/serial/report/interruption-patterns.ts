@@ -49,6 +49,17 @@ export function diagnoseInterruption(
   const isRedone = (step: Step) =>
     later.some(({ pattern, result }) => pattern === step.pattern && !result?.error);
   const failed = last === fault ? undefined : transactionOf(fault, steps).find(isWrite);
+  const begin = steps.indexOf(transactionOf(fault, steps)[0]!);
+  const stray = done.find(
+    (step) => step.isOutsideTransaction && step.to === fault.to && steps.indexOf(step) > begin,
+  );
+  if (stray !== undefined && failed?.transaction !== undefined)
+    return {
+      name: 'write outside the transaction',
+      explanation: `The write to ${dataOf(stray)} took effect, but the transaction around it was rolled back, with its write to ${dataOf(failed)}.`,
+      remedy:
+        'Pass the transaction to that write, so that it does not take another connection from the pool.',
+    };
   if (failed !== undefined && isRedone(failed) && isRedone(last))
     return {
       name: 'retry without idempotency',

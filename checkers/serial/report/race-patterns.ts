@@ -2,6 +2,7 @@
 
 import { conflicts, writesWhatWasRead } from '../conflicts.ts';
 import { DISK, NO_RESPONSE, type TrialOutcome } from '../outcome.ts';
+import { stallOf } from '../stall.ts';
 import { nameOfActor } from './call-text.ts';
 import { insertRemedy, REMEDY_ACROSS_SYSTEMS, remediesFor } from './remedies.ts';
 import { capitalized } from './report-lines.ts';
@@ -119,7 +120,8 @@ function starvation({ steps, outcome }: Race): Pattern | undefined {
   const count = (...kinds: Step['transaction'][]) =>
     steps.filter(({ transaction }) => kinds.includes(transaction)).length;
   const open = count('begin') - count('commit', 'rollback');
-  if (!hangs || open < 2 || steps.some(({ result }) => result === undefined)) return undefined;
+  const isIdle = hangs && open > 1 && steps.every(({ result }) => result !== undefined);
+  if (!isIdle && stallOf(outcome) === undefined) return undefined;
   return {
     name: 'pool exhaustion',
     explanation:
@@ -187,7 +189,7 @@ function writeAfterStaleRead({ read, change, later }: StaleRead, race: Race): Pa
       explanation: isMutual(write)
         ? `${both} both checked ${data} before either had ${write.to === DISK ? 'created' : 'inserted into'} it.`
         : `${who(read)} checked ${data}, and ${nameOfActor(change.actor)} inserted into it before ${nameOfActor(read.actor)} did.`,
-      remedy: insertRemedy(read, write),
+      remedy: insertRemedy(read, write, steps),
       about: [change],
     };
   const skewed = writes.find(
@@ -234,7 +236,8 @@ function writesAfterBothReads(race: Race): Pattern | undefined {
   const read = reads.find((step) => hasTwin(step, reads));
   if (write === undefined || read === undefined || race.outcome.mode !== 'pair') return undefined;
   const explanation = `A and B both read ${dataOf({ ...read, writes: read.reads })} before either had changed it, and then both wrote.`;
-  if (isInsert(write)) return { name: 'check then insert', explanation, remedy: insertRemedy(read, write) };
+  if (isInsert(write))
+    return { name: 'check then insert', explanation, remedy: insertRemedy(read, write, steps) };
   return isOverwrite(write, race)
     ? { name: 'lost update', explanation, remedy: remediesFor(write).update }
     : { name: 'check then act', explanation, remedy: remediesFor(write).check };

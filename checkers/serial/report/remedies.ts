@@ -37,10 +37,14 @@ export function remediesFor(write: Step): { readonly update: string; readonly ch
 }
 
 /** The usual fix of an insert after an outdated check. */
-export function insertRemedy(read: Step, write: Step): string {
+export function insertRemedy(read: Step, write: Step, steps: readonly Step[]): string {
   if (write.to === DISK) return 'Create it exclusively, so that the second attempt fails, and handle EEXIST.';
-  if (write.result?.error) return 'Handle the error of the insert like a failed check, or use an upsert.';
-  if (/\bon conflict\b|^insert (or )?ignore\b/i.test(write.text))
+  const results = steps.filter(({ pattern }) => pattern === write.pattern).map(({ result }) => result);
+  if (results.some((result) => result?.error))
+    return 'Handle the error of the insert like a failed check, or use an upsert.';
+  // Such a clause does not prove that a constraint exists, but a skipped row does.
+  const ignoresConflicts = /\bon conflict\b|^insert (or )?ignore\b/i.test(write.text);
+  if (ignoresConflicts && results.some((result) => result?.rows === 0))
     return 'Make the insert first, in the same transaction as the other writes, and continue only if it has added a row.';
   return /\b(count|sum|max)\s*\(/i.test(read.text)
     ? 'Lock a parent row with SELECT … FOR UPDATE before the check, in the same transaction, or let a constraint or a sequence enforce the rule.'

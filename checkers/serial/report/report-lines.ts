@@ -1,7 +1,15 @@
 // Formats a trial's report as lines of text. The terminal indents them by four columns.
 
 import { printable } from '../../../histories/text/printable.ts';
-import { codeOf, keyLinesOf, type ReportedCall, type SourceLine, type TrialReport } from './trial-report.ts';
+import {
+  codeOf,
+  differencesByRuns,
+  keyLinesOf,
+  type ReportedCall,
+  remarksOf,
+  type SourceLine,
+  type TrialReport,
+} from './trial-report.ts';
 
 const WIDTH = 96;
 const MAX_RESULT = 14;
@@ -68,16 +76,13 @@ export function callLines(calls: readonly ReportedCall[], linesPerCall = MAX_STA
       row.place,
     ];
     const remarks = [
-      call.disturbance,
-      call.wait,
-      isShort(call) ? undefined : `${call.isError ? 'error' : 'result'}: ${call.result}`,
+      ...remarksOf(call),
+      ...(isShort(call) ? [] : [`${call.isError ? 'error' : 'result'}: ${call.result}`]),
     ];
     return [
       cells.join('  ').trimEnd(),
       ...rest.map((line) => indent + line),
-      ...remarks.flatMap((remark) =>
-        remark === undefined ? [] : `${indent}^ ${cut(remark, WIDTH - who - 4)}`,
-      ),
+      ...remarks.map((remark) => `${indent}^ ${cut(remark, WIDTH - who - 4)}`),
     ];
   });
 }
@@ -147,16 +152,13 @@ function responseLines({ serial, actual }: TrialReport): string[] {
   );
 }
 
-function differenceLines({ serial }: TrialReport): string[] {
-  return serial.flatMap((run) => {
-    const { differences } = run;
-    const alike = serial.filter((other) => other.differences.join() === differences.join());
-    if (differences.length === 0 || alike[0] !== run) return [];
+function differenceLines(report: TrialReport): string[] {
+  return differencesByRuns(report).flatMap(({ heading, differences }) => {
     const shown =
       differences.length > MAX_DIFFERENCES + 1 ? differences.slice(0, MAX_DIFFERENCES) : differences;
     const more = differences.length - shown.length;
     return [
-      `Compared with ${alike.map(({ name }) => `"${name}"`).join(' or ')}:`,
+      heading,
       ...[...shown, ...(more > 0 ? [`and ${more} more`] : [])].map(
         (line) => `  ${line.replace(/(?<= also has | lacks ).*/, (row) => cut(row, WIDTH - 4))}`,
       ),

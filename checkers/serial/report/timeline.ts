@@ -1,7 +1,7 @@
 // Orders the calls of a trial by when they took effect, and selects those that explain the finding.
 
 import { conflicts } from '../conflicts.ts';
-import { isInterrupted, type ObservedCall, type TrialOutcome } from '../outcome.ts';
+import { DISK, isInterrupted, type ObservedCall, type TrialOutcome } from '../outcome.ts';
 import type { Actor, CallDetails } from './trial-report.ts';
 
 const MAX_KEY_CALLS = 14;
@@ -15,6 +15,8 @@ const MIN_WAIT = 200e6;
 /** One call of a trial. A delayed call is a single step. */
 export interface Step extends ObservedCall, CallDetails {
   readonly actor: Actor;
+  /** See `bypassesTransaction`. */
+  readonly isOutsideTransaction?: boolean;
   /** Set for a delayed call that has kept its place ahead of the other side's calls on a shared connection. */
   readonly isAhead?: boolean | undefined;
   /** For a delayed call: the length of the delay in ns, and the other sides that made calls meanwhile. */
@@ -27,13 +29,17 @@ export function stepsOf({ calls, mode }: TrialOutcome, details: readonly CallDet
   ) as [number, number];
   const actorOf = ({ by, isLate }: ObservedCall): Actor =>
     by ?? (mode === 'background' || mode === 'interruption' || isLate ? 'bg' : '?');
-  const steps: Step[] = calls.map((call, i) => ({
+  const plain: Step[] = calls.map((call, i) => ({
     // Release 0.5.0 recorded no accesses.
     ...{ reads: [], writes: [], locks: [], pattern: call.text, source: [] },
     ...(call as Partial<ObservedCall> as ObservedCall & object),
     ...details[i],
     actor: actorOf(call),
   }));
+  // In a burst, the transaction may be that of another copy.
+  const steps = plain.map(
+    (step): Step => ({ ...step, isOutsideTransaction: mode !== 'burst' && bypassesTransaction(step, plain) }),
+  );
   if (released < 0) return steps;
   const call = steps[held]!;
   const meanwhile = [...new Set(steps.slice(held + 1, released).map(({ actor }) => actor))];
@@ -81,6 +87,21 @@ export function transactionOf(step: Step, steps: readonly Step[]): Step[] {
   const i = own.indexOf(step);
   const end = own.findIndex((other, j) => j >= i && isEnd(other));
   return own.slice(own.findLastIndex((other, j) => j < i && isEnd(other)) + 1, end < 0 ? undefined : end + 1);
+}
+
+/** Whether a request has made this call while its own transaction on that server was open, but not as a part of it. */
+function bypassesTransaction(step: Step, steps: readonly Step[]): boolean {
+  if (step.transaction !== undefined || step.to === DISK || step.actor === 'bg' || step.actor === '?')
+    return false;
+  const isOwn = ({ actor, to, transaction }: Step) =>
+    actor === step.actor && to === step.to && transaction !== undefined;
+  const i = steps.indexOf(step);
+  const [before, after] = [steps.slice(0, i).findLast(isOwn), steps.slice(i).find(isOwn)];
+  return (
+    (before?.transaction === 'begin' || before?.transaction === 'inside') &&
+    after !== undefined &&
+    after.transaction !== 'begin'
+  );
 }
 
 /** The step of another side whose lock has blocked this step. */

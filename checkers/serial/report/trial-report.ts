@@ -38,6 +38,8 @@ export interface ReportedCall {
   readonly disturbance?: string | undefined;
   /** Says for whom it has waited. */
   readonly wait?: string | undefined;
+  /** Set if its request has an open transaction to which it does not belong. */
+  readonly isOutsideTransaction?: true | undefined;
   /** Set if it only begins or ends a transaction. */
   readonly isBoundary?: true | undefined;
   /** Set if it is needed to understand the finding. */
@@ -78,6 +80,27 @@ export interface TrialReport {
   readonly actual: ReportedRun;
 }
 
+/** The remarks that are shown below a call. */
+export function remarksOf({ by, disturbance, wait, isOutsideTransaction }: ReportedCall): string[] {
+  return [
+    disturbance,
+    wait,
+    isOutsideTransaction && `this call is not part of ${by}'s open transaction`,
+  ].filter((remark) => remark !== undefined);
+}
+
+/** The differences of the trial, once for all serial runs from which it differs in the same way. */
+export function differencesByRuns({
+  serial,
+}: TrialReport): { heading: string; differences: readonly string[] }[] {
+  return serial.flatMap((run) => {
+    const { differences } = run;
+    const alike = serial.filter((other) => other.differences.join() === differences.join());
+    if (differences.length === 0 || alike[0] !== run) return [];
+    return { heading: `Compared with ${alike.map(({ name }) => `"${name}"`).join(' or ')}:`, differences };
+  });
+}
+
 /** The text of a source line, without its indentation. */
 export function codeOf({ line, excerpt }: SourceLine): string | undefined {
   return excerpt?.[Math.min(line - 1, EXCERPT_RADIUS)]?.trim();
@@ -94,11 +117,18 @@ export function keyLinesOf({ calls }: TrialReport, depth = 1): SourceLine[] {
   return [...new Map(lines.map((one) => [`${one.file}:${one.line}`, one])).values()];
 }
 
-/** The line at which a finding is reported: that of the disturbed call or the nearest before it, in the project if possible. */
+/**
+ * The line at which a finding is reported, in the project if possible: that of a call outside its transaction, or else that of the
+ * disturbed statement or the nearest before it.
+ */
 export function mainLineOf({ calls }: TrialReport): SourceLine | undefined {
   const key = calls.filter(({ isKey }) => isKey);
   const at = key.findIndex(({ disturbance }) => disturbance !== undefined);
-  const lines = [...key.slice(0, at + 1).reverse(), ...key.slice(at + 1)]
+  const lines = [
+    ...key.filter((call) => call.isOutsideTransaction),
+    ...key.slice(0, at + 1).reverse(),
+    ...key.slice(at + 1),
+  ]
     .sort((a, b) => Number(a.isBoundary ?? false) - Number(b.isBoundary ?? false))
     .flatMap(({ source }) => source.slice(0, 1));
   return lines.find(({ isInLibrary }) => !isInLibrary) ?? lines[0];

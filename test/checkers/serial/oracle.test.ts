@@ -377,3 +377,60 @@ describe('bookkeeping after an interruption', () => {
     expect(suggestionFor(one!, [one!, other!])).toEqual([]);
   });
 });
+
+describe('files whose names look like those of temporary files', () => {
+  const TABLE = 'api.files/#.tmp';
+  const withFile = (content: string) => () => ({
+    ...BOTH,
+    tables: { [TABLE]: { added: [{ path: '17.tmp', content }], removed: [] } },
+  });
+
+  test('are reported as not compared if serial runs keep some of them', () => {
+    expect(judged('pair', withFile('one'), { AB: withFile('two') }).match.ambiguous).toEqual([TABLE]);
+    expect(judged('pair', withFile('one'), { AB: () => BOTH }).match.ambiguous).toEqual([]);
+  });
+
+  test('are compared if they were only deleted by the other operation', () => {
+    const kindOf = (content: string) => {
+      const { outcome, references } = experiment('pair', withFile(content), {
+        AB: () => BOTH,
+        BA: withFile('whole'),
+      });
+      const runs = references.map((run) => (run.order === 'BA' ? { ...run, temporary: [] } : run));
+      return judgeTrial(outcome, runs, []).anomaly?.kind;
+    };
+    expect([kindOf('whole'), kindOf('half')]).toEqual([undefined, 'race']);
+  });
+});
+
+describe('a burst', () => {
+  /** Each word of `script` is a call with its time in seconds. `!` marks an error. */
+  function kindOf(script: string, status: number, usualSeconds: number) {
+    const calls = script.split(' ').map((word) => {
+      const [, transaction, error, seconds] = /(\w+)(!?)@(.*)/.exec(word)!;
+      return {
+        from: 'api',
+        to: 'db',
+        transaction,
+        time: Number(seconds) * 1e9,
+        result: error ? { error } : {},
+      };
+    });
+    const more = { mode: 'burst', calls, usualDuration: usualSeconds * 1e9 };
+    return judged('interruption', () => ({ A: { status } }), {}, more).anomaly?.kind;
+  }
+
+  test('fails if its transactions wait for the timeout of their pool', () => {
+    expect(kindOf('begin@0 begin@0 inside@0 rollback@5 commit@5', 500, 0.01)).toBe('race');
+  });
+
+  test.each([
+    ['sheds load', 'begin@0 begin@0 commit@5 commit@5', 503, 0.01],
+    ['has a lock timeout', 'begin@0 begin@0 inside!@0 rollback@5 commit@5', 503, 0.01],
+    ['is slow anyway', 'begin@0 begin@0 rollback@5 commit@5', 500, 5],
+    ['has one slow transaction', 'begin@0 begin@0 commit@0 rollback@5', 500, 0.01],
+    ['rejects requests late', 'begin@0 begin@0 rollback@5 commit@5', 409, 0.01],
+  ])('passes if the service %s', (_, script, status, usualSeconds) => {
+    expect(kindOf(script, status, usualSeconds)).toBeUndefined();
+  });
+});

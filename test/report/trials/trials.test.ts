@@ -5,6 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Chalk } from 'chalk';
 import { describe, expect, test } from 'vitest';
+import { mainLineOf } from '../../../checkers/serial/report/trial-report.ts';
 import { serialVerdict } from '../../../checkers/serial/serial.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
@@ -52,6 +53,10 @@ test.each(readdirSync(RECORDED).map((file) => file.replace('.jsonl', '')))(
     await expect(judged(name).text).toMatchFileSnapshot(`expected/${name}.txt`);
   },
 );
+
+test('a finding is located at the write that bypasses its transaction', () => {
+  expect(mainLineOf(judged('repeated-job').shown.report!)).toMatchObject({ file: 'service.mjs', line: 31 });
+});
 
 test('the page of all findings', async () => {
   const trials = ['deadlock', 'dual-write'].map((name) => judged(name).shown);

@@ -180,8 +180,8 @@ describe('a service that keeps a counter in a file', () => {
   test('only new findings fail a test, and its reports point at their source lines', async () => {
     const folder = dirname(copy('ci', 'counter.test.mjs'));
     const textOf = (file: string) => readFileSync(join(folder, file), 'utf8');
-    const search = async (env: Record<string, string>, flags: string) => {
-      const args = `test counter.test.mjs -t racy --seed 1 --threads 1 ${flags}`.split(' ');
+    const run = async (env: Record<string, string>, command: string) => {
+      const args = command.split(' ');
       const options = { cwd: folder, env: { NO_COLOR: '1', ...env }, reject: false, all: true } as const;
       const { exitCode, all } = await execa(
         process.execPath,
@@ -190,6 +190,8 @@ describe('a service that keeps a counter in a file', () => {
       );
       return { code: exitCode, text: all };
     };
+    const search = (env: Record<string, string>, flags: string) =>
+      run(env, `test counter.test.mjs -t racy --seed 1 --threads 1 ${flags}`);
     // A second write adds a second bug.
     writeFileSync(
       join(folder, 'counter.mjs'),
@@ -211,6 +213,10 @@ describe('a service that keeps a counter in a file', () => {
     expect(text).toContain(`::error file=counter.mjs,line=${region.startLine},`);
     const page = textOf(/all findings {2}(.*)/.exec(text)![1]!);
     expect(page).toMatch(/race: POST \/count twice.*curl -X POST http:\/\/api/s);
+
+    await run({}, 'save counter.test-racy-1 saved --runs 0');
+    const regressed = await run({ GITHUB_ACTIONS: 'true' }, 'regress saved --threads 1');
+    expect(regressed.text).toMatch(/^::error file=counter\.mjs,line=\d\d,/m);
   });
 
   test('a search that can verify nothing says so', async () => {
@@ -377,5 +383,20 @@ describe.runIf(TRACING.isMet() && POSTGRES.isMet())('a shop on PostgreSQL', LONG
   test('transactions and an outbox with idempotency keys pass', async () => {
     const { code, text } = await shop('fixed', 8);
     expect([code, text]).toEqual([0, expect.stringContaining('the database on db')]);
+  });
+});
+
+describe.runIf(TRACING.isMet() && POSTGRES.isMet())('a pool with a timeout', LONG, () => {
+  test.each([
+    ['nested', 1, 'Pool exhaustion'],
+    ['overloaded', 0, '✓ valid'],
+  ])('a burst on the %s service exits with %i', async (name, code, text) => {
+    const file = join(temporary('project'), `${name}.yaml`);
+    const trial = { operation: 1, names: ['POST /'], kind: 'burst', order: 'A', settle: '2s' };
+    writeFileSync(file, JSON.stringify({ system: './pool.test.mjs', workload: name, seed: 1, trial }));
+    expect(await momus('replay', file, '--runs', '0', ...store())).toMatchObject({
+      code,
+      out: expect.stringContaining(text),
+    });
   });
 });

@@ -5,6 +5,7 @@ import {
   EXCERPT_RADIUS,
   keyLinesOf,
   type ReportedCall,
+  remarksOf,
   type SourceLine,
   type TrialReport,
 } from '../../../../checkers/serial/report/trial-report.ts';
@@ -34,12 +35,14 @@ ${calls.length > key.length && markup`<details><summary>${all}</summary>${lanes(
 
 function lanes(calls: readonly ReportedCall[], link: (source: SourceLine) => Markup): Markup {
   const actors = (Object.keys(HEADINGS) as Actor[]).filter((actor) => calls.some(({ by }) => by === actor));
-  const row = ({ by, to, text, result, isError, disturbance, wait, isKey, source }: ReportedCall) =>
-    markup`<li class="lane-${actors.indexOf(by)}${by !== 'A' && ' other'}${disturbance !== undefined && ' disturbed'}${!isKey && ' minor'}">
+  const row = (call: ReportedCall) => {
+    const { by, to, text, result, isError, disturbance, isKey, source } = call;
+    return markup`<li class="lane-${actors.indexOf(by)}${by !== 'A' && ' other'}${disturbance !== undefined && ' disturbed'}${!isKey && ' minor'}">
 <div class="call"><b class="actor">${by}</b><code>${text}</code>
 <p class="facts"><span>${to}</span>${result !== '' && markup`<span class="${isError ? 'accent' : 'result'}">${result}</span>`}${source.map(link)}</p>
-${[disturbance, wait].map((remark) => remark !== undefined && markup`<p class="remark">${remark}</p>`)}</div></li>
+${remarksOf(call).map((remark) => markup`<p class="remark">${remark}</p>`)}</div></li>
 `;
+  };
   return markup`<div class="lanes lanes-${actors.length}"><p class="heads">${actors.map((actor) => markup`<b>${HEADINGS[actor]}</b>`)}</p>
 <ol>${calls.map(row)}</ol></div>`;
 }

@@ -2,7 +2,11 @@
 
 import type { Anomaly } from '../../../../checkers/checker.ts';
 import { capitalized } from '../../../../checkers/serial/report/report-lines.ts';
-import { mainLineOf, type TrialReport } from '../../../../checkers/serial/report/trial-report.ts';
+import {
+  differencesByRuns,
+  mainLineOf,
+  type TrialReport,
+} from '../../../../checkers/serial/report/trial-report.ts';
 import { counted } from '../../../core/text/counts.ts';
 import type { RawRequest } from '../../../core/world/interleaving.ts';
 import { document } from '../document.ts';
@@ -97,12 +101,17 @@ function diagnosis({ diagnosis }: TrialReport): Part {
 <p><b>Usual fix.</b> ${remedy}</p></div>`;
 }
 
-function results({ serial, actual }: TrialReport): Markup {
+function results(report: TrialReport): Markup {
+  const { serial, actual } = report;
+  const comparisons = differencesByRuns(report).map(
+    ({ heading, differences }) =>
+      markup`<p class="soft">${heading}</p><ul>${differences.map((text) => markup`<li><code>${text}</code></li>`)}</ul>`,
+  );
   const column = (
     run: typeof actual,
   ) => markup`<div${run === actual && markup` class="actual"`}><h3>${capitalized(run.name)}</h3>
 <dl>${run.responses.map(({ to, text }) => markup`<dt>${to}</dt><dd><code>${text}</code></dd>`)}</dl>
-${run.differences.length > 0 && markup`<p class="soft">The trial differs from this run:</p><ul>${run.differences.map((text) => markup`<li><code>${text}</code></li>`)}</ul>`}</div>
+${run === actual && comparisons}</div>
 `;
   return markup`<section><h2>Results</h2><div class="results">${[...serial, actual].map(column)}</div></section>`;
 }

@@ -2,6 +2,7 @@
 
 import { signatureOf } from '../../../../../checkers/serial/conflicts.ts';
 import { DISK, type Label, NO_RESPONSE, type Response } from '../../../../../checkers/serial/outcome.ts';
+import { isServerFailure } from '../../../../../checkers/serial/stall.ts';
 import type { Trial } from '../../../../core/world/interleaving.ts';
 import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
@@ -168,7 +169,8 @@ async function burst(schedule: Schedule): Promise<Results> {
   sender.timeout = TIMEOUT + 2 * BURST_SIZE * operations.A.duration;
   const together = sendingTogether(schedule);
   const results = await Promise.all(Array.from({ length: BURST_SIZE }, () => send(schedule, 'A', together)));
-  return { A: results.find(({ response }) => response.error === NO_RESPONSE) ?? results[0]! };
+  const hung = results.find(({ response }) => response.error === NO_RESPONSE);
+  return { A: hung ?? results.find(({ response }) => isServerFailure(response)) ?? results[0]! };
 }
 
 async function interrupted(schedule: Schedule): Promise<Results> {

@@ -203,6 +203,7 @@ export class SystemObserver implements Observer {
       known: [...new Set(generatedWordsIn(JSON.stringify(observations)))].filter((word) => known.has(word)),
       unread: [...databases.unread, ...calls.opaque, ...this.limits],
       temporary: databases.temporary,
+      ...(mode === 'burst' && { usualDuration: operations.A.duration }),
     };
   }
 
