@@ -46,7 +46,7 @@ function findingPage(): string {
 const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--no-sandbox'] });
 for (const [name, content, viewport] of [
   ['report', await raftPage(), { width: 1280, height: 800 }],
-  ['finding', findingPage(), { width: 1160, height: 885 }],
+  ['finding', findingPage(), { width: 1160, height: 866 }],
 ] as const) {
   const page = await browser.newPage({ viewport, deviceScaleFactor: 1.5 });
   await page.setContent(content);
