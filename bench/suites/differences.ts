@@ -36,6 +36,18 @@ const DIFFERENCES: readonly Difference[] = [
     reason: 'sleeps of less than 50 µs are extended to 10 ms, so the test reaches its deadline',
   },
   {
+    suite: 'cpython-system',
+    tests: /test_can_interrupt_tight_loops/,
+    reason:
+      'a computing thread is preempted only after 30 s of CPU time, so its loop ends before another thread can stop it',
+  },
+  {
+    suite: 'cpython-asyncio',
+    tests: /test_sock_client_connect_racing/,
+    reason:
+      'expects a loopback connection to be refused during the connect, but it takes a few microseconds, so the test may skip',
+  },
+  {
     suite: 'go-os',
     tests: /TestRemoveAllLongPath/,
     reason: 'directory trees that are deeper than PATH_MAX are not supported, which is a blind spot',
