@@ -4,14 +4,14 @@ workload: a new server starts after a power loss
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 5
+semantics: 8
 traced:
   - nomad
 script:
   steady: true
-  until: 3.758s
+  until: 2.948s
   faults:
-    - at: 3.756454971s
+    - at: 2.946938216s
       kind: disk/lose-unsynced
       node: nomad
       fate: lost

@@ -1,20 +1,20 @@
 # formatVersion: 1
 system: ./seaweedfs-vacuum.test.mjs
 workload: uploads during a vacuum survive write errors
-seed: 3/1
+seed: 5/4
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 traced:
   - weed
 script:
   steady: true
-  until: 18.464s
+  until: 17.621s
   faults:
-    - at: 17.46389221s
+    - at: 17.520862673s
       kind: disk/eio
       node: volume
       probability: 0.04
-      on: before-sync
+      on: response
 anomalies:
   - failed
