@@ -79,8 +79,8 @@ test.runIf(canRun)(
   'a row is found and replays, and a second call resumes',
   { timeout: 1_200_000 },
   async () => {
-    // This seed draws a single node for the row's workload, which is the cheapest start.
-    const [row, seed] = ['10', '2'];
+    // With this seed, the campaign's first run shows the bug.
+    const [row, seed] = ['10', '1'];
     const results = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
     onTestFinished(() => rmSync(results, { recursive: true, force: true }));
     const script = join(import.meta.dirname, '../../dist/bench/known-bugs/index.js');
