@@ -1,8 +1,9 @@
 // @module-tag slow
 // @module-tag nightly
 // @module-tag e2e
+
+import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { Worker } from 'node:worker_threads';
 import { expect, onTestFinished, test } from 'vitest';
 import { GO, PYTHON, program, TRACING } from '../suite/requirements.ts';
 import { projects } from './project.ts';
@@ -20,10 +21,10 @@ const RUNTIMES = {
 /** Keeps every CPU busy, and its caches cold, until the test ends. */
 function loadMachine(): void {
   for (let i = 0; i < availableParallelism(); i++) {
-    const worker = new Worker('for (const bytes = Buffer.alloc(1 << 26); ; ) bytes.reverse();', {
-      eval: true,
-    });
-    onTestFinished(async () => void (await worker.terminate()));
+    // A worker thread would take minutes to notice its termination in this loop.
+    const loop = `for (const bytes = Buffer.alloc(1 << 26); process.ppid === ${process.pid}; ) bytes.reverse();`;
+    const child = spawn(process.execPath, ['-e', loop], { stdio: 'ignore' });
+    onTestFinished(() => void child.kill('SIGKILL'));
   }
 }
 
