@@ -45,9 +45,9 @@ export function exitNow(code: number): never {
  * The descriptors in `silenced` never become readable in the child, so that its event loop does not read them.
  */
 export function forkNode(silenced: readonly number[]): number {
-  const ranges = ordinaryRanges();
+  const advice = madviseCalls();
   const futexes = waitForOtherThreads();
-  const pid = withWholeHeap(ranges, fork);
+  const pid = withWholeHeap(advice, fork);
   return pid === 0 ? beginChild(silenced, futexes) : pid;
 }
 
@@ -56,7 +56,7 @@ export function forkNode(silenced: readonly number[]): number {
  * must be a result of `forkNode`, so that it has no other threads.
  */
 export function siblingForker(): () => number {
-  const ranges = ordinaryRanges();
+  const advice = madviseCalls();
   const address = Buffer.allocUnsafeSlow(128);
   // glibc's `fork` takes no flags. Like glibc, let the kernel store the new thread's ID in the thread's descriptor.
   const tidAddress =
@@ -66,7 +66,7 @@ export function siblingForker(): () => number {
   const forkSibling =
     tidAddress === 0 ? forkOrphan : clone.bind(null, CALL.clone, flags, 0, 0, tidAddress, 0);
   return () => {
-    const pid = withWholeHeap(ranges, forkSibling);
+    const pid = withWholeHeap(advice, forkSibling);
     return pid === 0 ? beginChild([], []) : pid;
   };
 }
@@ -79,9 +79,9 @@ function forkOrphan(): number {
   return pid;
 }
 
-function withWholeHeap(ranges: readonly number[], forkNow: () => number): number {
-  // V8 marks each of its pages MADV_DONTFORK, so nothing may allocate between this loop and the fork.
-  for (let i = 0; i < ranges.length; i += 2) madvise(ranges[i]!, ranges[i + 1]! - ranges[i]!, MADV_DOFORK);
+function withWholeHeap(advice: readonly (() => number)[], forkNow: () => number): number {
+  // V8 marks each of its pages MADV_DONTFORK, so nothing may allocate from here to the fork, not even an iterator.
+  for (let i = 0; i < advice.length; i++) advice[i]!();
   const pid = forkNow();
   if (pid < 0) throw new Error(`fork failed: errno ${koffi.errno()}`);
   return pid;
@@ -101,12 +101,15 @@ function beginChild(silenced: readonly number[], futexes: readonly number[]): 0 
 }
 
 /**
- * Returns the address space as flat [start, end] pairs, excluding the vDSO and libuv's io_uring pages, at which `madvise`
- * would stop.
+ * Returns the calls of `madvise` that cover the address space, excluding the vDSO and libuv's io_uring pages, at which it would stop.
+ * Their arguments are bound, because V8 allocates a large number whenever it is computed or read from an array.
  */
-function ordinaryRanges(): number[] {
+function madviseCalls(): (() => number)[] {
   const special = regionsOf('self').filter(({ name }) => /\[(vvar\w*|vdso|io_uring)\]$/.test(name));
-  return [0, ...special.flatMap(({ start, end }) => [start, end]), END_OF_MEMORY];
+  const starts = [0, ...special.map(({ end }) => end)];
+  return starts.map((start, i) =>
+    madvise.bind(null, start, (special[i]?.start ?? END_OF_MEMORY) - start, MADV_DOFORK),
+  );
 }
 
 /** Waits until every other thread blocks in a system call, so that none holds a lock. Returns the futexes on which they wait. */
