@@ -1,12 +1,11 @@
 // @module-tag slow
-import { test } from 'vitest';
+// Runs of the workload `compare`: a failure of a user's server, and a pass of Redis.
 import { REDIS, TRACING } from '../suite/requirements.ts';
-import { expectReplay } from './describe-trials.ts';
+import { describeReplay } from './describe-replay.ts';
 
-test("a failing run of the workload compare on a user's server replays", () => {
-  expectReplay('counters-1', 'files');
-});
+const canRun = TRACING.isMet() && REDIS.isMet();
 
-test.runIf(TRACING.isMet() && REDIS.isMet())('a passing run of the workload compare on Redis replays', () => {
-  expectReplay('redis-sentinel-1', 'redis');
-});
+describeReplay('0.5.0', 'counters-1', { like: 'files' });
+describeReplay('0.6.0', 'counters-1', { like: 'files' });
+describeReplay('0.5.0', 'redis-sentinel-1', { like: 'redis', canRun, tags: ['nightly'] });
+describeReplay('0.6.0', 'redis-sentinel-1', { like: 'redis', canRun });

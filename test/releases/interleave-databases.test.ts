@@ -1,8 +1,12 @@
 // @module-tag slow
-// @module-tag randomized
-import { EFFORT } from '../effort.ts';
+// Each commit replays one trial per database and per release. The nightly tier runs the rest.
 import { POSTGRES, REDIS, TRACING } from '../suite/requirements.ts';
 import { describeTrials } from './describe-trials.ts';
 
-describeTrials('postgres', [TRACING, POSTGRES], EFFORT);
-describeTrials('redis', [TRACING, REDIS], EFFORT);
+const postgres = { wallet: 'postgres', needs: [TRACING, POSTGRES], tags: ['nightly'] };
+const redis = { wallet: 'redis', needs: [TRACING, REDIS], tags: ['nightly'] };
+
+describeTrials('0.5.0', postgres);
+describeTrials('0.5.0', { ...redis, onCommit: 'wallet.test-redis-1' });
+describeTrials('0.6.0', { ...postgres, onCommit: 'wallet.test-postgres-1' });
+describeTrials('0.6.0', redis);

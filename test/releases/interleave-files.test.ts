@@ -2,4 +2,5 @@
 // @module-tag gate
 import { describeTrials } from './describe-trials.ts';
 
-describeTrials('files', []);
+describeTrials('0.5.0', { wallet: 'files' });
+describeTrials('0.6.0', { wallet: 'files' });

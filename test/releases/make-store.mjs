@@ -4,7 +4,8 @@
 //
 // FOLDER is outside of this repository, with RELEASE as `momus` in its node_modules, and holds the `written.test.mjs` of the release.
 // For traced runs it also holds `traced.test.mjs` and `append.c`; these need gcc and etcd. For trials and the workload `compare` it holds
-// `wallet*.mjs` and `counters*.mjs`; these need PostgreSQL, Redis, and the packages pg and ioredis.
+// `wallet*.mjs` and `counters*.mjs`; these need PostgreSQL, Redis, and the packages pg and ioredis. For the runs of clusters it holds
+// `gossip*.mjs`.
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
@@ -131,6 +132,45 @@ if (existsSync(join(folder, 'wallet.test.mjs'))) {
   run(undefined, 'test', 'redis-sentinel', '--world', 'virtual', ...compare, '--time-limit', '600ms');
 }
 
+// Membership changes and eventual consistency are stored since 0.6.0.
+if (existsSync(join(folder, 'gossip.mjs'))) {
+  const pace = 'interval=300ms,duration=1s';
+  const load = ['--concurrency', '3', '--rate', '30', '--time-limit', '2s', ...STORE];
+  const builtIn = [...load, '--recovery', '4s', '--settle', '6s', '--seed', '1'];
+  run(undefined, 'test', 'raft', '--nemesis', `membership:${pace}`, ...builtIn);
+  run(undefined, 'test', 'eventual-kv', '--nemesis', `partition:${pace}`, ...builtIn);
+  const cells = [
+    { workload: 'register:keys=12', nemesis: `partition:${pace}` },
+    { workload: 'set', nemesis: `membership:${pace}` },
+    { workload: 'counter', nemesis: `kill:${pace}` },
+  ];
+  // Seeds 1 to 3 pass, and seeds 4 to 6 fail.
+  let seed = 0;
+  for (const repair of [true, false])
+    for (const { workload, nemesis } of cells) {
+      const cell = ['--workload', workload, '--nemesis', nemesis, '--param', `repair=${repair}`];
+      const phases = ['--recovery', '1s', '--settle', '1s'];
+      run(undefined, 'test', './gossip.mjs', ...cell, ...load, ...phases, '--seed', `${++seed}`);
+      if (!repair) run(undefined, 'save', `gossip-${seed}`, 'clusters', '--runs', '2', ...STORE);
+    }
+  writeFileSync(
+    join(folder, 'gossip.campaign.yaml'),
+    `systems: [{ system: ./gossip.mjs, parameters: { repair: false } }]
+workloads: ["register:keys=12", set]
+nemeses: ["partition:${pace}"]
+concurrency: 3
+rate: 30
+timeLimit: 2s
+recovery: 1s
+settle: 1s
+seeds: 4..4
+`,
+  );
+  const scratch = ['--store', 'scratch', '--no-report'];
+  run(undefined, 'campaign', 'gossip.campaign.yaml', '--update-known', 'known.yaml', ...scratch);
+  rmSync(join(folder, 'scratch'), { recursive: true });
+}
+
 // A manifest names the programs of its run by their absolute paths.
 for (const id of readdirSync(join(folder, 'store/runs'))) {
   const manifest = join(folder, 'store/runs', id, 'run.json');
@@ -147,8 +187,11 @@ writeFileSync(join(cut, 'history.jsonl'), history.slice(0, 2_000));
 
 // Of a page only the run that it holds is of interest; all else is the program that shows it.
 for (const id of readdirSync(join(folder, 'store/runs'))) {
+  rmSync(join(folder, 'store/runs', id, 'findings.html'), { force: true });
   const page = join(folder, 'store/runs', id, 'report.html');
   if (!existsSync(page)) continue;
-  const [packed] = /<script [^>]*class="packed">[^<]*<\/script>/.exec(readFileSync(page, 'utf8'));
-  writeFileSync(page, `${packed}\n`);
+  const [packed] = /<script [^>]*class="packed">[^<]*<\/script>/.exec(readFileSync(page, 'utf8')) ?? [];
+  // The page of a trial is static HTML.
+  if (packed === undefined) rmSync(page);
+  else writeFileSync(page, `${packed}\n`);
 }

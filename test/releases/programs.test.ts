@@ -8,6 +8,7 @@ import * as third from './programs/0.2.0-7107256.ts';
 import * as fourth from './programs/0.3.0.ts';
 import * as fifth from './programs/0.4.0.ts';
 import * as sixth from './programs/0.5.0.ts';
+import * as seventh from './programs/0.6.0.ts';
 
 // Each release has a program that uses its functions with their arguments, and a list of its exports. The type check compiles both.
 
@@ -86,7 +87,17 @@ test('a program for 0.5.0 runs a spec under packet faults with the same outcome 
   expect(await sixth.ownSpec()).toEqual({ valid: true, fingerprint: '9ada54aed3b15804' });
 });
 
-describe.each(['0.1.0', '0.2.0', '0.2.0-7107256', '0.3.0', '0.4.0', '0.5.0'])(
+test.each([
+  ['raft', 'membership', 'c85353435987b5df'],
+  ['eventual-kv', 'partition', 'fdf377bec68de3da'],
+])(
+  'a program for 0.6.0 runs %s under %s with the same outcome as then',
+  async (system, nemesis, fingerprint) => {
+    expect(await seventh.ownSpec(system, nemesis)).toEqual({ valid: true, fingerprint });
+  },
+);
+
+describe.each(['0.1.0', '0.2.0', '0.2.0-7107256', '0.3.0', '0.4.0', '0.5.0', '0.6.0'])(
   'what %s offered',
   (release) => {
     test('is still exported', async () => {

@@ -16,6 +16,7 @@ const RELEASES = [
   { release: '0.3.0', semantics: 5 },
   { release: '0.4.0', semantics: 6 },
   { release: '0.5.0', semantics: 7 },
+  { release: '0.6.0', semantics: 8 },
 ];
 
 const canTrace = (await whyNoVirtualTime()) === undefined && canBuild;

@@ -1,0 +1,40 @@
+// @module-tag slow
+// @module-tag gate
+// Membership changes and eventual consistency, in built-in systems and in a user's server module.
+import { expect, test } from 'vitest';
+import { inShell } from '../cli/in-shell.ts';
+import { copyOf } from './copy-of.ts';
+import { describeReplay } from './describe-replay.ts';
+import { momusIn } from './fence/project.ts';
+
+const RELEASE = '0.6.0';
+
+describeReplay(RELEASE, 'raft-1');
+describeReplay(RELEASE, 'eventual-kv-1');
+// Registers under partitions, a set under membership changes and a counter under kills: first correct, then without repair.
+for (const seed of [1, 2, 3, 4, 5, 6]) describeReplay(RELEASE, `gossip-${seed}`, { like: 'files' });
+
+test('the saved regressions of a server still fail', () => {
+  const lines = momusIn(copyOf(RELEASE), ['regress', 'clusters', '--known', '--json', '--threads', '1'])
+    .trim()
+    .split('\n');
+  const stillFails = { state: 'passed', found: expect.stringMatching(/^still fails/) };
+  expect(lines.map((line) => JSON.parse(line))).toMatchObject([stillFails, stillFails, stillFails]);
+});
+
+test('the finding of a server stays known in a new campaign', async () => {
+  const flags = ['--known', 'known.yaml', '--no-report', '--threads', '1'];
+  const { code, text } = await inShell(copyOf(RELEASE), {}, 'campaign', 'gossip.campaign.yaml', ...flags);
+  expect({ code, text }).toEqual({ code: 0, text: expect.stringContaining('known findings bc25215c') });
+});
+
+test.each([
+  ['register', 'partition'],
+  ['set', 'membership'],
+  ['counter', 'kill'],
+])('the correct server passes a new run of %s under %s', async (workload, nemesis) => {
+  const cell = ['--workload', workload, '--nemesis', `${nemesis}:interval=300ms,duration=1s`, '--seed', '1'];
+  const load = ['--rate', '20', '--time-limit', '2s', '--recovery', '1s', '--settle', '1s'];
+  const { code, text } = await inShell(copyOf(RELEASE), {}, 'test', './gossip.mjs', ...cell, ...load);
+  expect({ code, text }).toEqual({ code: 0, text: expect.stringContaining('✓ valid') });
+});
