@@ -10,22 +10,35 @@ test('a bug is found, replayed, checked again and saved as a regression', async 
   const run = 'raft-stale-leader-read-6';
   const short = '--seed 6 --time-limit 8s --settle 2s';
   await project.momus(`test raft ${short}`);
-  await project.violation(`test raft --bug stale-leader-read ${short}`);
-  expect(await project.violation(`replay ${run}`)).toContain('✓ the same run');
-  await project.violation(`check .momus/runs/${run}/history.jsonl`);
+  await project.violation(`test raft --bug stale-leader-read ${short}`, 'stale-read');
+  expect(await project.violation(`replay ${run}`, 'stale-read')).toContain('✓ the same run');
+  await project.violation(`check .momus/runs/${run}/history.jsonl`, 'stale-read');
   await project.momus(`save ${run} regressions --runs 2`);
-  await project.violation('regress regressions --junit reports/momus.xml --sarif reports/momus.sarif');
+  await project.run('momus regress regressions --junit reports/momus.xml --sarif reports/momus.sarif', 1);
   expect(project.read('reports/momus.xml')).toContain('<failure');
   expect(project.read('reports/momus.sarif')).toMatch(/"ruleId": *"stale-read"/);
   await project.momus('regress regressions --known');
 });
 
 test.each([
-  ['service', 'shop.test.mjs --runs 2'],
-  ['library', 'notes.test.mjs'],
-  ['algorithm', 'register.mjs --nemesis partition --seed 1'],
-])('the test that `momus init %s` writes finds its bug', async (kind, args) => {
+  ['service', 'shop.test.mjs --runs 2', 'no seat is sold twice'],
+  ['library', 'notes.test.mjs', { kind: 'failed', text: 'Unexpected end of JSON input at notes.mjs' }],
+  ['algorithm', 'register.mjs --nemesis partition --seed 1', 'stale-read'],
+])('the test that `momus init %s` writes finds its bug', async (kind, args, anomaly) => {
   const project = installed();
   await project.momus(`init ${kind} --dir first`);
-  await project.violation(`test ./first/${args} --no-report`);
+  await project.violation(`test ./first/${args} --no-report`, anomaly);
+});
+
+test('a test whose setup throws does not count as finding its bug', async () => {
+  const project = installed();
+  project.write(
+    'broken.mjs',
+    "import { test } from 'momus/test';\ntest('lost', () => { throw new Error('lost'); });",
+  );
+  const args = 'test ./broken.mjs --world sim --runs 2 --bail --threads 1 --no-report';
+  await expect(project.violation(args, 'lost')).rejects.toThrow('expected the anomaly "lost"');
+  await expect(project.violation(args, { kind: 'failed', text: 'deep-equal' })).rejects.toThrow(
+    'expected the anomaly',
+  );
 });

@@ -40,7 +40,7 @@ async function findsRace(script: string, packages: readonly string[], file: stri
   await project.install('--ignore-scripts', 'pg@8', 'nodemailer@7', 'supertest@7', ...packages);
   await project.run(['npm', 'pkg', 'set', `scripts.test=${script}`]);
   await project.momus('init');
-  return project.violation('test suite.momus.mjs --interleave=1 --seed 1 --no-report');
+  return project.violation('test suite.momus.mjs --interleave=1 --seed 1 --no-report', 'race');
 }
 
 test.runIf(TRACING.isMet() && POSTGRES.isMet()).each([

@@ -37,7 +37,10 @@ describe.runIf(MICROMAMBA.isMet())('other versions of Node', () => {
   test(`Node ${TESTED_NODES.oldest} runs a test of a service`, async () => {
     const project = await onNode(TESTED_NODES.oldest, installed());
     await project.momus('init service');
-    await project.violation('test ./shop.test.mjs --runs 2 --bail --threads 1 --no-report');
+    await project.violation(
+      'test ./shop.test.mjs --runs 2 --bail --threads 1 --no-report',
+      'no seat is sold twice',
+    );
   });
 
   // Each version is a large download, so only one is compared on every commit.

@@ -4,6 +4,7 @@ import { basename, delimiter, join } from 'node:path';
 import { execa, execaSync, parseCommandString } from 'execa';
 import { afterAll, expect } from 'vitest';
 import { ROOT } from '../source-files.ts';
+import { type Anomaly, reports } from './anomaly.ts';
 import { INSTALLED } from './pack.ts';
 
 export const TARBALL = join(INSTALLED, 'momus.tgz');
@@ -63,9 +64,13 @@ export class Project {
     return this.with(OFFLINE).run(['momus', ...wordsOf(args)]);
   }
 
-  /** Runs the installed `momus` and expects exit code 1: a violation. */
-  violation(args: Command): Promise<string> {
-    return this.with(OFFLINE).run(['momus', ...wordsOf(args)], 1);
+  /** Runs the installed `momus` and expects a violation with this anomaly. `momus` is the command that starts it. */
+  async violation(args: Command, anomaly: Anomaly, momus: Command = 'momus'): Promise<string> {
+    const output = await this.with(OFFLINE).run([...wordsOf(momus), ...wordsOf(args)], 1);
+    expect(reports(output, anomaly), `expected the anomaly ${JSON.stringify(anomaly)}:\n${output}`).toBe(
+      true,
+    );
+    return output;
   }
 
   async install(...packages: readonly string[]): Promise<void> {

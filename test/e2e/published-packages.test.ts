@@ -3,11 +3,16 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, test } from 'vitest';
+import type { Anomaly } from './anomaly.ts';
 import { type Project, pinned, projects, TARBALL } from './project.ts';
 
 const { empty, installed } = projects();
 const files = readdirSync(join(import.meta.dirname, 'packages'));
 const UNTIL_FOUND = '--bail --threads 1 --no-report';
+const BUGS: Readonly<Record<string, Anomaly>> = {
+  'postgres.fails.mjs': 'out-of-bounds',
+  'tinybase.fails.mjs': { kind: 'failed', text: 'deep-equal' },
+};
 let project: Project;
 
 beforeAll(async () => {
@@ -21,7 +26,7 @@ test.each(files.filter((file) => file.endsWith('.test.mjs')))('%s passes in the 
 });
 
 test.each(files.filter((file) => file.endsWith('.fails.mjs')))('%s finds its bug', async (file) => {
-  await project.violation(`test ./${file} --world sim --runs 4 ${UNTIL_FOUND}`);
+  await project.violation(`test ./${file} --world sim --runs 4 ${UNTIL_FOUND}`, BUGS[file]!);
 });
 
 test('the simulated Redis responds as the real one does', async () => {
@@ -34,5 +39,6 @@ test('a power loss undoes writes that antietcd has acknowledged', async () => {
   // Seed 4 is the first that shows it.
   await own.violation(
     `test antietcd --world sim --nodes 3 --nemesis disk:kinds=lose-unsynced,targets=all --time-limit 5s --seed 4 --runs 8 ${UNTIL_FOUND}`,
+    'lost',
   );
 });

@@ -93,8 +93,11 @@ test.runIf(TRACING.isMet())(
       'a.test.mjs':
         "import { test } from 'momus/test';\ntest('t', ({ host }) => host('a').start('main.cjs'));",
     });
-    const output = (await project.violation('test a.test.mjs --seed 1 --no-report')).replace(/\s+/g, ' ');
-    expect(output).toMatch(
+    const output = await project.violation('test a.test.mjs --seed 1 --no-report', {
+      kind: 'failed',
+      text: 'PORT is not set',
+    });
+    expect(output.replace(/\s+/g, ' ')).toMatch(
       /main\.cjs was started again under tracing, .* its first error was: Error: PORT is not set/,
     );
   },

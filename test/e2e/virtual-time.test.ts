@@ -13,8 +13,8 @@ test.runIf(TRACING.isMet() && ETCD.isMet())(
     const { home, momus } = unprivileged(installed());
     const args =
       'test etcd --world virtual --nodes 3 --param reads=serializable --workload register:keys=1,reads=10 --nemesis partition:kinds=one --time-limit 10s --fail-fast --seed 1';
-    await home.run([...momus, ...wordsOf(args)], 1);
-    await home.run([...momus, 'replay', 'etcd-1'], 1);
+    await home.violation(args, 'stale-read', momus);
+    await home.violation('replay etcd-1', 'stale-read', momus);
   },
 );
 

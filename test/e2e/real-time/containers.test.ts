@@ -23,8 +23,9 @@ describe.runIf(hasLinuxWorld)('with a container engine', () => {
 
   test('a compose project with asynchronous commits loses writes, and the run replays', async () => {
     const unsafe = project.with({ COMMIT: 'off' });
-    await unsafe.violation('test ./shop/commits.test.mjs --seed 1');
-    await unsafe.violation('replay commits.test-what_was_acknowledged_survives_the_death-1');
+    const lostWrite = { kind: 'failed', text: 'strictly equal' };
+    await unsafe.violation('test ./shop/commits.test.mjs --seed 1', lostWrite);
+    await unsafe.violation('replay commits.test-what_was_acknowledged_survives_the_death-1', lostWrite);
     await project.momus('test ./shop/commits.test.mjs --seed 1');
   });
 
@@ -32,6 +33,7 @@ describe.runIf(hasLinuxWorld)('with a container engine', () => {
     expectFound(
       project.with({ CACHE: 'off', COMMIT: 'off' }),
       './shop/shop.mjs --nemesis kill:hosts=db,interval=2s,duration=500ms --time-limit 10s --settle 1s',
+      'lost',
     ));
 
   test('the networks of a compose file are isolated', async () => {
@@ -39,7 +41,10 @@ describe.runIf(hasLinuxWorld)('with a container engine', () => {
   });
 
   test('a stale cache is found in real time', async () => {
-    await project.violation('test ./shop/cache.test.mjs --world linux');
+    await project.violation('test ./shop/cache.test.mjs --world linux', {
+      kind: 'failed',
+      text: "'1' !== '2'",
+    });
   });
 
   test('SIGKILL during a compose run leaves nothing behind', async () => {
@@ -94,9 +99,8 @@ describe.runIf(hasLinuxWorld)('with a container engine', () => {
     );
     const printed = await wallet
       .with({ npm_config_offline: 'true' })
-      .violation('test wallet.test.mjs --seed 1 --no-report');
+      .violation('test wallet.test.mjs --seed 1 --no-report', 'out-of-bounds');
     expect(printed).toContain('db: PostgreSQL');
-    expect(printed).toMatch(/^✗ out-of-bounds$/m);
 
     const containers = () => wallet.run('docker ps --all --format {{.Names}}');
     const running = wallet.start('momus test wallet.test.mjs --runs 1000');

@@ -57,23 +57,31 @@ describe.runIf(hasLinuxWorld)('real servers', () => {
     });
   });
 
-  test('serializable reads of etcd are stale', () => expectFound(project, `etcd ${STALE_READS}`));
+  test('serializable reads of etcd are stale', () =>
+    expectFound(project, `etcd ${STALE_READS}`, 'stale-read'));
 
   test('serializable reads of etcd are stale on hosts that ssh reaches', () =>
     withSshHosts(project, (prefix) =>
-      expectFound(project, `etcd --host ssh://n1 --host ssh://n2 --host ssh://n3 ${STALE_READS}`, prefix),
+      expectFound(
+        project,
+        `etcd --host ssh://n1 --host ssh://n2 --host ssh://n3 ${STALE_READS}`,
+        'stale-read',
+        prefix,
+      ),
     ));
 
   test('PostgreSQL allows write skew at repeatable read', () =>
     expectFound(
       project,
       'postgres --workload append --param isolation=repeatable-read --nemesis none --rate 200 --time-limit 15s --settle 1s',
+      'G2-item',
     ));
 
   test('a stale Raft leader serves stale reads', () =>
     expectFound(
       project,
       'raft --world linux --bug stale-leader-read --workload register:keys=1 --nemesis partition:kinds=leader,interval=2s,duration=2s --time-limit 15s --settle 2s',
+      'stale-read',
     ));
 
   test('interrupted runs leave nothing behind', async () => {

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { ROOT } from '../../source-files.ts';
 import { SUPERUSER, TUN } from '../../suite/requirements.ts';
+import { type Anomaly, reports } from '../anomaly.ts';
 import { Project, wordsOf } from '../project.ts';
 
 export const hasLinuxWorld = SUPERUSER.isMet() && TUN.isMet();
@@ -12,17 +13,20 @@ export function script(name: string): string {
   return join(ROOT, 'scripts', name);
 }
 
-/** Expects a violation that most real-time runs show. Timing varies, so it tries further seeds if a run passes. */
+/** Expects an anomaly that most real-time runs show. Timing varies, so it tries further seeds if a run does not show it. */
 export async function expectFound(
   project: Project,
   args: string,
+  anomaly: Anomaly,
   prefix: readonly string[] = [],
 ): Promise<void> {
   const run = (seed: number) =>
     project.start([...prefix, 'momus', 'test', ...wordsOf(args), `--seed=${seed}`]);
   let result = await run(1);
-  for (let seed = 2; seed <= 8 && result.exitCode === 0; seed++) result = await run(seed);
+  const isMissed = () => result.exitCode === 0 || (result.exitCode === 1 && !reports(result.all, anomaly));
+  for (let seed = 2; seed <= 8 && isMissed(); seed++) result = await run(seed);
   expect(result.exitCode, result.all).toBe(1);
+  expect(isMissed(), `expected the anomaly ${JSON.stringify(anomaly)}:\n${result.all}`).toBe(false);
 }
 
 /** Runs a container engine, in a network namespace of its own, during the tests of the calling suite. */
