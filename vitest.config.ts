@@ -1,8 +1,9 @@
 // Tags in the test files decide what runs when: see test/suite/tags.ts and CONTRIBUTING.md.
 import { execFileSync } from 'node:child_process';
-import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config';
 import { compiledModules } from './test/compiled-modules.ts';
 import { selectForGate } from './test/suite/gate.ts';
+import { pathWithOnlyNode } from './test/suite/only-node.ts';
 import { LongestFirst } from './test/suite/sequencer.ts';
 import { SummaryReporter } from './test/suite/summary-reporter.ts';
 import { isInMode, projectOf, TAGS, testFiles } from './test/suite/tags.ts';
@@ -30,6 +31,16 @@ const PROJECTS: Readonly<Record<string, Options>> = {
   'e2e-serial': { ...SERIAL, ...E2E },
 };
 
+/** A flag such as `--sequence.seed` replaces a project's whole `sequence`, including its group. */
+function keepGroup({ sequence }: Options): Plugin {
+  return {
+    name: 'keep-group',
+    configureVitest({ project }) {
+      Object.assign(project.config.sequence, sequence);
+    },
+  };
+}
+
 // Tests run what is built: see compiledModules.
 execFileSync(process.execPath, ['scripts/setup.mjs'], { cwd: import.meta.dirname, stdio: 'inherit' });
 
@@ -39,6 +50,8 @@ export default defineConfig(({ mode }) => {
   if (!Number.isInteger(effort) || effort < 1) throw new Error('MOMUS_FUZZ must be a positive integer');
   // `npm test -- test/cli` runs the named files, even if they are slow.
   const isNamed = mode === 'quick' && process.argv.slice(2).some((arg) => /^(\.\/)?test\//.test(arg));
+  const isQuick = mode === 'quick' && !isNamed;
+  const onlyNode = isQuick && { PATH: pathWithOnlyNode() };
   const all = testFiles();
   const selection = mode === 'gate' ? selectForGate(all) : undefined;
   const files = isNamed ? all : [...all.filter((file) => isInMode(mode, file)), ...(selection?.added ?? [])];
@@ -55,7 +68,7 @@ export default defineConfig(({ mode }) => {
   }));
 
   const project = (name: string, options: Options): TestProjectInlineConfiguration => ({
-    plugins: [compiledModules],
+    plugins: [compiledModules, keepGroup(options)],
     test: {
       name,
       tags,
@@ -68,6 +81,7 @@ export default defineConfig(({ mode }) => {
       hookTimeout: 180_000,
       expect: { poll: { timeout: 120_000 } },
       env: {
+        ...onlyNode,
         // In a workflow, the failures that tests provoke must not become its annotations.
         GITHUB_ACTIONS: '',
         GITHUB_STEP_SUMMARY: '',
@@ -94,7 +108,7 @@ export default defineConfig(({ mode }) => {
       maxWorkers: '100%',
       // A test that depends on an earlier one fails. The seed is fixed; `--sequence.seed=N` tries another order.
       sequence: { shuffle: { tests: true }, seed: 1, sequencer: LongestFirst },
-      reporters: ['default', new SummaryReporter({ slowFiles, isNightly, selection })],
+      reporters: ['default', new SummaryReporter({ slowFiles, isQuick, isNightly, selection })],
       projects: Object.entries(PROJECTS).map(([name, options]) => project(name, options)),
     },
   };

@@ -1,36 +1,30 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { readHistory } from '../../histories/read.ts';
 import { temporaryFolder } from './temporary.ts';
 
 const path = temporaryFolder();
-const WRITER = fileURLToPath(new URL('endless-writer.ts', import.meta.url));
+const WRITER = fileURLToPath(new URL('dying-writer.ts', import.meta.url));
 
-/** Lets a process write to `file`, kills it once it has said that 5,000 events are flushed; answers the last it said. */
-async function killedWhileWriting(file: string): Promise<number> {
-  const child = spawn(process.execPath, ['--import', 'tsx', WRITER, file], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  let said = '';
-  child.stdout.on('data', (text: Buffer) => {
-    said += String(text);
-    if (said.includes('\n5000\n')) child.kill('SIGKILL');
-  });
-  const [, signal] = await once(child, 'close');
-  expect(signal).toBe('SIGKILL');
-  return Number(said.split('\n').at(-2));
-}
+const TRUNCATED_LINE = expect.stringContaining('the last line is truncated');
+const TRUNCATED_GZIP = expect.stringContaining('the gzip data ends early');
 
-test.each(['killed.jsonl', 'killed.jsonl.gz'])(
-  'a process killed while it writes %s loses nothing that it had flushed',
-  async (name) => {
-    const flushed = await killedWhileWriting(path(name));
+test.each([
+  ['before', 'killed.jsonl', 1000, []],
+  ['halfway through', 'killed.jsonl', 1000, [TRUNCATED_LINE]],
+  ['one byte before the end of', 'killed.jsonl', 1001, []],
+  ['before', 'killed.jsonl.gz', 1000, []],
+  ['halfway through', 'killed.jsonl.gz', 1000, [TRUNCATED_GZIP, TRUNCATED_LINE]],
+  ['one byte before the end of', 'killed.jsonl.gz', 1001, [TRUNCATED_GZIP]],
+])(
+  'a process killed %s a write to %s loses nothing that it had flushed',
+  async (moment, name, length, expected) => {
+    const { signal, stderr } = spawnSync(process.execPath, ['--import', 'tsx', WRITER, path(name), moment]);
+    expect(signal, String(stderr)).toBe('SIGKILL');
     const { history, warnings } = await readHistory(path(name), { processes: 'any' });
-    expect(history.length).toBeGreaterThanOrEqual(flushed);
-    for (let i = 0; i < history.length; i++) expect(history.value(i)).toBe(`value ${i}`);
-    expect(warnings.length).toBeLessThanOrEqual(2);
-    for (const warning of warnings) expect(warning.message).toMatch(/torn|ends early/);
+    expect(history.length).toBe(length);
+    for (let i = 0; i < 1000; i++) expect(history.value(i)).toBe(`value ${i}`);
+    expect(warnings.map(({ message }) => message).sort()).toEqual(expected);
   },
 );

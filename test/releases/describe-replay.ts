@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { anomalyKinds } from '../../src/core/spec/outcome.ts';
 import { openRun } from '../../src/store/recorded-run.ts';
+import { otherMachineUnless } from '../suite/tags.ts';
 import { copyOf } from './copy-of.ts';
 import { machineFor } from './fence/machine.ts';
 import { momusIn } from './fence/project.ts';
@@ -41,7 +42,7 @@ export function describeReplay(
       expect(anomalyKinds(replay())).toEqual(anomalies);
     });
 
-    test('replays with its fingerprint', { tags: isForeign ? ['other-machine'] : [] }, () => {
+    test('replays with its fingerprint', otherMachineUnless(!isForeign), () => {
       const { same, difference, fingerprint } = replay();
       expect({ same, difference, fingerprint }).toEqual({ same: true, fingerprint: record!.fingerprint });
     });

@@ -1,10 +1,12 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { sourceFiles } from '../source-files.ts';
+import { ROOT, sourceFiles } from '../source-files.ts';
 import { parseDurations } from './durations.ts';
 import { describeSelection, withinBudget } from './gate.ts';
 import { mirroringTests } from './mirrors.ts';
 import { Relevance } from './relevance.ts';
-import { judgeSkips, program, type Requirement } from './requirements.ts';
+import { judgeSkips, type Requirement } from './requirements.ts';
 import { longestFirst } from './sequencer.ts';
 import { isInMode, TAGS, type TestFile, testFiles } from './tags.ts';
 
@@ -21,11 +23,6 @@ test('a skip fails where CI can install, unless the hardware is missing', () => 
   expect(judgeSkips([met, hardware], true)).toEqual({ lacking: ['another CPU'], fails: false });
 });
 
-test('programs are found by name and by pattern', () => {
-  const names = ['sh', '/bi*/sh', 'no-such-program', '/no/*/such'];
-  expect(names.map((name) => program(name).isMet())).toEqual([true, true, false, false]);
-});
-
 test('tags are read from the first lines of a file, and from the options of its tests', () => {
   const tagsOf = (path: string) => [...FILES.find((file) => file.path === path)!.tags];
   expect(tagsOf('test/e2e/searches.test.ts')).toEqual(['slow', 'e2e', 'randomized', 'nightly']);
@@ -38,6 +35,21 @@ test('every tag is defined', () => {
 
 test('CI loads each file exactly once: in the quick or in the slow mode', () => {
   expect(FILES.filter((file) => isInMode('quick', file) === isInMode('slow', file))).toEqual([]);
+});
+
+test('no quick test depends on an installed program', () => {
+  const sources = new Map(sourceFiles('test').map((source) => [source.path, source]));
+  const probes = ({ path }: TestFile) =>
+    sources.get(path)!.imports.some(({ target }) => target === 'test/suite/requirements.ts');
+  const quick = FILES.filter((file) => isInMode('quick', file));
+  expect(pathsOf(quick.filter(probes)), 'tag the file slow').toEqual(['test/suite/suite.test.ts']);
+});
+
+test('only whole files are tagged slow, because npm test ignores that tag on a test', () => {
+  const tagged = FILES.filter(({ path }) =>
+    /\btags: \[[^\]]*'slow'/.test(readFileSync(join(ROOT, path), 'utf8')),
+  );
+  expect(pathsOf(tagged)).toEqual([]);
 });
 
 test('the end-to-end tests are slow, and in test/e2e', () => {

@@ -1,11 +1,13 @@
 import { appendFileSync } from 'node:fs';
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
 import { describeSelection, type Selection } from './gate.ts';
-import { judgeSkips, REQUIREMENTS } from './requirements.ts';
+import { judgeSkips, LINUX, REQUIREMENTS, TRACING } from './requirements.ts';
 
 interface SummaryOptions {
   /** The number of files that `npm test` or the gate leaves out. */
   readonly slowFiles: number;
+  /** Whether only the quick tests run. They skip for lack of a kernel feature, but never of a program. */
+  readonly isQuick: boolean;
   readonly isNightly: boolean;
   /** Only in the gate. */
   readonly selection: Selection | undefined;
@@ -41,10 +43,16 @@ export class SummaryReporter implements Reporter {
     if (nightly.length > 0) console.log(`Left out: ${nightly.length} nightly tests (npm run test:nightly)`);
     const foreign = skipped.filter(({ tags }) => tags.includes('other-machine'));
     if (foreign.length > 0)
-      printTests(`${foreign.length} skipped, because another machine stored the run:`, foreign);
+      printTests(
+        `${foreign.length} skipped, because they need another Node.js or the machine that stored their run:`,
+        foreign,
+      );
     const unmet = skipped.filter((test) => !foreign.includes(test));
     if (unmet.length > 0) {
-      const { lacking, fails } = judgeSkips(REQUIREMENTS, process.env.MOMUS_CI === 'installs');
+      const { lacking, fails } = judgeSkips(
+        this.options.isQuick ? [LINUX, TRACING] : REQUIREMENTS,
+        process.env.MOMUS_CI === 'installs',
+      );
       if (fails) process.exitCode = 1;
       printTests(
         `${fails ? 'FAILED: in CI as root every test must run. ' : ''}${unmet.length} skipped:`,

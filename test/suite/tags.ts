@@ -9,7 +9,7 @@ export const TAGS = {
   slow: 'runs on every commit, but not in `npm test`',
   gate: 'is slow, but runs in `npm run gate` whatever has changed',
   'other-machine':
-    'replays a run that was stored on a machine with other programs or hardware, so it is skipped',
+    'needs another version of Node.js, or the programs and hardware that stored its run, so it is skipped',
   randomized: 'runs with few random cases on every commit, and with many in the nightly tier',
   nightly: 'needs another platform or a large download, so it runs only in the nightly tier',
   arm64: 'needs an arm64 CPU; elsewhere the nightly tier runs it in an emulator',
@@ -18,6 +18,11 @@ export const TAGS = {
   'node-internals': 'runs Node.js programs in the simulator, which needs --expose-internals',
   e2e: 'uses the packed package, installed in a project outside the repository',
 } as const;
+
+/** The options of a test that is reported as skipped, without failing CI, unless this machine is suitable. */
+export function otherMachineUnless(isSuitable: boolean): { tags: string[] } {
+  return { tags: isSuitable ? [] : ['other-machine'] };
+}
 
 /** A test file, by its path in the repository, with the tags of the file and of its tests. */
 export interface TestFile {

@@ -55,7 +55,7 @@ test.each([
 
 test('errors are taken for what they mean', async () => {
   const half = node(
-    'reply(Math.random() < 0.5 ? { type: "error", code: 11 } : { type: "echo_ok", echo: body.echo })',
+    'reply((globalThis.fails = !globalThis.fails) ? { type: "error", code: 11 } : { type: "echo_ok", echo: body.echo })',
   );
   expect((await runNodes(half, '-w echo --node-count 1')).found).toEqual([]);
 });

@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag randomized
 import { MongoClient, ObjectId } from 'mongodb';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -47,7 +48,7 @@ testSplitting(MONGODB, () => [FIND]);
 
 test.runIf(MONGOD.isMet())(
   'decodes a real driver, and reads a real server',
-  { tags: ['slow'], timeout: 120_000 },
+  { timeout: 120_000 },
   async () => {
     const directory = temporaryDirectory('mongodb');
     const server = await startServer('mongod', (port) => [
@@ -128,44 +129,40 @@ test.runIf(MONGOD.isMet())(
   },
 );
 
-test.runIf(MONGOD.isMet())(
-  'logs in with SCRAM and a known password',
-  { tags: ['slow'], timeout: 120_000 },
-  async () => {
-    const directory = temporaryDirectory('mongodb');
-    const server = await startServer('mongod', (port) => [
-      '--port',
-      port,
-      '--dbpath',
-      directory.path,
-      '--auth',
-      '--nounixsocket',
-    ]);
-    const first = new MongoClient(`mongodb://127.0.0.1:${server.port}`);
-    const root = new MongoClient(`mongodb://root:secret@127.0.0.1:${server.port}`);
-    onTestFinished(async () => {
-      await Promise.all([first.close(), root.close()]);
-      await server.stop();
-      directory.remove();
-    });
-    await first.db('admin').command({ createUser: 'root', pwd: 'secret', roles: ['root'] });
-    await root
-      .db('app')
-      .command({ createUser: 'ann', pwd: 'old', roles: ['read'], mechanisms: ['SCRAM-SHA-1'] });
-    const begin = (environment: Record<string, string>, passwords: string[]) =>
-      MONGODB.contents!(
-        { connect: () => channelTo(server.port), environment, passwords },
-        { database: 'app', user: 'ann' },
-      ).begin();
-    await begin({ MONGO_INITDB_ROOT_USERNAME: 'root' }, ['wrong', 'secret']);
-    await begin({}, ['wrong', 'old']);
-    await expect(begin({}, ['wrong'])).rejects.toThrow('authentication');
-  },
-);
+test.runIf(MONGOD.isMet())('logs in with SCRAM and a known password', { timeout: 120_000 }, async () => {
+  const directory = temporaryDirectory('mongodb');
+  const server = await startServer('mongod', (port) => [
+    '--port',
+    port,
+    '--dbpath',
+    directory.path,
+    '--auth',
+    '--nounixsocket',
+  ]);
+  const first = new MongoClient(`mongodb://127.0.0.1:${server.port}`);
+  const root = new MongoClient(`mongodb://root:secret@127.0.0.1:${server.port}`);
+  onTestFinished(async () => {
+    await Promise.all([first.close(), root.close()]);
+    await server.stop();
+    directory.remove();
+  });
+  await first.db('admin').command({ createUser: 'root', pwd: 'secret', roles: ['root'] });
+  await root
+    .db('app')
+    .command({ createUser: 'ann', pwd: 'old', roles: ['read'], mechanisms: ['SCRAM-SHA-1'] });
+  const begin = (environment: Record<string, string>, passwords: string[]) =>
+    MONGODB.contents!(
+      { connect: () => channelTo(server.port), environment, passwords },
+      { database: 'app', user: 'ann' },
+    ).begin();
+  await begin({ MONGO_INITDB_ROOT_USERNAME: 'root' }, ['wrong', 'secret']);
+  await begin({}, ['wrong', 'old']);
+  await expect(begin({}, ['wrong'])).rejects.toThrow('authentication');
+});
 
 test.runIf(MONGOD.isMet() && PYMONGO.isMet())(
   'decodes the calls of PyMongo',
-  { tags: ['slow'], timeout: 120_000 },
+  { timeout: 120_000 },
   async () => {
     const directory = temporaryDirectory('mongodb');
     const server = await startServer('mongod', (port) => [

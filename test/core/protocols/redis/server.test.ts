@@ -1,3 +1,4 @@
+// @module-tag slow
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type Channel, ConnectionError, type Login } from '../../../../src/core/protocols/contents.ts';
@@ -52,7 +53,7 @@ async function startRedis(...flags: string[]) {
   };
 }
 
-describe.runIf(REDIS_SERVER.isMet())('a real Redis server', { tags: ['slow'] }, () => {
+describe.runIf(REDIS_SERVER.isMet())('a real Redis server', () => {
   const CALLS = [
     'SET lock:1 me NX PX 5000',
     'WATCH a',

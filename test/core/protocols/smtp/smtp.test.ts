@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag randomized
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
@@ -67,7 +68,7 @@ with smtplib.SMTP('127.0.0.1', ${port}, 'app') as s:
   s.sendmail('app@example.test', ['ann@example.test', 'bob@example.test'], '.\\nhi')`),
 };
 
-test.for(Object.keys(DRIVERS))('decodes a mail of %s', { tags: ['slow'] }, async (driver, { skip }) => {
+test.for(Object.keys(DRIVERS))('decodes a mail of %s', async (driver, { skip }) => {
   skip(driver === 'smtplib' && !PYTHON.isMet());
   const replies: Record<string, string> = {
     EHLO: '250-mail\r\n250 AUTH PLAIN',

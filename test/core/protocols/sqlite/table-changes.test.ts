@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag randomized
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag traced
 import { expect, test } from 'vitest';
 import { PYTHON, TRACING } from '../../../suite/requirements.ts';

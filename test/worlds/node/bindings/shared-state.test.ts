@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { BINDING_NAMES, bindingFor } from '../../../../src/worlds/node/bindings/index.ts';
 import { type Binding, internals } from '../../../../src/worlds/node/realm/internals.ts';
+import { otherMachineUnless } from '../../../suite/tags.ts';
 import { startOnHost } from '../host.ts';
 import { project } from '../project.ts';
 import { runFiles } from '../world.ts';
@@ -82,8 +83,10 @@ test('object URLs belong to one process', () => {
   expect(outputOf(`console.log(${resolve}('${url}'))`)).toBe('undefined');
 });
 
-if ('setDefaultCACertificates' in tls)
-  test('default CA certificates belong to one process', () => {
+test(
+  'default CA certificates belong to one process',
+  otherMachineUnless('setDefaultCACertificates' in tls),
+  () => {
     const [key, cert] = ['key', 'cert'].map((name) => read(`../../hosts/tls/localhost.${name}.pem`));
     const isTrusted = (prepare: string): string =>
       outputOf(`
@@ -99,10 +102,10 @@ if ('setDefaultCACertificates' in tls)
       'true',
       'false',
     ]);
-  });
+  },
+);
 
-if ('execve' in process)
-  test('process.execve does not replace Momus', () => {
-    const { stderr } = runFiles({ 'main.cjs': `process.execve('/bin/false', [], {})` });
-    expect(stderr).toMatch(/process\.execve .* in a simulation/);
-  });
+test('process.execve does not replace Momus', otherMachineUnless('execve' in process), () => {
+  const { stderr } = runFiles({ 'main.cjs': `process.execve('/bin/false', [], {})` });
+  expect(stderr).toMatch(/process\.execve .* in a simulation/);
+});
