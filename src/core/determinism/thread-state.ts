@@ -42,10 +42,19 @@ export const THREAD: ThreadState = (shared[KEY] ??= {
  */
 export function enter(watch: Watch): void {
   THREAD.watch = watch;
+  if (process.hasUncaughtExceptionCaptureCallback()) process.setUncaughtExceptionCaptureCallback(null);
   process.setUncaughtExceptionCaptureCallback((error) => {
     // Node runs its own code next.
     leave();
+    ignoreRepetition(error);
     watch.uncaught(error);
+  });
+}
+
+/** Node.js 24 reports an exception of a tick in a worker thread twice. The next `enter` or `leave` removes this callback. */
+function ignoreRepetition(reported: Error): void {
+  process.setUncaughtExceptionCaptureCallback((error) => {
+    if (!Object.is(error, reported) && !process.emit('uncaughtException', error)) throw error;
   });
 }
 
