@@ -68,6 +68,13 @@ export const POSTGRES = program('/usr/lib/postgresql/*/bin/postgres', 'postgresq
 export const MONGOD = provided('mongod (micromamba install -c conda-forge mongodb)', () =>
   succeeds('mongod', '--version'),
 );
+export const VALKEY = provided('valkey-server (micromamba install -c conda-forge valkey-server)', () =>
+  succeeds('valkey-server', '--version'),
+);
+// MariaDB also installs a `mysqld`.
+export const MYSQL = provided('MySQL (micromamba install -c conda-forge mysql-server)', () =>
+  succeeds('sh', '-c', 'mysqld --version | grep -v MariaDB'),
+);
 export const MARIADB = program('/usr/sbin/mariadbd', 'mariadb-server');
 export const PYTHON_DRIVERS = provided('SQL drivers (apt-get install python3-psycopg python3-pymysql)', () =>
   succeeds('/usr/bin/python3', '-c', 'import psycopg, pymysql'),
@@ -103,6 +110,8 @@ export const REQUIREMENTS: readonly Requirement[] = [
     PYTHON_REDIS,
     POSTGRES,
     MONGOD,
+    VALKEY,
+    MYSQL,
     MARIADB,
     PYTHON_DRIVERS,
     PYMONGO,

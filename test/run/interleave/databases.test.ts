@@ -1,32 +1,29 @@
 // @module-tag slow
-// @module-tag randomized
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Verdict } from '../../../checkers/checker.ts';
-import { SERVERS } from '../../../src/worlds/hosts/installed-programs/servers.ts';
-import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { momus } from '../../cli/momus.ts';
-import { EFFORT } from '../../effort.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import {
   MARIADB,
   MONGOD,
+  MYSQL,
   PHP_SQLITE,
   POSTGRES,
   PYMONGO,
   PYTHON,
   PYTHON_DRIVERS,
   PYTHON_REDIS,
-  program,
   REDIS,
   type Requirement,
   TRACING,
+  VALKEY,
 } from '../../suite/requirements.ts';
 
 type Version = 'broken' | 'fixed';
 
-/** A database, the language of its client, what they need, and the versions that each commit tests. The nightly tier tests both. */
+/** A database, the language of its client, what they need, and the versions that each commit tests. The nightly tier tests the others. */
 type Row = readonly [
   database: string,
   language: string,
@@ -39,23 +36,17 @@ const TABLE: readonly Row[] = [
   ['PostgreSQL', 'Python', [POSTGRES, PYTHON_DRIVERS], []],
   ['MariaDB', 'Node.js', [MARIADB], ['broken']],
   ['MariaDB', 'Python', [MARIADB, PYTHON_DRIVERS], []],
-  ['MySQL', 'Node.js', [], []],
-  ['MySQL', 'Python', [PYTHON_DRIVERS], []],
+  ['MySQL', 'Node.js', [MYSQL], []],
+  ['MySQL', 'Python', [MYSQL, PYTHON_DRIVERS], []],
   ['SQLite', 'Python', [PYTHON], ['broken', 'fixed']],
   ['SQLite', 'PHP', [PHP_SQLITE], []],
   ['Redis', 'Node.js', [REDIS], ['fixed']],
   ['Redis', 'Python', [REDIS, PYTHON_REDIS], []],
-  ['Valkey', 'Node.js', [], []],
-  ['Valkey', 'Python', [PYTHON_REDIS], []],
+  ['Valkey', 'Node.js', [VALKEY], []],
+  ['Valkey', 'Python', [VALKEY, PYTHON_REDIS], []],
   ['MongoDB', 'Node.js', [MONGOD], ['fixed']],
   ['MongoDB', 'Python', [MONGOD, PYMONGO], []],
 ];
-
-/** The servers that are tested only where they are installed. */
-const OPTIONAL: Readonly<Record<string, () => boolean>> = {
-  MySQL: () => locateBinary(SERVERS.mysql!.program) !== null,
-  Valkey: () => program('valkey-server').isMet(),
-};
 
 const temporary = temporaryFolder();
 
@@ -105,13 +96,13 @@ const CHECKS: Readonly<Record<Version, readonly [title: string, check: (name: st
 };
 
 for (const [database, language, needs, onCommit] of TABLE) {
-  const versions = EFFORT > 1 ? (['broken', 'fixed'] as const) : onCommit;
-  if (versions.length === 0 || OPTIONAL[database]?.() === false) continue;
   const name = `${database} from ${language}`;
   describe.runIf([TRACING, ...needs].every((need) => need.isMet()))(name, () => {
-    for (const version of versions) {
+    for (const version of ['broken', 'fixed'] as const) {
       const [title, check] = CHECKS[version];
-      test(title, { timeout: 600_000 }, () => check(`${name}, ${version}`));
+      test(title, { timeout: 600_000, tags: onCommit.includes(version) ? [] : ['nightly'] }, () =>
+        check(`${name}, ${version}`),
+      );
     }
   });
 }

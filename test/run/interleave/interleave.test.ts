@@ -291,9 +291,10 @@ describe('the requests of a command', LONG, () => {
     expect((await momus('replay', runs[0]!, ...store())).out).toContain('✓ the same run');
   });
 
-  test.each(['correct suite', ...(TRACING.isMet() ? ['traced runner'] : [])])(
+  test.for(['correct suite', 'traced runner'])(
     'outlast the timeouts and the clean-up of a %s',
-    async (name) => {
+    async (name, { skip }) => {
+      skip(name === 'traced runner' && !TRACING.isMet());
       const { code, text } = await search(name);
       expect([code, text]).toEqual([0, expect.stringContaining('tried 1 of 2 operations')]);
       expect(text).not.toContain('went on');
