@@ -85,6 +85,7 @@ export default defineConfig(({ mode }) => {
         // In a workflow, the failures that tests provoke must not become its annotations.
         GITHUB_ACTIONS: '',
         GITHUB_STEP_SUMMARY: '',
+        MOMUS_TEST_MODE: mode,
         MOMUS_FUZZ: String(effort),
         // Tests build their images locally, or name a registry on this machine.
         MOMUS_PULL: 'never',

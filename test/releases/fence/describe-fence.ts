@@ -7,6 +7,7 @@ import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { EFFORT } from '../../effort.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
+import { otherMachineUnless } from '../../suite/tags.ts';
 import { project } from '../../worlds/node/project.ts';
 import { canBuild } from '../../worlds/traced/behaviours/build.ts';
 import { FlippedBuild } from './flipped-build.ts';
@@ -58,6 +59,11 @@ function isPinned({ directory }: FenceRun, scenario: Scenario): boolean {
  */
 function fieldsToFlip(scenario: Scenario, oldest: FenceRun): Scenario['fences'] {
   if (EFFORT > 1 || !canRun(scenario) || !isPinned(oldest, scenario)) return scenario.fences;
+  return newestFieldsOf(scenario);
+}
+
+/** The fenced fields that the newest version has changed. */
+export function newestFieldsOf(scenario: Scenario): Scenario['fences'] {
   const previous = semanticsOf({ semantics: NEWEST_SEMANTICS - 1, world: 'virtual' });
   return scenario.fences.filter((field) => !isDeepStrictEqual(previous[field], NEWEST[field]));
 }
@@ -66,7 +72,10 @@ function fieldsToFlip(scenario: Scenario, oldest: FenceRun): Scenario['fences'] 
  * Declares the tests of these scenarios: each stored run replays, and the oldest one differs if a fenced field gets its newest value.
  * A flip is compared with an unflipped replay on this machine, so a deleted legacy branch is noticed even where the stored history does not apply.
  */
-export function describeFence(names: readonly string[]): void {
+export function describeFence(
+  names: readonly string[],
+  isNightly: (name: string) => boolean = () => false,
+): void {
   const temporary = temporaryFolder();
   let build: FlippedBuild | undefined;
 
@@ -108,10 +117,10 @@ export function describeFence(names: readonly string[]): void {
   for (const name of names) {
     const scenario = SCENARIOS[name]!;
     const runs = runsOf(name);
-    describe.runIf(canRun(scenario))(name, () => {
+    describe.runIf(canRun(scenario))(name, { tags: isNightly(name) ? ['nightly'] : [] }, () => {
       for (const run of runs) {
-        const tags = canRun(scenario) && !isPinned(run, scenario) ? ['other-machine'] : [];
-        test(`the run of ${run.release} replays`, { tags }, () => {
+        const options = otherMachineUnless(!canRun(scenario) || isPinned(run, scenario));
+        test(`the run of ${run.release} replays`, options, () => {
           const { same, difference, fingerprint } = unflipped(scenario, run);
           const stored = JSON.parse(readFileSync(join(run.directory, 'run.json'), 'utf8'));
           expect({ same, difference, fingerprint }).toEqual({ same: true, fingerprint: stored.fingerprint });
