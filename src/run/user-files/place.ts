@@ -14,7 +14,7 @@ export function locatePattern(file: string, pattern: RegExp): string | undefined
  */
 export function placeInSystem(file: string, path: readonly string[]): string {
   const text = textOf(file);
-  let at = Math.max(0, text.search(/(?<=\b(const|let|var|exports\.)\s*)\bsystem\b/));
+  let at = Math.max(0, text.search(/(?=system)(?<=\b(const|let|var|exports\.)\s*)\bsystem\b/));
   for (const key of path) {
     const next = text.slice(at + 1).search(new RegExp(`(?<![\\w$.])${key.replace(/\W/g, '\\$&')}(?![\\w$])`));
     if (next < 0) break;

@@ -19,13 +19,13 @@ export async function registryWith(named: Named): Promise<TestRegistry> {
 }
 
 /** The registry plus the file at `system`, if that is a path. The file exports a system or declares function tests. */
-async function registryWithSystem({ system, variables }: Named): Promise<TestRegistry> {
+async function registryWithSystem({ system, ...selection }: Named): Promise<TestRegistry> {
   if (system !== undefined && /\.ya?ml$/.test(system))
     throw new UsageError(
       `${system}: is not a test; if it is a compose file, momus init ${system} writes a test for it; if it is a spec, pass it with --spec`,
     );
   if (system === undefined || !isPath(system)) return BUILT_IN;
-  const tests = await declaredTests(system, variables);
+  const tests = await declaredTests(system, selection);
   if (tests !== undefined) return { ...BUILT_IN, functionTests: { [system]: tests } };
   guardThread();
   const exported = (await exportedBy(system)) as UserSystem;

@@ -3,7 +3,8 @@ import { resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { statUserPath } from '../../core/runtime/stat-user-path.ts';
 import { importUserModule } from './import-user-module.ts';
-import { missingExport, rejectUnrelated } from './reject-unrelated.ts';
+import { missingExport } from './reject-unrelated.ts';
+import { type ExportName, requireExport } from './static/required-export.ts';
 
 const MODULE = /\.[cm]?[jt]s$/;
 
@@ -13,14 +14,11 @@ export function isPath(system: string): boolean {
 }
 
 /** Imports a user module and returns one export, unvalidated. Throws a `UsageError` if it is missing. */
-export async function exportedBy(
-  path: string,
-  exportName: 'system' | 'workload' | 'nemesis' | 'checker' = 'system',
-): Promise<unknown> {
+export async function exportedBy(path: string, exportName: ExportName = 'system'): Promise<unknown> {
   const file = moduleAt(path, exportName);
   const source = await readFile(file, 'utf8').catch(() => null);
   // The import reports why a file is unreadable.
-  if (source !== null) rejectUnrelated(path, source, exportName);
+  if (source !== null) requireExport(path, source, exportName);
   const exports: Readonly<Record<string, unknown>> = { ...(await importUserModule(file)) };
   if (exportName in exports) return exports[exportName];
   // Node may expose a CommonJS module's exports only as properties of the default export.

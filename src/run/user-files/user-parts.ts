@@ -5,21 +5,19 @@ import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Generator } from '../../core/generator/generator.ts';
 import type { TestRegistry } from '../../core/spec/registry.ts';
-import type { UsedVariables } from '../../core/spec/test-spec.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { own } from '../../core/world/own.ts';
 import type { System } from '../../core/world/system.ts';
 import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
+import type { TestSelection } from './declared-tests.ts';
 import { exportedBy, isPath } from './user-module.ts';
 
 /** The parts of a test that may be given as paths to user files. */
-export interface Named {
+export interface Named extends TestSelection {
   readonly system?: string | undefined;
   readonly workload?: string | undefined;
   readonly nemeses?: readonly { readonly name: string }[] | undefined;
   readonly checkers?: readonly string[] | undefined;
-  /** Variables with which a file of function tests is loaded. */
-  readonly variables?: UsedVariables | undefined;
 }
 
 /** A user-defined workload, for a system that serves the functions of a built-in workload. */

@@ -27,26 +27,32 @@ const MODULES: Readonly<Record<string, readonly [text: string, mistake: string]>
     'const a = 1;\n\n  const b = a +* 2;\nexports.system = b;',
     'syntax.cjs:3:16: SyntaxError: ',
   ],
-  'syntax.ts': ['const a: number = 1;\n\n  const b = a +* 2;\nexport {};', 'syntax.ts:3:16: SyntaxError: '],
-  'in-another.mjs': ['import "./deep/wrong.mjs";\nexport {};', 'deep/wrong.mjs:2:7: SyntaxError: '],
+  'syntax.ts': [
+    'const a: number = 1;\n\n  const b = a +* 2;\nexport let system;',
+    'syntax.ts:3:16: SyntaxError: ',
+  ],
+  'in-another.mjs': ['import "./deep/wrong.mjs";\nexport let system;', 'deep/wrong.mjs:2:7: SyntaxError: '],
   'package.mjs': [
-    'import "node:fs";\nimport x from "leftpadd";\nexport {};',
+    'import "node:fs";\nimport x from "leftpadd";\nexport let system;',
     'package.mjs:2:16: can\'t find package "leftpadd"; npm install leftpadd',
   ],
   'file.mjs': [
-    'import x from "./deep/right";\nexport {};',
+    'import x from "./deep/right";\nexport let system;',
     'file.mjs:1:16: no file deep/right (did you mean "right.mjs"?)',
   ],
   'export.mjs': [
-    'import {\n  rihgt } from "./deep/right.mjs";\nexport {};',
+    'import {\n  rihgt } from "./deep/right.mjs";\nexport let system;',
     'export.mjs:2:3: "./deep/right.mjs" exports no "rihgt" (did you mean "right"?)',
   ],
   'throws.mjs': [
-    'const f = () => null.x;\n\nf();\nexport {};',
+    'const f = () => null.x;\n\nf();\nexport let system;',
     "throws.mjs:1:22: TypeError: Cannot read properties of null (reading 'x')",
   ],
-  'throws.ts': ['interface X {\n  a: 1;\n}\nthrow new Error("no");\nexport {};', 'throws.ts:4:7: Error: no'],
-  'text.mjs': ['throw "boom";\nexport {};', 'text.mjs: threw boom'],
+  'throws.ts': [
+    'interface X {\n  a: 1;\n}\nthrow new Error("no");\nexport let system;',
+    'throws.ts:4:7: Error: no',
+  ],
+  'text.mjs': ['throw "boom";\nexport let system;', 'text.mjs: threw boom'],
   'empty.mjs': ['', 'empty.mjs: exports nothing, but no "system"'],
   'default.mjs': [
     good.replace('const system =', 'default'),
@@ -89,7 +95,7 @@ const MODULES: Readonly<Record<string, readonly [text: string, mistake: string]>
     'deploy-class.mjs:9:3: deploy returns a class as its program',
   ],
   'never.mjs': [
-    'await new Promise(() => {});\nexport {};',
+    'await new Promise(() => {});\nexport let system;',
     'never.mjs: never finishes loading; is there an await at the top level that never resolves?',
   ],
 };

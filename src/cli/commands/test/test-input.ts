@@ -36,7 +36,7 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
     ...mergeAccept(file?.data.accept, fromFlags.accept),
   };
   const linux = { ...file?.data.linux, ...fromFlags.linux };
-  const registry = await registryWith(input);
+  const registry = await registryWith({ ...input, test: flags.test });
   if (input.system === undefined)
     throw new UsageError(`name a system to test: ${Object.keys(registry.systems).join(', ')}`);
   const namedSystem = own(registry.systems, input.system);
