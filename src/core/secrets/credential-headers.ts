@@ -10,11 +10,20 @@ const PRINTED = new RegExp(
   'gi',
 );
 
+/** A printed list of `Set-Cookie` values, which may span lines, and the start of each value in such a list. */
+const COOKIE_LIST = /set-cookie\\?["']?(?:[:,]| =>) ?\[[^\]]*/gi;
+const LISTED_COOKIE = /(["'][\w.$-]+=(?:\\?")?)([^\s;,"'\\]+)/g;
+
 /** Returns the placeholder for a credential. */
 type Conceal = (credential: string) => string;
 
 export function isCredentialHeader(name: string): boolean {
   return WHOLE_NAME.test(name);
+}
+
+/** Whether a field is the place of a generated value in a credential header of a response, such as `.headers.set-cookie sid#0`. */
+export function isCredentialPlace(field: string): boolean {
+  return field.startsWith('.headers.') && isCredentialHeader(/^\.headers\.(\S+) /.exec(field)?.[1] ?? '');
 }
 
 /**
@@ -36,7 +45,9 @@ export function redactHeader(name: string, value: string, isCertain: boolean, co
 /** Redacts the credential headers that a text quotes. */
 export function redactPrintedHeaders(text: string, conceal: Conceal): string {
   const header = new RegExp(PRINTED);
-  let redacted = text;
+  let redacted = text.replace(COOKIE_LIST, (list) =>
+    list.replace(LISTED_COOKIE, (_, prefix: string, value: string) => prefix + conceal(value)),
+  );
   for (let match = header.exec(redacted); match !== null; match = header.exec(redacted)) {
     const [, prefix = '', name = '', value = ''] = match;
     const start = match.index + prefix.length;

@@ -2,13 +2,32 @@ import { brotliDecompressSync, constants, unzipSync } from 'node:zlib';
 import { historyOf } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
 import { PLACEHOLDER } from '../../../histories/placeholders.ts';
-import { isCredentialHeader, redactHeader, redactPrintedHeaders } from './credential-headers.ts';
+import {
+  isCredentialHeader,
+  isCredentialPlace,
+  redactHeader,
+  redactPrintedHeaders,
+} from './credential-headers.ts';
 import { mapValues, type Position } from './map-values.ts';
 import { PatternSet } from './pattern-set.ts';
 import { MIN_LENGTH, patternsOfCredential, patternsOfVariable } from './patterns.ts';
 
 /** The values of secret variables, by name. */
 export type Secrets = Readonly<Record<string, string>>;
+
+/** Adds variables to `secrets`. A further value of a name, as from a second environment file, is added as `NAME.2`. */
+export function withSecrets(
+  secrets: Secrets,
+  variables: Iterable<readonly [name: string, value: string]>,
+): Secrets {
+  const all = new Map(Object.entries(secrets));
+  for (const [name, value] of variables) {
+    let key = name;
+    for (let n = 2; (all.get(key) ?? value) !== value; n++) key = `${name}.${n}`;
+    all.set(key, value);
+  }
+  return Object.fromEntries(all);
+}
 
 /** Further credentials are redacted only in their headers, which bounds the cost of a test with many sessions. */
 const MAX_TRACKED_CREDENTIALS = 200;
@@ -21,7 +40,7 @@ const IDENTIFIER = /^[\w./:-]*$/;
  * redacted history still shows which values were equal.
  */
 export class Redactor {
-  private readonly names = new Set<string>();
+  private secrets: Secrets = {};
   private readonly variables = new PatternSet();
   private readonly credentials = new PatternSet();
   private readonly credentialLabels = new Map<string, string>();
@@ -33,10 +52,10 @@ export class Redactor {
   }
 
   add(secrets: Secrets): void {
-    for (const name of Object.keys(secrets).sort()) {
-      if (!this.names.has(name)) this.variables.add(patternsOfVariable(name, secrets[name]!));
-      this.names.add(name);
-    }
+    const known = this.secrets;
+    this.secrets = withSecrets(known, Object.entries(secrets));
+    for (const name of Object.keys(this.secrets).sort())
+      if (!Object.hasOwn(known, name)) this.variables.add(patternsOfVariable(name, this.secrets[name]!));
   }
 
   /** Redacts plain data. Returns the same object if it has no secret. */
@@ -74,6 +93,7 @@ export class Redactor {
     const content = field === 'body' && !this.variables.isEmpty ? decompressed(text) : undefined;
     const compressedSecret = content && PLACEHOLDER.exec(this.variables.redact(content));
     if (compressedSecret) return compressedSecret[0].replace('>', ':compressed>');
+    if (isCredentialPlace(field)) return this.conceal(text);
     const withoutHeaders = isCredentialHeader(field)
       ? redactHeader(field, text, isInHeaders, this.conceal)
       : redactPrintedHeaders(text, this.conceal);

@@ -1,13 +1,15 @@
 // The boundary for secrets. A function test runs and is judged on its real data. Everything that passes through this module is redacted,
 // so the store, the reports and the terminal need no redaction of their own.
 
-import { isAbsolute } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 import { inspect } from 'node:util';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
+import { projectRootOf } from '../../core/runtime/project-root.ts';
+import { envFilesUnder, recordedEnvFiles, secretsInFile } from '../../core/secrets/env-files.ts';
 import { isDistinctive } from '../../core/secrets/patterns.ts';
-import { Redactor, type Secrets } from '../../core/secrets/redactor.ts';
+import { Redactor, type Secrets, withSecrets } from '../../core/secrets/redactor.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { isSecret, NOT_STORED } from '../../core/spec/secrets.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
@@ -24,13 +26,13 @@ export async function performRedacted<Listeners extends WorkerListeners>(
   perform: (spec: TestSpec, listeners: Listeners) => Promise<TestResult>,
 ): Promise<TestResult> {
   const { onEvent, onHappening } = listeners;
-  const reported: Record<string, string> = {};
+  let reported: Secrets = {};
   const live = new Redactor(secretsOf(spec));
   // A trace has more headers than the history, so its numbers would contradict the history's.
   const trace = onHappening && new Redactor(secretsOf(spec), { numbersCredentials: false });
   const redacting: WorkerListeners = {
     onSecrets(secrets) {
-      Object.assign(reported, secrets);
+      reported = withSecrets(reported, Object.entries(secrets));
       live.add(secrets);
       trace?.add(secrets);
     },
@@ -39,14 +41,19 @@ export async function performRedacted<Listeners extends WorkerListeners>(
   };
   try {
     const result = await perform(live.restore(spec), { ...listeners, ...redacting });
-    return redactResult(result, new Redactor({ ...secretsOf(spec, result.variables), ...reported }));
+    const redactor = new Redactor(secretsOf(spec, result.variables));
+    redactor.add(reported);
+    return redactResult(result, redactor);
   } catch (error) {
     throw redactError(error, live);
   }
 }
 
 /** The secrets that a run of this spec may have seen. `used` are the variables that it has read. */
-export function secretsOf({ world, variables = {} }: TestSpec, used: TestSpec['variables'] = {}): Secrets {
+export function secretsOf(
+  { system, world, variables = {} }: TestSpec,
+  used: TestSpec['variables'] = {},
+): Secrets {
   const given = Object.entries(variables).filter(([, value]) => value !== NOT_STORED);
   const secrets: Record<string, string> = {};
   for (const [name, value] of [...Object.entries(process.env), ...given]) {
@@ -56,7 +63,10 @@ export function secretsOf({ world, variables = {} }: TestSpec, used: TestSpec['v
       !isSimulated(world) && isSecret(name, value) && isDistinctive(value) && !isAbsolute(value);
     if (isVisible || variables[name] === NOT_STORED || used[name] === NOT_STORED) secrets[name] = value;
   }
-  return secrets;
+  const files = isSimulated(world)
+    ? recordedEnvFiles({ ...variables, ...used }, system)
+    : envFilesUnder(projectRootOf(dirname(resolve(system))));
+  return withSecrets(secrets, files.flatMap(secretsInFile));
 }
 
 export function redactResult(original: TestResult, redactor: Redactor): TestResult {

@@ -12,6 +12,8 @@ export interface ComposeProject {
   readonly services: readonly ComposeService[];
   /** The environment variables that the files used, including secrets. */
   readonly variables: UsedVariables;
+  /** The paths of the environment files that were read. */
+  readonly envFiles: readonly string[];
   /** Notes for the user, such as unset variables and settings without effect. */
   readonly notes: readonly string[];
   /** Further notes, such as ignored settings. Unlike `notes`, they do not enter the history. */

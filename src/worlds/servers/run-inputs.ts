@@ -11,6 +11,8 @@ export class RunInputs {
   searchPath: readonly string[] | undefined;
   /** The real paths of the files that programs have read. */
   readonly opened = new Set<string>();
+  /** The environment files that the run has used. Those among `opened` are added on demand. */
+  readonly envFiles = new Set<string>();
   /** The number and total size of the source files that simulated programs have read, counted once per host. */
   sourceFiles = 0;
   sourceBytes = 0;

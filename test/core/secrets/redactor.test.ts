@@ -119,3 +119,11 @@ test('a redacted event equals the event that an older release has stored, and no
   ];
   expect(others.map((value) => isSameEvent(historyWith(value), redacted, 0))).toEqual([true, false, false]);
 });
+
+test('every cookie of a printed Set-Cookie list is redacted', () => {
+  const headers = { 'set-cookie': ['a=canary1; Path=/', 'b="canary2"', `c=${'canary3'.repeat(12)}`] };
+  for (const text of [inspect(headers), JSON.stringify(headers)]) {
+    expect(redact(text)).not.toContain('canary');
+    expect(redact(text)).toContain('Path=/');
+  }
+});

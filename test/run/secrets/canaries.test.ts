@@ -1,12 +1,15 @@
 // @module-tag slow
+
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { runsIn } from '../../../src/report/html/html.ts';
 import { storedRun } from '../../cli/in-shell.ts';
 import { ROOT } from '../../source-files.ts';
+import { GCC, TRACING } from '../../suite/requirements.ts';
+import { boxArchive } from '../../worlds/compose/box.ts';
 import { projectWith } from '../../worlds/hosts/project-with.ts';
 
 const SECRETS = { API_TOKEN: 'CANARY-token-1', USER_PASSWORD: 'CANARY "p&ss/2', LATE_KEY: 'CANARY-late-3' };
@@ -21,19 +24,21 @@ createServer(async (request, response) => {
   console.log(request.url, request.headers);
   const count = await readFile('count', 'utf8').then(Number, () => 0);
   if (request.method === 'POST') await writeFile('count', String(count + 1));
+  response.setHeader('set-cookie', ['a=CANARY-cookie-1a2b3c4d5e', 'b=CANARY-cookie-9f8e7d6c5b']);
   response.end(JSON.stringify({ count, url: request.url }));
 }).listen(3000);`;
 
 /** Creates a project whose test has this body. `leaks` lists the canaries in its files and in the output of all commands so far. */
-function projectOf(options: string, body: string) {
+function projectOf(options: string, body: string, files: Readonly<Record<string, string>> = {}) {
   const folder = projectWith([], {
     'service.mjs': SERVICE,
+    ...files,
     'campaign.yaml': 'systems: [./it.test.mjs]\nseeds: 2\n',
     'it.test.mjs': `
 import assert from 'node:assert/strict';
 import { test } from 'momus/test';
 const { API_TOKEN, USER_PASSWORD } = process.env;
-test('it', ${options}, async ({ host, record }) => {${body}});`,
+test('it', ${options}, async ({ compose, host, record }) => {${body}});`,
   });
   const outputs: (readonly [name: string, text: string])[] = [];
   const node = async (...args: string[]) => {
@@ -54,7 +59,7 @@ test('it', ${options}, async ({ host, record }) => {${body}});`,
     return `${all}\nexit ${exitCode}`;
   };
   const filesIn = (path: string): typeof outputs => {
-    if (/(node_modules|\.mjs)$/.test(path)) return [];
+    if (/(node_modules|\.mjs)$/.test(path) || relative(folder, path) in files) return [];
     if (statSync(path).isDirectory()) return readdirSync(path).flatMap((name) => filesIn(join(path, name)));
     const text = readFileSync(path, 'utf8');
     return [[path, [text, ...runsIn(text).map((run) => gunzipSync(run))].join('\n')]];
@@ -112,3 +117,65 @@ assert.deepEqual({ API_TOKEN }, { API_TOKEN: new URLSearchParams({ USER_PASSWORD
   ).toContain('1 new finding');
   expect(leaks()).toEqual([]);
 }, 300_000);
+
+const ENV_FILES = {
+  '.env': 'MAIL_KEY=CANARY-mail-1\nAPI_TOKEN=CANARY-another-token',
+  'config/local': '# No usual name.\nexport MAIL_KEY="CANARY-other-2"',
+};
+
+test('the secrets of environment files are redacted, and restored for a replay', async () => {
+  const { folder, momus, textOf, leaks } = projectOf(
+    '{ interleave: 3 }',
+    `process.loadEnvFile('config/local');
+await host('api').start('main.mjs');
+await (await fetch('http://api:3000/add?key=' + process.env.MAIL_KEY, { method: 'POST' })).text();`,
+    { ...ENV_FILES, 'main.mjs': `import './service.mjs'; process.loadEnvFile(); console.log(process.env);` },
+  );
+  expect(await momus('test it.test.mjs --seed 1 --junit junit.xml --sarif out.sarif')).toMatch(
+    /✗ race.*exit 1$/s,
+  );
+  const { id, manifest } = storedRun(folder);
+  expect(await momus(`replay ${id} --log`)).toContain(`fingerprint ${manifest.fingerprint}`);
+  expect(textOf('junit.xml')).toContain('secret:MAIL_KEY.2');
+  expect(leaks()).toEqual([]);
+}, 300_000);
+
+test('the secrets of environment files are redacted in real time, and from the error of a file that fails to load', async () => {
+  const body = `process.loadEnvFile('config/local'); throw new Error('rejected ' + process.env.MAIL_KEY);`;
+  const { momus, leaks } = projectOf('{}', body, {
+    ...ENV_FILES,
+    'broken.mjs': `import 'momus/test'; ${body}`,
+  });
+  for (const command of ['test it.test.mjs --world running', 'test broken.mjs'])
+    expect(await momus(command)).toContain('rejected <secret:MAIL_KEY');
+  expect(leaks()).toEqual([]);
+}, 300_000);
+
+test.runIf(TRACING.isMet())(
+  'the secrets of an environment file that a traced program reads are redacted',
+  async () => {
+    const body = `await host('a').run('sh', '-c', '. config/local; echo rejected $MAIL_KEY >&2; false');`;
+    const { momus, leaks } = projectOf('{}', body, ENV_FILES);
+    expect(await momus('test it.test.mjs')).toContain('rejected <secret:MAIL_KEY>');
+    expect(leaks()).toEqual([]);
+  },
+  300_000,
+);
+
+test.runIf(TRACING.isMet() && GCC.isMet())(
+  "the secrets of Compose's environment files are redacted",
+  async () => {
+    const { momus, leaks } = projectOf('{}', `await compose('compose.yaml');`, {
+      ...ENV_FILES,
+      'compose.yaml': `services:
+  api:
+    image: momus-test-secrets:1
+    env_file: config/local
+    command: [bash, -c, 'echo rejected $MAIL_KEY $$MAIL_KEY >&2; exit 1']`,
+    });
+    await momus(`images load ${boxArchive({})} --name momus-test-secrets:1`);
+    expect(await momus('test it.test.mjs')).toContain('rejected <secret:MAIL_KEY> <secret:MAIL_KEY.2>');
+    expect(leaks()).toEqual([]);
+  },
+  300_000,
+);

@@ -69,6 +69,7 @@ function readEnvFile(
       findings.refuse(place, `${displayPath}: no such file; required: false makes it optional`);
     return {};
   }
+  findings.envFiles.add(path);
   const text = readFileSync(path, 'utf8');
   const format = file.text('format');
   if (format === 'raw') return readRawEnv(text, displayPath, lookup);

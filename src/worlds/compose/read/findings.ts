@@ -10,6 +10,9 @@ export class Findings {
   /** Notes that stay out of the history, so that adding one changes no fingerprint. */
   readonly warnings = new Set<string>();
 
+  /** The paths of the environment files that have been read. */
+  readonly envFiles = new Set<string>();
+
   warn(place: Place | undefined, what: string): void {
     this.warnings.add(withPosition(place, what));
   }

@@ -156,8 +156,10 @@ export function withEnvFiles(files: readonly string[], { lookup, findings, rules
   const options = { findings, findBrace: rules.closingBrace };
   const variables: Record<string, string> = Object.create(null);
   const extendedLookup: Lookup = (name) => lookup(name) ?? variables[name];
-  for (const file of files.filter((item) => statUserPath(item)?.isFile()))
+  for (const file of files.filter((item) => statUserPath(item)?.isFile())) {
+    findings.envFiles.add(file);
     Object.assign(variables, readDotEnv(readFile(file), pathForDisplay(file), extendedLookup, options));
+  }
   return extendedLookup;
 }
 

@@ -123,6 +123,7 @@ export function readCompose(
     folder,
     services: rules.withSharedDirectories(all, folder, findings),
     variables,
+    envFiles: [...findings.envFiles],
     notes: [...findings.notes],
     warnings: [...findings.warnings],
   };

@@ -1,5 +1,6 @@
 // Entry point of the process that runs a test in real time. It is an ordinary Node.js process that loads the unmodified
 // test file.
+import { dirname } from 'node:path';
 import type { Op } from '../../../../histories/op.ts';
 import { EVENTS, THREAD } from '../../../core/determinism/thread-state.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
@@ -8,9 +9,11 @@ import { Outputs } from '../../../core/function-test/run/outputs.ts';
 import { TestRun } from '../../../core/function-test/run/test-run.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
 import type { LoadedTest } from '../../../core/function-test/test-file/declared-tests.ts';
+import { projectRootOf } from '../../../core/runtime/project-root.ts';
+import { envFilesUnder } from '../../../core/secrets/env-files.ts';
 import { Redactor } from '../../../core/secrets/redactor.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
-import { secretsRead } from '../shell/read-secrets.ts';
+import { secretsRead, trackEnvFiles } from '../shell/read-secrets.ts';
 import { recordEnvironment } from '../shell/real-environment.ts';
 import {
   errorResponse,
@@ -96,6 +99,7 @@ async function handle(request: Request): Promise<ResultOf> {
   const { file: testFile, variables } = request.type === 'runTest' ? request.task : request;
   file = testFile;
   const shell = recordEnvironment(file, variables);
+  trackEnvFiles(() => envFilesUnder(projectRootOf(dirname(file))));
   const tests = await loadTests(file).catch((error) => {
     throw new UsageError(describeLoadFailure(file, failureOf(error)));
   });

@@ -1,8 +1,17 @@
-import type { Secrets } from '../../../core/secrets/redactor.ts';
+import { outside } from '../../../core/determinism/thread-state.ts';
+import { secretsInFile } from '../../../core/secrets/env-files.ts';
+import { type Secrets, withSecrets } from '../../../core/secrets/redactor.ts';
 import { isSecret, NOT_STORED } from '../../../core/spec/secrets.ts';
 
 /** The secrets that this worker process has read for its current request. */
 let secrets: Secrets = {};
+
+let envFiles: () => readonly string[] = () => [];
+
+/** Sets the function that lists the environment files of the current request. */
+export function trackEnvFiles(list: () => readonly string[]): void {
+  envFiles = list;
+}
 
 /** Returns the value that a spec stores for a variable that the run has read, and remembers the variable if it is a secret. */
 export function recordRead(name: string, value: string): string {
@@ -13,9 +22,10 @@ export function recordRead(name: string, value: string): string {
 
 /** The parent needs these to redact the events that it receives before the run's result. */
 export function secretsRead(): Secrets {
-  return secrets;
+  return outside(() => withSecrets(secrets, envFiles().flatMap(secretsInFile)));
 }
 
 export function forgetSecrets(): void {
   secrets = {};
+  envFiles = () => [];
 }

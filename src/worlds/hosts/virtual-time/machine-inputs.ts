@@ -1,6 +1,8 @@
 import { dirname } from 'node:path';
+import { outside } from '../../../core/determinism/thread-state.ts';
 import type { Recording } from '../../../core/function-test/run/recording.ts';
 import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
+import { asVariables, isEnvFile, secretsInFile } from '../../../core/secrets/env-files.ts';
 import { semanticsOf } from '../../../core/world/semantics.ts';
 import { copiedAsPlain } from '../../node/bindings/threads/plain-proxies.ts';
 import { fixPaths, type ProgramPaths } from '../../node/files/program-paths.ts';
@@ -11,6 +13,7 @@ import { inputsOf, type RunInputs } from '../../servers/run-inputs.ts';
 import type { Simulation } from '../../sim/simulation.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import { formerPathOfTests, testSearchPath } from '../installed-programs/test-path.ts';
+import { trackEnvFiles } from '../shell/read-secrets.ts';
 import { ShellVariables } from '../shell/shell-variables.ts';
 import { TestEnvironment } from '../shell/test-environment.ts';
 
@@ -28,6 +31,8 @@ export class MachineInputs {
   private readonly task: Task;
   private inputs: RunInputs | undefined;
   private paths: ProgramPaths | undefined;
+  /** How many of the opened files `envFiles` has examined. */
+  private examinedFiles = 0;
 
   constructor(task: Task) {
     this.task = task;
@@ -46,6 +51,8 @@ export class MachineInputs {
     const inputs = inputsOf(sim);
     this.inputs = inputs;
     inputs.entry = this.task.file;
+    this.examinedFiles = 0;
+    trackEnvFiles(() => this.envFiles());
     inputs.searchPath = this.path;
     const view = portableInputsOf(sim)?.paths ?? null;
     if (view !== null) recording.portable = (event) => view.seenInData(event);
@@ -63,6 +70,16 @@ export class MachineInputs {
     if (!this.ignoresShell) realm.process.env = copiedAsPlain(this.environment.around(realm.process.env));
   }
 
+  /** The environment files with secrets that the test, its programs or its Compose files have read so far. */
+  private envFiles(): string[] {
+    if (this.inputs === undefined) return [];
+    const { opened, envFiles, paths } = this.inputs;
+    for (const file of [...opened].slice(this.examinedFiles))
+      if (isEnvFile(file, paths.project)) envFiles.add(file);
+    this.examinedFiles = opened.size;
+    return [...envFiles].filter((file) => secretsInFile(file).length > 0).sort();
+  }
+
   /** Adds the used programs, files and variables to the run's result. `failure` is the error with which the test failed. */
   addTo(result: TestResult, failure: string | undefined): TestResult {
     const { started, shell, environment } = this;
@@ -74,7 +91,10 @@ export class MachineInputs {
       }),
       programs: started.describe(),
       files: this.inputs?.hashes(),
-      variables: shell.toStore(result.variables),
+      variables: shell.toStore({
+        ...result.variables,
+        ...outside(() => asVariables(this.envFiles(), this.task.file)),
+      }),
       notes: [...(result.notes ?? []), ...environment.notes],
       mistake:
         shell.mistake() ??

@@ -4,6 +4,7 @@ import { UsageError } from '../../../../core/errors/usage-error.ts';
 import { TESTER } from '../../../../core/function-test/run/tester.ts';
 import type { Backend } from '../../../../core/function-test/tools/backend.ts';
 import type { ComposeOptions } from '../../../../core/function-test/tools/test-tools.ts';
+import { envFilesUnder } from '../../../../core/secrets/env-files.ts';
 import { isSecret, NOT_STORED } from '../../../../core/spec/secrets.ts';
 import type { UsedImages, UsedVariables } from '../../../../core/spec/test-spec.ts';
 import { fromFolder } from '../../../../core/text/place.ts';
@@ -15,6 +16,7 @@ import { prepareStack, type Stack } from '../../../compose/stack.ts';
 import { realPathOf } from '../../../node/files/host-folder.ts';
 import { pathsOf } from '../../../node/files/program-paths.ts';
 import { portableInputsOf } from '../../../servers/legacy-host-view.ts';
+import { inputsOf } from '../../../servers/run-inputs.ts';
 import { recordRead } from '../../shell/read-secrets.ts';
 import { PROJECT_DIRECTORY } from '../../shell/shell-variables.ts';
 import { type RunOfServices, startServices } from './start-services.ts';
@@ -74,6 +76,10 @@ async function stackOf(
   const isInProjectRoot = realPathOf(directory) === portableInputsOf(sim)?.paths.project;
   const defaultName = isInProjectRoot ? (variables[PROJECT_DIRECTORY] ?? basename(directory)) : undefined;
   const parsed = readCompose(files, { ...options, env, defaultName }, sim.semantics);
+  // A build may copy an environment file into its image, where reads are not recorded.
+  const contexts = new Set(parsed.services.flatMap(({ build }) => build?.context ?? []));
+  for (const file of [...parsed.envFiles, ...[...contexts].flatMap(envFilesUnder)])
+    inputsOf(sim).envFiles.add(realPathOf(file));
   const usedVariables = {
     ...parsed.variables,
     ...(defaultName !== undefined && { [PROJECT_DIRECTORY]: defaultName }),
