@@ -246,6 +246,27 @@ test('a suite without a socket, and an undefined variable of a collection, are n
   expect(project.notes.join()).toContain('does not define {{url}}');
 });
 
+test.each([
+  ['newman run ./api.json --global-var url=http://localhost:4000 --folder users', undefined],
+  ['newman run api.json --environment=local.json -n 2', 'api.json'],
+  ['sh smoke.sh http://localhost:4000', 'smoke.sh'],
+])('the script %s keeps its arguments, which determine the port', (script, only) => {
+  const scripts = { start: 'node server.js', 'test:staging': 'newman run api.json', test: script };
+  const project = read(
+    {
+      ...SERVICE,
+      ...manifest(scripts),
+      'api.json': '{ "info": {}, "item": [{ "request": "{{url}}/a" }] }',
+      'local.json': '{ "values": [{ "key": "url", "value": "http://localhost:4000" }] }',
+      'smoke.sh': 'curl $1',
+    },
+    only,
+  );
+  expect(lines(project)).toEqual(['api start server.js', `api run ${script}`]);
+  expect(envOf(project).PORT).toBe('4000');
+  expect(project.notes.join()).not.toContain('does not define');
+});
+
 test('without a compose file, the URLs name the databases; values stay text', () => {
   const example = `DATABASE_URL="postgresql://u:p@localhost/app?schema=public"\nMOTTO=\`it's \\ "ok"\n\``;
   const text = projectTest(read({ ...SERVICE, '.env.example': example }), '.');

@@ -20,6 +20,7 @@ export interface Suite {
 
 const API_SCRIPT = /e2e|api|integ|\bint\b|http|accept|functional|feature|routes/i;
 const UNSUITABLE_SCRIPT = /^(pre|post)|watch|debug|docker|\bui\b|load|perf|bench|lint/i;
+const DEPLOYED = /prod(?!ucts?(?!ion))|stag/i;
 
 /** Common packages that the simulator cannot load. */
 const NATIVE_ADDONS = [
@@ -42,9 +43,13 @@ export function findSuite(files: ProjectFiles, only?: string): Suite | undefined
   const withSocket = found.filter(({ access }) => access !== 'no-socket');
   const tests = withSocket.length > 0 ? withSocket : found;
   if (withSocket.length === 0 && only === undefined) {
-    const collection = files.sources.find(
-      (path) => /postman|collection/i.test(path) && isPostmanCollection(files.read(path)),
+    const scripted = scriptCalls(
+      files,
+      (word) => word.endsWith('.json') && isPostmanCollection(files.read(word)),
     );
+    const collection =
+      scripted[0]?.path ??
+      files.sources.find((path) => /postman|collection/i.test(path) && isPostmanCollection(files.read(path)));
     if (collection !== undefined) return fileSuite(files, collection);
     if (found.length === 0) return undefined;
   }
@@ -80,11 +85,8 @@ function nodeSuite(files: ProjectFiles, tests: readonly ApiTest[], only?: string
     if (others.length > 0 && only === undefined)
       files.note(`The test runs the script ${name}, and not ${others.join(' or ')}.`);
     const before = steps.slice(0, index).filter(({ words }) => runnerIn(words) === undefined);
-    const composeFiles = before.flatMap(({ words }) =>
-      words.filter((word) => /\.ya?ml$/.test(word) && files.has(word)),
-    );
     const command = narrowed(steps[index]!, only, API_SCRIPT.test(name) ? undefined : directory, files);
-    return { ...commandOf(command, files), setup: setupSteps(before, files), tests, composeFiles };
+    return { ...commandOf(command, files), ...preparationOf(before, files), tests };
   }
   const [script] = ranked.filter(
     (name) => !/playwright|cypress|no test specified/.test(files.scripts[name]!),
@@ -98,6 +100,14 @@ function nodeSuite(files: ProjectFiles, tests: readonly ApiTest[], only?: string
     `The script ${script} runs as it is, because its test runner was not recognized. Make sure that it runs one test at a time, and starts no containers.`,
   );
   return { runner: 'other', setup: [], command: stepOf('npm', 'run', script), tests, composeFiles: [] };
+}
+
+/** The setup commands and compose files among the steps that precede a script's tests. */
+function preparationOf(before: readonly Step[], files: ProjectFiles): Pick<Suite, 'setup' | 'composeFiles'> {
+  const composeFiles = before.flatMap(({ words }) =>
+    words.filter((word) => /\.ya?ml$/.test(word) && files.has(word)),
+  );
+  return { setup: setupSteps(before, files), composeFiles };
 }
 
 function commandOf(step: Step, files: ProjectFiles): Pick<Suite, 'runner' | 'command'> {
@@ -175,31 +185,89 @@ function pytestSuite(files: ProjectFiles, tests: readonly ApiTest[], path: strin
   return { runner: 'pytest', setup: [], command: stepOf(python, ...words), tests, composeFiles: [] };
 }
 
-/** The suite of a Postman collection or a shell script. */
-function fileSuite(files: ProjectFiles, path: string): Suite {
-  const environment = files.sources.find(
-    (file) => /postman_environment\.json$/.test(file) && !/prod|stag/i.test(file),
+/** A step of a script that runs the Postman collection or the shell script `path`. */
+interface ScriptCall {
+  readonly path: string;
+  readonly step: Step;
+  readonly before: readonly Step[];
+}
+
+/** Finds the steps that run such a file, those of test scripts first. Scripts that target a deployed service are left out. */
+function scriptCalls(files: ProjectFiles, isWanted: (path: string) => boolean): ScriptCall[] {
+  const names = Object.keys(files.scripts).filter(
+    (name) => !DEPLOYED.test(name) && !/watch|debug|load|perf|bench/.test(name),
   );
-  const text = files.read(path) + (environment === undefined ? '' : files.read(environment));
-  const rest = { setup: [], tests: [{ path, access: 'needs-service', text } as const], composeFiles: [] };
-  if (path.endsWith('.sh')) return { runner: 'other', command: stepOf('bash', path), ...rest };
+  return names
+    .toSorted((a, b) => Number(/test/.test(b)) - Number(/test/.test(a)))
+    .flatMap((name) =>
+      (stepsOfScript(files.scripts, name) ?? []).flatMap((step, i, steps) => {
+        const isRunner =
+          runnerIn(step.words)?.name === 'newman' || /^(ba)?sh$|\.sh$/.test(step.words[0] ?? '');
+        const path = isRunner ? step.words.map((word) => posix.normalize(word)).find(isWanted) : undefined;
+        if (
+          path === undefined ||
+          step.words.some(
+            (word) => word.endsWith('.json') && DEPLOYED.test(word) && !isWanted(posix.normalize(word)),
+          )
+        )
+          return [];
+        // The test starts the service itself, so it keeps only the steps that prepare the data.
+        return [
+          {
+            path,
+            step,
+            before: steps
+              .slice(0, i)
+              .filter(
+                ({ words }) => /migrat|seed|compose/.test(words.join(' ')) && runnerIn(words) === undefined,
+              ),
+          },
+        ];
+      }),
+    );
+}
+
+/** The command for a Postman collection or a shell script that no script runs. */
+function defaultStep(files: ProjectFiles, path: string): Step {
+  if (path.endsWith('.sh')) return stepOf(path);
+  const environment = files.sources.find(
+    (file) => /postman_environment\.json$/.test(file) && !DEPLOYED.test(file),
+  );
+  return stepOf('newman', 'run', path, ...(environment === undefined ? [] : ['-e', environment]));
+}
+
+/** The suite of a Postman collection or a shell script, with the flags and variables of the script that runs it. */
+function fileSuite(files: ProjectFiles, path: string): Suite {
+  const [call] = scriptCalls(files, (word) => word === path);
+  const step = call?.step ?? defaultStep(files, path);
+  const inputs = step.words
+    .map((word) => posix.normalize(word.replace(/^--[\w-]+=/, '')))
+    .filter((word) => word.endsWith('.json') && word !== path);
+  // The first address in this text determines the port, so overrides come first.
+  const text = [
+    step.words.join(' '),
+    ...Object.values(step.env),
+    ...[...inputs, path].map((file) => files.read(file)),
+  ].join('\n');
+  const rest = {
+    ...preparationOf(call?.before ?? [], files),
+    tests: [{ path, access: 'needs-service', text } as const],
+  };
+  if (path.endsWith('.sh')) {
+    const words = step.words[0]!.endsWith('.sh') ? ['bash', ...step.words] : step.words;
+    return { runner: 'other', command: { ...step, words }, ...rest };
+  }
   const names = new Set(
     [...text.matchAll(/"(?:raw|url|request)"\s*:\s*"(?:https?:\/\/)?\{\{([\w.-]+)\}\}/g)].map(
       ([, name]) => name!,
     ),
   );
   for (const name of names)
-    if (!new RegExp(`"key"\\s*:\\s*"${name}"`).test(text))
+    if (!new RegExp(`"key"\\s*:\\s*"${name}"|--(env|global)-var[ =]${name}=`).test(text))
       files.note(
         `The collection does not define {{${name}}}. Add '--env-var', '${name}=URL' to the arguments of newman, with the service's URL on localhost.`,
       );
-  return {
-    ...commandOf(
-      stepOf('newman', 'run', path, ...(environment === undefined ? [] : ['-e', environment])),
-      files,
-    ),
-    ...rest,
-  };
+  return { ...commandOf(step, files), ...rest };
 }
 
 /** The deepest directory that contains all of these tests. */
