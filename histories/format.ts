@@ -44,7 +44,7 @@ const START_PATTERNS: readonly (readonly [RegExp, HistoryFormat])[] = [
   [/^\{\s*"/, 'jsonl'],
   [/^\[\s*\{\s*"/, 'json'],
   [/^\[\s*\[\s*(\{\s*"|\])/, 'dbcop'],
-  [/^(\/\/.*\s+)*\[\s*[a-z_]\w*(:=|==)/i, 'dbcop-text'],
+  [/^(\/\/.*[\r\n]\s*)*\[\s*[a-z_]\w*(:=|==)/i, 'dbcop-text'],
   [/^[rw]\(/, 'plume'],
   [/^([=-]+\s+)*[rw]\s+\d+\s+\d+\s/, 'awdit'],
   [/^"?(\d+|:nemesis)"?[\s;,]+"?:(invoke|ok|fail|info)"?[\s;,]/, 'etcd-log'],

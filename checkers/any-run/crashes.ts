@@ -249,7 +249,7 @@ function causeOf({ why, excuse, error, at }: Termination): string {
 }
 
 /** The part of a stack frame of JavaScript, Java, .NET, Python or Go that does not vary between crashes at one place. */
-const FRAME = /^\s*(?:at |File ").*|^[\w./%-]+\.\S+(?=\(.*\)$)/;
+const FRAME = /^\s*(?:at |File ").*|^[\w./%-][\w/%-]*\.\S+(?=\(.*\)$)/;
 
 function addToGroup(groups: Map<string, Group>, end: Termination, node: string, index: number): void {
   // Different bugs can have the same message.

@@ -22,7 +22,7 @@ export interface FinalStateOptions {
 
 /** Matches errors that say that the data is missing, rather than that the server is unreachable. */
 const DATA_MISSING =
-  /no such (table|key|stream|bucket|database|collection|queue|topic|index)|unknown (table|database|topic)|\b(table|key|stream|bucket|database|collection|queue|topic|index|relation)\b.*\b(not found|does(n't| not) exist)/i;
+  /no such (table|key|stream|bucket|database|collection|queue|topic|index)|unknown (table|database|topic)|\b(table|key|stream|bucket|database|collection|queue|topic|index|relation)\b.{0,2000}\b(not found|does(n't| not) exist)/i;
 
 /** A system that fails all operations for this long, after all faults have ended, has not recovered. */
 export const MAX_OUTAGE: Nanos = 120e9;

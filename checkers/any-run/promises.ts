@@ -112,7 +112,9 @@ function operationsFrom(history: History, since: number, before: number): number
  * balances.
  */
 function valuesIn(details: string): string[] {
-  const found = [...details.matchAll(/'((?:[^'\\\n]|\\.)+)'|"((?:[^"\\\n]|\\.)+)"|(-?\d+(?:\.\d+)?)/g)];
+  const found = [
+    ...details.matchAll(/(?<!\\)'((?:[^'\\\n]|\\.)+)'|(?<!\\)"((?:[^"\\\n]|\\.)+)"|(-?\d+(?:\.\d+)?)/g),
+  ];
   const texts = found.map(([, ...groups]) => groups.find((group) => group !== undefined)!);
   return [...new Set(texts)].filter((text) => text.length > 1).slice(0, MAX_VALUES);
 }

@@ -46,7 +46,9 @@ export function phrase(
   strings: TemplateStringsArray,
   ...values: readonly (Words | number | undefined)[]
 ): Phrase {
-  return joined(strings.flatMap((text, i) => [text.replace(/\s*\n\s*/g, ' '), ...values.slice(i, i + 1)]));
+  return joined(
+    strings.flatMap((text, i) => [text.replace(/(?<!\s)\s*\n\s*/g, ' '), ...values.slice(i, i + 1)]),
+  );
 }
 
 /** Concatenates phrases with a separator. */

@@ -13,7 +13,7 @@ const MAX_SUBJECTS = 8;
 /** A value shared by more operations than this, such as a constant amount, identifies none of them. */
 const MAX_SHARING = 3;
 
-const QUOTED = /'((?:[^'\\\n]|\\.)+)'|"((?:[^"\\\n]|\\.)+)"(?!:)/g;
+const QUOTED = /(?<!\\)'((?:[^'\\\n]|\\.)+)'|(?<!\\)"((?:[^"\\\n]|\\.)+)"(?!:)/g;
 const LIST_OF_NUMBERS = /\[[\d\s,.-]+\]|Set\(\d+\) \{[\d\s,.-]+\}/g;
 const IDENTIFIER = /\b[A-Za-z][\w-]*\d\b/g;
 

@@ -212,7 +212,7 @@ function structured(value: unknown, known: ReadonlySet<string>): unknown {
     groups.get(group)!.push(element);
   };
   if (typeof value === 'string') {
-    const lines = value.trim().split(/\s*\n\s*|(?<=>)(?=<)/);
+    const lines = value.trim().split(/(?<!\s)\s*\n\s*|(?<=>)(?=<)/);
     if (lines.length === 1) return value;
     for (const line of lines) add(shapeOf(line).slice(0, 60), { line });
     return Object.fromEntries(groups);

@@ -116,7 +116,7 @@ export class EdnDecoder implements Decoder {
 }
 
 /** Matches text that has only whitespace, commas and comments. */
-const COMMENTS = /^(?:[\s,]|;.*)*$/;
+const COMMENTS = /^(?:[\s,]|;.*[\n\r\u2028\u2029])*(?:;.*)?$/;
 
 function lineBreaks(text: string, from: number, to: number): number {
   let count = 0;

@@ -4,7 +4,7 @@
  * Returns undefined if the token is not a number.
  */
 export function ednNumber(token: string): number | string | undefined {
-  const integerMatch = /^([+-]?)0*(\d+)N?$/.exec(token);
+  const integerMatch = /^([+-]?)0*(0|[1-9]\d*)N?$/.exec(token);
   if (integerMatch !== null) {
     const [, sign, digits] = integerMatch;
     const value = Number(digits);
@@ -13,6 +13,6 @@ export function ednNumber(token: string): number | string | undefined {
   }
   if (/^0x[\da-fA-F]{1,13}$/.test(token)) return Number(token);
   if (/^[+-]?\d+\/\d+$/.test(token)) return token.replace('+', '');
-  if (/^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?M?$/.test(token)) return Number(token.replace('M', ''));
+  if (/^[+-]?(\d+(?:\.\d*)?|\.\d+)([eE][+-]?\d+)?M?$/.test(token)) return Number(token.replace('M', ''));
   return undefined;
 }

@@ -59,7 +59,7 @@ function isDigit(code: number): boolean {
 /**
  * Matches a whole string, so that digits in it are skipped, or an integer that is not part of a fraction or an exponent.
  */
-const STRING_OR_INTEGER = /"(?:[^"\\]|\\.)*"|(?<![\w.+-])-?\d+(?![\w.+-])/g;
+const STRING_OR_INTEGER = /"[^"\\]*(?:\\.[^"\\]*)*"?|(?<![\w.+-])-?\d+(?![\w.+-])/g;
 
 /** Returns the syntax error that `JSON.parse` reports for the text. */
 export function jsonSyntaxError(text: string): string {

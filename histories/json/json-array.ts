@@ -83,7 +83,7 @@ function elementsOf(text: string): Elements {
     const element = text.slice(from, to).trim();
     if (element !== '') elements.push({ text: element, line: startLine });
   };
-  for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|[[\]{},\n]/g)) {
+  for (const { 0: token, index } of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{},\n]/g)) {
     if (token === '\n') {
       line++;
       if (text.slice(from, index).trim() === '') startLine = line;

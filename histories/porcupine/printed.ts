@@ -56,7 +56,7 @@ class Reader {
       const name = FIELD.exec(this.text);
       if (name === null) break;
       this.at = FIELD.lastIndex;
-      fields[name[1]!] = this.value(/\s+[A-Za-z_]\w*:|\s*\}/g);
+      fields[name[1]!] = this.value(/(?<!\s)(?:\s+[A-Za-z_]\w*:|\s*\})|\}/g);
     }
     while (this.text[this.at] === ' ') this.at++;
     this.close('}');

@@ -72,8 +72,10 @@ function endOfString(text: string, from: number): number {
 
 /** Splits a string at its line breaks as Node does: `text: 'one\ntwo'` becomes `text: 'one\n' +` and `'two'`. */
 function wrapString(entry: string, indent: string): string[] {
-  const [, before, quote, inner, after] = /^(.*?)(['"`])(.*)\2(,?)$/.exec(entry) ?? [];
-  const lines = inner?.split(/(?<=(?<!\\)(?:\\\\)*\\n)(?=.)/) ?? [];
+  const [closing = '', quote = '', after] = /(['"`])(,?)$/.exec(entry) ?? [];
+  const before = entry.slice(0, entry.indexOf(quote));
+  const inner = entry.slice(before.length + 1, -closing.length);
+  const lines = inner.split(/(?<=(?<!\\)(?:\\\\)*\\n)(?=.)/);
   if (lines.length < 2) return [indent + entry];
   return lines.map((line, i) => {
     const end = i === lines.length - 1 ? after : ' +';

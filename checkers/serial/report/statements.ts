@@ -44,7 +44,7 @@ export function isCacheWrite({ text }: Step): boolean {
 
 /** Whether a write only adds to the stored values, so that it overwrites nothing. */
 export function isRelative({ text }: Step): boolean {
-  const assignments = /\bset (.*?)( where | returning |$)/i.exec(text)?.[1]?.split(', ') ?? [];
+  const assignments = /\bset (.*?)( where | returning |$)/is.exec(text)?.[1]?.split(', ') ?? [];
   return (
     /^h?(incr|decr)/i.test(text) ||
     (/^update/i.test(text) && assignments.every((one) => /^(\S+) = \1 ?[-+]/.test(one)))
@@ -65,7 +65,7 @@ export function isDequeue({ text }: Step): boolean {
 export function haveOtherRows(a: Step, b: Step): boolean {
   const [one, other] = [a, b].map(
     (step) =>
-      / where (.*?)( returning .*)?$/i.exec(
+      / where (.*?)( returning |$)/is.exec(
         statementOf(step, (value) => `'${JSON.stringify(value).replaceAll("'", '')}'`),
       )?.[1],
   );

@@ -45,7 +45,7 @@ export function programsIn(testFile: string, packageTable: PackageTable): RealPr
   const files = new Set([testFile]);
   for (const file of files) {
     if (!isFile(file)) continue;
-    const text = readFileSync(file, 'utf8').replace(/^\s*(\/\/|\/?\*).*/gm, '');
+    const text = readFileSync(file, 'utf8').replace(/^[^\S\r\n]*(\/\/|\/?\*).*/gm, '');
     for (const [, , path] of text.matchAll(RELATIVE_IMPORT)) {
       const imported = resolve(dirname(file), path!);
       for (const candidate of [imported, imported.replace(/js$/, 'ts'), `${imported}.ts`, `${imported}.js`])

@@ -10,7 +10,7 @@ export function reflowHelp(text: string, width: number): string {
     .split('\n')
     .map((line) => {
       if (line.length <= width) return line;
-      const [, indent = '', name = '', description = ''] = /^( *)(.*?)(?: {2,}(\S.*))?$/.exec(line)!;
+      const [, indent = '', name = '', description = ''] = /^( *)(.*?)(?: {2,}(\S.*))?$/s.exec(line)!;
       const first = wrap(name, width, indent);
       return description === '' ? first : `${first}\n${wrap(description, width, `${indent}    `)}`;
     })

@@ -43,7 +43,7 @@ export function isBug(error: unknown): boolean {
 export function isThrownByUser(error: unknown): boolean {
   const stack = propertyOf(error, 'stack');
   if (typeof stack !== 'string') return true;
-  const [innermost = ''] = /^\s+at .*/m.exec(stack) ?? [];
+  const [innermost = ''] = /^[ \t]+at .*/m.exec(stack) ?? [];
   return framesOf(innermost, '').some(({ of }) => of === 'user');
 }
 

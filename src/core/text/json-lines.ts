@@ -30,7 +30,7 @@ export function objectsIn(line: string): string[] | null {
   if (isJson(line)) return [line];
   const parts: string[] = [];
   let [depth, from] = [0, 0];
-  for (const { 0: token, index } of line.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g)) {
+  for (const { 0: token, index } of line.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[{}]/g)) {
     if (token === '{') depth++;
     else if (token === '}' && --depth === 0) parts.push(line.slice(from, (from = index + 1)).trim());
   }

@@ -131,7 +131,7 @@ export function unsupportedStartIn(message: string): Observation | undefined {
   const pattern = `^.*?(?:(?<diagnosis>${DIAGNOSIS.source})|(?<exception>\\w*Error: .+ ${UNSUPPORTED_API};.*))`;
   const found = new RegExp(pattern, 'm').exec(message);
   const [line, { diagnosis, exception } = {}] = [found?.[0] ?? '', found?.groups];
-  const [, node, process] = /([\w.-]+): (\S+) (?:ended with code|was ended by)/.exec(line) ?? [];
+  const [, node, process] = /(?<![\w.-])([\w.-]+): (\S+) (?:ended with code|was ended by)/.exec(line) ?? [];
   const source = { ...(node !== undefined && { node }), value: process === undefined ? {} : { process } };
   if (diagnosis !== undefined) return { f: 'process/exit', ...source, error: diagnosis };
   return exception === undefined ? undefined : { f: 'process/crash', ...source, error: exception };

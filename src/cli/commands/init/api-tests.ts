@@ -15,11 +15,11 @@ export interface ApiTest {
 
 const IN_TESTS = /(^|\/)(tests?|__tests__|specs?|e2e)\//;
 const JS_TEST = /[.-](test|spec)\.[cm]?[jt]sx?$/;
-const DECLARES_TEST = /^\s*(describe|it|test|suite)(\.\w+)?\(/m;
+const DECLARES_TEST = /^[^\S\r\n]*(describe|it|test|suite)(\.\w+)?\(/m;
 const PYTHON_TEST = /(^|\/)(test_[^/]*|[^/]*_test|tests)\.py$/;
 
 const CLIENT =
-  /\b(supertest|superagent|chai-http|pactum|frisby|axios|undici|node-fetch)['"]|\bfetch\(|\bhttp\.(request|get)\(|^\s*(import|from) (requests|httpx|aiohttp|urllib3?)\b/m;
+  /\b(supertest|superagent|chai-http|pactum|frisby|axios|undici|node-fetch)['"]|\bfetch\(|\bhttp\.(request|get)\(|^[^\S\r\n]*(import|from) (requests|httpx|aiohttp|urllib3?)\b/m;
 const OWN_SERVER =
   /\b(request|supertest|agent|execute)\(\s*(?!\w*(url|host|address|base))[a-z_]|\.listen\(|getHttpServer\(|live_?server|\b(spawn|fork|Popen|make_server|startServer)\(|\buvicorn\./i;
 const NO_SOCKET =

@@ -62,7 +62,7 @@ export const SERVERS: Readonly<Record<ServerName, Server>> = {
 
 /** The parts of a URL: scheme, user, password, host, port, path and query. */
 export const URL_PARTS =
-  /^([a-z][\w+]*):\/\/(?:([^:@/]*)(?::([^/]*))?@)?(\[::1?\]|[^:/?]+)(?::(\d+))?(\/[^?]*)?(.*)$/;
+  /^([a-z][\w+]*):\/\/(?:([^:@/]*)(?::([^/]*))?@)?(\[::1?\]|[^:/?]+)(?::(\d+))?(\/[^?]*)?(.*)$/s;
 
 /** Matches the names of the developer's own machine. */
 export const LOCAL = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1?\]?)$/;

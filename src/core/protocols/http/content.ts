@@ -61,7 +61,7 @@ function jsonIn(text: string): unknown {
   try {
     // Integers beyond 2^53 become text, since they would otherwise be rounded.
     const exact = /\d{16}/.test(text)
-      ? text.replace(/"(?:[^"\\]+|\\.)*"|-?[\d.]+(?:e[+-]?\d+)?/gi, quoteIfLarge)
+      ? text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|-?[\d.]+(?:e[+-]?\d+)?/gi, quoteIfLarge)
       : text;
     const value: unknown = JSON.parse(exact);
     return isTooDeep(value) ? text : value;

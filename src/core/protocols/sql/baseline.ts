@@ -143,7 +143,7 @@ function rowsOf(counts: ReadonlyMap<string, number>, sign: number): unknown[] {
 /** Parses JSON. A number that JavaScript would round becomes a string. */
 function parseExactly(json: string): unknown {
   if (!/[\d.]{16}/.test(json)) return JSON.parse(json);
-  const exact = json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/gi, (token) => {
+  const exact = json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.e+-]*/gi, (token) => {
     if (token.length < 16 || /["e]/i.test(token)) return token;
     const digits = token.includes('.') ? token.replace(/\.?0*$/, '') : token;
     const isExact = digits.includes('.')

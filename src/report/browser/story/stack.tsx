@@ -13,7 +13,7 @@ export function Stack({
       <ol class="frames">
         {lines.map((line, i) => {
           // Split `at Notes.onRequest (notes.ts:18)` into the function and the location. Lines of any other form are shown unchanged.
-          const [, name, location] = /^\s*(?:at )?(?:async )?(.+?) \((.*)\)$/.exec(line) ?? [];
+          const [, name, location] = /^\s*(?:at )?(?:async )?(\S.*?) \((.*)\)$/.exec(line) ?? [];
           const isExternal = /\bnode:|node_modules/.test(line);
           return (
             <li key={i} class={isExternal ? 'soft' : ''} title={line}>

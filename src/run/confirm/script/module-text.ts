@@ -14,7 +14,7 @@ export interface ModuleText {
 }
 
 const IMPORT =
-  /^import\s+(?:(?<defaultName>[\w$]+)\s*,?\s*)?(?:\*\s*as\s+(?<namespace>[\w$]+)\s*)?(?:\{(?<names>[^}]*)\}\s*)?(?:from\s*)?(?<quote>['"])(?<from>[^'"]+)\k<quote>;?[ \t]*\n?/gm;
+  /^import\s+(?:(?<defaultName>[\w$]+)\s*(?:,\s*)?)?(?:\*\s*as\s+(?<namespace>[\w$]+)\s*)?(?:\{(?<names>[^}]*)\}\s*)?(?:from\s*)?(?<quote>['"])(?<from>[^'"]+)\k<quote>;?[ \t]*\n?/gm;
 
 /** Splits a module's source. It must be formatted so that top-level statements start in the first column. */
 export function readModule(text: string): ModuleText {
@@ -47,7 +47,7 @@ export function readModule(text: string): ModuleText {
 
 /** The name that a statement declares, or undefined if it declares none or destructures. */
 function declaredBy(statement: string): string | undefined {
-  return /^(?:(?:\/\/.*|\/\*[\s\S]*?\*\/)\n)*(?:const|let|var|class|(?:async )?function\*?)\s+([\w$]+)/.exec(
+  return /^(?:(?:\/\/.*|\/\*[^*]*\*+(?:[^/*][^*]*\*+)*\/)\n)*(?:const|let|var|class|(?:async )?function\*?)\s+([\w$]+)/.exec(
     statement,
   )?.[1];
 }

@@ -15,7 +15,7 @@ export function findTest({ statements }: ModuleText, name: string): TestText | u
     .map((statement) => fromLineOf(name, statement))
     .find((statement) => statement !== undefined);
   const [, indent, parameters, body] =
-    /^( *)\S?.*?\basync\s*\(([^)]*)\)\s*=>\s*\{\n([\s\S]*?)\n\1\}/m.exec(text ?? '') ?? [];
+    /^( *)(?! ).*?\basync\s*\(([^)]*)\)\s*=>\s*\{\n([\s\S]*?)\n\1\}/m.exec(text ?? '') ?? [];
   if (body === undefined) return undefined;
   const lines = indented(body, -(indent!.length + 2));
   // The tools may also be destructured in the first line: `async (tools) => { const { host, record } = tools; ...`

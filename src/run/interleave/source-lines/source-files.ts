@@ -62,7 +62,7 @@ export class SourceFiles {
   /** A query builder that an async function returns runs later, and V8 then reports that function's parameter list. */
   private isFunctionEntry({ file, line, column }: Frame): boolean {
     const text = this.linesOf(file)?.[line - 1]?.slice(column - 1, column + MAX_LINE_LENGTH) ?? '';
-    return /^(async\s*)?\(([^()]*\)(:[^=]*)?\s*(=>)?\s*\{)?\s*$/.test(text);
+    return /^(async\s*)?\(([^()]*\)(:[^=]*|\s*)(=>\s*)?\{)?\s*$/.test(text);
   }
 
   private linesOf(file: string): readonly string[] | undefined {

@@ -75,7 +75,7 @@ export function textOf(value: Data): string {
 
 /** Parses a compound duration such as `1m30s`, or anything that `parseDuration` accepts. */
 function durationOf(text: string, where: string): Nanos {
-  const parts = text.match(/\d*\.?\d+[a-zµ]+/g);
+  const parts = text.match(/(?:\d*\.)?\d+[a-zµ]+/gy);
   if (parts?.join('') !== text) return parseDuration(text, where);
   const nanosOf = (part: string): Nanos =>
     /\dd$/.test(part)

@@ -5,7 +5,7 @@ import { isInModulePackage } from './module-format.ts';
 import { hasTsconfig } from './tsconfig.ts';
 
 /** Matches a line that only an ES module has. */
-export const MODULE_SYNTAX = /^\s*(import\b(?!\s*\()|export\b)/m;
+export const MODULE_SYNTAX = /^[^\S\r\n]*(import\b(?!\s*\()|export\b)/m;
 
 /** In parts, because the build rewrites this expression wherever it occurs. */
 const OWN_URL = ['import', 'meta', 'url'].join('.');

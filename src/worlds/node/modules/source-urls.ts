@@ -10,7 +10,7 @@ import type { ProgramPaths } from '../files/program-paths.ts';
 const namesByUrl = new Map<string, string>();
 
 /** Matches the URL in a line of a stack trace. */
-const FRAME_URL = /(?<=^ +at .*)file:\/\/\S+?(?=:\d+:\d+)/gm;
+const FRAME_URL = /file:\/\/(?<=^ +at .*)\S+?(?=:\d+:\d+)/gm;
 
 let areDeclared = false;
 

@@ -5,7 +5,7 @@ import { assignsClassFields, isTypeScript, needsMetadata, withoutTypes } from '.
 import { REAL_FILES, resolveTypeScriptImport } from './typescript-imports.ts';
 
 const IMPORT = /\b(?:from|import|import\(|require\()\s*(['"])([^'"\n]+)\1/g;
-const TYPE_IMPORT = /^\s*(import|export) type\b[^;]*?from\s*(['"])[^'"\n]+\2/gm;
+const TYPE_IMPORT = /^[ \t]*(import|export) type\b[^;'"]*?from\s*(['"])[^'"\n]+\2/gm;
 
 /** The support that a TypeScript program needs: only Node's type stripping, a runner such as tsx, or the project's own compiler. */
 export type TypeScriptNeeds = 'stripping' | 'runner' | 'compiler';

@@ -87,3 +87,12 @@ describe('comparable content', () => {
     expect(comparableHeaders(response)).toEqual({ etag: '"1"' });
   });
 });
+
+test.each(
+  [
+    '[shipped] parcel 9400111899223197428490: one 27" monitor, left with the neighbour on the second floor',
+    `[9400111899223197428490, "${'\\"'.repeat(1_000_000)}`,
+  ].map((body) => [body.length, body] as const),
+)('a body of %i bytes with an unclosed quote is compared as text', (size, body) => {
+  expect(comparableBody({ line: 'HTTP/1.1 200 OK', headers: [], body, size }) === body).toBe(true);
+});

@@ -31,7 +31,9 @@ export function valuesIn(
     /^set-cookie$/i.test(name) ? value.split(';')[0]!.replace(/^[^=]*=/, '') : value,
   ]);
   const [id] = isSafeMethod(methodOf(request)) ? [] : ownIdsIn(body);
-  const collection = /([a-z][\w-]*)(?:\.\w+)?\/?$/i.exec(targetOf(request).split('?')[0]!)?.[1];
+  const collection = /(?<![\w-])[\d_-]*([a-z][\w-]*)(?:\.\w+)?\/?$/i.exec(
+    targetOf(request).split('?')[0]!,
+  )?.[1];
   return {
     ...(takesAnyWord && wordsIn(body, '.body')),
     ...generatedValuesIn({ body, headers: Object.fromEntries(headers) }),
