@@ -157,6 +157,14 @@ export interface Semantics {
   readonly erasesDeadlocks: boolean;
   /** The event for a crash of Redis or Valkey quotes the end of its bug report, and not the cause. */
   readonly ignoresBugReports: boolean;
+  /** An imported TypeScript file with `import.meta` is an ES module, even if the program's other files are compiled to CommonJS. */
+  readonly mixedTypeScript: boolean;
+  /** `localhost` resolves to `::1` before `127.0.0.1`. */
+  readonly ipv6Localhost: boolean;
+  /** A simulated program that does not listen counts as ready after a fixed time, even if it is still reading files. */
+  readonly fixedListenTimeout: boolean;
+  /** A traced program can open a running executable for writing, unless its host has changed that file before. */
+  readonly writableExecutables: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -229,6 +237,10 @@ export const NEWEST: Semantics = {
   typescriptAsModules: false,
   erasesDeadlocks: false,
   ignoresBugReports: false,
+  mixedTypeScript: false,
+  ipv6Localhost: false,
+  fixedListenTimeout: false,
+  writableExecutables: false,
   wording: [],
 };
 
@@ -326,6 +338,13 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     ignoresBugReports: true,
     wording: [['a hash exists without any field', 'a hash still has expired fields']],
   }),
+  // Version 8: release 0.6.0.
+  () => ({
+    mixedTypeScript: true,
+    ipv6Localhost: true,
+    fixedListenTimeout: true,
+    writableExecutables: true,
+  }),
 ];
 
 /** The version assumed for stored specs that record no version. */
@@ -358,24 +377,6 @@ export function unsupportedSemantics(version: unknown): string | undefined {
     return `expected a version from ${FIRST_SEMANTICS} to ${NEWEST_SEMANTICS}`;
   if (version <= NEWEST_SEMANTICS) return undefined;
   return `version ${version} needs a newer Momus; this release supports semantics up to version ${NEWEST_SEMANTICS}`;
-}
-
-/** Settings that every release has written into each spec file. */
-const ALWAYS_STORED = ['system', 'workload', 'seed', 'timeLimit', 'world'];
-
-/** Settings that only Momus writes. */
-const ONLY_STORED = ['anomalies', 'recorded', 'looks'];
-
-/**
- * Sets the version of a spec file that an earlier release wrote without one. These files are recognized because
- * they describe a run completely, or record what the run found. Any other file without a version is
- * hand-written, and gets the newest semantics.
- */
-export function withStoredSemantics<Spec extends VersionedSpec>(spec: Spec): Spec {
-  if (spec.semantics !== undefined) return spec;
-  const isComplete = ALWAYS_STORED.every((name) => name in spec) && spec.world !== 'auto';
-  const isStored = isComplete || ONLY_STORED.some((name) => name in spec);
-  return isStored ? { ...spec, semantics: FIRST_SEMANTICS } : spec;
 }
 
 /** Returns the settings that the first releases implied for a function test in virtual time, given the manifest of its stored run. */

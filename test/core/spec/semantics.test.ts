@@ -1,14 +1,17 @@
 import { writeFileSync } from 'node:fs';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { cellId } from '../../../src/core/spec/campaign/cell-id.ts';
 import { formatSpec, isSameSpec, plainSpec } from '../../../src/core/spec/file/format.ts';
 import { readSpecFile } from '../../../src/core/spec/file/read-spec.ts';
+import { withStoredSemantics } from '../../../src/core/spec/file/unversioned-spec.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { testArguments } from '../../../src/core/spec/short-form.ts';
 import { NEWEST, NEWEST_SEMANTICS, semanticsOf } from '../../../src/core/world/semantics.ts';
 import { readChunk, sentChunk } from '../../../src/run/campaign/queue/messages.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
+
+const FUNCTION_TEST = 'system: ./a.test.mjs\nworkload: a\nseed: 1\ntimeLimit: 1h\nworld: sim\n';
 
 const temporary = temporaryFolder();
 
@@ -29,14 +32,34 @@ describe('the version of a spec', () => {
   });
 
   test.each([
-    ['a stored run', 'system: ./a.test.mjs\nworkload: a\nseed: 1\ntimeLimit: 1h\nworld: sim\n'],
-    ['a saved regression that was edited', 'system: raft\nseed: 1\nanomalies: [stale-read]\n'],
+    ['a stored run', `# formatVersion: 1\n${FUNCTION_TEST}`],
+    ['a saved regression', `${FUNCTION_TEST}anomalies: [stale-read]\n`],
   ])('is 1 for %s of an earlier release', (_, text) => {
     expect(read(text).semantics).toBe(1);
   });
 
   test('is left open by a hand-written file', () => {
     expect(read('system: etcd\nworld: virtual\nseed: 1\n')).not.toHaveProperty('semantics');
+  });
+
+  test('is left open by a hand-written file with all the usual settings', () => {
+    const text =
+      'system: etcd\nworkload: register\nworld: virtual\nnodes: 1\ntimeLimit: 1s\nnemeses: []\nseed: 1\n';
+    expect(read(text)).not.toHaveProperty('semantics');
+  });
+
+  test.each([
+    [
+      'a complete function test',
+      { system: './a.test.mjs', workload: 'a', seed: 1, timeLimit: 1e9, world: 'sim' },
+    ],
+    ['an edited regression', { system: 'raft', seed: 1, anomalies: ['stale-read'] }],
+  ] as const)('is 1, with a warning, for %s, which may be handwritten', (name, spec) => {
+    const warn = vi.fn();
+    expect(withStoredSemantics(spec, temporary(name), '', warn).semantics).toBe(1);
+    expect(warn).toHaveBeenCalledExactlyOnceWith(
+      expect.stringContaining(`add "semantics: ${NEWEST_SEMANTICS}"`),
+    );
   });
 
   test('is rejected if it is too new, whatever else the file says', () => {

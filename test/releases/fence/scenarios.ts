@@ -7,7 +7,7 @@ export interface Scenario {
   /** The scenario's run with the oldest semantics must not replay if any one of these fields is flipped. */
   readonly fences: readonly (keyof Semantics)[];
   /** `image`: a container image with the program built from `probe.c`. Otherwise the program to build from `NAME.c`. */
-  readonly needs?: 'probe' | 'image' | 'ticks' | 'chown' | 'tracing' | 'lock';
+  readonly needs?: 'probe' | 'image' | 'ticks' | 'chown' | 'self' | 'tracing' | 'lock';
   /** The name of a shared library to build from the same source. */
   readonly library?: string;
   /** Environment variables of Momus. */
@@ -18,6 +18,7 @@ export interface Scenario {
 
 const SHORT = '--concurrency 1 --rate 10 --time-limit 1s --recovery 0 --settle 100ms';
 const QUIET = `${SHORT} --nemesis none`;
+const PROGRAMS = './programs.test.mjs --seed 1 --test';
 const FUNCTIONS = './functions.test.mjs --seed 1 --test';
 
 /** The scenarios by name. */
@@ -39,6 +40,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   details: { command: './details.test.mjs --seed 1', fences: ['omitsWatchDetails'] },
   'loop-delays': { command: './loop-delays.test.mjs --seed 1', fences: ['omitsLoopDelays'] },
   typescript: { command: './typescript.test.mjs --seed 1', fences: ['typescriptAsModules'] },
+  executable: { command: `${PROGRAMS} executable`, fences: ['writableExecutables'], needs: 'self' },
+  localhost: { command: `${PROGRAMS} localhost`, fences: ['ipv6Localhost'] },
+  reading: { command: `${PROGRAMS} reading`, fences: ['fixedListenTimeout'] },
+  'import-meta': { command: `${PROGRAMS} meta`, fences: ['mixedTypeScript'] },
   clock: { command: './clock.test.mjs --seed 1', fences: ['pastEvents'] },
   disk: { command: './disk.test.mjs --seed 2', fences: ['coarseDisk'] },
   wording: { command: `${FUNCTIONS} wording --world sim`, fences: ['wording'], needs: 'probe' },

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { execFileSync } from 'node:child_process';
-import { symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, symlinkSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { TRACING } from '../../suite/requirements.ts';
@@ -62,3 +62,34 @@ test.runIf(TRACING.isMet())(
     expect(failureOf(await runInWorker({ file, test: 'it', seed: 1, traced: 'as needed' }))).toBeUndefined();
   },
 );
+
+test.runIf(TRACING.isMet())(
+  'a project at its real path below /tmp is not copied when tracing starts',
+  async () => {
+    const file = join(projectFor(''), 'it.test.mjs');
+    const written = new Set<string>();
+    await runInWorker(
+      { file, test: 'it', seed: 1, traced: 'as needed', semantics: 5 },
+      {
+        onHappening: (happening) => void (happening.what === 'disk' && written.add(basename(happening.file))),
+      },
+    );
+    expect(written).toContain('beside-store');
+    expect(written).not.toContain('change.mjs');
+  },
+);
+
+test.runIf(TRACING.isMet())('a running executable of the project cannot be opened for writing', async () => {
+  const folder = projectWith([], {
+    'it.test.mjs': `import { test } from 'momus/test';
+      test('it', ({ host }) => host('a').run('./sh', '-c', 'true >> idle && true >> sh'));`,
+  });
+  for (const name of ['sh', 'idle']) copyFileSync('/bin/sh', join(folder, name));
+  const result = await runInWorker({
+    file: join(folder, 'it.test.mjs'),
+    test: 'it',
+    seed: 1,
+    world: 'virtual',
+  });
+  expect(JSON.stringify(failureOf(result))).toContain('sh: Text file busy');
+});

@@ -1,10 +1,11 @@
 import { newerVersionError } from '../../../../histories/stored-version.ts';
 import { UsageError } from '../../errors/usage-error.ts';
-import { NEWEST_SEMANTICS, unsupportedSemantics, withStoredSemantics } from '../../world/semantics.ts';
+import { NEWEST_SEMANTICS, unsupportedSemantics } from '../../world/semantics.ts';
 import { type SpecInput, specSchema } from '../schema.ts';
 import { specVersion } from './format.ts';
 import { withLocalPaths } from './project-paths.ts';
 import { readText } from './read-text.ts';
+import { withStoredSemantics } from './unversioned-spec.ts';
 import { readYaml, rewordZodMessage, type YamlFile } from './yaml-file.ts';
 
 /** Reads a spec file. Throws a `UsageError` with `file:line:column` for each mistake. */
@@ -17,7 +18,7 @@ export function readSpecFile(file: string): YamlFile<SpecInput> {
   if (version > NEWEST_SEMANTICS)
     throw new UsageError(`${file}: semantics: ${unsupportedSemantics(version)}`);
   const yaml = readYaml(specSchema, text, file);
-  return { ...yaml, data: withLocalPaths(withStoredSemantics(yaml.data), file) };
+  return { ...yaml, data: withLocalPaths(withStoredSemantics(yaml.data, file, text), file) };
 }
 
 /**

@@ -5,7 +5,12 @@ import { fileURLToPath } from 'node:url';
 import { NOT_INSTALLED } from '../../../../histories/recorded-texts.ts';
 import { findExecutableIn, isExecutable } from '../../local/programs/search-path.ts';
 import { compilerFor } from '../../node/modules/compilers.ts';
-import { commonJsToolOf, modeCondition, type TypeScriptMode } from '../../node/modules/module-format.ts';
+import {
+  commonJsToolOf,
+  followsProject,
+  modeCondition,
+  type TypeScriptMode,
+} from '../../node/modules/module-format.ts';
 import { modeOfProgram } from '../../node/modules/typescript.ts';
 import { typescriptNeedsOf } from '../../node/modules/typescript-needs.ts';
 import { fileAt, testSearchPath } from './test-path.ts';
@@ -46,7 +51,7 @@ export function commandFor(
   }
   if (SCRIPT.test(file)) return { file, command: [process.execPath, file, ...args] };
   if (TYPESCRIPT.test(file)) {
-    const flags = typescriptFlags(file, typescript ?? modeOfProgram(file, readFileSync(file, 'utf8')));
+    const flags = typescriptFlags(file, modeOfProgram(file, readFileSync(file, 'utf8'), typescript));
     return typeof flags === 'string' ? flags : { file, command: [process.execPath, ...flags, file, ...args] };
   }
   return isExecutable(file)
@@ -72,10 +77,10 @@ function typescriptFlags(file: string, mode: TypeScriptMode): readonly string[] 
 /** The flags that make Node.js compile and resolve TypeScript as the simulator does. */
 function loaderFlags(file: string, mode: TypeScriptMode): readonly string[] {
   // After `--import`, a Node.js with synchronous hooks would give a CommonJS main file an incomplete `require`.
-  const isRequired = mode === 'project' && 'registerHooks' in module && commonJsToolOf(file) !== undefined;
+  const isRequired = followsProject(mode) && 'registerHooks' in module && commonJsToolOf(file) !== undefined;
   return [
     '--disable-warning=ExperimentalWarning',
-    ...(mode === 'project' ? [] : [`--conditions=${modeCondition(mode)}`]),
+    ...(mode === 'mixed' ? [] : [`--conditions=${modeCondition(mode)}`]),
     ...[isRequired ? '--require' : '--import', fileURLToPath(LOADER)],
   ];
 }

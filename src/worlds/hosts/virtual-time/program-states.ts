@@ -8,6 +8,7 @@ import type { Done } from '../../../core/function-test/tools/backend.ts';
 import type { Servers } from '../../../core/spec/outcome.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
+import { filesOf } from '../../node/bindings/fs/process-files.ts';
 import type { Host, HostListener, Running } from '../../node/machine/host.ts';
 import type { ProcessEnd } from '../../node/process/process-end.ts';
 import { exitCodeText, refusalsText } from '../../servers/unexpected-exit.ts';
@@ -26,6 +27,9 @@ const LISTENS_WITHIN: Nanos = SECOND;
  */
 const LOADS_WITHIN: Nanos = 5 * SECOND;
 
+/** The longest extension of these times for a program that keeps reading files. */
+const MAX_READING: Nanos = 60 * SECOND;
+
 export interface ProgramListener
   extends Pick<HostListener, 'observer' | 'onOutput' | 'onLine' | 'onRefused' | 'onChildCrash' | 'onKilled'> {
   /** `isAwaited` means that the test was waiting for the program, and receives the error. */
@@ -42,6 +46,8 @@ export class ProgramStates {
   /** Programs that have been ready at least once. */
   private readonly everReady = new WeakSet<Running>();
   private readonly listening = new WeakSet<Running>();
+  /** Until when a starting program counts as reading files. It then has `LISTENS_WITHIN` to listen. */
+  private readonly readingUntil = new WeakMap<Running, Nanos>();
   /** Why each program ended, keyed by host and file; null for exit code 0. */
   private readonly ends = new Map<NodeId, Map<string, string | null>>();
   /** For each host, the binaries or emulators that ran for the servers that the test started by name. */
@@ -57,9 +63,9 @@ export class ProgramStates {
     return {
       ...listener,
       onStart: (host, running) => {
-        if (host.name !== TESTER) this.readyWithin(LOADS_WITHIN, running);
+        if (host.name !== TESTER) this.readyWithin(LOADS_WITHIN, host, running);
       },
-      onLoaded: (_, running) => this.readyWithin(LISTENS_WITHIN, running),
+      onLoaded: (host, running) => this.readyWithin(LISTENS_WITHIN, host, running),
       onListening: (_, running) => {
         this.listening.add(running);
         this.settleStart(running, null);
@@ -173,8 +179,17 @@ export class ProgramStates {
     this.ends.set(name, (this.ends.get(name) ?? new Map()).set(program.file, why));
   }
 
-  private readyWithin(time: Nanos, running: Running): void {
-    this.sim.at(this.sim.now + time, () => this.settleStart(running, null));
+  private readyWithin(time: Nanos, host: Host, running: Running): void {
+    const { sim } = this;
+    const limit = sim.now + time + (sim.semantics.fixedListenTimeout ? 0 : MAX_READING);
+    const check = () => {
+      const mayWait = sim.now < limit && this.waiting.has(running);
+      if (mayWait && isReadingFiles(host, running)) this.readingUntil.set(running, sim.now + LISTENS_WITHIN);
+      if (mayWait && sim.now <= (this.readingUntil.get(running) ?? 0))
+        sim.at(sim.now + LISTENS_WITHIN, check);
+      else this.settleStart(running, null);
+    };
+    sim.at(sim.now + time, check);
   }
 
   /** Reports the result of a program's start. Returns false if nothing was waiting for it. */
@@ -185,6 +200,15 @@ export class ProgramStates {
     done?.(error);
     return done !== undefined;
   }
+}
+
+/** Whether a program waits for a file call, on a host without recent writes. A worker that writes files has begun its work. */
+function isReadingFiles(host: Host, { process }: Running): boolean {
+  return (
+    process !== null &&
+    filesOf(process).pool.pendingCalls > 0 &&
+    host.now - host.files.lastWrite > LISTENS_WITHIN / 2
+  );
 }
 
 function prefixWithName({ program }: Running, how: string | null): string | null {

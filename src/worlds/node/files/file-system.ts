@@ -75,6 +75,8 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   readonly mounts = new Set<Inode>();
   /** The names that programs have created, renamed or removed, by directory. */
   readonly renamedIn = new WeakMap<Inode, Set<string>>();
+  /** The time of the last change to the contents of a file. */
+  lastWrite = Number.NEGATIVE_INFINITY;
   private nextId = 2;
 
   constructor(options: FileSystemOptions) {
@@ -282,6 +284,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
 
   /** Updates a file's timestamps after a change to its contents, and notifies its watchers. */
   private touch(inode: Inode): void {
+    this.lastWrite = this.options.now();
     if (this.outer === null) inode.modified = inode.changed = this.options.wallClock();
     this.watchers.notify(inode, 'change');
   }

@@ -1,14 +1,26 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { Semantics } from '../../../core/world/semantics.ts';
 import { compilerOptionsOf, hasTsconfig } from './tsconfig.ts';
 
 /**
  * How a process compiles TypeScript: to the module format that each file's `project` asks for, or so that all files keep their ES `modules`
  * syntax. `legacy` is like `modules`, but strips types even if the project's options for class fields need a compiler.
+ * `mixed` is like `project`, but a file with `import.meta` stays an ES module.
  */
-export type TypeScriptMode = 'project' | 'modules' | 'legacy';
+export type TypeScriptMode = 'project' | 'mixed' | 'modules' | 'legacy';
 
-/** The export condition that passes the mode to the hooks of a real process. Child processes and threads inherit it with the other flags. */
+/** Whether a mode compiles the files of a CommonJS project to CommonJS. */
+export function followsProject(mode: TypeScriptMode): boolean {
+  return mode === 'project' || mode === 'mixed';
+}
+
+export function typescriptModeOf({ typescriptAsModules, mixedTypeScript }: Semantics): TypeScriptMode {
+  if (typescriptAsModules) return 'legacy';
+  return mixedTypeScript ? 'mixed' : 'project';
+}
+
+/** The export condition that passes the mode to the hooks of a real process. Child processes and threads inherit it with the other flags. Without one, the mode is `mixed`. */
 export function modeCondition(mode: TypeScriptMode): string {
   return `momus-typescript-${mode}`;
 }

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { Owner } from '../bindings/owner.ts';
 import { MODULE_SYNTAX } from './commonjs-projects.ts';
 import { TypeScriptMistake } from './compilers.ts';
-import type { TypeScriptMode } from './module-format.ts';
+import { followsProject, type TypeScriptMode, typescriptModeOf } from './module-format.ts';
 import { compileTypeScript, isTypeScript, modeOfProgram } from './typescript.ts';
 import { type Files, REAL_FILES } from './typescript-imports.ts';
 
@@ -41,9 +41,9 @@ export function javascriptIn(owner: Owner, file: string, text: string): string {
 
 /** Returns the CommonJS code to which a file is compiled, or else its text. */
 export function commonJsIn(owner: Owner, file: string, text: string): string {
-  if (!isTypeScript(file) || modeOf(owner) !== 'project' || !text) return text;
+  if (!isTypeScript(file) || !followsProject(modeOf(owner)) || !text) return text;
   try {
-    const { code, isCommonJs } = compileTypeScript(owner.kernel.files.paths.real(file), text, 'project');
+    const { code, isCommonJs } = compileTypeScript(owner.kernel.files.paths.real(file), text, modeOf(owner));
     return isCommonJs ? code : text;
   } catch {
     // Loading the file reports the error.
@@ -66,11 +66,12 @@ export function javascriptExtensionIn(owner: Owner, files: Files, url: string, e
 
 function modeOf(owner: Owner): TypeScriptMode {
   const { kernel, program } = owner;
-  if (kernel.semantics.typescriptAsModules) return 'legacy';
+  const mode = typescriptModeOf(kernel.semantics);
+  if (mode === 'legacy') return mode;
   if (program.keepsModules) return 'modules';
   if (!modes.has(owner)) {
     const main = kernel.files.paths.real(program.file);
-    modes.set(owner, isTypeScript(main) ? modeOfProgram(main, REAL_FILES.read(main) ?? '') : 'project');
+    modes.set(owner, isTypeScript(main) ? modeOfProgram(main, REAL_FILES.read(main) ?? '', mode) : mode);
   }
   return modes.get(owner)!;
 }

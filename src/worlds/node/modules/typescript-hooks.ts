@@ -2,7 +2,13 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { MODULE_SYNTAX } from './commonjs-projects.ts';
-import { commonJsToolOf, isInModulePackage, modeCondition, type TypeScriptMode } from './module-format.ts';
+import {
+  commonJsToolOf,
+  followsProject,
+  isInModulePackage,
+  modeCondition,
+  type TypeScriptMode,
+} from './module-format.ts';
 import { compileTypeScript, isTypeScript } from './typescript.ts';
 import { REAL_FILES, resolveTypeScriptImport } from './typescript-imports.ts';
 
@@ -16,9 +22,9 @@ interface Loaded {
 }
 
 const MODE: TypeScriptMode =
-  (['modules', 'legacy'] as const).find((mode) =>
+  (['project', 'modules', 'legacy'] as const).find((mode) =>
     process.execArgv.includes(`--conditions=${modeCondition(mode)}`),
-  ) ?? 'project';
+  ) ?? 'mixed';
 
 /** Whether the hooks run in their own thread, where they do not see `require`. */
 let isOffThread = false;
@@ -51,7 +57,7 @@ export function load<Result>(
   const file = url.startsWith('file:') ? fileURLToPath(url) : '';
   if (!isTypeScript(file)) return next(url, context);
   // Without a source, Node hands the file to its CommonJS loader, which provides a complete `require`.
-  if (isOffThread && url === mainUrl && MODE === 'project' && commonJsToolOf(file) !== undefined)
+  if (isOffThread && url === mainUrl && followsProject(MODE) && commonJsToolOf(file) !== undefined)
     return { format: 'commonjs', shortCircuit: true };
   return { ...loadTypeScript(file), shortCircuit: true };
 }

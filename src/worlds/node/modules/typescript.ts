@@ -12,7 +12,8 @@ import {
   TypeScriptMistake,
   withSucrase,
 } from './compilers.ts';
-import { commonJsToolOf, type TypeScriptMode } from './module-format.ts';
+import { defineImportMeta, replaceImportMeta } from './import-meta.ts';
+import { commonJsToolOf, followsProject, type TypeScriptMode } from './module-format.ts';
 import { compilerOptionsOf, hasTsconfig, tsconfigProblem } from './tsconfig.ts';
 
 /** `node:module` with a function that the types of Node 20 lack. */
@@ -20,7 +21,7 @@ interface WithStripping {
   stripTypeScriptTypes?(text: string, options?: object): string;
 }
 
-const DECORATOR = /^\s*@\w/m;
+const DECORATOR = /^[^\S\r\n]*@\w/m;
 
 const IMPORT_META = 'import.meta';
 
@@ -29,7 +30,7 @@ const MODULE_ONLY = /\bawait\b|\bimport\.meta\b/;
 
 /** Matches decorators, namespaces, auto-accessors and `using`, which Sucrase drops or leaves as they are. */
 const BEYOND_SUCRASE =
-  /(^|[(,]|\bexport)\s*@\w|^\s*(export |await )?(namespace|module|using) +[\w$.]+ *[{=]|\baccessor +[\w#]/m;
+  /(^[^\S\r\n]*|(?:[(,]|\bexport)\s*)@\w|^[^\S\r\n]*(export |await )?(namespace|module|using) +[\w$.]+ *[{=]|\baccessor +[\w#]/m;
 
 export function isTypeScript(file: string): boolean {
   return /\.[cm]?tsx?$/.test(file);
@@ -53,9 +54,9 @@ export function compileTypeScript(file: string, text: string, mode: TypeScriptMo
   const key = `${file}\0${mode}\0${createHash('sha256').update(text).digest('base64')}`;
   let compiled = codeCache.get(key);
   if (compiled === undefined) {
-    const problem = mode === 'project' ? tsconfigProblem(file) : undefined;
+    const problem = followsProject(mode) ? tsconfigProblem(file) : undefined;
     if (problem !== undefined) throw new UsageError(problem);
-    const commonJs = mode === 'project' ? toCommonJs(file, text) : undefined;
+    const commonJs = followsProject(mode) ? toProjectFormat(file, text, mode) : undefined;
     compiled = { code: commonJs ?? toModule(file, text, mode), isCommonJs: commonJs !== undefined };
     codeCache.set(key, compiled);
   }
@@ -66,23 +67,40 @@ export function compileTypeScript(file: string, text: string, mode: TypeScriptMo
  * The mode of a program with this main file. If the main file of a CommonJS project has a top-level `await` or `import.meta`, all files
  * keep their ES module syntax, so that default imports between them work.
  */
-export function modeOfProgram(main: string, text: string): 'project' | 'modules' {
-  if (!isTypeScript(main) || commonJsToolOf(main) === undefined || !MODULE_ONLY.test(text)) return 'project';
+export function modeOfProgram(main: string, text: string, mode: TypeScriptMode = 'project'): TypeScriptMode {
+  if (
+    !followsProject(mode) ||
+    !isTypeScript(main) ||
+    commonJsToolOf(main) === undefined ||
+    !MODULE_ONLY.test(text)
+  )
+    return mode;
   try {
-    return compileTypeScript(main, text, 'project').isCommonJs ? 'project' : 'modules';
+    return compileTypeScript(main, text, 'mixed').isCommonJs ? mode : 'modules';
   } catch {
     // Loading the file reports the error.
-    return 'project';
+    return mode;
   }
 }
 
 /** Returns undefined if the project does not ask for CommonJS, or if the file only works as an ES module. */
-function toCommonJs(file: string, text: string): string | undefined {
+function toProjectFormat(file: string, text: string, mode: TypeScriptMode): string | undefined {
   const tool = commonJsToolOf(file);
   if (tool === undefined) return undefined;
+  if (mode === 'mixed')
+    return tool === 'tsx' && text.includes(IMPORT_META) ? undefined : toCommonJs(file, text, tool);
+  const replaced = replaceImportMeta(file, text);
+  if (replaced === text) return toCommonJs(file, text, tool);
+  // tsc rejects `import.meta` in CommonJS, so such a project runs under tsx. Only its compiler renames a file's own `require`.
+  const hasTsx = commonJsCompilerFor(file, 'tsx') !== undefined && !needsMetadata(file, text);
+  if (!hasTsx && /\b(const|let|var) +require\b/.test(text)) return undefined;
+  const code = toCommonJs(file, replaced, hasTsx ? 'tsx' : tool);
+  return code && defineImportMeta(code);
+}
+
+function toCommonJs(file: string, text: string, tool: 'tsc' | 'tsx'): string | undefined {
   const options = compilerOptionsOf(file);
-  // esbuild would drop `import.meta`, and it cannot emit decorator metadata.
-  if (tool === 'tsx' && text.includes(IMPORT_META)) return undefined;
+  // esbuild cannot emit decorator metadata.
   const compiler = commonJsCompilerFor(file, needsMetadata(file, text) ? 'tsc' : tool);
   let code: string;
   try {
@@ -119,7 +137,10 @@ export function assignsClassFields(file: string, text: string): boolean {
 
 /** Whether a file has decorators, for which its project emits the types of parameters, as NestJS and TypeORM need. */
 export function needsMetadata(file: string, text: string): boolean {
-  return compilerOptionsOf(file).emitDecoratorMetadata === true && /(^|[(,]|\bexport)\s*@\w/m.test(text);
+  return (
+    compilerOptionsOf(file).emitDecoratorMetadata === true &&
+    /(^[^\S\r\n]*|(?:[(,]|\bexport)\s*)@\w/m.test(text)
+  );
 }
 
 /**
@@ -143,11 +164,11 @@ export function withoutTypes(file: string, text: string): string | undefined {
 /** Whether a file imports a name without `type` although only its types use it. Stripping keeps that import, which fails for an interface. */
 function importsTypesAsValues(file: string, text: string, stripped: string): boolean {
   if (!hasTsconfig(file) || compilerOptionsOf(file).verbatimModuleSyntax === true) return false;
-  const names = [...stripped.matchAll(/^\s*import\b[^{;'"]*\{([^}]*)\}/gm)].flatMap(([, list]) =>
+  const names = [...stripped.matchAll(/^[^\S\r\n]*import\b[^{;'"]*\{([^}]*)\}/gm)].flatMap(([, list]) =>
     list!.split(',').flatMap((specifier) => /(\w+)\s*$/.exec(specifier)?.[1] ?? []),
   );
   const uses = (name: string, source: string) => source.split(new RegExp(`\\b${name}\\b`)).length - 1;
-  const code = stripped.replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*|\bfrom\s*(['"]).*?\1/gm, '');
+  const code = stripped.replace(/\/\*[\s\S]*?\*\/|^[^\S\r\n]*\/\/.*|\bfrom\s*['"][^'"\n]*['"]/gm, '');
   return names.some((name) => uses(name, code) === 1 && uses(name, text) > uses(name, stripped));
 }
 

@@ -18,7 +18,7 @@ interface NamedHost {
 
 /** The loopback name and its addresses, in order of preference. */
 const LOCALHOST = 'localhost';
-const LOOPBACKS = [LOOPBACK6, LOOPBACK];
+const LOOPBACKS = [LOOPBACK, LOOPBACK6];
 
 /** Normalizes a name: DNS names are case-insensitive and may end with a dot. */
 function normalized(name: string): string {
@@ -34,8 +34,10 @@ export class HostNames {
   private readonly byAddress = new Map<string, NamedHost>();
   private readonly mappings = new Map<string, readonly NameMapping[]>();
   private readonly random: RandomStream;
+  private readonly loopbacks: readonly string[];
 
-  constructor(random: RandomStream) {
+  constructor(random: RandomStream, prefersIpv6 = false) {
+    this.loopbacks = prefersIpv6 ? LOOPBACKS.toReversed() : LOOPBACKS;
     this.random = random;
   }
 
@@ -54,7 +56,7 @@ export class HostNames {
 
   /** Resolves a name for the machine `requester`. The addresses are shuffled at each lookup. An unknown name gives an empty list. */
   lookup(name: string, requester: NodeId): readonly string[] {
-    if (isLocal(name)) return LOOPBACKS;
+    if (isLocal(name)) return this.loopbacks;
     const addresses = this.hostsOf(name, requester).map(({ address }) => address);
     return addresses.length > 1 ? this.random.shuffle(addresses) : addresses;
   }

@@ -17,7 +17,7 @@ export class Lan implements Neighbours {
 
   constructor(surroundings: NetworkContext) {
     this.wires = new PacketTransport(surroundings);
-    this.names = new HostNames(surroundings.random.fork('names'));
+    this.names = new HostNames(surroundings.random.fork('names'), surroundings.semantics?.ipv6Localhost);
   }
 
   /** Sets the listener for all packets. */

@@ -25,6 +25,7 @@ export const ERRNO = {
   EINVAL: -22,
   EMFILE: -24,
   ENOTTY: -25,
+  ETXTBSY: -26,
   EFBIG: -27,
   ENOSPC: -28,
   ESPIPE: -29,

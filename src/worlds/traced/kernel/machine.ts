@@ -144,7 +144,18 @@ export class VirtualKernel implements Machine, ProcessKernel {
     const { address } = network;
     const isShared = options.sharesFiles;
     this.files = new MachineFiles(
-      { folder, name, address, date, now, isShared, root, cores: options.cores, run },
+      {
+        folder,
+        name,
+        address,
+        date,
+        now,
+        isShared,
+        root,
+        cores: options.cores,
+        run,
+        prefersIpv6: sim.semantics.ipv6Localhost,
+      },
       () => this.processes.values(),
     );
     this.disk = diskOf(sim, options, this.files, () => this.processes.values());

@@ -279,7 +279,10 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     const isInProject = original !== null && this.isInProject(inode);
     const needsMode = data !== null && isInProject && hasNewMode(inode, original);
     const needsContent = data !== null && (data.isOwn || original === null || isNew || needsMode);
-    if (isDirectory(inode)) this.migrate(inode, isNew);
+    // A project that is mounted at its real path is already on the real disk, even below a new directory such as /tmp.
+    const isAtRealPath =
+      this.simulated.mounts.has(inode) && this.simulated.folders.some((folder) => folder.path === path);
+    if (isDirectory(inode)) this.migrate(inode, isNew && !isAtRealPath);
     else if (needsContent) this.migrateContent(path, inode, data);
     if (needsMode) chmodSync(this.real(path), mode & 0o7777);
     if (!this.inMemory.has(inode) && (needsContent || !isInProject)) this.redirect(inode, path);

@@ -19,7 +19,7 @@ test('a server and its client talk over the simulated network', () => {
     `,
   });
   expect(ran).toMatchObject({
-    stdout: '::1 IPv6\nyou said hello 14 true\nclosed false\n',
+    stdout: '::ffff:127.0.0.1 IPv6\nyou said hello 14 true\nclosed false\n',
     stderr: '',
     code: 0,
   });

@@ -39,3 +39,24 @@ test.each(TYPESCRIPT_CASES)('%s: simulated and real Node.js agree with tsc', (_,
   const found = commandFor('main.ts', [], cwd);
   expect(typeof found === 'string' ? found : output(cwd, found.command)).toBe(expected);
 });
+
+test.each(['esnext', 'commonjs'])(
+  'with the module option %s, an imported file with import.meta runs as under tsx',
+  (module) => {
+    const files = {
+      'main.ts': `import server from './server'; console.log(server);`,
+      'server.ts': `import { basename } from 'node:path'; import config from './config';
+      const __filename: string = basename(import.meta.url);
+      export default [config.port, __filename, 'import.meta'].join(' ');`,
+      'config.ts': 'export default { port: 3000 };',
+      'package.json': '{ "devDependencies": { "tsx": "4" } }',
+      'tsconfig.json': JSON.stringify({ compilerOptions: { module } }),
+    };
+    const cwd = project(files);
+    const expected = '3000 server.ts import.meta\n';
+    expect(output(cwd, [process.execPath, join(TSC, '../../../tsx/dist/cli.mjs'), 'main.ts'])).toBe(expected);
+    expect(runFiles(files)).toMatchObject({ stdout: expected, stderr: '', code: 0 });
+    const found = commandFor('main.ts', [], cwd);
+    expect(typeof found === 'string' ? found : output(cwd, found.command)).toBe(expected);
+  },
+);

@@ -1,12 +1,13 @@
 import type { Semantics } from '../../../../core/world/semantics.ts';
+import { typescriptModeOf } from '../../../node/modules/module-format.ts';
 import { HOME } from '../../../traced/traced-host.ts';
 import { HOST_SETUP, type HostSetup } from './program-for.ts';
 
 /** Returns the defaults of traced programs under these semantics. */
-export function hostSetupFor({ separateKernels, typescriptAsModules }: Semantics): HostSetup {
+export function hostSetupFor(semantics: Semantics): HostSetup {
   return {
     ...HOST_SETUP,
-    ...(separateKernels && { home: HOME, serverSettings: {} }),
-    ...(typescriptAsModules && { typescript: 'legacy' }),
+    ...(semantics.separateKernels && { home: HOME, serverSettings: {} }),
+    typescript: typescriptModeOf(semantics),
   };
 }

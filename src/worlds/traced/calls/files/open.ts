@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { isWritable, tryLstat, tryStat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { O_ACCMODE, O_CREAT, O_TMPFILE, O_TRUNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
+import { O_ACCMODE, O_CREAT, O_EXCL, O_TMPFILE, O_TRUNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
 import { isBelow } from '../../kernel/files/paths.ts';
 import { isOnPseudoFs } from '../../kernel/files/private-directories.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
@@ -26,6 +26,12 @@ const open =
     const flags = flagsArg === null ? O_CREAT | O_TRUNC : thread.int(flagsArg);
     const special = openSpecial(thread, pathArg, flags);
     if (special !== null) return special;
+    if (
+      (flags & (O_TRUNC | O_ACCMODE)) !== 0 &&
+      (flags & O_EXCL) === 0 &&
+      outside(() => isBeingExecuted(thread, pathArg))
+    )
+      return ERRNO.ETXTBSY;
     if ((flags & (O_CREAT | O_TRUNC | O_ACCMODE)) !== 0) outside(() => change(thread, pathArg));
     const overrides = realPaths(thread, pathArg);
     if ((flags & (O_CREAT | O_TRUNC | O_ACCMODE)) === 0) noteOpened(thread, pathArg);
@@ -58,6 +64,18 @@ const open =
     else if (fd >= 0 && truncates) files.times.modified(outside(() => statSync(path)));
     return fd;
   };
+
+/** Whether a process of this machine runs a file that has not been copied yet. The real kernel would allow writes to the new copy. */
+function isBeingExecuted(thread: Thread, pathArg: number): boolean {
+  const { files, processes, semantics } = thread.process.machine;
+  const file = semantics.writableExecutables ? null : resolvedFile(thread, pathArg);
+  const stats = file?.isFile && !isBelow(file.real, files.folder) ? tryStat(file.real) : null;
+  if (stats === null) return false;
+  return [...processes.values()].some(({ realId }) => {
+    const executable = tryStat(`/proc/${realId}/exe`);
+    return executable?.ino === stats.ino && executable.dev === stats.dev;
+  });
+}
 
 /** Returns ENOENT or ENOTDIR if the path does not resolve, and otherwise null. */
 function lookupError(thread: Thread, pathArg: number): number | null {

@@ -28,7 +28,14 @@ import {
 import { FAKE_INIT, ProcessFiles, type ProcessInfo } from './process-files.ts';
 import { RootFiles } from './root-files.ts';
 import { SOCKET_TABLES, type SocketHolder, socketTable } from './socket-tables.ts';
-import { fixedFiles, SHARED_MEMORY, syntheticFiles, syntheticFilesOfImage, UUID_FILE } from './synthetic.ts';
+import {
+  fixedFiles,
+  IPV4_FIRST,
+  SHARED_MEMORY,
+  syntheticFiles,
+  syntheticFilesOfImage,
+  UUID_FILE,
+} from './synthetic.ts';
 
 /** Subdirectory for synthetic files, such as `/proc/meminfo`. */
 const SYNTHETIC = 'own';
@@ -79,7 +86,7 @@ export class MachineFiles {
 
   /** `processes` lists the live processes. */
   constructor(
-    { folder, name, address, date, now, isShared, root, cores = 1, run }: MachineFilesOptions,
+    { folder, name, address, date, now, isShared, root, cores = 1, run, prefersIpv6 }: MachineFilesOptions,
     processes: () => Iterable<ProcessInfo & SocketHolder>,
   ) {
     this.folder = folder;
@@ -97,6 +104,7 @@ export class MachineFiles {
         ? syntheticFilesOfImage(root.hostname, address, cores)
         : syntheticFiles(name, address, this.isShared, cores)),
       ...(run && fixedFiles(root !== undefined, this.isShared)),
+      ...(!prefersIpv6 && IPV4_FIRST),
       ...root?.settings,
       [MOUNTS]: REAL_MOUNTS.mounts,
     });

@@ -51,6 +51,12 @@ export function syntheticFilesOfImage(
   };
 }
 
+/**
+ * Makes glibc resolve `localhost` to 127.0.0.1 first. A machine has no IPv6 address but ::1, so a client that passes `AI_ADDRCONFIG`,
+ * as Node.js does, would never reach a server that listens there.
+ */
+export const IPV4_FIRST = { '/etc/gai.conf': 'precedence ::ffff:0:0/96 100\n' };
+
 /** Files that a container gets when it starts. */
 function hostnameFiles(name: string, address: string): Readonly<Record<string, string>> {
   return {

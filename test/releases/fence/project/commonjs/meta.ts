@@ -1,0 +1,3 @@
+import { stdout } from 'node:process';
+
+stdout.write([typeof module, typeof import.meta.url].join());
