@@ -3,7 +3,7 @@
 
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { openRun } from '../../src/store/recorded-run.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { inShell } from '../cli/in-shell.ts';
@@ -40,7 +40,8 @@ describe.each(RELEASES)('release $release', ({ release, semantics }) => {
       const { fingerprint, node } = openRun(stored).record!;
       let replayed: unknown;
 
-      beforeAll(async () => {
+      beforeEach(async () => {
+        if (replayed !== undefined) return;
         const folder = copyOf(release);
         if (isTraced) buildAppend(folder);
         if (isSaved) cpSync(join(stored, 'spec.yaml'), join(folder, 'lines.yaml'));
