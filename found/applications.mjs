@@ -35,8 +35,8 @@ export function classOf(finding, { bugs = {}, harmless = {}, falsePositives = {}
 
 /**
  * Returns the control of a trial's spec: the same operations, one at a time and without a fault. A trial is compared with the serial
- * runs of the variants 0 to 3, so the control is none of its own references.
+ * runs of the variants 0 to 2, so the control is none of its own references.
  */
-export function controlOf({ trial: { call: _, ...trial }, ...spec }) {
-  return { ...spec, trial: { ...trial, kind: 'serial', variant: 4 } };
+export function controlOf({ trial: { at: _at, call: _call, ...trial }, ...spec }) {
+  return { ...spec, trial: { ...trial, kind: 'serial', variant: 3 } };
 }

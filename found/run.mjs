@@ -18,6 +18,8 @@ import { findBug, findControlFailure } from './search.mjs';
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const MOMUS = join(HERE, '../dist/src/cli/main.js');
 const SHRUNK = ['shrunk.yaml', 'smallest.yaml'];
+/** Without these flags, a replay that passes goes on to search nearby runs. */
+const ONLY_THIS_RUN = ['--runs', '0'];
 const OTHER_FAILURES_SHOWN = 3;
 
 const { values, positionals } = parseArgs({
@@ -112,7 +114,7 @@ function isApplication(name) {
 async function runApplication(name) {
   const place = { name, env: { ...process.env, ...(await environmentOf(name)) } };
   const results = bugsOf(name).map(({ id, description, findings }) => {
-    const [[run], bugSeconds] = timed(() => momus(place, 'replay', `${id}.yaml`, []));
+    const [[run], bugSeconds] = timed(() => momus(place, 'replay', `${id}.yaml`, ONLY_THIS_RUN));
     const [control, controlSeconds] = timed(() => replayControl(place, id));
     const finding = findingsIn(run).find((one) => findings.includes(one));
     const isReproduced = finding !== undefined && control.valid === true;
@@ -129,7 +131,7 @@ function replayControl(place, id) {
   const file = `${id}.control.yaml`;
   writeFileSync(pathOf(file), stringify(controlOf(parse(readFileSync(pathOf(`${id}.yaml`), 'utf8')))));
   try {
-    return momus(place, 'replay', file, [])[0];
+    return momus(place, 'replay', file, ONLY_THIS_RUN)[0];
   } finally {
     unlinkSync(pathOf(file));
   }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { VARIANTS } from '../src/run/interleave/legacy-inputs.ts';
+import { isLegacyTrial } from '../src/core/world/interleaving.ts';
 import { ROOT } from './source-files.ts';
 
 const FOUND = join(ROOT, 'found');
@@ -149,11 +149,13 @@ describe('applications', () => {
         expect(Object.keys(manifestOf(name).trials), id).toContain(spec.system);
         expect(read(spec.system), id).toContain(`test('${spec.workload}'`);
         expect(spec.trial.kind, id).not.toBe('serial');
+        expect(isLegacyTrial(spec.trial), id).toBe(false);
         expect(controlOf(spec).trial, id).toEqual({
           ...spec.trial,
           kind: 'serial',
+          at: undefined,
           call: undefined,
-          variant: VARIANTS,
+          variant: 3,
         });
       }
     }

@@ -4,12 +4,15 @@ workload: an organization is handed over to a new owner
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 traced:
   - postgres
 trial:
   operation: 5
+  names:
+    - POST /api/auth/organization/accept-invitation
   kind: lost-response
   order: A
-  call: 6
-  settle: 120s
+  at: "auth → db: update invitation set status = ? where (invitation.id = ? and invitation.status = ?) and invitation.id in (select invitation.id from invitation where (invitation.id = ? and invitation.status = ?) limit ?) returning *"
+  call: 1
+  settle: 2s

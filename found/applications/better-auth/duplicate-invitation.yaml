@@ -4,13 +4,17 @@ workload: an organization is handed over to a new owner
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 traced:
   - postgres
 trial:
   operation: 4
   with: 4
+  names:
+    - POST /api/auth/organization/invite-member
+    - POST /api/auth/organization/invite-member
   kind: hold
   order: AB
-  call: 10
+  at: "auth → db: insert into invitation (organizationId, email, role, status, expiresAt, createdAt, inviterId, id) values (?) returning *"
+  call: 1
   settle: 2s

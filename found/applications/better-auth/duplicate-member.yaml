@@ -4,12 +4,15 @@ workload: an organization is handed over to a new owner
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 traced:
   - postgres
 trial:
   operation: 5
+  names:
+    - POST /api/auth/organization/accept-invitation
   kind: lost-response
   order: A
-  call: 10
-  settle: 120s
+  at: "auth → db: commit"
+  call: 1
+  settle: 2s

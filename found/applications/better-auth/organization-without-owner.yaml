@@ -4,12 +4,15 @@ workload: an organization is handed over to a new owner
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 traced:
   - postgres
 trial:
   operation: 3
+  names:
+    - POST /api/auth/organization/create
   kind: failed-call
   order: A
-  call: 6
-  settle: 120s
+  at: "auth → db: insert into member (organizationId, userId, role, createdAt, id) values (?) returning *"
+  call: 1
+  settle: 2s

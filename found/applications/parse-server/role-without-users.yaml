@@ -4,12 +4,17 @@ workload: editors publish and tag a post
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 traced:
   - postgres
+variables:
+  "*": null
 trial:
   operation: 3
+  names:
+    - POST /parse/roles
   kind: failed-call
   order: A
-  call: 2
-  settle: 120s
+  at: 'parse → db: INSERT INTO "_Join:users:_Role" (relatedId,owningId) VALUES (?)'
+  call: 1
+  settle: 2s

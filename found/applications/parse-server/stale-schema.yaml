@@ -4,12 +4,17 @@ workload: editors publish and tag a post
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 traced:
   - postgres
+variables:
+  "*": null
 trial:
   operation: 1
+  names:
+    - POST /parse/schemas/Post
   kind: lost-response
   order: A
-  call: 8
-  settle: 120s
+  at: "parse → db: commit"
+  call: 1
+  settle: 2s

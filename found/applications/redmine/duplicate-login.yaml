@@ -4,7 +4,7 @@ workload: a project gets a member, issues and a version
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 traced:
   - postgres
   - psql
@@ -12,7 +12,11 @@ traced:
 trial:
   operation: 1
   with: 1
+  names:
+    - POST /users.json
+    - POST /users.json
   kind: hold
   order: AB
-  call: 46
+  at: "redmine → db: INSERT INTO email_addresses (user_id, address, is_default, created_on, updated_on) VALUES (?) RETURNING id"
+  call: 1
   settle: 2s

@@ -4,7 +4,7 @@ workload: a project gets a member, issues and a version
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 traced:
   - postgres
   - psql
@@ -12,7 +12,11 @@ traced:
 trial:
   operation: 2
   with: 2
+  names:
+    - POST /projects.json
+    - POST /projects.json
   kind: hold
   order: AB
-  call: 49
+  at: "redmine → db: UPDATE projects SET lft = CASE WHEN lft >= ? THEN lft + ? ELSE lft END, rgt = CASE WHEN rgt >= ? THEN rgt + ? ELSE rgt END WHERE (lft >= ? OR rgt >= ?)"
+  call: 1
   settle: 2s

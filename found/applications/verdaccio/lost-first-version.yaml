@@ -4,12 +4,16 @@ workload: versions are published and tagged
 seed: 1
 timeLimit: 1h
 world: auto
-semantics: 7
+semantics: 8
 trial:
   operation: 1
   with: 1
+  names:
+    - PUT /widget
+    - PUT /widget
   kind: hold
   order: AB
-  call: 2
+  at: "registry → disk: mkdir storage/widget"
+  call: 1
   settle: 2s
 traced: []
