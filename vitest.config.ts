@@ -76,6 +76,7 @@ export default defineConfig(({ mode }) => {
       // V8 writes the coverage of a process, but not that of a terminated thread.
       pool: process.env.NODE_V8_COVERAGE ? 'forks' : 'threads',
       isolate: false,
+      setupFiles: process.env.MOMUS_CI_PIN ? ['test/suite/pin-worker.ts'] : [],
       // Timeouts only end tests that hang: a busy machine is many times slower than an idle one.
       testTimeout: 180_000 * effort,
       hookTimeout: 180_000,

@@ -18,8 +18,7 @@ unpack() {
 
 make_machine() {
   local root=$folder/root system=$folder/system first=$folder/first modules
-  command -v mmdebstrap qemu-system-aarch64 cpio depmod | wc -l | grep -qx 4 ||
-    { apt-get update -qq && RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends mmdebstrap qemu-system-arm cpio kmod >/dev/null; }
+  "$(dirname "$0")/test-packages.sh" check emulators
   mkdir -p "$folder"
   trap 'rm -rf --one-file-system "$folder"/{root,system,first}' EXIT
   unpack "$release" "$root" "${packages[@]}" "$@"

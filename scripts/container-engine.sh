@@ -3,34 +3,13 @@
 # firewall stay as they are, because the engine lives in a network namespace. As root.
 #   container-engine.sh up      starts it and makes images of the machine's own programs: postgres:15, redis:7, node:20, python:3, nginx:1, haproxy:2,
 #                               mosquitto:2, prometheus:2, node-exporter:1, and node-with-postgres:20, in which Momus itself can run
-#   container-engine.sh down    ends it and takes everything away; the packages stay
+#   container-engine.sh down    ends it and takes everything away
 # DOCKER_HOST is then unix:///run/momus-engine/docker.sock
 set -euo pipefail
 RUN=/run/momus-engine
 DATA=/var/tmp/momus-engine
 NAMESPACE=momus-engine
 export DOCKER_HOST=unix://$RUN/docker.sock
-
-packages() {
-  local missing=()
-  command -v dockerd >/dev/null || missing+=(docker.io)
-  command -v iptables >/dev/null || missing+=(iptables)
-  command -v nft >/dev/null || missing+=(nftables)
-  [ -x /usr/lib/postgresql/15/bin/postgres ] || missing+=(postgresql-15)
-  command -v redis-server >/dev/null || missing+=(redis-server)
-  command -v nginx >/dev/null || missing+=(nginx-light)
-  dpkg-query --show python3-psycopg2 python3-redis >/dev/null 2>&1 || missing+=(python3-psycopg2 python3-redis)
-  command -v haproxy >/dev/null || missing+=(haproxy)
-  command -v mosquitto >/dev/null || missing+=(mosquitto)
-  command -v mosquitto_sub >/dev/null || missing+=(mosquitto-clients)
-  command -v prometheus-node-exporter >/dev/null || missing+=(prometheus-node-exporter)
-  command -v prometheus >/dev/null || missing+=(prometheus)
-  dpkg-query --show busybox-static >/dev/null 2>&1 || missing+=(busybox-static)
-  [ ${#missing[@]} = 0 ] && return
-  # RUNLEVEL=1: nothing that is installed is started.
-  apt-get update -qq
-  DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
-}
 
 engine() {
   mkdir -p "$RUN" "$DATA"
@@ -160,7 +139,7 @@ down() {
 }
 
 case ${1:-} in
-  up) down && packages && engine && images ;;
+  up) "$(dirname "$0")/test-packages.sh" check containers && down && engine && images ;;
   down) down ;;
   *) sed -n 2,7p "$0"; exit 2 ;;
 esac

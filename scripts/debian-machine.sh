@@ -8,8 +8,7 @@ shift
 root=$folder/root
 packages=(linux-image-cloud-amd64 systemd-sysv udev openssh-server sudo nftables iproute2 procps perl "$@")
 
-command -v mmdebstrap qemu-system-x86_64 | wc -l | grep -qx 2 ||
-  { apt-get update -qq && RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends mmdebstrap qemu-system-x86 >/dev/null; }
+"$(dirname "$0")/test-packages.sh" check emulators
 mkdir -p "$folder"
 trap 'rm -rf --one-file-system "$root"' EXIT
 mmdebstrap --quiet --variant=apt --include="${packages[*]}" bookworm "$root"

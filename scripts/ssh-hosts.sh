@@ -12,19 +12,9 @@ shift 2
 # Several folders can have hosts at the same time.
 name=momus-ssh-$(cksum <<<"$folder" | cut -d' ' -f1)
 
-packages() {
-  local missing=()
-  [ -x /usr/sbin/sshd ] || missing+=(openssh-server openssh-client)
-  [ -x /usr/sbin/nft ] || missing+=(nftables)
-  [ ${#missing[@]} = 0 ] && return
-  apt-get update -qq
-  # RUNLEVEL=1: nothing that is installed is started.
-  DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
-}
-
 up() {
   local count=$1 disk=${2:-} i
-  packages
+  "$(dirname "$0")/test-packages.sh" check ssh
   mkdir -p "$folder"
   cp -r "$STAND_INS" "$folder/stand-ins"
   cp -L /usr/bin/perl "$folder/stand-ins/real-perl"

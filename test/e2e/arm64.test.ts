@@ -4,7 +4,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../source-files.ts';
-import { SUPERUSER } from '../suite/requirements.ts';
+import { EMULATORS, SUPERUSER } from '../suite/requirements.ts';
 import { Project, projects } from './project.ts';
 
 const { installed } = projects();
@@ -18,7 +18,7 @@ const TESTS = [
   '--testNamePattern=^(?!.*(Linux does (?!mistakes)|taken for a loop))',
 ];
 
-test.runIf(SUPERUSER.isMet())(
+test.runIf(SUPERUSER.isMet() && EMULATORS.isMet())(
   'programs are traced on an emulated arm64 machine',
   { timeout: 1_800_000 },
   async () => {

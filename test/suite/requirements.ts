@@ -91,6 +91,17 @@ export const COMPOSE_ORACLE = provided(
   () => existsSync(process.env.MOMUS_COMPOSE_ORACLE ?? ''),
 );
 
+/** A group of Debian packages in `scripts/test-packages.sh`. */
+function packages(group: string): Requirement {
+  return provided(`packages for ${group} (scripts/test-packages.sh install ${group})`, () =>
+    succeeds('scripts/test-packages.sh', 'check', group),
+  );
+}
+
+export const SSH_HOSTS = packages('ssh');
+export const CONTAINERS = packages('containers');
+export const EMULATORS = packages('emulators');
+
 export const CHECKOUT = excused('a Git checkout', () => existsSync(join(ROOT, '.git')));
 export const TUN = excused('/dev/net/tun', () => existsSync('/dev/net/tun'));
 
@@ -117,6 +128,9 @@ export const REQUIREMENTS: readonly Requirement[] = [
     PYMONGO,
     MICROMAMBA,
     COMPOSE_ORACLE,
+    SSH_HOSTS,
+    CONTAINERS,
+    EMULATORS,
   ],
   ...[program('/usr/share/zookeeper/bin/zkServer.sh', 'zookeeper'), program('/usr/bin/chromium', 'chromium')],
   ...['nats-server', 'docker-registry', 'zstd', 'curl'].map((name) => program(name)),

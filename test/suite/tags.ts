@@ -11,7 +11,8 @@ export const TAGS = {
   'other-machine':
     'needs another version of Node.js, or the programs and hardware that stored its run, so it is skipped',
   randomized: 'runs with few random cases on every commit, and with many in the nightly tier',
-  nightly: 'needs another platform or a large download, so it runs only in the nightly tier',
+  nightly:
+    'runs only in the nightly tier: it needs another platform or a large download, or is a further cell of a matrix',
   arm64: 'needs an arm64 CPU; elsewhere the nightly tier runs it in an emulator',
   serial: 'uses real time, networks or browsers, so such files run one at a time',
   traced: 'traces programs itself, so it runs in a process instead of a thread',
@@ -24,6 +25,11 @@ export function otherMachineUnless(isSuitable: boolean): { tags: string[] } {
   return { tags: isSuitable ? [] : ['other-machine'] };
 }
 
+/** The options of a test that is one cell of a matrix. A cell that does not run on every commit runs in the nightly tier. */
+export function nightlyUnless(runsOnCommit: boolean): { tags: string[] } {
+  return { tags: runsOnCommit ? [] : ['nightly'] };
+}
+
 /** A test file, by its path in the repository, with the tags of the file and of its tests. */
 export interface TestFile {
   readonly path: string;
@@ -33,7 +39,7 @@ export interface TestFile {
 /** The tags in the text of a test file: its module tags, and `nightly` if a test has that option. */
 function tagsIn(text: string): Set<string> {
   const tags = new Set([...text.matchAll(/^\/\/ @module-tag (\S+)/gm)].map(([, tag]) => tag!));
-  if (/\btags: .*'nightly'/.test(text)) tags.add('nightly');
+  if (/\btags: .*'nightly'|\bnightlyUnless\(/.test(text)) tags.add('nightly');
   return tags;
 }
 

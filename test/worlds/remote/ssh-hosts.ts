@@ -5,12 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect } from 'vitest';
 import { ROOT } from '../../source-files.ts';
+import { SSH_HOSTS, SUPERUSER } from '../../suite/requirements.ts';
 
 const SCRIPT = join(ROOT, 'scripts/ssh-hosts.sh');
 
 /** Why there can be no such hosts here; undefined where there can. */
 export const noHosts =
-  process.platform === 'linux' && process.getuid?.() === 0 ? undefined : 'needs root on Linux';
+  SUPERUSER.isMet() && SSH_HOSTS.isMet() ? undefined : 'needs root on Linux, sshd and nft';
 
 /**
  * Makes hosts `n1`, `n2` ... in networks of their own, until all tests of the file are over. From then on `ssh` reaches them, and nothing else.

@@ -15,11 +15,13 @@ import { RemoteHosts } from '../../../src/worlds/remote/remote-hosts.ts';
 import { newRemoteRun } from '../../../src/worlds/remote/remote-run.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { ROOT } from '../../source-files.ts';
+import { EMULATORS } from '../../suite/requirements.ts';
 import { arriving, killAmidFaults, LEFT, noHosts, on, sshHosts } from './ssh-hosts.ts';
 
 const { MOMUS_MACHINE_DISK: builtDisk, MOMUS_INTERRUPTED_RUNS: interruptedRuns = '5' } = process.env;
 const temporary = temporaryFolder();
-const machines = noHosts === undefined ? sshHosts(3, () => builtDisk ?? buildDisk()) : undefined;
+const machines =
+  noHosts === undefined && EMULATORS.isMet() ? sshHosts(3, () => builtDisk ?? buildDisk()) : undefined;
 const onMachines = (name: string, act: () => Promise<void>) => test.runIf(machines)(name, act, 3_600_000);
 
 function buildDisk(): string {
