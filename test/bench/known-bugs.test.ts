@@ -75,9 +75,10 @@ test('a mutant is noticed only by a new symptom after a power loss', () => {
 
 const canRun = [TRACING, ETCD].every((needed) => needed.isMet());
 
+// Each commit finds and replays the bug of this row in test/e2e/readme.test.ts.
 test.runIf(canRun)(
   'a row is found and replays, and a second call resumes',
-  { timeout: 1_200_000 },
+  { timeout: 1_200_000, tags: ['nightly'] },
   async () => {
     // With this seed, the campaign's first run shows the bug.
     const [row, seed] = ['10', '1'];

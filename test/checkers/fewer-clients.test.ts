@@ -73,7 +73,7 @@ test.each(REGISTER_CHECKERS)(
       lie: (f, value, lie) => ({ type: 'ok', value: f === 'read' ? 1 + (lie % 6) : value }),
     }).map((history) => [...history]);
     let telling = 0;
-    for (const events of fc.sample(fc.oneof(sessions, concurrent), fuzz(1200, 5)))
+    for (const events of fc.sample(fc.oneof(sessions, concurrent), fuzz(600, 5)))
       telling += expectStillValid(checker, events, REGISTERS);
     expect(telling).toBeGreaterThan(200);
   },

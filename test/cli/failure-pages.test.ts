@@ -10,9 +10,10 @@ const temporary = temporaryFolder();
 const NIGHTLY = `
 systems:
   - { system: raft, bugs: [stale-leader-read] }
-  - { system: abd, bugs: [no-write-back] }
-workloads: [register]
-seeds: 1..8
+  - { system: paxos, bugs: [keeps-own-value] }
+timeLimit: 8s
+settle: 2s
+seeds: 6..7
 `;
 
 test('each finding of a campaign gets one page, unless told otherwise', async () => {
@@ -22,12 +23,15 @@ test('each finding of a campaign gets one page, unless told otherwise', async ()
   const { out } = await momusWithPages('campaign', file, '--store', store, '--threads', '1');
   const pages = [...out.matchAll(/^ {4}report {2}(.*)$/gm)].map(([, page]) => page!);
   expect(pages).toHaveLength(2);
-  const ofBoth = ['raft-stale-leader-read', 'abd-no-write-back'].map((name) =>
+  const ofBoth = ['raft-stale-leader-read', 'paxos-keeps-own-value'].map((name) =>
     expect.stringContaining(join(store, 'runs', name)),
   );
   expect(pages).toEqual(expect.arrayContaining(ofBoth));
   for (const page of pages) expect(existsSync(page)).toBe(true);
-  writeFileSync(file, 'systems: [{ system: raft, bugs: [stale-leader-read] }]\nseeds: [1]\n');
+  writeFileSync(
+    file,
+    'systems: [{ system: raft, bugs: [stale-leader-read] }]\ntimeLimit: 8s\nsettle: 2s\nseeds: [6]\n',
+  );
   const quiet = await momusWithPages(
     'campaign',
     file,

@@ -4,15 +4,9 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { parseXml } from '../report/xml.ts';
-import { compiled } from './compiled.ts';
+import { momus } from './momus.ts';
 
 const temporary = temporaryFolder();
-
-/** Runs a command line in a process of its own. */
-async function momus(...argv: readonly string[]) {
-  const { exitCode: code, stdout: out, stderr: err } = await compiled(...argv);
-  return { code, out, err };
-}
 
 const FAILS = 'system: raft\nbugs: [stale-leader-read]\ntimeLimit: 8s\nsettle: 2s\nseed: 6\n';
 const PASSES = 'system: abd\nnemeses: []\ntimeLimit: 2s\nsettle: 1s\nseed: 1\n';

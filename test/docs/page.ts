@@ -28,8 +28,10 @@ export const MANUAL: readonly string[] = readdirSync(join(ROOT, 'docs'))
   .filter((name) => name.endsWith('.md') && name !== 'api.md')
   .map((name) => `docs/${name}`);
 
+export const README = 'README.md';
+
 /** The pages whose examples are tests. */
-export const PAGES: readonly string[] = ['README.md', ...MANUAL, 'skills/momus/SKILL.md'];
+export const PAGES: readonly string[] = [README, ...MANUAL, 'skills/momus/SKILL.md'];
 
 export function textOf(page: string): string {
   return readFileSync(join(ROOT, page), 'utf8');

@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
 import { ROOT } from '../source-files.ts';
@@ -29,13 +29,13 @@ export interface Ran {
 export class Project {
   private readonly directory = realpathSync(mkdtempSync(join(tmpdir(), 'momus-docs-')));
 
-  /** `packages`: development dependencies of Momus that the project has too. */
-  constructor(packages: readonly string[]) {
+  /** `packages`: development dependencies of Momus that the project has too. `momus`: the directory of the package. */
+  constructor(packages: readonly string[], momus: string) {
     onTestFinished(() => rmSync(this.directory, { recursive: true, force: true }));
     this.write('package.json', '{ "type": "module" }\n');
     this.write('node_modules/.bin/npx', NPX);
-    this.link('node_modules/momus', '.');
-    this.link('node_modules/.bin/momus', 'bin/momus.mjs');
+    this.link('node_modules/momus', momus);
+    this.link('node_modules/.bin/momus', join(momus, 'bin/momus.mjs'));
     for (const name of new Set(packages)) {
       this.link(`node_modules/${name}`, `node_modules/${name}`);
       const binary = `node_modules/.bin/${name}`;
@@ -68,7 +68,7 @@ export class Project {
   }
 
   private link(file: string, target: string): void {
-    symlinkSync(realpathSync(join(ROOT, target)), this.pathOf(file));
+    symlinkSync(realpathSync(resolve(ROOT, target)), this.pathOf(file));
   }
 
   private pathOf(file: string): string {

@@ -12,7 +12,17 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../source-files.ts';
 import { NEEDS } from './needs.ts';
-import { type Block, blocksIn, type Command, commandsOf, contentOf, needsOf, PAGES, textOf } from './page.ts';
+import {
+  type Block,
+  blocksIn,
+  type Command,
+  commandsOf,
+  contentOf,
+  needsOf,
+  PAGES,
+  README,
+  textOf,
+} from './page.ts';
 import { Project, type Ran } from './project.ts';
 import { exitCodeOf, firstMissing, isPlaceholder, updated, verdictsIn } from './shown-output.ts';
 
@@ -20,19 +30,25 @@ const IS_UPDATING = process.env.MOMUS_UPDATE_DOCS === '1';
 /** A page runs several commands, on a machine that may be busy. */
 const TIMEOUT = 900_000;
 
-/** Declares a test for each page with commands: the pages that need root, or all the others. */
+/** Declares a test for each page with commands: the pages that need root, or all the others. test/e2e/readme.test.ts runs the README. */
 export function testPages({ needRoot }: { readonly needRoot: boolean }): void {
-  for (const page of PAGES) {
+  for (const page of PAGES.filter((one) => one !== README)) {
     const blocks = blocksIn(textOf(page));
-    const needs = [...new Set(blocks.flatMap(needsOf))];
-    if (blocks.flatMap(commandsOf).length === 0 || needs.includes('root') !== needRoot) continue;
-    const name = needs.length === 0 ? page : `${page} (needs ${needs.join(', ')})`;
-    test(name, { timeout: TIMEOUT }, async ({ skip }) => {
-      const project = new Project(needs.flatMap((need) => /^npm:(.*)/.exec(need)?.[1] ?? []));
-      expect(await mismatchesOf(page, blocks.filter(canRun), project)).toBe('');
-      skip(!blocks.every(canRun), 'this machine cannot run all examples of the page');
-    });
+    if (blocks.flatMap(commandsOf).length > 0 && blocks.flatMap(needsOf).includes('root') === needRoot)
+      testPage(page);
   }
+}
+
+/** Declares the test of a page. `momus` returns the directory of the package that the examples use. */
+export function testPage(page: string, momus: () => string = () => ROOT): void {
+  const blocks = blocksIn(textOf(page));
+  const needs = [...new Set(blocks.flatMap(needsOf))];
+  const name = needs.length === 0 ? page : `${page} (needs ${needs.join(', ')})`;
+  test(name, { timeout: TIMEOUT }, async ({ skip }) => {
+    const packages = needs.flatMap((need) => /^npm:(.*)/.exec(need)?.[1] ?? []);
+    expect(await mismatchesOf(page, blocks.filter(canRun), new Project(packages, momus()))).toBe('');
+    skip(!blocks.every(canRun), 'this machine cannot run all examples of the page');
+  });
 }
 
 function canRun(block: Block): boolean {

@@ -21,7 +21,7 @@ test('a bug is found, replayed, checked again and saved as a regression', async 
 });
 
 test.each([
-  ['service', 'shop.test.mjs --runs 2', 'no seat is sold twice'],
+  ['service', 'shop.test.mjs --runs 2 --threads 2', 'no seat is sold twice'],
   ['library', 'notes.test.mjs', { kind: 'failed', text: 'Unexpected end of JSON input at notes.mjs' }],
   ['algorithm', 'register.mjs --nemesis partition --seed 1', 'stale-read'],
 ])('the test that `momus init %s` writes finds its bug', async (kind, args, anomaly) => {

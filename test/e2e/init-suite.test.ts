@@ -4,7 +4,7 @@
 // Downloads each test runner.
 import { expect, test } from 'vitest';
 import { POSTGRES, TRACING } from '../suite/requirements.ts';
-import { projects } from './project.ts';
+import { pinned, projects } from './project.ts';
 
 const { installed } = projects();
 
@@ -37,19 +37,25 @@ const COMMONJS = `const request = require('supertest');\nconst app = require('./
 async function findsRace(script: string, packages: readonly string[], file: string, source: string) {
   const project = installed();
   for (const [name, text] of Object.entries({ ...FILES, [file]: source })) project.write(name, text);
-  await project.install('--ignore-scripts', 'pg@8', 'nodemailer@7', 'supertest@7', ...packages);
+  await project.install(
+    '--ignore-scripts',
+    pinned('pg'),
+    pinned('nodemailer'),
+    'supertest@7.3.2',
+    ...packages,
+  );
   await project.run(['npm', 'pkg', 'set', `scripts.test=${script}`]);
   await project.momus('init');
   return project.violation('test suite.momus.mjs --interleave=1 --seed 1 --no-report', 'race');
 }
 
 test.runIf(TRACING.isMet() && POSTGRES.isMet()).each([
-  ['mocha a.test.cjs', ['mocha@11'], 'a.test.cjs', COMMONJS],
-  ['jest', ['jest@29'], 'a.test.js', COMMONJS],
+  ['mocha a.test.cjs', ['mocha@11.8.0'], 'a.test.cjs', COMMONJS],
+  ['jest', ['jest@29.7.0'], 'a.test.js', COMMONJS],
   ['node --test', [], 'a.test.cjs', `const { it } = require('node:test');\n${COMMONJS}`],
   [
     'vitest',
-    ['vitest@4'],
+    [pinned('vitest')],
     'a.test.mjs',
     `import { it } from 'vitest';\nimport request from 'supertest';\nimport app from './app.cjs';\n${TEST}`,
   ],

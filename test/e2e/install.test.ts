@@ -25,7 +25,8 @@ test('npx runs the command, and programs import the package', async () => {
   expect(await project.run(['node', '--input-type=module', '-e', program])).toBe('function');
 });
 
-test('npm installs it globally', async () => {
+// Each commit installs with npm, and with pnpm, whose strict layout reveals undeclared dependencies.
+test('npm installs it globally', { tags: ['nightly'] }, async () => {
   const project = empty();
   await project.run(['npm', 'install', '--global', '--prefix', '.', TARBALL]);
   await expectWorking(project, 'bin/momus');
@@ -44,16 +45,16 @@ test('pnpm installs it', async () => {
   await expectWorking(project);
 });
 
-test('Yarn installs it', async () => {
+test('Yarn installs it', { tags: ['nightly'] }, async () => {
   const project = empty();
   // Yarn 1 caches a local tarball by its path, and would install an earlier build.
   await project.run(['npx', '--yes', 'yarn@1.22.22', 'add', '--cache-folder', '.cache', TARBALL]);
   await expectWorking(project);
 });
 
-test('it installs beside older versions of its peer dependencies', async () => {
+test('it installs beside older versions of its peer dependencies', { tags: ['nightly'] }, async () => {
   const project = empty();
-  await project.install('ioredis@5', 'pg@8.11', 'vitest@3.2');
+  await project.install('ioredis@5.11.1', 'pg@8.11.6', 'vitest@3.2.7');
   await project.install(TARBALL);
   project.copy('test/e2e/vitest/register.example.ts', 'register.test.ts');
   expect(await project.run('vitest run --root .')).toMatch(/Tests +2 passed/);

@@ -5,10 +5,12 @@ import { delimiter, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { ROOT } from '../source-files.ts';
 import { MICROMAMBA } from '../suite/requirements.ts';
+import { nightlyUnless } from '../suite/tags.ts';
 import { TESTED_NODES } from './node-versions.ts';
 import { Project, projects, TARBALL } from './project.ts';
 
 const { empty, installed } = projects();
+const [, NODE_24, NODE_26] = TESTED_NODES.others;
 
 /** Golden fingerprints, and programs that must behave in the simulator as they do on the real Node. */
 const COMPARISONS = [
@@ -34,7 +36,7 @@ describe('expect', () => {
 `;
 
 describe.runIf(MICROMAMBA.isMet())('other versions of Node', () => {
-  test(`Node ${TESTED_NODES.oldest} runs a test of a service`, async () => {
+  test(`Node ${TESTED_NODES.oldest} runs a test of a service`, { tags: ['nightly'] }, async () => {
     const project = await onNode(TESTED_NODES.oldest, installed());
     await project.momus('init service');
     await project.violation(
@@ -45,23 +47,23 @@ describe.runIf(MICROMAMBA.isMet())('other versions of Node', () => {
 
   // Each version is a large download, so only one is compared on every commit.
   for (const version of TESTED_NODES.others)
-    test(`Node ${version} gives the same fingerprints`, {
-      tags: version === '24.3' ? [] : ['nightly'],
-    }, async () => {
+    test(`Node ${version} gives the same fingerprints`, nightlyUnless(version === NODE_24), async () => {
       const checkout = await onNode(version, new Project(ROOT));
       await checkout.run([
         'vitest',
         'run',
         '--maxWorkers=1',
         ...COMPARISONS,
-        ...(version === '24.3' ? REMOVAL : []),
-        ...(version === '26' ? FORKING : []),
+        ...(version === NODE_24 ? REMOVAL : []),
+        ...(version === NODE_26 ? FORKING : []),
       ]);
     });
 
-  test('the newest vitest runs simulations, and function tests with its expect and its globals', async () => {
-    const project = await onNode('24.3', empty());
-    await project.install('vitest@latest', TARBALL);
+  test('vitest 5 runs simulations, and function tests with its expect and its globals', {
+    tags: ['nightly'],
+  }, async () => {
+    const project = await onNode(NODE_24, empty());
+    await project.install('vitest@5.1.2', TARBALL);
     project.copy('test/e2e/vitest/register.example.ts', 'register.test.ts');
     project.write('imports.test.mjs', `import { expect, vi } from 'vitest';\n${FUNCTION_TESTS}`);
     project.write('globals.test.mjs', FUNCTION_TESTS);
@@ -99,6 +101,6 @@ async function onNode(version: string, project: Project): Promise<Project> {
       `nodejs=${version}`,
     ]);
   const changed = project.with({ PATH: join(prefix, 'bin') + delimiter + process.env.PATH });
-  expect(`${await changed.run('node --version')}.`).toContain(`v${version}.`);
+  expect(await changed.run('node --version')).toBe(`v${version}`);
   return changed;
 }

@@ -13,6 +13,7 @@ import {
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { ROOT } from '../source-files.ts';
+import { PINNED_REGISTRY } from './registry-date.ts';
 
 const CACHE = join(ROOT, 'node_modules/.cache/e2e');
 
@@ -30,7 +31,10 @@ export async function setup(): Promise<void> {
   );
   renameSync(join(project, stdout.split('\n').at(-1)!), join(project, 'momus.tgz'));
   writeFileSync(join(project, 'package.json'), '{ "name": "project" }');
-  await execa('npm', ['install', '--no-audit', '--no-fund', './momus.tgz'], { cwd: project });
+  await execa('npm', ['install', '--no-audit', '--no-fund', './momus.tgz'], {
+    cwd: project,
+    env: PINNED_REGISTRY,
+  });
   // Another vitest process may have finished first.
   if (existsSync(INSTALLED)) rmSync(project, { recursive: true });
   else renameSync(project, INSTALLED);

@@ -6,6 +6,7 @@ import { afterAll, expect } from 'vitest';
 import { ROOT } from '../source-files.ts';
 import { type Anomaly, reports } from './anomaly.ts';
 import { INSTALLED } from './pack.ts';
+import { PINNED_REGISTRY } from './registry-date.ts';
 
 export const TARBALL = join(INSTALLED, 'momus.tgz');
 
@@ -50,7 +51,7 @@ export class Project {
     const [program, ...args] = wordsOf(command);
     return execa(program!, args, {
       cwd: this.directory,
-      env: { NO_COLOR: '1', ...this.env, PATH: this.path },
+      env: { NO_COLOR: '1', ...PINNED_REGISTRY, ...this.env, PATH: this.path },
       stdin: 'ignore',
       all: true,
       reject: false,

@@ -3,37 +3,42 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, test } from 'vitest';
+import { nightlyUnless } from '../suite/tags.ts';
 import type { Anomaly } from './anomaly.ts';
-import { type Project, pinned, projects, TARBALL } from './project.ts';
+import { type Project, pinned, projects } from './project.ts';
 
-const { empty, installed } = projects();
+const { installed } = projects();
 const files = readdirSync(join(import.meta.dirname, 'packages'));
 const UNTIL_FOUND = '--bail --threads 1 --no-report';
 const BUGS: Readonly<Record<string, Anomaly>> = {
   'postgres.fails.mjs': 'out-of-bounds',
   'tinybase.fails.mjs': { kind: 'failed', text: 'deep-equal' },
 };
+/** The nightly tier runs the other files. */
+const ON_COMMIT = ['bullmq.test.mjs', 'express.test.mjs', 'ws.test.mjs', 'postgres.fails.mjs'];
 let project: Project;
 
 beforeAll(async () => {
-  project = empty();
+  project = installed().subdirectory('packages');
   project.copy('test/e2e/packages', '.');
-  await project.install(TARBALL);
+  await project.install();
 });
 
-test.each(files.filter((file) => file.endsWith('.test.mjs')))('%s passes in the simulator', async (file) => {
-  await project.momus(`test ./${file} --world sim --runs 1`);
-});
+for (const file of files.filter((file) => file.endsWith('.test.mjs')))
+  test(`${file} passes in the simulator`, nightlyUnless(ON_COMMIT.includes(file)), async () => {
+    await project.momus(`test ./${file} --world sim --runs 1`);
+  });
 
-test.each(files.filter((file) => file.endsWith('.fails.mjs')))('%s finds its bug', async (file) => {
-  await project.violation(`test ./${file} --world sim --runs 4 ${UNTIL_FOUND}`, BUGS[file]!);
-});
+for (const file of files.filter((file) => file.endsWith('.fails.mjs')))
+  test(`${file} finds its bug`, nightlyUnless(ON_COMMIT.includes(file)), async () => {
+    await project.violation(`test ./${file} --world sim --runs 4 ${UNTIL_FOUND}`, BUGS[file]!);
+  });
 
 test('the simulated Redis responds as the real one does', async () => {
   await project.run('node redis/compare.mjs');
 });
 
-test('a power loss undoes writes that antietcd has acknowledged', async () => {
+test('a power loss undoes writes that antietcd has acknowledged', { tags: ['nightly'] }, async () => {
   const own = installed();
   await own.install(pinned('antietcd'));
   // Seed 4 is the first that shows it.

@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { TRACING } from '../suite/requirements.ts';
+import { nightlyUnless } from '../suite/tags.ts';
 import { projects } from './project.ts';
 
 const { installed } = projects();
@@ -60,15 +61,17 @@ function projectWith(files: Readonly<Record<string, string>>) {
   return project;
 }
 
-test.runIf(TRACING.isMet()).each(['typescript@6', '@swc/core@1'])(
-  'with %s, a service with decorator metadata, aliases, an import cycle, __dirname and .env runs simulated and traced',
-  async (compiler) => {
-    const project = projectWith(FILES);
-    await project.install('--ignore-scripts', compiler);
-    for (const world of ['sim', 'virtual'])
-      await project.momus(`test test/api.test.mjs --seed 1 --world ${world}`);
-  },
-);
+for (const compiler of ['typescript@6.0.3', '@swc/core@1.16.32'])
+  test.runIf(TRACING.isMet())(
+    `with ${compiler}, a service with decorator metadata, aliases, an import cycle, __dirname and .env runs simulated and traced`,
+    nightlyUnless(compiler.startsWith('typescript')),
+    async () => {
+      const project = projectWith(FILES);
+      await project.install('--ignore-scripts', compiler);
+      for (const world of ['sim', 'virtual'])
+        await project.momus(`test test/api.test.mjs --seed 1 --world ${world}`);
+    },
+  );
 
 test('decorator metadata without a compiler, and a missing working directory, are explained', async () => {
   const project = projectWith({

@@ -12,7 +12,7 @@ test.runIf(TRACING.isMet() && ETCD.isMet())(
   async () => {
     const { home, momus } = unprivileged(installed());
     const args =
-      'test etcd --world virtual --nodes 3 --param reads=serializable --workload register:keys=1,reads=10 --nemesis partition:kinds=one --time-limit 10s --fail-fast --seed 1';
+      'test etcd --world virtual --nodes 3 --param reads=serializable --workload register:keys=1,reads=10 --nemesis partition:kinds=one --time-limit 10s --fail-fast --seed 1 --no-report';
     await home.violation(args, 'stale-read', momus);
     await home.violation('replay etcd-1', 'stale-read', momus);
   },
@@ -20,6 +20,7 @@ test.runIf(TRACING.isMet() && ETCD.isMet())(
 
 test.runIf(TRACING.isMet() && REDIS.isMet())(
   'Redis Cluster is deterministic for an unprivileged user',
+  { tags: ['nightly'] },
   async () => {
     const project = installed();
     await project.install(pinned('ioredis'));

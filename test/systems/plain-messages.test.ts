@@ -1,4 +1,5 @@
 // @module-tag slow
+import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { worldsOf } from '../../src/core/world/system.ts';
@@ -23,8 +24,11 @@ test.each(PROGRAMS.map((system) => [system.name, system] as const))(
       onHappening: (happening) => {
         if (happening.what !== 'sent') return;
         const { content } = happening;
+        const received = carried(content);
+        // Most messages pass this stricter comparison, which is much faster.
+        if (isDeepStrictEqual(received, content)) return;
         try {
-          expect(carried(content)).toEqual(content);
+          expect(received).toEqual(content);
         } catch {
           damaged.push(content);
         }

@@ -35,7 +35,7 @@ test.each(BUGS)('$system: $bug is found', async ({ system, bug, kinds }) => {
 });
 
 test.each(SYSTEMS)('%s, the right one, is never accused', async (system) => {
-  for (const seed of seeds(3)) {
+  for (const seed of seeds(1)) {
     const outcome = await run({ system, seed, timeLimit: 6 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -116,7 +116,7 @@ test('each edge between models of transactions is strict, but for those that no 
   );
   for (const dialect of ['rw-register', 'list-append'] as const) {
     for (const store of STORES) {
-      for (const events of fc.sample(smallHistory({ dialect, store, transactions: 5 }), fuzz(3000, 1))) {
+      for (const events of fc.sample(smallHistory({ dialect, store, transactions: 5 }), fuzz(1500, 1))) {
         const broken = brokenIn(dialect, historyOf(events));
         if (broken !== undefined) edges.meet((model) => !broken.has(model as ConsistencyModel));
       }

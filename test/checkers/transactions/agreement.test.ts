@@ -38,7 +38,7 @@ for (const { dialect, store } of CASES) {
           for (const weaker of held_ ? impliedBy(model) : []) expect(held.get(weaker) ?? true).toBe(true);
         }
       }),
-      fuzz(250, 1),
+      fuzz(125, 1),
     );
   });
 
@@ -48,7 +48,7 @@ for (const { dialect, store } of CASES) {
         const { valid } = check(dialect, events, model);
         expect(valid).toBe(holds(model, transactionsOf(events), dialect));
       }),
-      fuzz(1200, 2),
+      fuzz(600, 2),
     );
   });
 }

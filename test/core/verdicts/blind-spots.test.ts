@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag randomized
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';

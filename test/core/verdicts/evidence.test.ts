@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag randomized
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,22 +1,30 @@
 // @module-tag slow
-// @module-tag randomized
 import { expect, test } from 'vitest';
 import { TEST_WORLDS } from '../../../src/core/world/function-tests.ts';
 import { WORLDS } from '../../../src/run/worlds/table.ts';
 import * as tools from '../../../src/worlds/hosts/real-time/current-tools.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { sourceFiles } from '../../source-files.ts';
-import { expectAllReported, expectSystemReports, PLACES, RUNNERS, SPEC_ROWS } from './matrix.ts';
+import { nightlyUnless } from '../../suite/tags.ts';
+import {
+  expectAllReported,
+  expectSystemReports,
+  PLACES,
+  RUNNERS,
+  runsOnCommit,
+  SPEC_ROWS,
+} from './matrix.ts';
 
 const runners = Object.keys(RUNNERS) as (keyof typeof RUNNERS)[];
 const cannotTrace = (await whyNoVirtualTime()) !== undefined;
 
 for (const world of ['default', 'sim', 'virtual'] as const)
-  test.skipIf(world !== 'sim' && cannotTrace).for(runners)(
-    `no violation is lost in the ${world} world under %s`,
-    { timeout: 600_000 },
-    (runner) => expectAllReported(world, runner),
-  );
+  for (const runner of runners)
+    test.skipIf(world !== 'sim' && cannotTrace)(
+      `no violation is lost in the ${world} world under ${runner}`,
+      { timeout: 600_000, ...nightlyUnless(runsOnCommit(world, runner)) },
+      () => expectAllReported(world, runner),
+    );
 
 for (const [name, row] of Object.entries(SPEC_ROWS))
   if (typeof row !== 'string' && /^(sim|virtual) /.test(name))

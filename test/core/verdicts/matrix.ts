@@ -5,7 +5,6 @@ import { execa } from 'execa';
 import { expect } from 'vitest';
 import type { Verdict } from '../../../checkers/checker.ts';
 import type { TestWorld } from '../../../src/core/world/function-tests.ts';
-import { EFFORT } from '../../effort.ts';
 import { ROOT } from '../../source-files.ts';
 import { projectWith } from '../../worlds/hosts/project-with.ts';
 
@@ -84,12 +83,11 @@ export function reportedIn(folder: string): string[] {
 }
 
 /**
- * The places to try. A runner only relays the verdict, so two places suffice for most pairs of a runner and a world. The `default`
- * and `running` worlds cover its two ways to run a test: in a worker, and in its own process. The nightly tier tries all.
+ * Whether each commit tests a runner in a world. A runner only relays the verdict, and the `default` and `running` worlds cover its
+ * two ways to run a test: in a worker, and in its own process.
  */
-function placesFor(world: keyof typeof PLACES, runner: keyof typeof RUNNERS): readonly string[] {
-  const triesAll = EFFORT > 1 || runner === 'momus' || world === 'default' || world === 'running';
-  return triesAll ? PLACES[world] : ['test', 'program'];
+export function runsOnCommit(world: keyof typeof PLACES, runner: keyof typeof RUNNERS): boolean {
+  return runner === 'momus' || world === 'default' || world === 'running';
 }
 
 /** Runs the tests of a world under a runner, and expects every violation in the verdicts. */
@@ -99,7 +97,7 @@ export async function expectAllReported(
 ): Promise<void> {
   const folder = newProject();
   const named = world === 'default' ? undefined : world;
-  const places = placesFor(world, runner);
+  const places = PLACES[world];
   let output = '';
   for (const args of RUNNERS[runner](places, named)) {
     const { exitCode, all } = await nodeIn(folder, args, { MOMUS_WORLD: named });

@@ -5,12 +5,14 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../source-files.ts';
+import { CONTAINERS } from '../../suite/requirements.ts';
+import { nightlyUnless } from '../../suite/tags.ts';
 import { type Project, pinned, projects, TARBALL, wordsOf } from '../project.ts';
 import { addShop, ENGINE, expectFound, hasLinuxWorld, script, useContainerEngine } from './setup.ts';
 
 const { empty, installed } = projects();
 
-describe.runIf(hasLinuxWorld)('with a container engine', () => {
+describe.runIf(hasLinuxWorld && CONTAINERS.isMet())('with a container engine', () => {
   useContainerEngine();
   let project: Project;
 
@@ -24,17 +26,21 @@ describe.runIf(hasLinuxWorld)('with a container engine', () => {
   test('a compose project with asynchronous commits loses writes, and the run replays', async () => {
     const unsafe = project.with({ COMMIT: 'off' });
     const lostWrite = { kind: 'failed', text: 'strictly equal' };
-    await unsafe.violation('test ./shop/commits.test.mjs --seed 1', lostWrite);
+    await unsafe.violation('test ./shop/commits.test.mjs --seed 1 --no-report', lostWrite);
     await unsafe.violation('replay commits.test-what_was_acknowledged_survives_the_death-1', lostWrite);
+  });
+
+  test('with synchronous commits it loses no write', { tags: ['nightly'] }, async () => {
     await project.momus('test ./shop/commits.test.mjs --seed 1');
   });
 
-  test('a compose project with asynchronous commits loses writes in real time', () =>
+  test('a compose project with asynchronous commits loses writes in real time', { tags: ['nightly'] }, () =>
     expectFound(
       project.with({ CACHE: 'off', COMMIT: 'off' }),
       './shop/shop.mjs --nemesis kill:hosts=db,interval=2s,duration=500ms --time-limit 10s --settle 1s',
       'lost',
-    ));
+    ),
+  );
 
   test('the networks of a compose file are isolated', async () => {
     await project.momus('test ./networks/networks.test.mjs');
@@ -57,12 +63,10 @@ describe.runIf(hasLinuxWorld)('with a container engine', () => {
     ]);
   });
 
-  test.each(['wiki', 'queue', 'balancer', 'metrics', 'broker'])(
-    'the %s stack passes its test',
-    async (name) => {
+  for (const name of ['wiki', 'queue', 'balancer', 'metrics', 'broker'])
+    test(`the ${name} stack passes its test`, nightlyUnless(name === 'broker'), async () => {
       await project.momus(`test ./stacks/${name}/${name}.test.mjs --no-report`);
-    },
-  );
+    });
 
   test('the test that `momus init compose.yaml` writes passes on a correct stack', async () => {
     const stack = project.subdirectory('stacks/balancer');

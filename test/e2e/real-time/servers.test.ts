@@ -3,7 +3,10 @@
 // @module-tag serial
 // In real time a seed does not determine the run, so a pass must hold under every timing, and a violation may take several seeds.
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type Project, projects, wordsOf } from '../project.ts';
+import { ROOT } from '../../source-files.ts';
+import { ETCD, POSTGRES, REDIS, SSH_HOSTS } from '../../suite/requirements.ts';
+import { nightlyUnless } from '../../suite/tags.ts';
+import { Project, projects, wordsOf } from '../project.ts';
 import { unprivileged } from '../unprivileged.ts';
 import { expectFound, hasLinuxWorld, script, withSshHosts } from './setup.ts';
 
@@ -19,22 +22,29 @@ const OPEN_DEVICES = `
   mknod -m 666 /mnt/fuse c 10 229 && mount --bind /mnt/fuse /dev/fuse
   exec "$@"`;
 
-describe.runIf(hasLinuxWorld)('real servers', () => {
+const canRun = hasLinuxWorld && [ETCD, POSTGRES, REDIS, SSH_HOSTS].every((need) => need.isMet());
+
+// Each commit runs etcd, PostgreSQL and Redis, and etcd also without root and over ssh. The nightly tier runs the other combinations.
+describe.runIf(canRun)('real servers', () => {
   let project: Project;
 
   beforeAll(async () => {
     project = installed();
-    await project.run('momus doctor --install etcd redis-sentinel postgres');
+    const servers = 'etcd redis-sentinel postgres';
+    // This fails if a Debian package is missing, so `--install` adds only the npm packages and never runs apt.
+    await new Project(ROOT).run(`node bin/momus.mjs doctor ${servers}`);
+    await project.run(`momus doctor --install ${servers}`);
   });
 
-  test.each([
+  for (const args of [
     'etcd --nemesis partition,kill,clock --time-limit 15s --settle 5s',
     'redis-sentinel --workload set --nemesis none --time-limit 5s --settle 1s',
     'postgres --workload append --nemesis none --time-limit 5s --settle 1s',
     'raft --world linux --nemesis partition,kill --time-limit 10s --settle 3s',
-  ])('momus test %s is valid', async (args) => {
-    await project.momus(`test ${args} --seed 1`);
-  });
+  ])
+    test(`momus test ${args} is valid`, nightlyUnless(args.startsWith('redis')), async () => {
+      await project.momus(`test ${args} --seed 1`);
+    });
 
   test('etcd is linearizable for an unprivileged user', async () => {
     const { home, momus } = unprivileged(project);
@@ -60,7 +70,7 @@ describe.runIf(hasLinuxWorld)('real servers', () => {
   test('serializable reads of etcd are stale', () =>
     expectFound(project, `etcd ${STALE_READS}`, 'stale-read'));
 
-  test('serializable reads of etcd are stale on hosts that ssh reaches', () =>
+  test('serializable reads of etcd are stale on hosts that ssh reaches', { tags: ['nightly'] }, () =>
     withSshHosts(project, (prefix) =>
       expectFound(
         project,
@@ -68,7 +78,8 @@ describe.runIf(hasLinuxWorld)('real servers', () => {
         'stale-read',
         prefix,
       ),
-    ));
+    ),
+  );
 
   test('PostgreSQL allows write skew at repeatable read', () =>
     expectFound(
@@ -77,12 +88,13 @@ describe.runIf(hasLinuxWorld)('real servers', () => {
       'G2-item',
     ));
 
-  test('a stale Raft leader serves stale reads', () =>
+  test('a stale Raft leader serves stale reads', { tags: ['nightly'] }, () =>
     expectFound(
       project,
       'raft --world linux --bug stale-leader-read --workload register:keys=1 --nemesis partition:kinds=leader,interval=2s,duration=2s --time-limit 15s --settle 2s',
       'stale-read',
-    ));
+    ),
+  );
 
   test('interrupted runs leave nothing behind', async () => {
     await project.run([

@@ -20,6 +20,7 @@ import {
   TRACING,
   VALKEY,
 } from '../../suite/requirements.ts';
+import { nightlyUnless } from '../../suite/tags.ts';
 
 type Version = 'broken' | 'fixed';
 
@@ -32,9 +33,10 @@ type Row = readonly [
 ];
 
 const TABLE: readonly Row[] = [
-  ['PostgreSQL', 'Node.js', [POSTGRES], ['broken']],
+  // Each commit searches a service on PostgreSQL in interleave.test.ts.
+  ['PostgreSQL', 'Node.js', [POSTGRES], []],
   ['PostgreSQL', 'Python', [POSTGRES, PYTHON_DRIVERS], []],
-  ['MariaDB', 'Node.js', [MARIADB], ['broken']],
+  ['MariaDB', 'Node.js', [MARIADB], []],
   ['MariaDB', 'Python', [MARIADB, PYTHON_DRIVERS], []],
   ['MySQL', 'Node.js', [MYSQL], []],
   ['MySQL', 'Python', [MYSQL, PYTHON_DRIVERS], []],
@@ -44,7 +46,7 @@ const TABLE: readonly Row[] = [
   ['Redis', 'Python', [REDIS, PYTHON_REDIS], []],
   ['Valkey', 'Node.js', [VALKEY], []],
   ['Valkey', 'Python', [VALKEY, PYTHON_REDIS], []],
-  ['MongoDB', 'Node.js', [MONGOD], ['fixed']],
+  ['MongoDB', 'Node.js', [MONGOD], []],
   ['MongoDB', 'Python', [MONGOD, PYMONGO], []],
 ];
 
@@ -100,7 +102,7 @@ for (const [database, language, needs, onCommit] of TABLE) {
   describe.runIf([TRACING, ...needs].every((need) => need.isMet()))(name, () => {
     for (const version of ['broken', 'fixed'] as const) {
       const [title, check] = CHECKS[version];
-      test(title, { timeout: 600_000, tags: onCommit.includes(version) ? [] : ['nightly'] }, () =>
+      test(title, { timeout: 600_000, ...nightlyUnless(onCommit.includes(version)) }, () =>
         check(`${name}, ${version}`),
       );
     }

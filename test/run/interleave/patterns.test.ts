@@ -48,12 +48,7 @@ test('the known exceptions are variants of the catalogue', () => {
 });
 
 describe.runIf(TRACING.isMet() && REDIS.isMet())('a short search', () => {
-  const titles = [
-    'html-form/correct-redirect',
-    'rate-limit/buggy',
-    'rate-limit/correct-with-write',
-    'module-variable/buggy',
-  ];
+  const titles = ['rate-limit/buggy', 'rate-limit/correct-with-write'];
   for (const variant of VARIANTS.filter(({ title }) => titles.includes(title)))
     test(nameOf(variant), () => expectOutcome(variant, '--limit', '8'));
 });

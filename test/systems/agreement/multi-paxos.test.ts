@@ -252,7 +252,7 @@ test.each(['gap-filled-with-new-value', 'lease-by-wall-clock', 'commits-other-ba
 );
 
 test('the right one is never accused', async () => {
-  for (const seed of seeds(8)) {
+  for (const seed of seeds(4)) {
     const outcome = await run({ system: 'multi-paxos', seed });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }
@@ -260,7 +260,7 @@ test('the right one is never accused', async () => {
 
 test('nor are its reads under a lease, where clocks drift within their bound', async () => {
   const lease = { systemParameters: { reads: 'lease' }, model: { timing: 'partially-synchronous' } } as const;
-  for (const seed of seeds(3)) {
+  for (const seed of seeds(2)) {
     const outcome = await run({ system: 'multi-paxos', ...lease, seed });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

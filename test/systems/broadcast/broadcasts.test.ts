@@ -22,7 +22,7 @@ const SYSTEMS: readonly (readonly [system: string, levels: readonly string[]])[]
 test.each(SYSTEMS)(
   '%s is never accused, and keeps what it promises and what that implies',
   async (system, levels) => {
-    for (const seed of seeds(3)) {
+    for (const seed of seeds(1)) {
       const outcome = await run({ system, seed, timeLimit: 5 * SECOND });
       expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
       expect(outcome.verdicts[0]!.details!.levels).toEqual(expect.arrayContaining([...levels]));

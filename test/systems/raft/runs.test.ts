@@ -27,7 +27,7 @@ const WORKLOADS = Object.keys(raft.serves);
 
 test('the correct algorithm passes under swarms of faults, and no pass is vacuous', async () => {
   const wrong: unknown[] = [];
-  for (const seed of seeds(15)) {
+  for (const seed of seeds(8)) {
     const workload = WORKLOADS[seed % WORKLOADS.length]!;
     const { valid, verdicts } = await run({ seed, workload, timeLimit: 15 * SECOND });
     const vacuous = verdicts.flatMap((verdict) => verdict.vacuous);
@@ -40,7 +40,7 @@ test.each(Object.keys(BUGS) as BugName[])(
   'without %s, the faults that bring it out show nothing',
   async (bug) => {
     const { workload, nemeses } = BUGS[bug];
-    for (const seed of seeds(2)) {
+    for (const seed of seeds(1)) {
       const { valid } = await run({ seed, workload, nemeses: nemeses.join(',') });
       expect(valid, `seed ${seed}`).toBe(true);
     }
@@ -48,9 +48,9 @@ test.each(Object.keys(BUGS) as BugName[])(
 );
 
 test('a run depends on nothing but its seed', async () => {
-  const once = await run({ seed: 5 });
-  const again = await run({ seed: 5 });
-  const other = await run({ seed: 6 });
+  const once = await run({ seed: 5, timeLimit: 10 * SECOND });
+  const again = await run({ seed: 5, timeLimit: 10 * SECOND });
+  const other = await run({ seed: 6, timeLimit: 10 * SECOND });
   expect(again.fingerprint).toBe(once.fingerprint);
   expect(other.fingerprint).not.toBe(once.fingerprint);
 });

@@ -10,6 +10,7 @@ import { linuxSystems } from '../../../src/systems/servers/registry.ts';
 import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { EFFORT } from '../../effort.ts';
+import { nightlyUnless } from '../../suite/tags.ts';
 
 const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
 const canTrace = (await whyNoVirtualTime()) === undefined;
@@ -20,14 +21,11 @@ const CASES: readonly (readonly [title: string, name: string, parameters: PlainP
   ['patroni', 'postgres', { replication: 'async' }],
 ];
 
-/** `.ci/run --nightly` installs these servers. */
-const LARGE_DOWNLOADS = ['rabbitmq', 'mariadb-galera', 'mysql', 'mongodb'];
+/** Each commit tests one server of each kind: Go, C with threads, and C with processes. The nightly tier tests all. */
+const ON_COMMIT = ['etcd', 'redis-sentinel', 'postgres'];
 
-/** The number of nodes to try, if the system allows it. Each JVM costs as much as a whole cluster of another server. */
-function nodesOf(name: string): number {
-  if (EFFORT > 1) return 3;
-  return name === 'zookeeper' ? 1 : 2;
-}
+/** The number of nodes to try, if the system allows it. */
+const NODES = EFFORT > 1 ? 3 : 2;
 
 /** A small cluster of a system, and the programs that it lacks on this machine. */
 function needsOf(name: string, given: PlainParameters) {
@@ -38,7 +36,7 @@ function needsOf(name: string, given: PlainParameters) {
   if (kind === 'programs') throw new Error(`${name} has no servers`);
   const { min, max } = deployment.nodes;
   const missing = (deployment.requires ?? []).filter((one) => locateBinary(one) === null);
-  return { nodes: Math.min(max, Math.max(min, nodesOf(name))), missing: missing.map(({ binary }) => binary) };
+  return { nodes: Math.min(max, Math.max(min, NODES)), missing: missing.map(({ binary }) => binary) };
 }
 
 function verify(flags: readonly string[]): Promise<string> {
@@ -50,9 +48,7 @@ function verify(flags: readonly string[]): Promise<string> {
 
 describe.runIf(canTrace)('the first run in a process equals the second, and a run in a fresh process', () => {
   for (const [title, name, parameters] of CASES)
-    test(title, { timeout: 1_800_000, tags: LARGE_DOWNLOADS.includes(name) ? ['nightly'] : [] }, async ({
-      skip,
-    }) => {
+    test(title, { timeout: 1_800_000, ...nightlyUnless(ON_COMMIT.includes(title)) }, async ({ skip }) => {
       const { nodes, missing } = needsOf(name, parameters);
       if (missing.length > 0) skip(`not installed: ${missing.join(', ')}`);
       const output = await verify([

@@ -6,6 +6,7 @@ import { SECOND } from '../../../src/core/world/nanos.ts';
 import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
 import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { nightlyUnless } from '../../suite/tags.ts';
 import { REAL, realRun } from '../../worlds/local/real-run.ts';
 import { runServers } from '../../worlds/node/servers/run-servers.ts';
 
@@ -27,13 +28,17 @@ describe.skipIf(unsupported !== undefined)(
       ['etcd', 'etcd'],
       ['zookeeper', '/usr/share/zookeeper/bin/zkServer.sh'],
     ] as const)
-      test.skipIf(lacks(program))(`goes on and keeps its promise: ${system}`, REAL, async () => {
-        const { outcome, events } = await realRun(system, 'membership:targets=one+leader', {
-          enough: goesOn,
-        });
-        expect(outcome.valid).toBe(true);
-        expect(goesOn(events)).toBe(true);
-      });
+      test.skipIf(lacks(program))(
+        `goes on and keeps its promise: ${system}`,
+        { ...REAL, ...nightlyUnless(system === 'etcd') },
+        async () => {
+          const { outcome, events } = await realRun(system, 'membership:targets=one+leader', {
+            enough: goesOn,
+          });
+          expect(outcome.valid).toBe(true);
+          expect(goesOn(events)).toBe(true);
+        },
+      );
 
     test('may consist of programs for the simulator, which hear who is to be a member', REAL, async () => {
       const sizes = (events: readonly Op[]) =>

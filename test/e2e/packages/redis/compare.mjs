@@ -46,8 +46,8 @@ async function answersOf({ connect }, sequence) {
 }
 
 const program = new URL(
-  '../node_modules/momus/dist/src/worlds/hosts/virtual-time/simulated/services/redis.js',
-  import.meta.url,
+  './worlds/hosts/virtual-time/simulated/services/redis.js',
+  import.meta.resolve('momus'),
 );
 const real = await started('redis-server', '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no');
 const simulated = await started(process.execPath, fileURLToPath(program));

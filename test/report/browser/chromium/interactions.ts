@@ -1,6 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { expect } from 'vitest';
-import { open, settled } from './chromium.ts';
+import { type Opened, open, settled } from './chromium.ts';
 
 /** A place among the lanes in which nothing is written. */
 const LANES = { x: 900, y: 430 };
@@ -9,12 +9,19 @@ const LANES = { x: 900, y: 430 };
 export async function useReport(browser: Browser, file: string): Promise<void> {
   const { page, problems } = await open(browser, file);
   await zoomAndPan(page);
-  await step(page);
   await play(page);
   await filter(page);
   await turnTheLights(page);
   await readHelp(page);
   await openLink(browser, file, page);
+  await readReport({ page, problems });
+}
+
+/** The interactions whose result depends on the kind of run: stepping through its events, and reading its counterexamples. */
+export async function readReport({ page, problems }: Opened): Promise<void> {
+  await page.keyboard.press('p');
+  await settled(page);
+  await step(page);
   if ((await page.locator('.operations').count()) > 0) await readProof(page);
   if ((await page.locator('.others button').count()) > 0) await nextViolation(page);
   expect(problems).toEqual([]);

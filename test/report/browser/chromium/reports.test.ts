@@ -8,7 +8,7 @@ import { pageOfEvents } from '../../../../bench/reports.ts';
 import { momusWithPages } from '../../../cli/momus.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
 import { open, settled, sharedBrowser } from './chromium.ts';
-import { useReport } from './interactions.ts';
+import { readReport, useReport } from './interactions.ts';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
 const SLOW = { timeout: 300_000 };
@@ -58,7 +58,7 @@ test('a register violation of a simulated run', SLOW, async (context) => {
 test('a cycle of transactions', SLOW, async (context) => {
   const browser = browserFor(context);
   const bug = ['spanner', '--bug', 'no-commit-wait', '--time-limit', '2s', '--seed', '1'];
-  await useReport(browser, await pageOfFailure(...bug));
+  await readReport(await open(browser, await pageOfFailure(...bug)));
 });
 
 const CRASHING = `
@@ -100,12 +100,12 @@ test("a crash of somebody's own program, whose error is markup", SLOW, async (co
   const browser = browserFor(context);
   const file = join(project('crashing', { 'notes.mjs': CRASHING }), 'notes.mjs');
   const report = await pageOfFailure(file, '--nemesis', 'none', '--time-limit', '5s', '--seed', '1');
-  await useReport(browser, report);
-  const { page } = await open(browser, report);
+  const { page, problems } = await open(browser, report);
   expect(await page.locator('aside h1').textContent()).toBe('Crashed');
   expect(await page.locator('.message').textContent()).toContain('</script><script>alert(1)</script>');
   expect(await page.locator('.frames').textContent()).toMatch(/onRequest.*notes\.mjs:\d+/);
   expect(await page.locator('.log .wrong').first().textContent()).toContain('crashes');
+  await readReport({ page, problems });
 });
 
 const SHOP = `
@@ -178,11 +178,11 @@ test(
     for (const name of ['antietcd', 'tinyraft', 'ws'])
       cpSync(join(ROOT, 'node_modules', name), join(folder, 'node_modules', name), { recursive: true });
     const file = await pageOfFailure(join(folder, 'etcd.test.mjs'), '--seed', '1');
-    await useReport(browser, file);
-    const { page } = await open(browser, file);
+    const { page, problems } = await open(browser, file);
     expect(await page.locator('.faults').textContent()).toContain('power loss');
     // Machines have one lane each, with what happens there.
     expect(await page.locator('.operations .where').first().textContent()).toMatch(/^shop, /);
+    await readReport({ page, problems });
   },
 );
 
@@ -251,7 +251,7 @@ test('a recorded history', SLOW, async (context) => {
       ],
     },
   ];
-  await useReport(browser, await pageOfHistory('skew.jsonl', events));
+  await readReport(await open(browser, await pageOfHistory('skew.jsonl', events)));
 });
 
 test('of more clients than fit the others are scrolled to, and the nodes stay', SLOW, async (context) => {
@@ -280,11 +280,21 @@ test('of more clients than fit the others are scrolled to, and the nodes stay', 
 test('two runs beside each other, with the first difference', SLOW, async (context) => {
   const browser = browserFor(context);
   const file = temporary('small.html');
-  await pageOfFailure('raft', '--bug', 'stale-leader-read', '--seed', '1');
+  await pageOfFailure(
+    'raft',
+    '--bug',
+    'stale-leader-read',
+    '--seed',
+    '6',
+    '--time-limit',
+    '8s',
+    '--settle',
+    '2s',
+  );
   const small = ['--to', temporary('small.yaml'), '--report', file];
   const { out } = await momusWithPages(
     'shrink',
-    'raft-stale-leader-read-1',
+    'raft-stale-leader-read-6',
     ...small,
     '--store',
     temporary('store'),

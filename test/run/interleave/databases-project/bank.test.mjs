@@ -16,7 +16,7 @@ const DATABASES = {
   MariaDB: ['mysql', 'mariadb', { env: ACCOUNTS }],
   MySQL: ['mysql', 'mysql', { env: ACCOUNTS }],
   SQLite: ['sqlite'],
-  Redis: ['redis', 'redis'],
+  Redis: ['redis', 'redis', '--hz', '1'],
   Valkey: ['redis', 'valkey-server', '--protected-mode', 'no'],
   MongoDB: ['mongodb', 'mongodb'],
 };

@@ -7,6 +7,9 @@ import { counter as counterChecker } from 'momus/checkers';
 import { test } from 'momus/test';
 import { counter } from './counter.mjs';
 
+/** A search waits for minutes of virtual time, in which Redis would wake up ten times a second. */
+const REDIS = ['redis', '--hz', '1'];
+
 const send = async (method) =>
   (await fetch('http://api/count', { method, signal: AbortSignal.timeout(1_000) })).json();
 
@@ -46,7 +49,7 @@ test('in process', async () => {
 
 for (const isAtomic of [false, true])
   test(isAtomic ? 'atomic steps' : 'racy steps', async ({ host, record }) => {
-    await host('redis').start('redis');
+    await host('redis').start(...REDIS);
     const redis = new Redis('redis://redis', { autoResendUnfulfilledCommands: false, commandTimeout: 1_000 });
     redis.on('error', () => {});
     const add = async (n) =>
@@ -58,7 +61,7 @@ for (const isAtomic of [false, true])
   });
 
 test('deferred', async ({ host }) => {
-  await host('redis').start('redis');
+  await host('redis').start(...REDIS);
   // Momus does not recognize an inline command, so this key is like one that the server has loaded from a file.
   await once(connect(6379, 'redis').end('SET plan free\r\n').resume(), 'close');
   await host('api').start('deferred.mjs');

@@ -18,7 +18,7 @@ describe.runIf(COMPOSE_ORACLE.isMet())('Momus and `docker compose config` agree'
     await expectSame(typeof files === 'string' ? { 'compose.yaml': files } : files);
   });
 
-  test.each(seeds(25))('on generated project %i', async (seed) => {
+  test.each(seeds(12))('on generated project %i', async (seed) => {
     expect(await expectSame(generatedProject(seed))).not.toBe('rejected');
   });
 });

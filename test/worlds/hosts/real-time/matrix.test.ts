@@ -1,20 +1,27 @@
 // @module-tag slow
-// @module-tag randomized
 // @module-tag serial
 // The rows of test/core/verdicts/matrix.ts that run in real time.
 import { test } from 'vitest';
 import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
-import { expectAllReported, expectSystemReports, RUNNERS, SPEC_ROWS } from '../../../core/verdicts/matrix.ts';
+import {
+  expectAllReported,
+  expectSystemReports,
+  RUNNERS,
+  runsOnCommit,
+  SPEC_ROWS,
+} from '../../../core/verdicts/matrix.ts';
+import { nightlyUnless } from '../../../suite/tags.ts';
 
 const runners = Object.keys(RUNNERS) as (keyof typeof RUNNERS)[];
 const lacksLinux = whyNoLinuxWorld() !== undefined;
 
 for (const world of ['linux', 'running'] as const)
-  test.skipIf(world === 'linux' && lacksLinux).for(runners)(
-    `no violation is lost in the ${world} world under %s`,
-    { timeout: 600_000 },
-    (runner) => expectAllReported(world, runner),
-  );
+  for (const runner of runners)
+    test.skipIf(world === 'linux' && lacksLinux)(
+      `no violation is lost in the ${world} world under ${runner}`,
+      { timeout: 600_000, ...nightlyUnless(runsOnCommit(world, runner)) },
+      () => expectAllReported(world, runner),
+    );
 
 for (const [name, row] of Object.entries(SPEC_ROWS))
   if (typeof row !== 'string' && !/^(sim|virtual) /.test(name))

@@ -71,7 +71,7 @@ describe('a server of one’s own in virtual time', () => {
   test('gives the same history from the same seed, and another from another', async () => {
     const system = keyValueSystem();
     const nemeses = 'kill,pause,clock,packet';
-    const runs = [1, 1, 2].map((seed) => runServers(system, nemeses, { seed, nodes: 3 }));
+    const runs = [1, 1, 2].map((seed) => runServers(system, nemeses, { seed, nodes: 3, rate: 20 }));
     const [one, again, other] = (await Promise.all(runs)).map(({ outcome }) => outcome.fingerprint);
     expect(again).toBe(one);
     expect(other).not.toBe(one);
