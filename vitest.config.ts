@@ -10,6 +10,10 @@ import { isInMode, projectOf, TAGS, testFiles } from './test/suite/tags.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
+const IS_PINNED = Boolean(process.env.MOMUS_CI_PIN);
+/** A pinned worker cannot leave a CPU that the serial tests use at a higher priority. */
+const TIMEOUT = IS_PINNED ? 540_000 : 180_000;
+
 const PARALLEL = { sequence: { groupOrder: 0 } } satisfies Options;
 const SERIAL = { maxWorkers: 1, sequence: { groupOrder: 1 } } satisfies Options;
 const E2E = {
@@ -76,10 +80,10 @@ export default defineConfig(({ mode }) => {
       // V8 writes the coverage of a process, but not that of a terminated thread.
       pool: process.env.NODE_V8_COVERAGE ? 'forks' : 'threads',
       isolate: false,
-      setupFiles: process.env.MOMUS_CI_PIN ? ['test/suite/pin-worker.ts'] : [],
+      setupFiles: IS_PINNED ? ['test/suite/pin-worker.ts'] : [],
       // Timeouts only end tests that hang: a busy machine is many times slower than an idle one.
-      testTimeout: 180_000 * effort,
-      hookTimeout: 180_000,
+      testTimeout: TIMEOUT * effort,
+      hookTimeout: TIMEOUT,
       expect: { poll: { timeout: 120_000 } },
       env: {
         ...onlyNode,
