@@ -123,6 +123,8 @@ export interface Verdict {
   readonly limits?: readonly string[] | undefined;
   /** The exits of processes that did not count as crashes, each with its reason. Summaries of many runs list them. */
   readonly excused?: readonly string[] | undefined;
+  /** Guarantees that the system declares, each with whether it was checked. It suffices that one verdict of a run says so. */
+  readonly guarantees?: Readonly<Record<string, boolean>> | undefined;
   /** When `unknown`: what stopped the checker, and how far it had come. */
   readonly reason?: string | undefined;
   /** When `unknown`: a stable name for the reason, if the checker has more than one: `no-operations`, `unsupported-feature`. */
@@ -157,6 +159,8 @@ export interface Checker {
   readonly looksAt?: readonly string[] | undefined;
   /** The functions whose operations it verifies, if these differ from `looksAt`; `*` stands for all. Any other operation is a blind spot. */
   readonly covers?: readonly string[] | undefined;
+  /** The guarantees of a system that it checks, such as `causal`. A run's result lists them. */
+  readonly guarantees?: readonly string[] | undefined;
   /** True if the user's code selects the parts of a value that are compared. */
   readonly selectsValues?: boolean | undefined;
   /** Checks a complete history. */

@@ -7,6 +7,7 @@ import type { Checker, CheckOptions, Validity, Verdict } from './checker.ts';
 import { formatValue, list } from './history/describe.ts';
 import type { Part } from './history/phrase.ts';
 import { judgedWithoutRequests } from './history/without-requests.ts';
+import { checkDespiteMalformedResults } from './malformed-results.ts';
 
 /**
  * Combines results: false if any is false, otherwise `unknown` if any is, otherwise true (also for an empty
@@ -38,7 +39,7 @@ function verdictOf(checker: Checker, history: History, options: CheckOptions): V
     return { ...undecided(checker, reason), code: 'unchecked-operations' };
   }
   try {
-    return withEmptyComparison(checker.check(history, options));
+    return withEmptyComparison(checkDespiteMalformedResults(checker, history, options));
   } catch (error) {
     return {
       ...undecided(checker, `the checker ${checker.name} failed: ${String(error)}`),

@@ -41,7 +41,7 @@ function unknownIfUnrelated(suited: Suited, history: History): Suited {
 export function suitedModel(vocabulary: Vocabulary): ModelName | undefined {
   const fits = (...names: string[]) => only(...names)(vocabulary);
   if (describesAccounts(vocabulary)) return 'bank';
-  if (fits('read', 'write', 'cas')) return 'register';
+  if (fits('read', 'write', 'cas', 'delete')) return 'register';
   if (fits('get', 'put', 'append')) return 'key-value';
   if (fits('enqueue', 'dequeue')) return 'queue';
   if (fits('push', 'pop')) return 'stack';

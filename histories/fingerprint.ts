@@ -19,6 +19,7 @@ const NORMALIZERS: Readonly<Record<string, (event: Op) => Partial<Op>>> = {
   // Drop the stacks and the counts of system calls.
   'process/stuck': () => ({ value: null }),
   'process/livelock': () => ({ value: null }),
+  'cluster/unrecovered': () => ({ value: null }),
   promise({ value }) {
     const { at, heldBefore, ...promise } = fieldsOf(value);
     return { value: promise };

@@ -26,3 +26,26 @@ export interface Livelock {
   readonly program: string;
   readonly description: string;
 }
+
+/** The event for a system that did not work again after all faults had healed. Its value is an `Unrecovered`. */
+export const UNRECOVERED = 'cluster/unrecovered';
+
+export interface Unrecovered {
+  /** The kinds of operation that kept failing, such as `write`. */
+  readonly operations: readonly string[];
+  /** The nodes on which they failed, if other nodes served them. */
+  readonly nodes?: readonly string[];
+  /** The nodes that had crashed permanently. */
+  readonly gone?: readonly string[];
+  /** The number of failed attempts, and the time that they span, in ns. */
+  readonly attempts: number;
+  readonly waited: number;
+  /** Their most common error. */
+  readonly error: string;
+  /** The index of the event at which such an operation last succeeded. */
+  readonly lastSuccess?: number | undefined;
+  /** For a livelock: the servers' work per second, as a multiple of their work under load. */
+  readonly load?: number;
+  /** The lines that the servers logged most often, each with its node and its count. */
+  readonly lines: readonly string[];
+}

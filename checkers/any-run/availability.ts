@@ -7,6 +7,7 @@ import { type FaultSpan, faultsOf } from '../history/fault-spans.ts';
 import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
+import { isUnmetCondition } from './progress.ts';
 
 /** Options of `availability`. */
 export interface AvailabilityOptions {
@@ -66,7 +67,7 @@ function checkAvailability(history: History, demanded: boolean): Verdict {
     const side = sideOf(op);
     const sum = tally[side]!;
     sum.operations++;
-    if (op.outcome === 'ok') sum.ok++;
+    if (op.outcome === 'ok' || isUnmetCondition(op.outcome, history.error(op.event))) sum.ok++;
     else if (demanded && ![...nodeFaults, ...unreachable].some((span) => excuses(span, op)))
       findings.add('unavailable', [op.event], () => unavailable(history, op, side), op.key);
   }

@@ -5,6 +5,8 @@ import { NEMESIS, type Op } from '../../histories/op.ts';
 export class OutageExcuses {
   /** Whether a disk has failed or been full. A server may then reject requests until an operator steps in, but it must still respond. */
   hadDiskErrors = false;
+  /** The nodes that have crashed permanently. */
+  readonly gone = new Set<string>();
   private lasting: string | undefined;
   private readonly departed = new Set<string | undefined>();
 
@@ -25,11 +27,16 @@ export class OutageExcuses {
     // A timer that was set while the clock was wrong may be hours away.
     else if (f === 'clock/step' || f === 'clock/strobe') this.lasting ??= 'a clock has jumped';
     else if ((value as { readonly forever?: boolean } | null)?.forever === true)
-      this.lasting ??= 'a node has crashed permanently';
+      this.gone.add((value as { readonly node: string }).node);
   }
 
   /** Why the system need not respond at all, if there is a reason. */
   get reason(): string | undefined {
+    return this.gone.size > 0 ? 'a node has crashed permanently' : this.reasonBesidesCrashes;
+  }
+
+  /** Like `reason`, for a system that tolerates the permanent crashes. */
+  get reasonBesidesCrashes(): string | undefined {
     return this.lasting ?? (this.departed.size > 0 ? 'a node has not rejoined the cluster' : undefined);
   }
 }

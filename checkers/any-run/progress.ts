@@ -1,5 +1,5 @@
 import type { History } from '../../histories/history.ts';
-import { FAIL, INVOKE, type Nanos, NEMESIS, OK } from '../../histories/op.ts';
+import { FAIL, INVOKE, type Nanos, NEMESIS, OK, type Op } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, livenessVerdict } from '../deadline.ts';
 import { Findings } from '../findings.ts';
@@ -9,6 +9,7 @@ import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import { healingOf } from '../history/final-reads.ts';
 import { groupBy } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
+import { isMismatch } from '../linearizable/register/encode.ts';
 
 export interface ProgressOptions extends Deadline {
   /** Whether the test was meant to inject faults. If so, a run without faults gets a warning that its pass proves little. */
@@ -26,6 +27,11 @@ export const RESPONSE_CODES: ReadonlySet<string> = new Set([
 
 /** Error codes for contention, such as a lock that is already held. They count as responses unless every attempt is rejected. */
 export const CONTENTION_CODES: ReadonlySet<string> = new Set(['held']);
+
+/** Whether an operation was rejected only because of the data that it found, as a compare-and-set is by a mismatch. */
+export function isUnmetCondition(type: Op['type'], error: string | undefined): boolean {
+  return type === 'fail' && (isMismatch(error) || error === 'insufficient' || error === 'empty');
+}
 
 /** The minimum number of attempts, all rejected due to contention, that counts as starvation. */
 const STARVATION_THRESHOLD = 20;

@@ -33,3 +33,10 @@ export function isReadName(f: string): boolean {
 export function isObservation(f: string): boolean {
   return isReadName(f) || /^drain(?![a-z])/.test(f);
 }
+
+/** Whether an invocation only reads. A transaction does if all of its steps do. */
+export function isReadOnly({ f, value }: { readonly f: string; readonly value: unknown }): boolean {
+  return f === 'txn' && Array.isArray(value)
+    ? value.every((step) => isReadName(String(step?.[0])))
+    : isReadName(f);
+}

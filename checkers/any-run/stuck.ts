@@ -1,12 +1,19 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
-import { LIVELOCK, type Livelock, STUCK, type StuckServer } from '../../histories/stuck-events.ts';
+import {
+  LIVELOCK,
+  type Livelock,
+  STUCK,
+  type StuckServer,
+  UNRECOVERED,
+  type Unrecovered,
+} from '../../histories/stuck-events.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
-import { formatTime } from '../history/describe.ts';
+import { count, formatTime, list } from '../history/describe.ts';
 import { withoutUnsupportedEffects } from './unsupported.ts';
 
 /**
- * Reports the programs that the world found stuck: *deadlock*, *unresponsive* and *livelock*. Returns no verdict if there is
+ * Reports the programs that the world found stuck: *deadlock*, *unresponsive*, *livelock* and *never-recovered*. Returns no verdict if there is
  * none.
  */
 export function stuckPrograms(history: History): Verdict[] {
@@ -15,6 +22,7 @@ export function stuckPrograms(history: History): Verdict[] {
     if (history.process[i] !== NEMESIS) continue;
     if (history.fName(i) === STUCK) anomalies.push(stuckServer(history, i));
     if (history.fName(i) === LIVELOCK) anomalies.push(livelock(history, i));
+    if (history.fName(i) === UNRECOVERED) anomalies.push(unrecovered(history, i));
   }
   if (anomalies.length === 0) return [];
   const counts: Record<string, number> = {};
@@ -45,4 +53,33 @@ function livelock(history: History, index: number): Anomaly {
   const { program, description } = history.value(index) as Livelock;
   const message = `${program} on ${history.node(index)} is so busy that the run was ended: ${description}${description.endsWith('?') ? '' : '.'}`;
   return { kind: 'livelock', subtype: program, message, ops: [index] };
+}
+
+function unrecovered(history: History, index: number): Anomaly {
+  const {
+    operations,
+    nodes,
+    gone = [],
+    attempts,
+    waited,
+    error,
+    lastSuccess,
+    load,
+    lines,
+  } = history.value(index) as Unrecovered;
+  const evidence = { ops: lastSuccess === undefined ? [index] : [lastSuccess, index], stack: lines };
+  const state =
+    gone.length === 0 ? 'After all faults had healed' : `With only a minority down (${list(gone)})`;
+  const failures = `${state}, every ${list(operations)} failed${nodes ? ' there' : ''} for ${formatTime(waited)} (${count(attempts, 'attempt')}); most often the error was "${error}".`;
+  if (load !== undefined) {
+    const message = `The servers are in a livelock: they do ${load} times as much work as under load, but do not recover${nodes ? ` on ${list(nodes)}` : ''}. ${failures} If they only need more time, declare a bound for progress.`;
+    return { kind: 'livelock', message, ...evidence };
+  }
+  const last =
+    lastSuccess === undefined ? '' : ` The last one succeeded at ${formatTime(history.time[lastSuccess]!)}.`;
+  const subject = nodes
+    ? `${list(nodes)} never recovered, although the other nodes did`
+    : 'The system never recovered';
+  const subtype = nodes ? 'on some nodes' : gone.length > 0 ? 'with a majority' : 'for some operations';
+  return { kind: 'never-recovered', subtype, message: `${subject}. ${failures}${last}`, ...evidence };
 }

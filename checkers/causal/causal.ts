@@ -1,7 +1,6 @@
-import type { History } from '../../histories/history.ts';
-import type { Budget, Checker, Verdict } from '../checker.ts';
-import { Findings } from '../findings.ts';
-import { PeriodicChecker } from '../online.ts';
+import type { Budget, Checker } from '../checker.ts';
+import type { Findings } from '../findings.ts';
+import type { InitialValues } from '../transactions/input/initial-values.ts';
 import { arbitrationCycles } from './arbitration.ts';
 import { type CausalOrder, causalOrderOf } from './causal-order.ts';
 import { RecentWrites } from './recent-writes.ts';
@@ -10,11 +9,10 @@ import {
   reportCausalCycle,
   reportSessionWithoutView,
   reportStaleRead,
-  reportThinAir,
 } from './report.ts';
-import { REGISTER_FUNCTIONS, readSessions, type Sessions } from './sessions.ts';
+import { type SessionModel, sessionChecker } from './session-checker.ts';
+import type { Sessions } from './sessions.ts';
 import { compareReads } from './stale-reads.ts';
-import { ViewTooCostly } from './view.ts';
 import { causalViews, sessionViews } from './view-orders.ts';
 import { type WritesByKey, writesByKey } from './writes-by-key.ts';
 
@@ -37,88 +35,43 @@ const ABOUT: Readonly<Record<CausalLevel, string>> = {
 /**
  * Causal consistency of keyed registers, by the bad patterns of Bouajjani, Enea, Guerraoui and Hamza ("On verifying causal
  * consistency", POPL 2017). Operations: `write` (value, unique for each key), `read` (completion value: what it saw, null
- * at first), `cas` (value: `[old, new]`); the key identifies the register; each process is a session.
+ * at first), `cas` (value: `[old, new]`) and `delete`; the key identifies the register; each process is a session.
+ * It also checks grow-only sets, with `add` (a unique element) and `read`.
  */
-export function causal(options: { readonly level?: CausalLevel } = {}): Checker {
-  const level = options.level ?? 'causal';
-  return {
+export function causal({
+  level = 'causal',
+  ...initial
+}: InitialValues & { readonly level?: CausalLevel } = {}): Checker {
+  const model: SessionModel = {
     name: level,
     about: ABOUT[level],
-    looksAt: REGISTER_FUNCTIONS,
-    check: (history, { budget }) =>
-      judge(level, history, (sessions, findings) => checkCausal(level, sessions, findings, budget)),
-    online() {
-      return new PeriodicChecker(this, 'history');
-    },
+    mustSee: 'causal-past',
+    ordersInitialReads: level === 'causal-memory',
+    forSets: ['causal'],
+    check: (sessions, findings, budget) => checkCausal(level, sessions, findings, budget),
   };
+  return sessionChecker(model, initial);
 }
 
 /**
  * PRAM (Lipton and Sandberg 1988) of keyed registers: each session can explain what it read by one order of all writes
  * that keeps every session's own order. Operations as for `causal`.
  */
-export function pram(): Checker {
-  return {
+export function pram(initial: InitialValues = {}): Checker {
+  const implied = ['read-your-writes', 'monotonic-reads', 'monotonic-writes'] as const;
+  const model: SessionModel = {
     name: 'pram',
     about: 'PRAM consistency of registers: each session sees the writes of every session in their order',
-    looksAt: REGISTER_FUNCTIONS,
-    check: (history, { budget }) =>
-      judge('pram', history, (sessions, findings) => {
-        for (const failure of sessionViews(sessions, writesByKey(sessions), budget)) {
-          reportSessionWithoutView(findings, sessions, failure, 'NoView');
-        }
-        return undefined;
-      }),
-    online() {
-      return new PeriodicChecker(this, 'history');
+    mustSee: implied,
+    ordersInitialReads: true,
+    forSets: implied,
+    check(sessions, findings, budget) {
+      for (const failure of sessionViews(sessions, writesByKey(sessions), budget))
+        reportSessionWithoutView(findings, sessions, failure, 'NoView');
+      return undefined;
     },
   };
-}
-
-/** Runs `check` on the sessions of a history. `check` returns a reason if it could not finish. */
-export function judge(
-  checker: string,
-  history: History,
-  check: (sessions: Sessions, findings: Findings) => string | undefined,
-): Verdict {
-  const sessions = readSessions(history);
-  const unknown = (reason: string, counts: Record<string, number>): Verdict => ({
-    checker,
-    valid: 'unknown',
-    anomalies: [],
-    counts,
-    vacuous: [],
-    reason,
-  });
-  if ('reason' in sessions) return unknown(sessions.reason, {});
-  const findings = new Findings(history);
-  for (const read of sessions.thinAir) reportThinAir(findings, sessions, read);
-  const counts = countOps(sessions);
-  let reason: string | undefined;
-  try {
-    reason = check(sessions, findings);
-  } catch (error) {
-    if (!(error instanceof ViewTooCostly)) throw error;
-    reason = 'the budget ran out while the views of the sessions were computed';
-  }
-  if (reason !== undefined && !findings.any) return unknown(reason, counts);
-  return findings.verdict(checker, {
-    compared: { count: counts.reads!, unit: 'read' },
-    counts,
-    vacuous: whyVacuous(sessions),
-  });
-}
-
-function countOps({ size, count, writer }: Sessions): Record<string, number> {
-  let writes = 0;
-  for (let op = 0; op < size; op++) if (writer[op] === op) writes++;
-  return { reads: size - writes, writes, sessions: count };
-}
-
-function whyVacuous({ size, writer, thinAir }: Sessions): string[] {
-  let sawWrite = thinAir.length > 0;
-  for (let op = 0; op < size && !sawWrite; op++) sawWrite = writer[op]! >= 0 && writer[op] !== op;
-  return sawWrite ? [] : ['no read ever saw a written value'];
+  return sessionChecker(model, initial);
 }
 
 function checkCausal(

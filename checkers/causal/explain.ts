@@ -2,6 +2,7 @@ import { INVOKE, OK } from '../../histories/op.ts';
 import { firstIndex } from '../../src/core/binary-search.ts';
 import { describeOp, formatValue, narrateOp } from '../history/describe.ts';
 import { joined, type Phrase, phrase } from '../history/phrase.ts';
+import { initialValue } from '../transactions/input/initial-values.ts';
 import type { CausalOrder } from './causal-order.ts';
 import { INITIAL, type Sessions } from './sessions.ts';
 
@@ -46,11 +47,12 @@ export function isProcessOrder({ session, writer }: Sessions, from: number, to: 
 /** States a read or write as a clause: `process 0 wrote x = 1 (0 s to 5 ms)`. */
 export function narrate(sessions: Sessions, op: number): Phrase {
   const { history, event, writer } = sessions;
-  const inCas = history.fName(event[op]!) === 'cas' ? ' in a cas' : '';
+  const f = history.fName(event[op]!);
+  const within = f === 'cas' || f === 'delete' ? ` in a ${f}` : '';
   return narrateOp(
     history,
     event[op]!,
-    `${writer[op] === op ? 'wrote' : 'read'} ${assignment(sessions, op)}${inCas}`,
+    `${writer[op] === op ? 'wrote' : 'read'} ${assignment(sessions, op)}${within}`,
   );
 }
 
@@ -83,10 +85,11 @@ export function writeName(sessions: Sessions, op: number): string {
 }
 
 /** Formats the value that an operation read or wrote. */
-export function valueText({ history, event, writer }: Sessions, op: number): string {
+export function valueText({ history, event, writer, options }: Sessions, op: number): string {
   const write = writer[op]!;
-  if (write === INITIAL) return 'null';
+  if (write === INITIAL) return formatValue(initialValue(options, history.key(event[op]!)));
   const i = event[write]!;
+  if (history.fName(i) === 'delete') return 'null';
   const argument = history.value(history.type[i] === INVOKE || history.pair[i]! < 0 ? i : history.pair[i]!);
   return formatValue(history.fName(i) === 'cas' ? (argument as unknown[])[1] : argument);
 }

@@ -33,15 +33,21 @@ export type GuaranteeViolation =
  *
  * B's first read observes write(y, 2), so A's earlier write(x, 1) becomes required. B's second read returns
  * the initial value of x, which is a violation. The other three guarantees hold: none requires write(x, 1).
+ *
+ * `tolerates` is asked about each read that misses a write. If it returns true, the scan continues.
  */
-export function guaranteeViolations(guarantee: SessionGuarantee, sessions: Sessions): GuaranteeViolation[] {
+export function guaranteeViolations(
+  guarantee: SessionGuarantee,
+  sessions: Sessions,
+  tolerates?: (read: number) => boolean,
+): GuaranteeViolation[] {
   const writes = writesByKey(sessions);
   const overwriting = overwritingOf(sessions, writes);
   const writesFollowReads = guarantee === 'writes-follow-reads';
   const cycle = writesFollowReads ? overwritingCycle(writes, overwriting) : undefined;
   if (cycle !== undefined) return [{ cycle }];
   const visible = new VisibleWrites(sessions, writes, overwriting, writesFollowReads);
-  const context = { guarantee, sessions, writes, visible, overwriting };
+  const context = { guarantee, sessions, writes, visible, overwriting, tolerates };
   const violations: GuaranteeViolation[] = [];
   for (let reader = 0; reader < sessions.count; reader++) {
     const violation = firstViolation(reader, context);
@@ -57,6 +63,7 @@ interface Context {
   readonly writes: WritesByKey;
   readonly visible: VisibleWrites;
   readonly overwriting: Overwriting;
+  readonly tolerates: ((read: number) => boolean) | undefined;
 }
 
 /** For each writing session, the end of the prefix of its operations that was already scanned for dependencies. */
@@ -82,7 +89,7 @@ function firstViolation(reader: number, context: Context): GuaranteeViolation | 
       if (guarantee === 'writes-follow-reads') requireEarlierReads(op, context, scanned);
     }
     const contradiction = visible.compare(op);
-    if (contradiction !== undefined) return { contradiction };
+    if (contradiction !== undefined && !context.tolerates?.(op)) return { contradiction };
     // Monotonic reads require the observed write only from the next operation on.
     if (source !== INITIAL && guarantee === 'monotonic-reads') visible.demand(source, op + 1, op, NONE);
   }

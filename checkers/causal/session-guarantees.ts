@@ -2,8 +2,7 @@ import type { Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { NO_FUTURE_READS } from '../glossary/guarantees.ts';
 import { joined, phrase } from '../history/phrase.ts';
-import { PeriodicChecker } from '../online.ts';
-import { judge } from './causal.ts';
+import type { InitialValues } from '../transactions/input/initial-values.ts';
 import { edgesOf, type Step } from './edges.ts';
 import { describe, eventsOf, narrate, processOf, valueText, writeName } from './explain.ts';
 import {
@@ -12,7 +11,8 @@ import {
   type SessionGuarantee,
 } from './guarantee-violations.ts';
 import { contradictionText, type Narration } from './missed-write.ts';
-import { INITIAL, REGISTER_FUNCTIONS, type Sessions } from './sessions.ts';
+import { type SessionModel, sessionChecker } from './session-checker.ts';
+import { INITIAL, type Sessions } from './sessions.ts';
 
 export const SESSION_GUARANTEES: readonly SessionGuarantee[] = [
   'read-your-writes',
@@ -43,28 +43,29 @@ const ABOUT: Readonly<Record<SessionGuarantee, string>> = {
  * (for writes-follow-reads: in every session). PRAM implies the first three, causal convergence and causal
  * memory all four.
  */
-export function sessionGuarantees(guarantees: readonly SessionGuarantee[] = SESSION_GUARANTEES): Checker {
+export function sessionGuarantees(
+  guarantees: readonly SessionGuarantee[] = SESSION_GUARANTEES,
+  initial: InitialValues = {},
+): Checker {
   const [only] = guarantees;
   const single = guarantees.length === 1 && only !== undefined;
   const name = single ? only : 'session-guarantees';
-  return {
+  const model: SessionModel = {
     name,
     about: single
       ? `${ABOUT[only]} (registers)`
       : 'the four session guarantees of registers, each on its own',
-    looksAt: REGISTER_FUNCTIONS,
-    check: (history) =>
-      judge(name, history, (sessions, findings) => {
-        for (const guarantee of guarantees) {
-          for (const violation of guaranteeViolations(guarantee, sessions))
-            report(findings, sessions, guarantee, violation);
-        }
-        return undefined;
-      }),
-    online() {
-      return new PeriodicChecker(this, 'history');
+    mustSee: guarantees,
+    ordersInitialReads: false,
+    forSets: guarantees,
+    check(sessions, findings) {
+      for (const guarantee of guarantees)
+        for (const violation of guaranteeViolations(guarantee, sessions))
+          report(findings, sessions, guarantee, violation);
+      return undefined;
     },
   };
+  return sessionChecker(model, initial);
 }
 
 function reportCycle(

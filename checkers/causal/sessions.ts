@@ -1,14 +1,35 @@
 import { byKey, eventsOf } from '../../histories/groups.ts';
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Key, NEMESIS, OK } from '../../histories/op.ts';
+import { lowerBound } from '../../src/core/binary-search.ts';
+import { isUntimed } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
+import { type InitialValues, initialValue } from '../transactions/input/initial-values.ts';
 import { type Ambiguous, casValues, UniqueWrites } from './unique-writes.ts';
 
 /** The operation names that `readSessions` handles. It ignores other operations. */
-export const REGISTER_FUNCTIONS = ['read', 'write', 'cas'] as const;
+export const REGISTER_FUNCTIONS = ['read', 'write', 'cas', 'delete'] as const;
 
 /** `writer` of a read that returned the initial value. */
 export const INITIAL = -1;
+
+/** The source of an event that is not a read, that read a value that was never written, or that is left out. */
+export const NO_SOURCE = -2;
+
+/** How to resolve reads to writes. */
+export interface ReadOptions extends InitialValues {
+  /** Maps reads of null to a deletion, `INITIAL` or `NO_SOURCE`. Operations are identified by the `origin` of their invocation. */
+  readonly nullSources?: ReadonlyMap<number, number> | undefined;
+}
+
+/** A read of null that may have seen a deletion, and that `nullSources` does not resolve. */
+export interface NullRead {
+  readonly invocation: number;
+  readonly mayBeInitial: boolean;
+  /** The invocations of the key's deletions. The first `count` began before the read completed. */
+  readonly deletions: readonly number[];
+  readonly count: number;
+}
 
 /**
  * The reads and writes of keyed registers, numbered session by session: the operations of session `s` are
@@ -23,6 +44,7 @@ export const INITIAL = -1;
  */
 export interface Sessions {
   readonly history: History;
+  readonly options: ReadOptions;
   /** Number of operations. */
   readonly size: number;
   /** Number of sessions. */
@@ -41,6 +63,8 @@ export interface Sessions {
   readonly byTime: Int32Array;
   /** Reads of values that were never written. The arrays above exclude them. */
   readonly thinAir: readonly ThinAirRead[];
+  /** Reads whose `writer` is `INITIAL` only provisionally. */
+  readonly nullReads: readonly NullRead[];
 }
 
 export interface ThinAirRead {
@@ -56,16 +80,13 @@ export interface ThinAirRead {
 }
 
 /**
- * Parses `read`, `write` and `cas` (value: `[old, new]`) operations into sessions. The initial value is null, and no
+ * Parses `read`, `write`, `cas` (value: `[old, new]`) and `delete` (a write of null) into sessions. No other
  * value may be written twice to one key.
  */
-export function readSessions(history: History): Sessions | Ambiguous {
-  const sources = sourcesOfReads(history);
-  return 'reason' in sources ? sources : layOut(history, sources);
+export function readSessions(history: History, options: ReadOptions = {}): Sessions | Ambiguous {
+  const sources = sourcesOfReads(history, options);
+  return 'reason' in sources ? sources : layOut(history, sources, options);
 }
-
-/** Marks an event in `source` that is not a read, or that read a value that was never written. */
-const NO_SOURCE = -2;
 
 interface Sources {
   /**
@@ -76,24 +97,44 @@ interface Sources {
   /** For the invocation of a write, 1 if some read returned its value. */
   readonly observed: Uint8Array;
   readonly thinAir: ThinAirRead[];
+  readonly nullReads: NullRead[];
 }
 
 /** Resolves reads-from one key at a time, so that only one key's values are in memory. */
-function sourcesOfReads(history: History): Sources | Ambiguous {
+function sourcesOfReads(history: History, options: ReadOptions): Sources | Ambiguous {
   const { pair, type, f } = history.columns;
   const readCode = history.fCode('read');
   const casCode = history.fCode('cas');
   const source = new Int32Array(history.length).fill(NO_SOURCE);
   const observed = new Uint8Array(history.length);
   const thinAir: ThinAirRead[] = [];
+  const nullReads: NullRead[] = [];
   const written = new UniqueWrites(history);
+  /** The identity of the current key's initial value. */
+  let initial: unknown = null;
   /** Indeterminate cas operations whose new value was read, and whose expected value is not yet resolved to a write. */
   const unresolvedCas: (readonly [cas: number, shownBy: number])[] = [];
   const succeeded = (i: number): boolean => pair[i]! >= 0 && type[pair[i]!] === OK;
+  const sourceOfNull = (i: number, given: number | undefined): number => {
+    const { deletions } = written;
+    if (given === INITIAL) return INITIAL;
+    if (given !== undefined)
+      return deletions.find((deletion) => history.origin(deletion) === given) ?? NO_SOURCE;
+    // A history without timestamps may list one process after another.
+    const count =
+      succeeded(i) && !isUntimed(history)
+        ? lowerBound(deletions, pair[i]!, 0, deletions.length)
+        : deletions.length;
+    if (count > 0) nullReads.push({ invocation: i, mayBeInitial: initial === null, deletions, count });
+    return count > 0 || initial === null ? INITIAL : NO_SOURCE;
+  };
   /** Records the write that the operation invoked at `i` read, and marks that write as observed. */
   const resolveRead = (i: number, event: number, value: unknown, shownBy: number): void => {
     const id = identity(value);
-    const writer = id === null ? INITIAL : (written.writes.get(id) ?? NO_SOURCE);
+    const given = options.nullSources?.get(history.origin(i));
+    if (given === NO_SOURCE) return;
+    const writer =
+      id === null ? sourceOfNull(i, given) : id === initial ? INITIAL : (written.writes.get(id) ?? NO_SOURCE);
     source[i] = writer;
     if (writer === NO_SOURCE)
       thinAir.push({ event, key: history.key(i), failedWrite: written.failed.get(id) ?? -1, shownBy });
@@ -104,7 +145,9 @@ function sourcesOfReads(history: History): Sources | Ambiguous {
   const keys = byKey(history);
   for (let g = 0; g < keys.names.length; g++) {
     const events = eventsOf(keys, g);
-    const ambiguous = written.fill(events);
+    const value = initialValue(options, keys.names[g]);
+    initial = identity(value);
+    const ambiguous = written.fill(events, value);
     if (ambiguous !== undefined) return ambiguous;
     for (const i of events) {
       if (type[i] !== INVOKE || !succeeded(i)) continue;
@@ -118,7 +161,7 @@ function sourcesOfReads(history: History): Sources | Ambiguous {
     }
   }
   thinAir.sort((a, b) => a.event - b.event);
-  return { source, observed, thinAir };
+  return { source, observed, thinAir, nullReads };
 }
 
 /** The operations in order of invocation, with the session of each; not yet numbered. */
@@ -133,8 +176,7 @@ interface Timeline {
 
 function timelineOf(history: History, { source, observed }: Sources): Timeline {
   const { pair, type, process, f } = history.columns;
-  const writeCode = history.fCode('write');
-  const casCode = history.fCode('cas');
+  const isUpdate = history.fNames.map((name) => name === 'write' || name === 'cas' || name === 'delete');
   // Each operation has two events, but a cas is two operations and a pending write has just one event.
   const invocation = new Int32Array(2 * history.length);
   const isWrite = new Uint8Array(2 * history.length);
@@ -146,7 +188,7 @@ function timelineOf(history: History, { source, observed }: Sources): Timeline {
     if (type[i] !== INVOKE || process[i] === NEMESIS) continue;
     const succeeded = pair[i]! >= 0 && type[pair[i]!] === OK;
     const reads = source[i] !== NO_SOURCE;
-    const writes = (f[i] === writeCode || f[i] === casCode) && (succeeded || observed[i] === 1);
+    const writes = isUpdate[f[i]!]! && (succeeded || observed[i] === 1);
     if (!reads && !writes) continue;
     let s = sessionOf.get(process[i]!);
     if (s === undefined) {
@@ -165,7 +207,7 @@ function timelineOf(history: History, { source, observed }: Sources): Timeline {
 }
 
 /** Numbers the operations session by session, and builds the arrays of `Sessions`. */
-function layOut(history: History, sources: Sources): Sessions {
+function layOut(history: History, sources: Sources, options: ReadOptions): Sessions {
   const { pair, type, key } = history.columns;
   const timeline = timelineOf(history, sources);
   const { size, invocation, isWrite, sessionLengths } = timeline;
@@ -197,6 +239,7 @@ function layOut(history: History, sources: Sources): Sessions {
   const keys = history.columns.keyNames.length + 1;
   return {
     history,
+    options,
     size,
     count,
     start,
@@ -207,5 +250,6 @@ function layOut(history: History, sources: Sources): Sessions {
     event,
     byTime,
     thinAir: sources.thinAir,
+    nullReads: sources.nullReads,
   };
 }

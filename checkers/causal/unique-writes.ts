@@ -14,26 +14,32 @@ export class UniqueWrites {
   readonly writes = new Map<unknown, number>();
   /** Invocations of writes that definitely failed, by value. */
   readonly failed = new Map<unknown, number>();
+  /** Invocations of the deletions that may have taken effect. */
+  deletions: number[] = [];
   private readonly history: History;
   private readonly writeCode: number;
   private readonly casCode: number;
+  private readonly deleteCode: number;
 
   constructor(history: History) {
     this.history = history;
     this.writeCode = history.fCode('write');
     this.casCode = history.fCode('cas');
+    this.deleteCode = history.fCode('delete');
   }
 
   /**
-   * Replaces the index with the `write` and `cas` operations among one key's events. Returns a reason if two
-   * writes that may have taken effect have the same value, or if one writes null.
+   * Replaces the index with the updates among one key's events. Returns a reason if two
+   * writes that may have taken effect have the same value, or if one writes the initial value.
    */
-  fill(events: Int32Array): Ambiguous | undefined {
+  fill(events: Int32Array, initial: unknown): Ambiguous | undefined {
     const { history, writes, failed, writeCode, casCode } = this;
     const { pair, type, f } = history.columns;
     writes.clear();
     failed.clear();
+    this.deletions = [];
     for (const i of events) {
+      if (type[i] === INVOKE && f[i] === this.deleteCode && type[pair[i]!] !== FAIL) this.deletions.push(i);
       if (type[i] !== INVOKE || (f[i] !== writeCode && f[i] !== casCode)) continue;
       const id = identity(f[i] === casCode ? casValues(history, i)[1] : history.value(i));
       const completion = pair[i]!;
@@ -41,8 +47,14 @@ export class UniqueWrites {
         failed.set(id, i);
         continue;
       }
-      if (id === null)
-        return { reason: `${describeOp(history, i)} writes null, which is the initial value too` };
+      if (id === identity(initial))
+        return {
+          reason: `${describeOp(history, i)} writes ${formatValue(initial)}, which is the initial value too`,
+        };
+      if (id === null) {
+        this.deletions.push(i);
+        continue;
+      }
       const before = writes.get(id);
       if (before !== undefined) return { reason: writtenTwice(history, before, i) };
       writes.set(id, i);

@@ -4,7 +4,13 @@ import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatValue, keySuffix, list, nameOp } from '../history/describe.ts';
-import { finalReadsOf, healingOf, markedFinalReads, nodeOfOperation } from '../history/final-reads.ts';
+import {
+  doubtingLostNodes,
+  finalReadsOf,
+  healingOf,
+  markedFinalReads,
+  nodeOfOperation,
+} from '../history/final-reads.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { isSumOfSome } from '../structures/sums.ts';
@@ -35,17 +41,23 @@ function checkCounter(history: History, deadline: Deadline, initial: number): Ve
   const findings = new Findings(history);
   const counts = { adds: 0, unknown: 0, finalReads: 0 };
   const healing = healingOf(history);
+  const doubted = doubtingLostNodes(history);
+  const vacuous: string[] = [];
   let tooSoon = 0;
   let hasMarks = false;
   for (const [key, ops] of operationsByKey(history, FUNCTIONS)) {
-    const adds = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail');
+    const adds = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail').map(doubted);
     counts.adds += adds.length;
     counts.unknown += adds.filter((add) => add.outcome === 'info').length;
+    // An earlier read may be stale, but `sumOf` requires it to be a number.
+    for (const op of ops) if (op.f === 'read' && op.outcome === 'ok') sumOf(history, op, initial);
     const marked = markedFinalReads(history, ops);
     if (marked !== undefined) {
       hasMarks = true;
       counts.finalReads += marked.length;
       for (const read of marked) checkSum(history, findings, key, adds, read, initial);
+      if (new Set(marked.map((read) => sumOf(history, read, initial))).size > 1 && !findings.any)
+        vacuous.push(`the final reads${keySuffix(key)} differ, which only indeterminate adds explain`);
       continue;
     }
     if (healing.faulty) continue;
@@ -56,7 +68,6 @@ function checkCounter(history: History, deadline: Deadline, initial: number): Ve
     for (const read of reads) checkSum(history, findings, key, adds, read, initial);
     checkAgreement(history, findings, key, reads, initial);
   }
-  const vacuous: string[] = [];
   if (healing.faulty && !hasMarks) vacuous.push('faults were never healed, so convergence was not checked');
   else if (tooSoon > 0) vacuous.push(...earlyReadBlindSpots(tooSoon, deadline, 'final read'));
   else if (counts.finalReads === 0)

@@ -74,6 +74,8 @@ const NON_TRANSACTIONAL = {
   // Sets, queues, counters, logs: Jepsen's vocabulary.
   lost: 'an acknowledged write was lost',
   stale: 'an acknowledged element was missing for a while, though it was not lost',
+  'malformed-result':
+    'an operation returned a value of the wrong shape, although other results have the right shape',
   unexpected: 'a read returned an element that was never added',
   duplicated: 'an element was added once but appeared twice',
   altered: 'a response differed from the value that was sent',
@@ -190,8 +192,8 @@ const NON_TRANSACTIONAL = {
   'internal-error': 'a server reported corruption or an internal failure, which no fault explains',
   deadlock: 'a server stopped responding, and its threads wait for locks',
   unresponsive: 'a running and connected server stopped responding for good',
-  livelock: 'a program was so busy that virtual time stopped advancing',
-  'never-recovered': 'no operation succeeded any more, long after all faults had ended',
+  livelock: 'programs stayed busy without serving requests, or so busy that virtual time stopped advancing',
+  'never-recovered': 'operations that had worked before kept failing, long after all faults had ended',
   'never-delivered': 'acknowledged messages were still not delivered long after all faults had ended',
   unavailable: 'a running node rejected a request or did not respond',
   'no-progress':

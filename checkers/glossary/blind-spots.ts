@@ -4,6 +4,7 @@
  */
 export const BLIND_SPOT_KINDS = {
   'unverified-writes': { subject: 'key' },
+  'unchecked-guarantee': { subject: 'guarantee' },
   'unchecked-fault': { subject: null },
   'vacuous-check': { subject: 'checker' },
   'unchecked-operations': { subject: null },

@@ -96,6 +96,7 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   lost: NO_LOSS,
   stale: 'Linearizability is violated by a stale read.',
   unexpected: 'A result must not contain unexpected data.',
+  'malformed-result': 'Every result must have the shape that its operation defines.',
   duplicated: NO_DUPLICATES,
   duplicate: NO_DUPLICATES,
   altered: 'An echo must return the value that was sent.',

@@ -4,14 +4,21 @@ import { groupBy, type Operation } from './operations.ts';
 /** A causal step: a process observed the write `from` through `via`, and then made the write `to` on the same node. */
 export interface CausalStep {
   readonly from: Operation;
-  /** A read that returned what `from` wrote, or `from` itself. */
+  /** A read that returned what `from` wrote, a `cas` that expected it, or `from` itself. */
   readonly via: Operation;
   readonly to: Operation;
 }
 
 /** The value that an update writes. */
 export function written(op: Operation): unknown {
+  if (op.f === 'delete') return null;
   return op.f === 'cas' && Array.isArray(op.argument) ? op.argument[1] : op.argument;
+}
+
+/** The value that a successful operation found in its register, or undefined if it does not read. */
+export function observed(op: Operation): unknown {
+  if (op.f === 'read') return op.result ?? null;
+  return op.f === 'cas' && Array.isArray(op.argument) ? op.argument[0] : undefined;
 }
 
 /**
@@ -29,14 +36,14 @@ export function overwrittenBy(start: Operation, ops: readonly Operation[]): Caus
     ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail'),
     (op) => identity(written(op)),
   );
+  const positions = new Map(ops.map((op, i) => [op, i]));
   const reached = new Map<Operation, CausalStep | undefined>([[start, undefined]]);
   for (const from of reached.keys()) {
     const id = identity(written(from));
     const readers = writes.get(id)!.length === 1 ? (reads.get(id) ?? []) : [];
     for (const via of from.outcome === 'ok' ? [from, ...readers] : readers) {
-      const session = sessions.get(sessionOf(via));
-      if (session === undefined) continue;
-      for (const to of cutAfter(session, via)) {
+      const isOverwrite = via !== from && via.f === 'cas';
+      for (const to of isOverwrite ? [via] : cutAfter(sessions.get(sessionOf(via)) ?? [], via, positions)) {
         if (to.f === 'read' || to.outcome === 'fail' || reached.has(to)) continue;
         reached.set(to, { from, via, to });
         if (to.outcome === 'ok') return chainTo(to, reached);
@@ -47,9 +54,14 @@ export function overwrittenBy(start: Operation, ops: readonly Operation[]): Caus
 }
 
 /** Removes and returns the operations after `op` in its session, so that the search visits each only once. */
-function cutAfter(session: Operation[], op: Operation): Operation[] {
+function cutAfter(
+  session: Operation[],
+  op: Operation,
+  positions: ReadonlyMap<Operation, number>,
+): Operation[] {
   const later: Operation[] = [];
-  while (session.length > 0 && session[session.length - 1]!.begin > op.begin) later.push(session.pop()!);
+  while (session.length > 0 && positions.get(session.at(-1)!)! > positions.get(op)!)
+    later.push(session.pop()!);
   return later.reverse();
 }
 
@@ -78,8 +90,8 @@ function sessionsOf(ops: readonly Operation[]): Map<string, Operation[]> {
 function readsByValue(ops: readonly Operation[]): Map<unknown, Operation[]> {
   const reads = new Map<unknown, Operation[]>();
   for (const op of ops) {
-    if (op.f !== 'read' || op.outcome !== 'ok') continue;
-    const id = identity(op.result);
+    if (op.outcome !== 'ok') continue;
+    const id = identity(observed(op));
     // Null means deleted or not yet written, so it identifies no write.
     if (id === null) continue;
     const sameValue = reads.get(id);

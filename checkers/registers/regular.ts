@@ -7,6 +7,7 @@ import { groupBy, type Operation, operationsByKey } from '../history/operations.
 import { written } from '../history/overwritten.ts';
 import { phrase } from '../history/phrase.ts';
 import { PeriodicChecker } from '../online.ts';
+import { type InitialValues, initialValue } from '../transactions/input/initial-values.ts';
 
 /**
  * Checks that keyed registers are regular: a read returns the last write that completed before it began, or a
@@ -19,13 +20,13 @@ import { PeriodicChecker } from '../online.ts';
  * (initially null). Values may repeat. *stale-read*: a read returned an overwritten value. *thin-air*: a read
  * returned a value that cannot have been written.
  */
-export function regular(): Checker {
+export function regular(initial: InitialValues = {}): Checker {
   return {
     name: 'regular',
     about: 'regular registers: each read returns the last complete write or one that overlaps or follows it',
     looksAt: ['read'],
     covers: FUNCTIONS,
-    check: checkRegular,
+    check: (history) => checkRegular(history, initial),
     online() {
       return new PeriodicChecker(this, 'key');
     },
@@ -34,17 +35,17 @@ export function regular(): Checker {
 
 const FUNCTIONS = ['read', 'write', 'cas', 'delete'];
 
-function checkRegular(history: History): Verdict {
+function checkRegular(history: History, initial: InitialValues): Verdict {
   const findings = new Findings(history);
   const counts = { reads: 0, writes: 0 };
   let sawValue = false;
-  for (const [, ops] of operationsByKey(history, FUNCTIONS)) {
+  for (const [key, ops] of operationsByKey(history, FUNCTIONS)) {
     const writes = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail');
     const reads = ops.filter((op) => op.f === 'read' && op.outcome === 'ok');
     counts.writes += writes.length;
     counts.reads += reads.length;
     sawValue ||= reads.some((read) => identity(read.result) !== null);
-    checkKey(history, findings, writes, reads);
+    checkKey(history, findings, writes, reads, identity(initialValue(initial, key)));
   }
   const vacuous = sawValue ? [] : ['no read ever saw a value'];
   return findings.verdict('regular', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
@@ -72,9 +73,12 @@ function checkKey(
   findings: Findings,
   writes: readonly Operation[],
   reads: readonly Operation[],
+  initial: unknown,
 ): void {
-  const sources = new Map([...groupBy(writes, (op) => identity(written(op)))].map(latestEnds));
-  if (!sources.has(null)) sources.set(null, [INITIAL_SOURCE]);
+  const sources = new Map(
+    [...groupBy(writes, (op) => identity(written(op)))].map((group) => latestEnds(group, initial)),
+  );
+  if (!sources.has(initial)) sources.set(initial, [INITIAL_SOURCE]);
   const complete = writes.filter((op) => op.outcome === 'ok').sort((a, b) => a.end - b.end);
   let done = 0;
   /** Among the writes that completed before the current read began, the last to be invoked. */
@@ -90,8 +94,8 @@ function checkKey(
 }
 
 /** For each prefix of one value's writes, in invocation order, finds the write that completed last. */
-function latestEnds([value, writes]: [unknown, Operation[]]): [unknown, Source[]] {
-  const out: Source[] = value === null ? [INITIAL_SOURCE] : [];
+function latestEnds([value, writes]: [unknown, Operation[]], initial: unknown): [unknown, Source[]] {
+  const out: Source[] = value === initial ? [INITIAL_SOURCE] : [];
   for (const write of writes) {
     const before = out[out.length - 1];
     const { begin, end } = write;

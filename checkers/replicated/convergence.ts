@@ -1,85 +1,100 @@
 import type { History } from '../../histories/history.ts';
-import type { Key, Nanos } from '../../histories/op.ts';
+import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
+import { pnCounter } from '../counters/pn-counter.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatTime, formatValue, keySuffix, list } from '../history/describe.ts';
+import { accessesOf, describeAccess, elementsOf } from '../history/accesses.ts';
+import { formatValue, keySuffix, list } from '../history/describe.ts';
 import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import {
+  doubtingLostNodes,
   type FinalReads,
   finalReadsOf,
   type Healing,
   healingOf,
+  markedFinalReads,
   nodeOfOperation,
 } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
-import { malformed } from '../history/malformed.ts';
 import { byKey, groupBy, type Operation, operationsOf } from '../history/operations.ts';
-import { type CausalStep, overwrittenBy, written } from '../history/overwritten.ts';
 import { phrase } from '../history/phrase.ts';
+import { isCounterHistory } from '../suited/vocabulary.ts';
+import { type InitialValues, initialValue } from '../transactions/input/initial-values.ts';
+import { checkUpdates, reportWithUpdates, type Subject } from './lost-updates.ts';
 
 /**
- * Eventual consistency of keyed registers (last writer wins) and sets. Operations: `write` (value; unique),
+ * Eventual consistency of keyed registers (last writer wins), sets and lists. Operations: `write` (value; unique),
  * `cas` (value: `[old, new]`), `delete` (a write of null) and `read` (completion value: the value, null at
  * first) for registers; `add` (value: the element) and `read` (completion value: the array of elements) for
- * sets; the key identifies the object.
+ * sets; `txn` with `r`, and `w` or `append`, for transactions; the key identifies the object. Counters are left to `pnCounter`.
  *
- * These checks apply once the nemesis has healed all faults (function `heal`) and the last update has
- * completed. *unconverged*: the nodes' last reads differ. *thin-air*: a read returned a value that was never
+ * The final reads are those that the history marks as final. Without marks, they follow the healing of all faults (function
+ * `heal`) and the last update. *unconverged*: the nodes' last reads differ. *thin-air*: a read returned a value that was never
  * written. *missing*: a node lacks an acknowledged element, or has no value although a write was
  * acknowledged; *lost* if no node has it. *lost-update*: the winning write causally precedes an acknowledged
- * one. The verdict also gives the time from the heal until all reads agreed.
+ * update. The verdict also gives the time from the heal until all reads agreed.
  */
-export function convergence(deadline: Deadline = ZERO_DEADLINE): Checker {
+export function convergence(deadline: Deadline = ZERO_DEADLINE, initial: InitialValues = {}): Checker {
   return {
     name: 'convergence',
     about: 'eventual consistency: final reads agree on every node and no acknowledged update is lost',
-    looksAt: ['read'],
+    looksAt: ['read', 'txn'],
     covers: ['*'],
-    check: (history) => checkConvergence(history, deadline),
+    check: (history, options) =>
+      isCounterHistory(history)
+        ? {
+            ...pnCounter(deadline, { initial: Number(initial.initial ?? 0) }).check(history, options),
+            checker: 'convergence',
+          }
+        : checkConvergence(history, deadline, initial),
   };
 }
 
-const FUNCTIONS = new Set(['read', 'write', 'cas', 'delete', 'add']);
+const FUNCTIONS = new Set(['read', 'write', 'cas', 'delete', 'add', 'txn']);
 
-/** One object, with its operations and final reads. */
-interface Subject {
-  readonly history: History;
-  readonly findings: Findings;
-  readonly key: Key | undefined;
-  readonly ops: readonly Operation[];
-  readonly finals: FinalReads;
-  /** Whether every surviving node has a final read, so that a value that all of them lack is lost. */
-  readonly isComplete: boolean;
-}
-
-function checkConvergence(history: History, deadline: Deadline): Verdict {
+function checkConvergence(history: History, deadline: Deadline, initial: InitialValues): Verdict {
   const findings = new Findings(history);
-  const healing = healingOf(history);
-  const operations = operationsOf(history).filter((op) => FUNCTIONS.has(op.f));
-  const nodes = new Set(operations.map(nodeOfOperation));
+  const operations = operationsOf(history)
+    .flatMap((op) => (FUNCTIONS.has(op.f) ? accessesOf(history, op) : []))
+    .map(doubtingLostNodes(history));
+  const marked = markedFinalReads(history, operations);
+  const healing = { ...healingOf(history), ...(marked && { faulty: false }) };
+  const nodes = new Set(operations.flatMap((op) => (marked ? (op.node ?? []) : nodeOfOperation(op))));
   const answered = new Set<string>();
   const gone = permanentlyKilled(history);
   const counts = { keys: 0, keysRead: 0, finalReads: 0 };
+  const defaultType = typeOf(operations) ?? 'register';
+  const readersPerKey: number[] = [];
   let slowest = 0;
   let early = 0;
   for (const [key, ops] of byKey(operations)) {
-    const isSet = ops.some((op) => op.f === 'add');
-    const finals = finalReadsOf(history, ops, healing, deadline.within);
-    if (finals.all.length === 0 && !healing.faulty) early += finals.early;
+    const finals = marked
+      ? markedReadsOf(history, ops)
+      : healing.faulty
+        ? NO_READS
+        : finalReadsOf(history, ops, healing, deadline.within);
+    if (finals.all.length === 0) early += finals.early;
     const isComplete = [...nodes].every((node) => finals.byNode.has(node) || gone.has(node));
-    const subject = { history, findings, key, ops, finals: healing.faulty ? NO_READS : finals, isComplete };
+    const type = typeOf(ops) ?? defaultType;
+    const subject = {
+      history,
+      findings,
+      key,
+      type,
+      ops,
+      finals,
+      isComplete,
+      initial: initialValue(initial, key),
+    };
     counts.keys++;
-    counts.finalReads += subject.finals.all.length;
-    if (subject.finals.all.length > 0) counts.keysRead++;
-    for (const node of subject.finals.byNode.keys()) answered.add(node);
-    const content = isSet ? setContent(history) : registerContent;
-    reportThinAir(subject, isSet);
-    if (isSet) reportMissingElements(subject);
-    else reportRegister(subject);
-    if (agree(subject, content, isSet)) {
-      slowest = Math.max(slowest, convergenceTime(history, subject.finals, healing, content));
-    }
+    counts.finalReads += finals.all.length;
+    if (finals.all.length > 0) counts.keysRead = readersPerKey.push(finals.byNode.size);
+    for (const node of finals.byNode.keys()) answered.add(node);
+    const content = contentOf(subject);
+    checkUpdates(subject);
+    if (agree(subject, content))
+      slowest = Math.max(slowest, convergenceTime(history, finals, healing, content));
   }
   const converged = findings.total('unconverged') === 0 && counts.finalReads > 0;
   const silent = [...nodes].filter((node) => !answered.has(node) && !gone.has(node)).sort();
@@ -92,6 +107,9 @@ function checkConvergence(history: History, deadline: Deadline): Verdict {
     early > 0
       ? earlyReadBlindSpots(early, deadline, 'final read')
       : whyVacuous(healing, counts, answered.size, silent);
+  const partlyRead = readersPerKey.filter((readers) => readers < answered.size).length;
+  if (partlyRead > 0 && operations.every(({ node }) => node !== undefined))
+    vacuous.push(`${partlyRead} of ${counts.keys} keys had a final read on only some nodes`);
   return findings.verdict('convergence', {
     compared: { count: counts.finalReads, unit: 'final read' },
     counts,
@@ -101,6 +119,22 @@ function checkConvergence(history: History, deadline: Deadline): Verdict {
 }
 
 const NO_READS: FinalReads = { all: [], byNode: new Map(), after: Number.POSITIVE_INFINITY, early: 0 };
+
+function markedReadsOf(history: History, ops: readonly Operation[]): FinalReads {
+  const all = markedFinalReads(history, ops) ?? [];
+  return {
+    all,
+    byNode: new Map(all.map((read) => [nodeOfOperation(read), read])),
+    after: all[0]?.begin ?? -1,
+    early: 0,
+  };
+}
+
+/** The type of object that the first update implies. */
+function typeOf(ops: readonly Operation[]): Subject['type'] | undefined {
+  const update = ops.find(({ f }) => f !== 'read');
+  return update && (update.f === 'add' ? 'set' : update.f === 'append' ? 'list' : 'register');
+}
 
 function whyVacuous(
   healing: Healing,
@@ -122,23 +156,18 @@ function whyVacuous(
 /** Maps a read to a canonical form of its result. */
 type Content = (read: Operation) => unknown;
 
-const registerContent: Content = (read) => identity(read.result);
-
-function setContent(history: History): Content {
+function contentOf({ history, type }: Subject): Content {
+  if (type === 'register') return (read) => identity(read.result);
   return (read) => {
     const ids = elementsOf(history, read).map((element) => JSON.stringify(element));
-    return [...new Set(ids)].sort().join();
+    return (type === 'list' ? ids : [...new Set(ids)].sort()).join();
   };
 }
 
-function elementsOf(history: History, read: Operation): readonly unknown[] {
-  const value = read.result ?? [];
-  if (!Array.isArray(value)) throw malformed(history, read.event, 'an array of elements');
-  return value;
-}
-
 /** Whether the last reads from all nodes agree; reports a divergence if not. */
-function agree({ history, findings, key, finals }: Subject, content: Content, isSet: boolean): boolean {
+function agree(subject: Subject, content: Content): boolean {
+  const { history, key, finals } = subject;
+  const isSet = subject.type === 'set';
   const groups = [...groupBy(finals.byNode.values(), content).values()].sort((a, b) => b.length - a.length);
   const [most, fewer] = groups;
   if (most === undefined) return false;
@@ -152,9 +181,9 @@ function agree({ history, findings, key, finals }: Subject, content: Content, is
     });
     const difference = isSet ? `; ${oneDifference(history, most[0]!, fewer[0]!)}` : '';
     return phrase`The final reads${keySuffix(key)} differ:
-        ${list(answers)}${difference}. See ${describeOp(history, most[0]!.event)} and ${describeOp(history, fewer[0]!.event)}.`;
+        ${list(answers)}${difference}. See ${describeAccess(history, most[0]!)} and ${describeAccess(history, fewer[0]!)}.`;
   };
-  findings.add('unconverged', [most[0]!.event, fewer[0]!.event], explain, key);
+  reportWithUpdates(subject, 'unconverged', [most[0]!, fewer[0]!], explain);
   return false;
 }
 
@@ -182,92 +211,4 @@ function convergenceTime(history: History, finals: FinalReads, healing: Healing,
   let time = 0;
   for (const read of finals.all) if (content(read) !== agreed) time = Math.max(time, read.endTime - from);
   return time;
-}
-
-/** Reports each value that was read but that no update can have written. */
-function reportThinAir({ history, findings, key, ops }: Subject, isSet: boolean): void {
-  const updates = groupBy(
-    ops.filter((op) => op.f !== 'read'),
-    (op) => identity(written(op)),
-  );
-  const reported = new Set<unknown>([null]);
-  for (const read of ops) {
-    if (read.f !== 'read' || read.outcome !== 'ok') continue;
-    for (const value of isSet ? elementsOf(history, read) : [read.result]) {
-      const id = identity(value);
-      const writers = updates.get(id) ?? [];
-      if (reported.has(id) || writers.some((op) => op.outcome !== 'fail' && op.begin < read.end)) continue;
-      reported.add(id);
-      const writer = writers[0];
-      const explain = () => {
-        const observed = phrase`${describeOp(history, read.event)} returned ${formatValue(value)}, `;
-        if (writer === undefined) return phrase`${observed}which no client wrote.`;
-        const why = writer.outcome === 'fail' ? 'definitely failed' : 'began only after that';
-        return phrase`${observed}but ${describeOp(history, writer.event)} ${why}.`;
-      };
-      findings.add(
-        'thin-air',
-        writer === undefined ? [read.event] : [writer.event, read.event],
-        explain,
-        key,
-      );
-    }
-  }
-}
-
-function reportMissingElements({ history, findings, key, ops, finals, isComplete }: Subject): void {
-  const held = new Map<Operation, Set<unknown>>();
-  // An element added on a permanently crashed node may be lost with that node.
-  const gone = permanentlyKilled(history);
-  for (const read of finals.byNode.values()) held.set(read, new Set(elementsOf(history, read).map(identity)));
-  for (const add of ops) {
-    if (add.f !== 'add' || add.outcome !== 'ok' || gone.has(nodeOfOperation(add))) continue;
-    const id = identity(add.argument);
-    const without = [...held.keys()].filter((read) => held.get(read)!.has(id) === false);
-    if (without.length === 0) continue;
-    const explain = () =>
-      phrase`${describeOp(history, add.event)} was acknowledged, but the element is missing from the final read
-        on ${list(without.map(nodeOfOperation))}: see ${describeOp(history, without[0]!.event)}.`;
-    const isLost = isComplete && without.length === held.size;
-    findings.add(isLost ? 'lost' : 'missing', [add.event, without[0]!.event], explain, key);
-  }
-}
-
-function reportRegister(subject: Subject): void {
-  const { history, findings, key, ops, finals, isComplete } = subject;
-  const writes = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail');
-  const byValue = groupBy(writes, (op) => identity(written(op)));
-  for (const [id, reads] of groupBy(finals.byNode.values(), registerContent)) {
-    const read = reads[reads.length - 1]!;
-    const winners = byValue.get(id) ?? [];
-    const acknowledged = writes.findLast((op) => op.outcome === 'ok');
-    if (id === null && winners.length === 0 && acknowledged !== undefined) {
-      const explain = () =>
-        phrase`${describeOp(history, acknowledged.event)} was acknowledged, but the final read returned no value
-      on ${list(reads.map(nodeOfOperation))}: see ${describeOp(history, read.event)}.`;
-      const isLost = isComplete && reads.length === finals.byNode.size;
-      findings.add(isLost ? 'lost' : 'missing', [acknowledged.event, read.event], explain, key);
-    }
-    // The write that won is known only if the value was written once.
-    const chain = winners.length === 1 ? overwrittenBy(winners[0]!, ops) : undefined;
-    if (chain !== undefined) reportLostUpdate(subject, read, chain);
-  }
-}
-
-function reportLostUpdate(
-  { history, findings, key }: Subject,
-  read: Operation,
-  chain: readonly CausalStep[],
-): void {
-  const lost = chain[chain.length - 1]!.to;
-  const events = chain.flatMap((step) => [step.from.event, step.via.event, step.to.event]);
-  const explain = () => {
-    const steps = chain.map(({ from, via, to }) => {
-      const verb = via === from ? 'wrote' : 'read';
-      return `process ${to.process} ${verb} ${formatValue(written(from))} and then wrote ${formatValue(written(to))} at ${to.node}`;
-    });
-    return phrase`${describeOp(history, lost.event)} was acknowledged, but ${formatTime(read.endTime - lost.endTime)} later the final read,
-      ${describeOp(history, read.event)}, returned an older value. That value is older because ${list(steps)}.`;
-  };
-  findings.add('lost-update', [...events, read.event], explain, key);
 }

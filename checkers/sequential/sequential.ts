@@ -1,22 +1,22 @@
 import type { History } from '../../histories/history.ts';
-import { judge } from '../causal/causal.ts';
 import { cycleText, edgesOf, type Step } from '../causal/edges.ts';
 import { describe, eventsOf, whyOverwritten } from '../causal/explain.ts';
-import { REGISTER_FUNCTIONS, readSessions, type Sessions } from '../causal/sessions.ts';
+import { type SessionModel, sessionChecker } from '../causal/session-checker.ts';
+import { readSessions, type Sessions } from '../causal/sessions.ts';
 import { writesByKey } from '../causal/writes-by-key.ts';
 import type { Budget, Checker } from '../checker.ts';
 import type { Findings } from '../findings.ts';
 import { joined, phrase } from '../history/phrase.ts';
 import { type ModelName, namedModel } from '../linearizable/models/named.ts';
 import { type OwnModel, withModelDefaults } from '../linearizable/user-model.ts';
-import { PeriodicChecker } from '../online.ts';
+import type { InitialValues } from '../transactions/input/initial-values.ts';
 import { illegalCore } from './core.ts';
 import { findInterleaving } from './interleaving.ts';
 import { mustPrecede, type OrderConstraint } from './must-precede.ts';
 import { checkWithModel } from './with-model.ts';
 
 /** Options of `sequential`. */
-export interface SequentialOptions<S = unknown> {
+export interface SequentialOptions<S = unknown> extends InitialValues {
   /** The model of each object in the history; default: a register. */
   readonly model?: ModelName | OwnModel<S>;
 }
@@ -28,26 +28,29 @@ export interface SequentialOptions<S = unknown> {
  * histories, and a bounded search decides the rest. If the budget runs out, the verdict is unknown. A
  * violation comes with a minimal counterexample.
  */
-export function sequential<S = unknown>({ model = 'register' }: SequentialOptions<S> = {}): Checker {
-  const chosen = typeof model === 'string' ? namedModel(model, null) : model;
+export function sequential<S = unknown>({
+  model = 'register',
+  ...values
+}: SequentialOptions<S> = {}): Checker {
+  const chosen =
+    typeof model === 'string' ? namedModel(model, values.initial ?? null, values.initialKeys) : model;
   if (chosen !== undefined) return { ...sequentialObjects(chosen), selectsValues: typeof model !== 'string' };
-  return {
+  const registers: SessionModel = {
     name: 'sequential',
     about:
       'sequential consistency of registers: one total order that respects process order explains all results',
-    looksAt: REGISTER_FUNCTIONS,
-    check: (history, { budget }) =>
-      judge('sequential', history, (sessions, findings) => {
-        const decision = decide(sessions, budget);
-        if (decision === 'legal') return undefined;
-        if ('reason' in decision) return decision.reason;
-        report(findings, history, sessions, decision, budget);
-        return undefined;
-      }),
-    online() {
-      return new PeriodicChecker(this, 'history');
+    mustSee: 'causal-past',
+    ordersInitialReads: true,
+    forSets: ['sequential'],
+    check(sessions, findings, budget) {
+      const decision = decide(sessions, budget);
+      if (decision === 'legal') return undefined;
+      if ('reason' in decision) return decision.reason;
+      report(findings, sessions.history, sessions, decision, budget);
+      return undefined;
     },
   };
+  return sessionChecker(registers, values);
 }
 
 function sequentialObjects<S>(model: OwnModel<S>): Checker {
@@ -83,8 +86,8 @@ function report(
   budget: Budget,
 ): void {
   const small = { ...budget, steps: Math.min(budget.steps, SHRINKING_STEPS) };
-  const core = illegalCore(history, (part) => {
-    const partial = readSessions(part);
+  const core = illegalCore(sessions, (part) => {
+    const partial = readSessions(part, sessions.options);
     if ('reason' in partial) return false;
     const answer = decide(partial, small);
     return answer !== 'legal' && !('reason' in answer);
@@ -93,7 +96,7 @@ function report(
     reportDecision(findings, sessions, decision);
     return;
   }
-  const partial = readSessions(core);
+  const partial = readSessions(core, sessions.options);
   if ('reason' in partial) throw new Error(partial.reason);
   const answer = decide(partial, small);
   if (answer === 'legal' || 'reason' in answer) reportDecision(findings, sessions, decision);

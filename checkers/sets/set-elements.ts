@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
+import { elementsOf } from '../history/accesses.ts';
 import { identity } from '../history/identity.ts';
-import { malformed } from '../history/malformed.ts';
 import type { Operation } from '../history/operations.ts';
 
 /** Functions that add an element to a set. Maelstrom's name is `broadcast`. */
@@ -92,11 +92,8 @@ function countElements(
   read: Operation,
   elementOf: (value: unknown) => Element,
 ): Map<Element, number> {
-  // A set that does not exist yet may be read as null.
-  const value = read.result ?? [];
-  if (!Array.isArray(value)) throw malformed(history, read.event, 'an array of elements');
   const counts = new Map<Element, number>();
-  for (const item of value) {
+  for (const item of elementsOf(history, read)) {
     const element = elementOf(item);
     counts.set(element, (counts.get(element) ?? 0) + 1);
   }

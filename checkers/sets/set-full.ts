@@ -3,10 +3,12 @@ import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { count, describeOp, formatTime, formatValue } from '../history/describe.ts';
+import { finalReadsOf, healingOf, markedFinalReads } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 import { quantiles } from '../structures/quantiles.ts';
+import { divergenceOf } from './diverged-reads.ts';
 import { ADDS, type Element, elementStatus, followElements, knownBy, staleLatency } from './set-elements.ts';
 
 /** Options of `setFull`. */
@@ -32,7 +34,8 @@ export interface SetFullOptions {
  * begins after that misses the element, it is *stale* if a later or concurrent read sees it again, and *lost*
  * otherwise. Staleness is a violation only with `linearizable`. *never-read*: no read shows whether it is
  * present. *duplicated*: it appears twice in one read. *unexpected*: it was read although it was never added,
- * its add failed, or its add had not begun.
+ * its add failed, or its add had not begun. *unconverged*: reads that the history marks as final differ. If the nodes'
+ * last reads differ without such marks, that is a blind spot.
  *
  * Elements with a `remove` may be missing at any time, so they are not tracked.
  */
@@ -51,6 +54,8 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
   const counts = { adds: 0, acknowledged: 0, reads: 0, stable: 0, neverRead: 0, stale: 0 };
   const latencies: number[] = [];
   const unfinished: (Key | undefined)[] = [];
+  const healing = healingOf(history);
+  let mayHaveDiverged = false;
   let sets = 0;
   let unfollowed = 0;
   for (const [key, ops] of operationsByKey(history, [...ADDS, 'remove', 'read'])) {
@@ -82,8 +87,30 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
       else counts.stale++;
     }
     if (!hasFinalRead(ops)) unfinished.push(key);
+    const marked = markedFinalReads(history, ops);
+    const lastReads =
+      marked ?? finalReadsOf(history, ops, healing).all.filter(({ node }) => node !== undefined);
+    const divergence = findings.any
+      ? undefined
+      : divergenceOf(
+          history,
+          ops.filter(({ f }) => ADDS.includes(f)),
+          lastReads,
+        );
+    if (marked === undefined) mayHaveDiverged ||= divergence !== undefined;
+    else if (divergence)
+      findings.add(
+        'unconverged',
+        divergence.events,
+        () => phrase`The final reads differ: ${divergence.text}.`,
+        key,
+      );
   }
   const vacuous: string[] = [];
+  if (mayHaveDiverged)
+    vacuous.push(
+      'the last reads of the nodes differ, so the replicas may have diverged; the checker convergence requires them to agree',
+    );
   if (sets === 0) vacuous.push('no client performed an add or a read');
   if (unfollowed > 0)
     vacuous.push(

@@ -18,7 +18,6 @@ import { growingSessions } from '../registers/growing-sessions.ts';
 import { longFork } from '../registers/long-fork.ts';
 import { monotonic } from '../registers/monotonic.ts';
 import { subkeys } from '../registers/subkeys.ts';
-import { setFull } from '../sets/set-full.ts';
 import { sqlTransactions } from '../sql/sql.ts';
 import { SQL_MICROS } from '../sql/steps.ts';
 import { dirtyReads } from '../tables/dirty-reads.ts';
@@ -28,7 +27,6 @@ import { entryOf, ledger } from '../tables/ledger.ts';
 import { records } from '../tables/records.ts';
 import { strongReads } from '../tables/strong-reads.ts';
 import { versions } from '../tables/versions.ts';
-import { listAppend } from '../transactions/list-append.ts';
 import { rwRegister } from '../transactions/rw-register.ts';
 import { uniqueIds } from '../unique-ids.ts';
 import { revisions } from '../watches/revisions.ts';
@@ -105,8 +103,6 @@ function writtenAndRead(history: History): Suited {
     checkers: [checkBothInterpretations(primary, alternative)],
   };
 }
-
-const jepsenSetChecker = () => setFull({ lastCallDecides: true });
 
 const registers = suitedFrom('registers', (initial) => linearizableFrom('register', initial));
 
@@ -199,7 +195,10 @@ export const RULES: readonly Rule[] = [
   },
   {
     when: describesAccounts,
-    judges: suited('accounts, whose totals are judged; --model bank asks for linearizability', bank),
+    judges: suitedFrom(
+      'accounts, whose totals are judged; --model bank asks for linearizability',
+      WITH_INITIAL.bank,
+    ),
   },
   {
     when: (vocabulary, history) =>
@@ -276,10 +275,10 @@ export const RULES: readonly Rule[] = [
         ? suitedFrom('a counter', WITH_INITIAL.counter)(history)
         : suitedFrom('a counter, of which the final reads count', WITH_INITIAL['pn-counter'])(history),
   },
-  { when: only('add', 'read'), judges: suited('a set', jepsenSetChecker) },
+  { when: only('add', 'read'), judges: suitedFrom('a set', WITH_INITIAL['set-full']) },
   {
     when: only('broadcast', 'read'),
-    judges: suited('messages that every node is to have', jepsenSetChecker),
+    judges: suitedFrom('messages that every node is to have', WITH_INITIAL['set-full']),
   },
   {
     when: only('enqueue', 'dequeue'),
@@ -314,7 +313,7 @@ export const RULES: readonly Rule[] = [
   },
   {
     when: (vocabulary) => only('txn')(vocabulary) && vocabulary.micros.has('append'),
-    judges: suited('transactions on lists', listAppend),
+    judges: suitedFrom('transactions on lists', WITH_INITIAL['list-append']),
   },
   {
     when: (vocabulary) =>

@@ -8,7 +8,7 @@ export interface Vocabulary {
   readonly micros: ReadonlySet<string>;
   /** Each function's first argument that is neither null nor an empty list. */
   readonly arguments: ReadonlyMap<string, unknown>;
-  /** Each function's first result that is neither null nor an empty list. */
+  /** Each function's first result of its most common type, so that one malformed result does not decide. Null and empty lists do not count. */
   readonly answers: ReadonlyMap<string, unknown>;
 }
 
@@ -16,20 +16,26 @@ export function vocabularyOf(history: History): Vocabulary {
   const functions = new Set<string>();
   const micros = new Set<string>();
   const firstArguments = new Map<string, unknown>();
-  const answers = new Map<string, unknown>();
+  const samples: Map<string, { readonly f: string; readonly value: unknown; count: number }>[] = [];
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] === NEMESIS) continue;
     if (history.type[i] === INFO && history.pair[i]! < 0) continue;
     const f = history.fName(i);
     functions.add(f);
     const value = history.value(i);
-    const samples =
-      history.type[i] === OK ? answers : history.type[i] === INVOKE ? firstArguments : undefined;
     const isEmpty = value === null || (Array.isArray(value) && value.length === 0);
-    if (!isEmpty && samples?.has(f) === false) samples.set(f, value);
+    if (!isEmpty && history.type[i] === INVOKE && !firstArguments.has(f)) firstArguments.set(f, value);
+    if (!isEmpty && history.type[i] === OK) {
+      const type = Array.isArray(value) ? 'array' : typeof value;
+      const ofFunction = (samples[history.f[i]!] ??= new Map());
+      if (ofFunction.has(type)) ofFunction.get(type)!.count++;
+      else ofFunction.set(type, { f, value, count: 1 });
+    }
     for (const micro of Array.isArray(value) ? value : [])
       if (Array.isArray(micro) && typeof micro[0] === 'string') micros.add(micro[0]);
   }
+  const commonest = samples.flatMap((byType) => [...byType.values()].sort((a, b) => b.count - a.count)[0]!);
+  const answers = new Map(commonest.map(({ f, value }) => [f, value]));
   return { functions, micros, arguments: firstArguments, answers };
 }
 
@@ -50,4 +56,9 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
 /** Whether a value is an object with all these fields. */
 export function hasFields(value: unknown, ...names: readonly string[]): boolean {
   return isObject(value) && names.every((name) => name in value);
+}
+
+/** Whether `add` changes a counter rather than a set: most reads return a number. */
+export function isCounterHistory(history: History): boolean {
+  return history.fCode('add') >= 0 && typeof vocabularyOf(history).answers.get('read') === 'number';
 }

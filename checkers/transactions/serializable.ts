@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker } from '../checker.ts';
-import { MalformedOp } from '../history/malformed.ts';
+import { withInitialElements } from '../collections/initial-elements.ts';
 import type { InitialValues } from './input/initial-values.ts';
 import { listAppend } from './list-append.ts';
 import type { ConsistencyModel } from './models.ts';
@@ -22,7 +22,7 @@ export function serializable(options: SerializableOptions = {}): Checker {
     check(history, checkOptions) {
       const kind = firstWrite(history);
       if (kind === 'append' && (options.initial != null || options.initialKeys !== undefined))
-        throw new MalformedOp('these transactions append to lists, which are taken to be empty at first');
+        return withInitialElements(checkers.append, options).check(history, checkOptions);
       return checkers[kind].check(history, checkOptions);
     },
   };

@@ -1,6 +1,6 @@
-import type { Verdict } from '../checker.ts';
+import type { Anomaly, Verdict } from '../checker.ts';
 import type { Findings } from '../findings.ts';
-import { type AnomalyKind, refutedBy } from './anomalies.ts';
+import { type AnomalyKind, REFUTES, refutedBy } from './anomalies.ts';
 import type { Transactions } from './input/micro-operations.ts';
 import { CONSISTENCY_MODELS, type ConsistencyModel, impliedBy, strongest, weakest } from './models.ts';
 
@@ -24,7 +24,10 @@ export function transactionVerdict(
   findings: Findings,
   searched: AnomalySearchResult,
 ): Verdict {
-  const anomalies = findings.anomalies();
+  // Reports show the first anomaly, so it must not be one that the model allows.
+  const isAllowed = ({ kind }: Anomaly) =>
+    Number(kind in REFUTES && !refutedBy(kind as AnomalyKind).has(model));
+  const anomalies = findings.anomalies().sort((a, b) => isAllowed(a) - isAllowed(b));
   const refuted = new Set<ConsistencyModel>();
   for (const kind of searched.found) for (const other of refutedBy(kind)) refuted.add(other);
   const unproven = new Set<ConsistencyModel>();

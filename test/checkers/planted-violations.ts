@@ -301,7 +301,10 @@ export const PLANTED: Readonly<Record<string, Planted>> = {
           result: i === wrong && node === 'n2' ? null : i,
         })),
       ),
-    blamed: (i) => [`missing: ${10 * i} write, 1002 read`, 'unconverged: 1001 read, 1002 read'],
+    blamed: (i) => [
+      `missing: ${10 * i} write, 1002 read`,
+      `unconverged: ${10 * i} write, 1001 read, 1002 read`,
+    ],
     says: (i) => `x${i}`,
   },
   consensus: {

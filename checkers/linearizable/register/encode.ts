@@ -98,7 +98,7 @@ export function isMismatch(error: string | undefined): boolean {
 }
 
 /**
- * Encodes a history as operations on registers: `read`, `write` and `cas` with `[from, to]`. Throws `MalformedOp` for
+ * Encodes a history as operations on registers: `read`, `write`, `cas` with `[from, to]`, and `delete`. Throws `MalformedOp` for
  * any other function.
  */
 export function encodeRegisters(intervals: Intervals, initial: unknown): Registers {
@@ -113,7 +113,7 @@ export function encodeRegisters(intervals: Intervals, initial: unknown): Registe
   };
   const interner = new Interner();
   interner.id(initial);
-  const codes = history.fNames.map((name) => FUNCTIONS.indexOf(name));
+  const codes = history.fNames.map((name) => (name === 'delete' ? WRITE : FUNCTIONS.indexOf(name)));
   const start = new Int32Array(intervals.objects.length + 1);
   let at = 0;
   intervals.objects.forEach((range, n) => {
@@ -150,7 +150,7 @@ function encode(
       return true;
     case WRITE:
       if (outcome === FAIL) return false;
-      to.value[at] = interner.id(history.value(event));
+      to.value[at] = interner.id(history.fName(event) === 'delete' ? null : history.value(event));
       return true;
     case CAS: {
       if (outcome === FAIL && !isMismatch(history.error(from.ret[i]!))) return false;
@@ -163,7 +163,7 @@ function encode(
     }
     default:
       throw new MalformedOp(
-        `event ${history.number(event)} has function "${history.fName(event)}", and a register has read, write and cas: choose another model`,
+        `event ${history.number(event)} has function "${history.fName(event)}", and a register has read, write, cas and delete: choose another model`,
       );
   }
 }

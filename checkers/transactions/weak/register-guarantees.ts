@@ -101,6 +101,8 @@ function plainOperations(
     event: Int32Array.from(micros, (o) => eventOf(txns, opTxn[o]!)),
     byTime: Int32Array.from(opOf.filter((op) => op >= 0)),
     thinAir: [],
+    nullReads: [],
+    options: {},
   };
   return { sessions, micros };
 }

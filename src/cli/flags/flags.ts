@@ -56,8 +56,8 @@ export const CHECK = {
   '--checker <name>': 'checker to run; see momus list checkers',
   '--model <name>':
     'object to check for linearizability (register, queue, set, mutex ...) or transactional model (snapshot-isolation, serializable ...)',
-  '--initial <json>': 'the initial value of every register or counter (default: null, or 0 for a counter)',
-  '--initial-keys <json>': 'initial values of individual keys in transactions: {"x":0,"1":4}',
+  '--initial <json>': 'the initial value of every register, counter, set or list (default: null, 0 or empty)',
+  '--initial-keys <json>': 'initial values of individual keys: {"x":0,"1":4}',
   '--format <name>': 'format of the file (default: detected from its name and content)',
   '--tuples <answer>':
     'yes or no: whether values are [key, value] tuples of independent keys (default: detected)',

@@ -57,9 +57,13 @@ function factsOf(history: History): Facts {
   const updates = ops.filter((op) => op.f !== 'read');
   const reads = ops.filter((op) => op.f === 'read' && op.outcome === 'ok');
   const after = Math.max(...[...Array(history.length).keys()].filter((i) => history.fName(i) !== 'read'));
+  // A successful cas has read its expected value.
+  const compares = ops
+    .filter((op) => op.f === 'cas' && op.outcome === 'ok')
+    .map((op) => ({ ...op, result: (op.argument as unknown[])[0] }));
   const late = reads.filter(({ begin }) => begin > after);
   const finals = ['n1', 'n2'].flatMap((node) => late.filter((op) => op.node === node).slice(-1));
-  return { updates, reads, finals };
+  return { updates, reads: [...reads, ...compares], finals };
 }
 
 function numberOf({ anomalies }: Verdict, kind: string): number {
@@ -76,7 +80,7 @@ function knew({ updates, reads }: Facts, a: Operation, b: Operation): boolean {
     ...(a.outcome === 'ok' ? [a] : []),
     ...(puts(a) !== null && writers.length === 1 ? reads.filter((op) => op.result === puts(a)) : []),
   ];
-  return sources.some((via) => via.process === b.process && via.node === b.node && via.begin < b.begin);
+  return sources.some((via) => via.process === b.process && via.node === b.node && via.begin <= b.begin);
 }
 
 /** Whether an acknowledged update came after `a`, by what writers knew. */
@@ -127,7 +131,7 @@ test('finds in small histories of a register what the definitions say, and no mo
             : 0,
         'lost-update': last.filter((value) => {
           const writers = mayHave.filter((op) => puts(op) === value);
-          return writers.length === 1 && isOutlived(facts, writers[0]!);
+          return writers.length > 0 && writers.every((writer) => isOutlived(facts, writer));
         }).length,
       };
       const verdict = check(convergence(), history);

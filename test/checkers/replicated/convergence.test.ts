@@ -45,7 +45,7 @@ test('nodes that answer differently at the end have diverged', () => {
     read('n2', 1, 2),
   );
   const verdict = check(convergence(), history);
-  expect(blamed(history, verdict)).toEqual(['unconverged: 0 read, 1 read']);
+  expect(blamed(history, verdict)).toEqual(['unconverged: 0 write, 1 write, 0 read, 1 read']);
   expect(verdict.anomalies[0]!.message).toContain('n1 answers 1 and n2 answers 2');
   expect(verdict.details).toMatchObject({ convergenceTime: null });
 });
@@ -55,7 +55,9 @@ test('what a world notices after the healing, and nobody injected, is no fault',
   const operations = historyWith(cut, ...writes, heal, read('n1', 0, 1), read('n2', 1, 2));
   const lag = { time: 1e9, process: 'nemesis', type: 'info', f: 'controller/lag', value: null } as const;
   const history = historyOf([...operations, lag]);
-  expect(blamed(history, check(convergence(), history))).toEqual(['unconverged: 0 read, 1 read']);
+  expect(blamed(history, check(convergence(), history))).toEqual([
+    'unconverged: 0 write, 1 write, 0 read, 1 read',
+  ]);
 });
 
 test('reads before the healing may differ', () => {
@@ -181,7 +183,7 @@ test('sets agree as sets and hold every acknowledged element', () => {
   expect(check(convergence(), good)).toMatchObject({ valid: true, vacuous: [] });
   const bad = historyWith(add('n1', 0, 1), add('n2', 1, 2), look('n1', 0, [1, 2]), look('n2', 1, [2]));
   const verdict = check(convergence(), bad);
-  expect(blamed(bad, verdict)).toEqual(['missing: 0 add, 1 read', 'unconverged: 0 read, 1 read']);
+  expect(blamed(bad, verdict)).toEqual(['missing: 0 add, 1 read', 'unconverged: 0 add, 0 read, 1 read']);
   const air = historyWith(add('n1', 0, 1), look('n1', 0, [1, 9]), look('n2', 1, [1, 9]));
   expect(blamed(air, check(convergence(), air))).toEqual(['thin-air: 0 read']);
 });
@@ -205,7 +207,9 @@ test('a register may be empty in the end if it was deleted, but not if a write c
   const empty = [heal, read('n1', 0, null), read('n2', 1, null)];
   expect(check(convergence(), historyWith(...story, ...empty)).valid).toBe(true);
   const lost = historyWith(...story, write('n1', 0, 2), ...empty);
-  expect(blamed(lost, check(convergence(), lost))).toEqual(['lost-update: 0 delete, 0 write, 1 read']);
+  expect(blamed(lost, check(convergence(), lost))).toEqual([
+    'lost-update: 0 write, 0 delete, 0 write, 1 read',
+  ]);
 });
 
 test('an empty register is no sign of a deletion that may never have happened', () => {

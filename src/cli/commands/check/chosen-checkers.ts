@@ -74,10 +74,10 @@ export function checkerChooser({ checker, model, initial, initialKeys }: CheckFl
 function unsupportedInitialValues(subject: string, { initial, initialKeys }: InitialValues): UsageError {
   if (initialKeys !== undefined)
     return new UsageError(
-      `--initial-keys: applies to transactions on registers, and ${subject} does not take it; --initial gives one value for all registers or counters`,
+      `--initial-keys: ${subject} does not take these values; --initial gives one value for all registers or counters`,
     );
   return new UsageError(
-    `--initial: ${subject} cannot start with ${printable(JSON.stringify(initial))}; give any value for a register, a number for a counter or a semaphore, and the balances for --model bank`,
+    `--initial: ${subject} cannot start with ${printable(JSON.stringify(initial))}; give any value for a register, a number for a counter or a semaphore, an array for a set or a list, and the balances for a bank`,
   );
 }
 
@@ -91,9 +91,13 @@ function linearizableWith(model: ModelName, initialValues: InitialValues): Check
 function checkerForModel(checker: string | undefined, model: string, initialValues: InitialValues): Checker {
   const transactions = checker === undefined ? undefined : TRANSACTION_CHECKERS[checker];
   if (transactions !== undefined) {
-    if (Object.keys(initialValues).length > 0 && !(checker! in WITH_INITIAL))
-      throw unsupportedInitialValues(`--checker ${checker}`, initialValues);
-    return transactions({ ...initialValues, model: consistencyModel(choose(model, CONSISTENCY, '--model')) });
+    const create = Object.keys(initialValues).length > 0 ? own(WITH_INITIAL, checker!) : transactions;
+    const created = create?.({
+      ...initialValues,
+      model: consistencyModel(choose(model, CONSISTENCY, '--model')),
+    });
+    if (created === undefined) throw unsupportedInitialValues(`--checker ${checker}`, initialValues);
+    return created;
   }
   if (checker !== undefined && checker !== LINEARIZABLE)
     throw new UsageError(
@@ -163,7 +167,8 @@ export function requireInvocations(
 /** Throws a `UsageError` if a checker would see the history's reads but recognize none of its writes. */
 export function requireRecognizedWrites(checkers: readonly Checker[], history: History, file: string): void {
   const called = [...vocabularyOf(history).functions];
-  for (const { name, looksAt = [] } of checkers) {
+  for (const { name, looksAt = [], covers } of checkers) {
+    if (covers?.includes('*')) continue;
     const recognized = called.filter((f) => looksAt.includes(f));
     if (looksAt.length < 2 || recognized.length === called.length || recognized.join() !== 'read') continue;
     const writeFunctions = looksAt.filter((f) => f !== 'read').join(', ');

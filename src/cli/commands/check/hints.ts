@@ -1,5 +1,7 @@
-import type { Verdict } from '../../../../checkers/checker.ts';
+import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
+import { runChecker } from '../../../../checkers/compose.ts';
 import { identity } from '../../../../checkers/history/identity.ts';
+import { convergence } from '../../../../checkers/replicated/convergence.ts';
 import type { History } from '../../../../histories/history.ts';
 import { INVOKE, type Key, NEMESIS, OK } from '../../../../histories/op.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
@@ -9,17 +11,38 @@ import { checkerChooser } from './chosen-checkers.ts';
 /** Checkers that assume an initial value of null or 0, unless --initial says otherwise. */
 const REGISTER_CHECKERS = ['linearizable', 'rw-register', 'counter', 'long-fork'];
 
-/** Adds a note about a flag that might explain the violation: initial values, or a semaphore's number of permits. */
+/** Adds a note about a flag that might explain the violation: initial values, or a semaphore's number of permits. A pass with diverged final reads gets a blind spot. */
 export function withHints(verdict: Verdict, history: History, flags: CheckFlags): Verdict {
+  if (permitsDivergence(verdict, history))
+    return {
+      ...verdict,
+      vacuous: [
+        'the final reads differ, which this model allows; --checker convergence requires them to agree',
+      ],
+    };
   const hint = hintOf(verdict, history, flags);
   return hint === undefined ? verdict : { ...verdict, notes: [...(verdict.notes ?? []), hint] };
+}
+
+/** Whether a checker has passed a history without a blind spot, although the reads that it marks as final differ. */
+function permitsDivergence({ valid, compared, vacuous }: Verdict, history: History): boolean {
+  if (valid !== true || compared === undefined || vacuous.length > 0) return false;
+  const hasFinalReads = [...(history.columns.marks?.values() ?? [])].some(({ final }) => final);
+  return (
+    hasFinalReads && 'unconverged' in runChecker(convergence(), history, { budget: DEFAULT_BUDGET }).counts
+  );
 }
 
 function hintOf({ checker, anomalies }: Verdict, history: History, flags: CheckFlags): string | undefined {
   const kinds = anomalies.map(({ kind }) => kind);
   if (checker === 'lock' && kinds.includes('mutual-exclusion') && history.fCode('write') < 0)
     return 'if it is a semaphore, specify its number of permits: --model semaphore --initial 2';
-  if (kinds.length === 0 || !REGISTER_CHECKERS.includes(checker)) return undefined;
+  const isThinAir = kinds.includes('ThinAirRead') || kinds.includes('thin-air');
+  if (
+    kinds.length === 0 ||
+    !(REGISTER_CHECKERS.includes(checker) || (isThinAir && history.fCode('write') >= 0))
+  )
+    return undefined;
   if (flags.initial !== undefined || flags.initialKeys !== undefined) return undefined;
   const initialValues = guessInitialValues(history);
   const [value] = initialValues.values();
