@@ -1,7 +1,10 @@
+import { GUARANTEES, type Guarantee } from '../src/core/world/guarantee.ts';
 import { promisesInTime } from '../src/core/world/liveness.ts';
 import { type AnyParameterValues, formatDefault, readParameters } from '../src/core/world/parameters.ts';
 import { type System, worldsOf } from '../src/core/world/system.ts';
 import { registry } from '../src/run/registry.ts';
+import { appliesTo, checkersFor } from '../workloads/guarantees/checkers-for.ts';
+import { GUARANTEE_TABLE } from '../workloads/guarantees/table.ts';
 import { CONTRACTS } from '../workloads/operations/contracts.ts';
 import type { Workload } from '../workloads/shared/workload.ts';
 
@@ -35,11 +38,45 @@ export function workloadsPage(): string {
   return [
     INTRODUCTION,
     table(['workload', 'what clients do', 'functions', 'checked by', 'supported by'], rows),
+    guaranteesSection(),
     '## Parameters',
     table(['parameter', 'default', 'meaning'], parameters),
     OPERATIONS,
     `${Object.keys(workloads).map(contractOf).join('\n\n')}\n`,
   ].join('\n\n');
+}
+
+function guaranteesSection(): string {
+  const names = Object.keys(GUARANTEE_TABLE) as (keyof typeof GUARANTEE_TABLE)[];
+  const isTransactional = (name: string) => appliesTo(name, 'serializable');
+  const others = Object.values(registry.workloads).flatMap(({ name, checks }) =>
+    checks ? row([code(name), checks.map(code).join(', ')]) : [],
+  );
+  return [
+    '## Guarantees',
+    'These tables name the checkers of each [declared guarantee](../checkers.md#declared-guarantees). "cannot test" is a blind spot. An empty cell means that the guarantee is about other operations.',
+    guaranteeTable(names.filter((name) => !isTransactional(name))),
+    guaranteeTable(names.filter(isTransactional)),
+    'These workloads are made for particular guarantees:',
+    table(['workload', 'guarantees'], others),
+  ].join('\n\n');
+}
+
+function guaranteeTable(workloads: readonly (keyof typeof GUARANTEE_TABLE)[]): string {
+  const rows = (Object.keys(GUARANTEES) as Guarantee[]).flatMap((guarantee) => {
+    const cells = workloads.map((workload) => {
+      if (!appliesTo(workload, guarantee)) return '';
+      const checkers = checkersFor(workload, { guarantees: [guarantee], inTime: [] }).filter(
+        ({ guarantees }) => guarantees?.includes(guarantee),
+      );
+      return (
+        [...new Set(checkers.map(({ name }) => code(name.replace(' (safety)', ''))))].join(', ') ||
+        'cannot test'
+      );
+    });
+    return cells.join('') === '' ? [] : row([code(guarantee), ...cells]);
+  });
+  return table(['guarantee', ...workloads.map(code)], rows);
 }
 
 const OPERATIONS = `## Operations

@@ -1,10 +1,9 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { listAppend } from '../checkers/transactions/list-append.ts';
 import type { Key } from '../histories/op.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { ActiveKeys, readTouchedKeys } from './shared/active-keys.ts';
-import { guaranteedModel } from './shared/guarantees.ts';
 import { drawSkewed, SKEW } from './shared/skew.ts';
 import type { Workload } from './shared/workload.ts';
 
@@ -61,5 +60,5 @@ export const append: Workload = {
     });
   },
   finale: readTouchedKeys,
-  checkers: ({ guarantees }) => [listAppend({ model: guaranteedModel(guarantees) }), stats()],
+  checkers: (options) => [...checkersFor('append', options), stats()],
 };

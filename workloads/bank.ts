@@ -1,10 +1,8 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { bank as accounts } from '../checkers/bank.ts';
 import { operations } from '../src/core/generator/operations.ts';
-import { ALL_MONEY } from '../src/core/world/bank-accounts.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteesSnapshots } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -37,6 +35,5 @@ export const bank: Workload = {
     });
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),
-  checkers: ({ guarantees }) =>
-    guaranteesSnapshots(guarantees) ? [accounts({ total: ALL_MONEY }), stats()] : [stats()],
+  checkers: (options) => [...checkersFor('bank', options), stats()],
 };

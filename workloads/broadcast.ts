@@ -33,6 +33,7 @@ export const broadcast: Workload = {
     );
   },
   finale: (options) => readEverywhere(options, [{ f: 'log', value: null }]),
+  checks: [...BROADCAST_LEVELS.map((level) => `${level}-broadcast` as const), 'delivery'],
   checkers(options) {
     const levels = BROADCAST_LEVELS.filter((level) => options.guarantees.includes(`${level}-broadcast`));
     const levelCheckers = levels.flatMap((level) =>

@@ -1,11 +1,9 @@
 import { availability } from '../checkers/any-run/availability.ts';
-import { measured } from '../checkers/any-run/measured.ts';
 import { stats } from '../checkers/any-run/stats.ts';
-import { linearizable } from '../checkers/linearizable/linearizable.ts';
-import { convergence } from '../checkers/replicated/convergence.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { register } from './register.ts';
-import { deadlineFor, guaranteesLinearizability, splitSafetyAndLiveness } from './shared/guarantees.ts';
+import { deadlineFor } from './shared/guarantees.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -22,20 +20,22 @@ export const cap: Workload = {
   about: 'reads and writes one register, to measure consistency and availability on each side of a partition',
   parameters: PARAMETERS,
   generator: (options) => register.generator(singleRegisterOptions(options)),
-  afterHealing: (options) => register.afterHealing?.(options),
+  afterHealing: (options) => register.afterHealing?.(singleRegisterOptions(options)),
   finale: (options) => register.finale(singleRegisterOptions(options)),
-  checkers(options) {
-    const { guarantees } = options;
-    const consistent = guaranteesLinearizability(guarantees);
-    return [
-      consistent ? linearizable() : measured(linearizable()),
-      ...(guarantees.includes('eventual') ? splitSafetyAndLiveness(options, 'convergence', convergence) : []),
-      availability({ demanded: deadlineFor(options, 'availability') !== undefined }),
-      stats(),
-    ];
-  },
+  checkers: (options) => [
+    ...checkersFor('cap', options),
+    {
+      ...availability({ demanded: deadlineFor(options, 'availability') !== undefined }),
+      guarantees: ['availability'],
+    },
+    stats(),
+  ],
 };
 
 function singleRegisterOptions(options: WorkloadOptions): WorkloadOptions {
-  return { ...options, parameters: { ...options.parameters, keys: 1, cas: 0, deletes: 0 } };
+  return {
+    ...options,
+    fixedRegisters: true,
+    parameters: { ...options.parameters, keys: 1, cas: 0, deletes: 0 },
+  };
 }

@@ -35,6 +35,7 @@ export const clock: Workload = {
     );
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),
+  checks: ['clock-bound', 'synchronization'],
   checkers(options) {
     const deadline = deadlineFor(options, 'synchronization');
     return [clockChecker(), ...(deadline === undefined ? [] : [synchronization(deadline)]), stats()];

@@ -43,6 +43,7 @@ export const consensus: Workload = {
     return concurrentKeys(proposers, keys(), () => limit(proposals, propose()));
   },
   finale: askEveryNode,
+  checks: ['consensus', 'termination'],
   checkers(options) {
     const termination = deadlineFor(options, 'termination');
     if (termination === undefined) return [agreeing(), stats()];

@@ -1,11 +1,8 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { counter as bounds } from '../checkers/counters/counter.ts';
-import { pnCounter } from '../checkers/counters/pn-counter.ts';
-import { linearizable } from '../checkers/linearizable/linearizable.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -28,10 +25,5 @@ export const counter: Workload = {
     });
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),
-  checkers(options) {
-    const { guarantees } = options;
-    if (guaranteesLinearizability(guarantees)) return [linearizable({ model: 'counter' }), bounds(), stats()];
-    if (!guarantees.includes('eventual')) return [stats()];
-    return [...splitSafetyAndLiveness(options, 'convergence', pnCounter), stats()];
-  },
+  checkers: (options) => [...checkersFor('counter', options), stats()],
 };

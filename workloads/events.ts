@@ -32,6 +32,7 @@ export const events: Workload = {
     });
   },
   finale: (options) => readEverywhere(options, [{ f: 'log', value: null }]),
+  checks: ['clock-condition', 'strong-clock-condition'],
   checkers: ({ guarantees }) => [
     clockCondition({ strong: guarantees.includes('strong-clock-condition') }),
     stats(),

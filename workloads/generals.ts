@@ -29,5 +29,6 @@ export const generals: Workload = {
     }));
   },
   finale: (options) => readEverywhere(options, [{ f: 'log', value: null }]),
+  checks: ['byzantine-agreement', 'termination'],
   checkers: (options) => [byzantineAgreement(deadlineFor(options, 'termination')), stats()],
 };

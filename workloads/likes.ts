@@ -1,12 +1,11 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { linearizable } from '../checkers/linearizable/linearizable.ts';
 import type { Key } from '../histories/op.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
 import { type Draft, operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { ActiveKeys } from './shared/active-keys.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteesLinearizability } from './shared/guarantees.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -44,8 +43,7 @@ export const likes: Workload = {
     });
   },
   finale: readAllLikes,
-  checkers: ({ guarantees }) =>
-    guaranteesLinearizability(guarantees) ? [linearizable({ model: 'set' }), stats()] : [stats()],
+  checkers: (options) => [...checkersFor('likes', options), stats()],
 };
 
 function valuesOf(parameters: WorkloadOptions['parameters']): ParameterValues<typeof PARAMETERS> {

@@ -1,9 +1,9 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { lock as exclusive } from '../checkers/locks/lock.ts';
 import type { Key } from '../histories/op.ts';
 import type { Generator, Thread } from '../src/core/generator/generator.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
@@ -72,12 +72,7 @@ export const lock: Workload = {
     };
   },
   finale: acquireEach,
-  checkers({ guarantees }) {
-    const checkers = [stats()];
-    if (guarantees.includes('fencing')) checkers.unshift(exclusive({ fencing: true }));
-    if (guarantees.includes('mutual-exclusion')) checkers.unshift(exclusive());
-    return checkers;
-  },
+  checkers: (options) => [...checkersFor('lock', options), stats()],
 };
 
 function valuesOf({ parameters }: WorkloadOptions): ParameterValues<typeof PARAMETERS> {

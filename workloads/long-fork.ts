@@ -1,11 +1,9 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { longFork as forks } from '../checkers/registers/long-fork.ts';
-import { rwRegister } from '../checkers/transactions/rw-register.ts';
 import type { Key } from '../histories/op.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { readTouchedKeys } from './shared/active-keys.ts';
-import { guaranteedModel, guaranteesSnapshots } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -55,10 +53,5 @@ export const longFork: Workload = {
     });
   },
   finale: readTouchedKeys,
-  checkers: ({ guarantees }) => [
-    ...(guaranteesSnapshots(guarantees) ? [forks()] : []),
-    // Also run the register checker: lost and stale writes are not forks, but the system's model may forbid them.
-    rwRegister({ model: guaranteedModel(guarantees) }),
-    stats(),
-  ],
+  checkers: (options) => [...checkersFor('long-fork', options), stats()],
 };

@@ -1,14 +1,12 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { linearizable } from '../checkers/linearizable/linearizable.ts';
-import { totalQueue } from '../checkers/queues/total-queue.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
 import { timeLimit } from '../src/core/generator/limits.ts';
 import { operations, repeat } from '../src/core/generator/operations.ts';
 import { delay } from '../src/core/generator/pace.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { FINAL_READS_TIMEOUT, RETRY_DELAY, retriedUntilOk } from './shared/final-reads.ts';
-import { guaranteesLinearizability } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -36,11 +34,7 @@ export const queue: Workload = {
   },
   finale: ({ functions }) =>
     functions.includes('drain') ? retriedUntilOk({ f: 'drain', value: null }) : dequeueAll(),
-  checkers(options) {
-    const inOrder = guaranteesLinearizability(options.guarantees);
-    if (!inOrder) return [totalQueue(), stats()];
-    return [linearizable({ model: 'queue' }), totalQueue({ duplicates: false }), stats()];
-  },
+  checkers: (options) => [...checkersFor('queue', options), stats()],
 };
 
 /** Delay between the final dequeues, so that an unavailable system is not polled endlessly at one instant. */

@@ -1,24 +1,27 @@
-import { measured } from '../checkers/any-run/measured.ts';
 import { stats } from '../checkers/any-run/stats.ts';
-import { causal } from '../checkers/causal/causal.ts';
-import { sessionGuarantees } from '../checkers/causal/session-guarantees.ts';
-import { linearizable } from '../checkers/linearizable/linearizable.ts';
-import { regular } from '../checkers/registers/regular.ts';
-import { convergence } from '../checkers/replicated/convergence.ts';
 import type { Key } from '../histories/op.ts';
 import { UsageError } from '../src/core/errors/usage-error.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { AnyParameterValues, Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
-import type { Guarantee } from '../src/core/world/system.ts';
+import { checkersFor, claimsConvergence, claimsSessions } from './guarantees/checkers-for.ts';
+import { readUsedKeys } from './shared/active-keys.ts';
+import { DependentReads } from './shared/dependent-reads.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/guarantees.ts';
+import { readAllReplicas } from './shared/read-replicas.ts';
 import { RecentValues } from './shared/recent-values.ts';
+import { RetiringRegisters } from './shared/retiring-registers.ts';
 import { drawSkewed, SKEW } from './shared/skew.ts';
-import type { Workload } from './shared/workload.ts';
+import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {
-  keys: { type: 'integer', default: 3, min: 1, max: 10_000, about: 'registers; fewer means more contention' },
+  keys: {
+    type: 'integer',
+    default: 3,
+    min: 1,
+    max: 10_000,
+    about: 'registers in use at a time; fewer means more contention',
+  },
   reads: { type: 'number', default: 2, min: 0, about: 'share of reads, relative to the others' },
   writes: { type: 'number', default: 1, min: 0, about: 'share of writes' },
   cas: { type: 'number', default: 1, min: 0, about: 'share of compare-and-set' },
@@ -39,23 +42,41 @@ export const register: Workload = {
   about: 'reads, writes, compare-and-sets and deletions of a few registers; every written value is unique',
   parameters: PARAMETERS,
   shapes: { keys: [2, 4, 8, 16], skew: [0, 1, 2], reads: [0.5, 2, 8], writes: [0.25, 1], cas: [1, 4] },
-  generator({ functions, parameters }) {
-    const { keys, skew } = valuesOf(parameters);
-    const draw = functionDrawer(functions, parameters);
+  generator(options) {
+    const { keys, skew } = valuesOf(options.parameters);
+    const shares = sharesOf(options);
+    const draw = (random: RandomStream) => ({
+      f: drawFunction(shares, random),
+      register: drawSkewed(random, keys, skew),
+    });
     const recent = new RecentValues();
+    const retiring = retires(options)
+      ? new RetiringRegisters({
+          slots: keys,
+          draw,
+          functions: shares.map(([f]) => f),
+          checksReads: options.guarantees.some((name) => !name.endsWith('eventual')),
+          deletesOnce: claimsSessions(options),
+        })
+      : undefined;
+    const dependent = retiring && claimsSessions(options) ? new DependentReads() : undefined;
     let written = 0;
-    const ops = operations(({ random }) => {
-      const f = draw(random);
-      const key = keyOf(drawSkewed(random, keys, skew));
+    const ops = operations(({ random }, thread) => {
+      const dependency = dependent?.next(thread);
+      if (dependency !== undefined) return { f: 'read', key: dependency, value: null };
+      const { f, register: number } = retiring?.next(thread, random) ?? draw(random);
+      const key = keyOf(number);
       if (f === 'read' || f === 'delete') return { f, key, value: null };
       if (f === 'write') return { f, key, value: ++written };
       return { f, key, value: [recent.draw(key, random), ++written] };
     });
     return {
       next: ops.next,
-      observe({ type, f, key, value }) {
+      observe(event) {
+        const { type, f, key, value } = event;
+        dependent?.observe(event, options.concurrency);
         if (type !== 'ok' || key === undefined) return;
-        recent.note(key, f === 'cas' ? (value as readonly unknown[])[1] : value);
+        recent.note(key, f === 'cas' ? (value as readonly unknown[] | null)?.[1] : value);
       },
     };
   },
@@ -63,9 +84,18 @@ export const register: Workload = {
    * After healing, clients switch to new registers. Writes to the old ones would hide that an earlier write never reached
    * some node.
    */
-  afterHealing: ({ guarantees }) =>
-    guarantees.includes('eventual') ? (op) => ({ ...op, key: laterKey(op.key) }) : undefined,
+  afterHealing: (options) =>
+    retires(options) || options.guarantees.includes('eventual')
+      ? (op) => ({ ...op, key: laterKey(op.key) })
+      : undefined,
   finale(options) {
+    if (retires(options))
+      return readUsedKeys((used) =>
+        readAllReplicas(
+          options,
+          used.map((key) => ({ f: 'read', key, value: null })),
+        ),
+      );
     const used = Array.from({ length: valuesOf(options.parameters).keys }, (_, i) => keyOf(i));
     const keys = options.guarantees.includes('eventual') ? [...used, ...used.map(laterKey)] : used;
     return readEverywhere(
@@ -73,25 +103,12 @@ export const register: Workload = {
       keys.map((key) => ({ f: 'read', key, value: null })),
     );
   },
-  checkers(options) {
-    const { guarantees, functions } = options;
-    const checkers = [stats()];
-    // Eventual consistency does not include session guarantees, so they are only measured. Skip them if there are deletions,
-    // because a deleted value looks like one that was never written.
-    if (isOnlyEventual(guarantees) && !functions.includes('delete'))
-      checkers.unshift(measured(sessionGuarantees()));
-    if (guarantees.includes('eventual'))
-      checkers.unshift(...splitSafetyAndLiveness(options, 'convergence', convergence));
-    if (guarantees.includes('causal'))
-      checkers.unshift(sessionGuarantees(), causal({ level: 'causal-convergence' }));
-    if (guarantees.includes('regular')) checkers.unshift(regular());
-    if (guaranteesLinearizability(guarantees)) checkers.unshift(linearizable());
-    return checkers;
-  },
+  checkers: (options) => [...checkersFor('register', options), stats()],
 };
 
-function isOnlyEventual(guarantees: readonly Guarantee[]): boolean {
-  return guarantees.includes('eventual') && !guarantees.some((g) => g === 'causal' || g === 'regular');
+function retires(options: WorkloadOptions): boolean {
+  if (options.fixedRegisters) return false;
+  return claimsConvergence(options) || (claimsSessions(options) && options.functions.includes('delete'));
 }
 
 function valuesOf(parameters: AnyParameterValues): ParameterValues<typeof PARAMETERS> {
@@ -107,27 +124,27 @@ function laterKey(key: Key | undefined): Key {
   return String(key).replace('x', 'y');
 }
 
-/** Returns a function that draws one of the served functions, weighted by their shares. */
-function functionDrawer(
-  served: readonly string[],
-  parameters: AnyParameterValues,
-): (random: RandomStream) => string {
+type Share = readonly [f: string, share: number];
+
+/** The served functions whose share is above 0. */
+function sharesOf({ functions: served, parameters }: WorkloadOptions): Share[] {
   const { reads, writes, cas, deletes } = valuesOf(parameters);
-  const shares: (readonly [f: string, share: number])[] = [
+  const shares: Share[] = [
     ['read', reads],
     ['write', writes],
     ['cas', cas],
     ['delete', deletes],
   ];
   const enabled = shares.filter(([f, share]) => served.includes(f) && share > 0);
-  const total = enabled.reduce((sum, [, share]) => sum + share, 0);
-  if (total === 0)
+  if (enabled.length === 0)
     throw new UsageError(
       `workload register has no operations to generate; give one of ${served.join(', ')} a share above 0`,
     );
-  return (random) => {
-    let remaining = random.float() * total;
-    const chosen = enabled.find(([, share]) => (remaining -= share) < 0);
-    return (chosen ?? enabled[0]!)[0];
-  };
+  return enabled;
+}
+
+function drawFunction(shares: readonly Share[], random: RandomStream): string {
+  let remaining = random.float() * shares.reduce((sum, [, share]) => sum + share, 0);
+  const chosen = shares.find(([, share]) => (remaining -= share) < 0);
+  return (chosen ?? shares[0]!)[0];
 }

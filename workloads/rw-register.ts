@@ -1,10 +1,9 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { rwRegister as registers } from '../checkers/transactions/rw-register.ts';
 import type { Key } from '../histories/op.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
-import { ActiveKeys, readTouchedKeys } from './shared/active-keys.ts';
-import { guaranteedModel, guaranteesLinearizability } from './shared/guarantees.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
+import { ActiveKeys, observesConvergence, readTouchedKeys } from './shared/active-keys.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -31,6 +30,8 @@ const PARAMETERS = {
   reads: { type: 'probability', default: 0.5, about: 'share of reads among the micro-operations' },
 } as const satisfies Parameters;
 
+const FEW_WRITES = 4;
+
 /** A step of a transaction. It reads a register (the result replaces the null), or writes a value that is new to the register. */
 type MicroOperation = readonly ['r', Key, null] | readonly ['w', Key, number];
 
@@ -40,9 +41,13 @@ export const rwRegister: Workload = {
   about: 'transactions that read registers and write unique values to them',
   parameters: PARAMETERS,
   shapes: { keys: [3, 8], 'max-writes': [8, 32], 'max-length': [2, 4, 8, 32] },
-  generator({ parameters }) {
-    const values = parameters as ParameterValues<typeof PARAMETERS>;
-    const keys = new ActiveKeys(values.keys, values['max-writes']);
+  generator(options) {
+    const values = options.parameters as ParameterValues<typeof PARAMETERS>;
+    // Only a register's last writes decide whether it converges, so every other slot retires its registers early.
+    const fewWrites = observesConvergence(options)
+      ? Math.min(FEW_WRITES, values['max-writes'])
+      : values['max-writes'];
+    const keys = new ActiveKeys(values.keys, (slot) => (slot % 2 === 0 ? fewWrites : values['max-writes']));
     return operations(({ random }) => {
       const length = random.between(1, values['max-length']);
       const value = Array.from({ length }, (): MicroOperation => {
@@ -53,8 +58,5 @@ export const rwRegister: Workload = {
     });
   },
   finale: readTouchedKeys,
-  checkers({ guarantees }) {
-    const model = guaranteedModel(guarantees);
-    return [registers({ model, linearizableKeys: guaranteesLinearizability(guarantees) }), stats()];
-  },
+  checkers: (options) => [...checkersFor('rw-register', options), stats()],
 };

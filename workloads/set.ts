@@ -1,11 +1,9 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { convergence } from '../checkers/replicated/convergence.ts';
-import { setFull } from '../checkers/sets/set-full.ts';
 import { spreading } from '../checkers/sets/spreading.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteesLinearizability, splitSafetyAndLiveness } from './shared/guarantees.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -32,13 +30,9 @@ export const set: Workload = {
     );
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),
-  checkers(options) {
-    const { guarantees, parameters } = options;
-    const { latencies } = parameters as ParameterValues<typeof PARAMETERS>;
-    const latencyCheckers = latencies ? [spreading()] : [];
-    const linearizable = guaranteesLinearizability(guarantees);
-    if (guarantees.includes('eventual') && !linearizable)
-      return [...splitSafetyAndLiveness(options, 'convergence', convergence), ...latencyCheckers, stats()];
-    return [setFull({ linearizable }), ...latencyCheckers, stats()];
-  },
+  checkers: (options) => [
+    ...checkersFor('set', options),
+    ...(options.parameters.latencies ? [spreading()] : []),
+    stats(),
+  ],
 };

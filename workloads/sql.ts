@@ -1,12 +1,11 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { sqlTransactions } from '../checkers/sql/sql.ts';
 import { LATEST, type Step } from '../checkers/sql/steps.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
 import { type Draft, operations } from '../src/core/generator/operations.ts';
 import type { AnyParameterValues, Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
+import { checkersFor } from './guarantees/checkers-for.ts';
 import { readEverywhere } from './shared/final-reads.ts';
-import { guaranteedModel } from './shared/guarantees.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 import { finalSelects, MemberSource } from './sql-members.ts';
 
@@ -96,7 +95,7 @@ export const sql: Workload = {
     return operations(({ random }) => ({ f: 'txn', value: draw(random) }));
   },
   finale: readWrittenRows,
-  checkers: ({ guarantees }) => [sqlTransactions({ model: guaranteedModel(guarantees) }), stats()],
+  checkers: (options) => [...checkersFor('sql', options), stats()],
 };
 
 /** Returns a function that draws the next transaction. Each element is appended to its key only once. */

@@ -2,7 +2,7 @@ import { stats } from '../checkers/any-run/stats.ts';
 import { replicatedText } from '../checkers/replicated/text.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
-import { READS, strongEventualCheckers } from './replicated/replicated.ts';
+import { READS, STRONG_EVENTUAL, strongEventualCheckers } from './replicated/replicated.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import type { Workload } from './shared/workload.ts';
 
@@ -57,6 +57,7 @@ export const text: Workload = {
     };
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),
+  checks: [...STRONG_EVENTUAL, 'strong-list', 'weak-list'],
   checkers: (options) => [
     ...strongEventualCheckers(options),
     replicatedText({ level: options.guarantees.includes('strong-list') ? 'strong' : 'weak' }),

@@ -50,6 +50,7 @@ export const transfer: Workload = {
     // Read the logs last, so that they include the votes on every transaction.
     return phases(readEverywhere(options, [{ f: 'read', value: allAccounts(options) }]), logs);
   },
+  checks: ['atomic-commitment', 'termination', 'non-blocking'],
   checkers(options) {
     const property = deadlineFor(options, 'non-blocking') === undefined ? 'termination' : 'non-blocking';
     const termination = deadlineFor(options, property);

@@ -21,6 +21,7 @@ export const twoGenerals: Workload = {
     return operations(() => ({ f: 'plan', key: `battle${++planned}`, value: null }));
   },
   finale: (options) => readEverywhere(options, [{ f: 'log', value: null }]),
+  checks: ['coordinated-attack', 'termination'],
   checkers(options) {
     const deadline = deadlineFor(options, 'termination');
     if (deadline === undefined) return [coordinatedAttack(), stats()];

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS, OK, type Op } from '../../histories/op.ts';
-import { STUCK } from '../../histories/stuck-events.ts';
+import { STUCK, UNRECOVERED } from '../../histories/stuck-events.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Anomaly, Checker, Verdict } from '../checker.ts';
 import { count, formatTime } from '../history/describe.ts';
@@ -48,9 +48,11 @@ export function finalState({ finalReads, lenient = false, isHealed = false }: Fi
       const verdict = { checker: 'final-state', anomalies: [], counts: { reads: reads.length }, vacuous: [] };
       const lastAnswer = reads.findLast((read) => isAnswered(history, read));
       const trailing = reads.filter((read) => lastAnswer === undefined || read > history.pair[lastAnswer]!);
-      const outage = isHealed && !lenient ? lastingOutage(history, trailing) : undefined;
+      const outage = isHealed ? lastingOutage(history, trailing) : undefined;
       // A stuck server is the same violation, with better evidence.
-      if (outage !== undefined && history.fCode(STUCK) >= 0) return { ...verdict, valid: true };
+      const isExplained =
+        history.fCode(UNRECOVERED) >= 0 || (outage !== undefined && history.fCode(STUCK) >= 0);
+      if (isExplained) return { ...verdict, valid: true };
       if (outage !== undefined)
         return {
           ...verdict,

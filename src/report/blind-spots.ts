@@ -63,3 +63,17 @@ export function blindSpotLine<Run>(
 
 /** The heading of a list of blind spots. */
 export const BLIND_SPOTS = 'blind spots:';
+
+/** Says which declared guarantees were checked. The list is empty if the system declares none. */
+export function guaranteeLines(guarantees: Readonly<Record<string, boolean>> = {}): string[] {
+  const names = (isChecked: boolean) =>
+    Object.keys(guarantees)
+      .filter((name) => guarantees[name] === isChecked)
+      .join(', ');
+  if (Object.keys(guarantees).length === 0) return [];
+  return [
+    printable(
+      `guarantees checked: ${names(true) || 'none'}${names(false) && `; not checked: ${names(false)}`}`,
+    ),
+  ];
+}

@@ -2,7 +2,7 @@ import { formatTime } from '../../checkers/history/describe.ts';
 import { SERIAL_CHECKER } from '../../checkers/serial/serial.ts';
 import type { LastOutput } from '../core/spec/outcome.ts';
 import { counted } from '../core/text/counts.ts';
-import { BLIND_SPOTS, blindSpotTexts, remarkLines } from './blind-spots.ts';
+import { BLIND_SPOTS, blindSpotTexts, guaranteeLines, remarkLines } from './blind-spots.ts';
 import { faultTable } from './fault-table.ts';
 import { cut, cutMiddle, sanitizeName, wrap } from './layout.ts';
 import { withSourcePaths } from './printed.ts';
@@ -26,6 +26,7 @@ const QUIET_CHECKERS: ReadonlySet<string> = new Set([
   'setup',
   'transactions',
   'stats',
+  'recovery',
   'repetition',
   'tracing',
   'vacuity',
@@ -143,6 +144,8 @@ function summary(judged: Judged, { paint, width }: Style): string {
     if (reason !== undefined) lines.push(wrap(paint.yellow(sentences(reason)), width, '    '));
     for (const note of notes) lines.push(wrap(sentences(note), width, '    '));
   }
+  if (judged.valid !== false)
+    lines.push(...guaranteeLines(judged.guarantees).map((line) => wrap(line, width, '  ')));
   if (blindSpots.length > 0) lines.push(`  ${paint.yellow(BLIND_SPOTS)}`);
   for (const spot of blindSpotTexts(judged))
     lines.push(wrap(paint.yellow(`! ${sentences(spot)}`), width, '  '));

@@ -5,7 +5,9 @@ import type { Op } from '../../histories/op.ts';
 import { UsageError } from '../../src/core/errors/usage-error.ts';
 import type { Planned } from '../../src/core/generator/generator.ts';
 import { limit } from '../../src/core/generator/limits.ts';
+import { once } from '../../src/core/generator/operations.ts';
 import { stagger } from '../../src/core/generator/pace.ts';
+import { phases } from '../../src/core/generator/sequence.ts';
 import { type SimulatedCompletion, simulateGenerator } from '../../src/core/generator/simulate.ts';
 import { onClients } from '../../src/core/generator/threads.ts';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
@@ -91,14 +93,17 @@ test('the finale reads every key on every node', () => {
   expect(places.sort()).toEqual(expected);
 });
 
-test('what must converge is not written anew after the healing, and is read beside what is', () => {
+test('clients switch to new registers after healing, and the final reads cover every register', () => {
   const eventual = optionsFor(register, { guarantees: ['eventual'] });
   const moved = register.afterHealing?.(eventual);
   const write = { f: 'write', key: 'x2', value: 7, thread: 0 } as const;
   expect(moved?.(write)).toEqual({ ...write, key: 'y2' });
-  const events = simulateGenerator(onClients(register.finale(eventual)), { concurrency: 4 });
+  const writes = ['x2', 'y2', 'x40'].map((key) => once({ ...write, key }));
+  const events = simulateGenerator(onClients(phases(...writes, register.finale(eventual))), {
+    concurrency: 4,
+  });
   const keys = new Set(invoked(events, 'read').map(({ key }) => key));
-  expect([...keys].sort()).toEqual(['x0', 'x1', 'x2', 'y0', 'y1', 'y2']);
+  expect([...keys].sort()).toEqual(['x2', 'x40', 'y2']);
   expect(register.afterHealing?.(optionsFor(register, { guarantees: ['linearizable'] }))).toBeUndefined();
 });
 
@@ -156,6 +161,11 @@ test('the checkers are those of what the system promises', () => {
     'stats',
   ]);
   expect(names(['regular', 'eventual'])).toEqual(['regular', 'convergence (safety)', 'convergence', 'stats']);
-  expect(names(['causal'])).toEqual(['session-guarantees', 'causal-convergence', 'stats']);
+  expect(names(['causal'])).toEqual([
+    'session-guarantees',
+    'causal-convergence',
+    'convergence (measured)',
+    'stats',
+  ]);
   expect(names([])).toEqual(['stats']);
 });

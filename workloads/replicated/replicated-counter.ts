@@ -4,7 +4,7 @@ import { operations } from '../../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../../src/core/world/parameters.ts';
 import { readEverywhere } from '../shared/final-reads.ts';
 import type { Workload } from '../shared/workload.ts';
-import { READS, strongEventualCheckers } from './replicated.ts';
+import { READS, STRONG_EVENTUAL, strongEventualCheckers } from './replicated.ts';
 
 const PARAMETERS = {
   reads: READS,
@@ -27,5 +27,6 @@ export const replicatedCounter: Workload = {
     );
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),
+  checks: STRONG_EVENTUAL,
   checkers: (options) => [...strongEventualCheckers(options), sums(), stats()],
 };

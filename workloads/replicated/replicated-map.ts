@@ -4,7 +4,7 @@ import { operations } from '../../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../../src/core/world/parameters.ts';
 import { readEverywhere } from '../shared/final-reads.ts';
 import type { Workload } from '../shared/workload.ts';
-import { keysOf, READS, strongEventualCheckers } from './replicated.ts';
+import { keysOf, READS, STRONG_EVENTUAL, strongEventualCheckers } from './replicated.ts';
 
 const PARAMETERS = {
   reads: READS,
@@ -42,5 +42,6 @@ export const replicatedMap: Workload = {
       keysOf(keys).map((key) => ({ f: 'read', key, value: null })),
     );
   },
+  checks: STRONG_EVENTUAL,
   checkers: (options) => [...strongEventualCheckers(options), multiValue(), stats()],
 };

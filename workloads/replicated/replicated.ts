@@ -17,6 +17,9 @@ export function keysOf(count: number): Key[] {
   return Array.from({ length: count }, (_, i) => `x${i}`);
 }
 
+/** The guarantees that `strongEventualCheckers` verifies. */
+export const STRONG_EVENTUAL = ['strong-eventual', 'eventual', 'convergence', 'delivery'] as const;
+
 /** Checks strong eventual consistency: replicas with the same updates have the same state, and every update is delivered in time. */
 export function strongEventualCheckers(options: WorkloadOptions): readonly Checker[] {
   return splitSafetyAndLiveness(options, 'delivery', strongEventual);

@@ -1,18 +1,20 @@
 import type { Key } from '../../histories/op.ts';
 import type { Generator } from '../../src/core/generator/generator.ts';
 import type { Draft } from '../../src/core/generator/operations.ts';
+import { claimsConvergence } from '../guarantees/checkers-for.ts';
 import { readEverywhere } from './final-reads.ts';
+import { readAllReplicas } from './read-replicas.ts';
 import type { WorkloadOptions } from './workload.ts';
 
 /** A fixed number of slots with the keys in use. After `maxWrites` writes a key is replaced by a new one, which keeps per-key histories short. */
 export class ActiveKeys {
   private readonly slots: { key: Key; written: number }[];
-  private readonly maxWrites: number;
+  private readonly maxWrites: (slot: number) => number;
   private keyCount = 0;
 
-  constructor(slots: number, maxWrites: number) {
+  constructor(slots: number, maxWrites: number | ((slot: number) => number)) {
     this.slots = Array.from({ length: slots }, () => this.newKey());
-    this.maxWrites = maxWrites;
+    this.maxWrites = typeof maxWrites === 'number' ? () => maxWrites : maxWrites;
   }
 
   key(slot: number): Key {
@@ -23,7 +25,7 @@ export class ActiveKeys {
   write(slot: number): readonly [key: Key, value: number] {
     const entry = this.slots[slot]!;
     entry.written++;
-    if (entry.written === this.maxWrites) this.slots[slot] = this.newKey();
+    if (entry.written === this.maxWrites(slot)) this.slots[slot] = this.newKey();
     return [entry.key, entry.written];
   }
 
@@ -37,15 +39,27 @@ const KEYS_PER_READ = 8;
 
 /** Reads, on every node, each key that transactions have touched. */
 export function readTouchedKeys(options: WorkloadOptions): Generator {
+  const read = observesConvergence(options) ? readAllReplicas : readEverywhere;
+  return readUsedKeys((keys) => read(options, transactionsReading(keys)));
+}
+
+/** Whether transactions must give many observations of convergence. */
+export function observesConvergence(options: WorkloadOptions): boolean {
+  return claimsConvergence(options) && !options.fixedRegisters;
+}
+
+/** A finale that collects the keys of the run's operations, and then performs the reads that `read` creates for them. */
+export function readUsedKeys(read: (keys: readonly Key[]) => Generator): Generator {
   const keys = new Set<Key>();
   let reads: Generator | undefined;
   return {
     next(context) {
-      reads ??= readEverywhere(options, transactionsReading([...keys]));
+      reads ??= read([...keys]);
       return reads.next(context);
     },
     observe(event, context) {
       if (reads !== undefined) reads.observe?.(event, context);
+      else if (event.key !== undefined) keys.add(event.key);
       else if (event.type === 'invoke' && event.f === 'txn')
         for (const [, key] of event.value as readonly (readonly [f: string, key: Key])[]) keys.add(key);
     },

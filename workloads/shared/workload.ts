@@ -1,6 +1,6 @@
 import type { Checker } from '../../checkers/checker.ts';
 import type { Generator, Planned } from '../../src/core/generator/generator.ts';
-import type { Promised } from '../../src/core/world/liveness.ts';
+import type { LivenessProperty, Promised } from '../../src/core/world/liveness.ts';
 import type { AnyParameterValues, Parameters } from '../../src/core/world/parameters.ts';
 import type { ServerApi } from '../../src/core/world/server-api.ts';
 import type { Guarantee } from '../../src/core/world/system.ts';
@@ -20,6 +20,8 @@ export interface WorkloadOptions {
   readonly api?: ServerApi | undefined;
   /** Set for built-in workloads when a stored run replays with the operations of release 0.3. */
   readonly legacyOperations?: boolean | undefined;
+  /** Whether registers never retire, as in stored runs of release 0.6 or earlier. */
+  readonly fixedRegisters?: boolean | undefined;
 }
 
 /** Operations that clients perform, and the checkers for them. */
@@ -31,6 +33,8 @@ export interface Workload {
   readonly shapes?: Readonly<Record<string, readonly (string | number)[]>>;
   /** This workload's relative share of the general campaign's work. Default: 1. */
   readonly weight?: number;
+  /** The guarantees that its checkers verify together, if the system declares them. See also `Checker.guarantees`. */
+  readonly checks?: readonly (Guarantee | LivenessProperty)[];
   /** An endless, unpaced generator of operations. The caller sets the rate and the time limit. */
   generator(options: WorkloadOptions): Generator;
   /** Transforms operations invoked after healing, if they could otherwise hide damage from the faults. */

@@ -334,10 +334,12 @@ function exitCode(
     : EXIT.valid;
 }
 
-/** Counts the strict tests that have an invariant or goal which no run reached. */
+/** Counts the strict tests that have an invariant or goal which no run reached, or a guarantee which no run checked. */
 function unreachedInStrictMode({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
   return [...cells].filter(
-    ([id, { resolved }]) => resolved.spec.strict && tally.cells.get(id)!.blindSpots.unreached.length > 0,
+    ([id, { resolved }]) =>
+      (resolved.spec.strict && tally.cells.get(id)!.blindSpots.unreached.length > 0) ||
+      tally.guarantees.failsStrictMode(resolved.spec),
   ).length;
 }
 
@@ -357,7 +359,8 @@ function printJson(
         asExpected: isExpected,
         ...counts,
         kinds: Object.fromEntries(kinds),
-        ...blindSpotFields(spots.all),
+        ...blindSpotFields([...spots.all, ...tally.guarantees.blindSpotsOf(cell.resolved.spec)]),
+        guarantees: tally.guarantees.bySystem.get(cell.resolved.spec.system),
         ...(spots.accepted.length > 0 && { acceptedBlindSpots: spots.accepted }),
         ...(spots.excusedExits.length > 0 && { excusedExits: spots.excusedExits }),
         ...(stoppedSeeds.length > 0 && { stoppedSeeds }),

@@ -5,8 +5,15 @@ import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { shortNemeses, shortWorkload } from '../../core/spec/short-form.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
+import { printable } from '../../core/text/in-quotes.ts';
 import { formatModel } from '../../core/world/system-model.ts';
-import { BLIND_SPOTS, blindSpotLine, remarkLines } from '../../report/blind-spots.ts';
+import {
+  BLIND_SPOTS,
+  blindSpotLine,
+  blindSpotText,
+  guaranteeLines,
+  remarkLines,
+} from '../../report/blind-spots.ts';
 import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunSummary } from '../../run/campaign/chunk.ts';
@@ -44,7 +51,12 @@ export function campaignReport(
   interrupted = false,
 ): string {
   const list = result.campaign.expect === 'valid' ? findingList : findingTable;
-  const parts = [cellTable(result, style, interrupted), list(findings, style), blindSpots(result, style)];
+  const parts = [
+    cellTable(result, style, interrupted),
+    list(findings, style),
+    checkedGuarantees(result, style),
+    blindSpots(result, style),
+  ];
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
@@ -136,6 +148,16 @@ function foundColumn({ runs, kinds }: CellCounts, isExpected: boolean, { paint, 
   return isExpected ? short : paint.red(short);
 }
 
+/** Lists the guarantees of a campaign on one system. With several systems, only the blind spots name guarantees. */
+function checkedGuarantees({ tally }: CampaignResult, { width }: Style): string {
+  const [only, ...others] = tally.guarantees.bySystem.values();
+  return others.length > 0
+    ? ''
+    : guaranteeLines(only)
+        .map((line) => wrap(line, width))
+        .join('');
+}
+
 function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): string {
   const nameOf = ({ cell }: RunSummary) => cellName(cells.get(cell)!.resolved);
   const unreached = [...tally.cells.values()]
@@ -149,14 +171,19 @@ function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): 
     limits: tally.blindSpots.limits,
     excusedExits: byExcuse(tally.blindSpots.excusedExits),
   }).map((line) => wrap(paint.dim(line), width));
-  if (spots.length === 0) return remarks.join('\n');
+  const unchecked = new Set(
+    [...cells.values()].flatMap(({ resolved }) =>
+      tally.guarantees.blindSpotsOf(resolved.spec).map((spot) => printable(`! ${blindSpotText(spot)}`)),
+    ),
+  );
+  if (spots.length + unchecked.size === 0) return remarks.join('\n');
   const lines = spots
     .slice(0, MAX_BLIND_SPOTS)
     .map((spot) => blindSpotLine(spot, (run) => `${nameOf(run)} seed ${run.seed}`));
   const more =
     spots.length > lines.length ? [`and ${spots.length - lines.length} more; --json lists all`] : [];
   return [
-    ...[BLIND_SPOTS, ...lines, ...more].map((line) => wrap(paint.yellow(line), width)),
+    ...[BLIND_SPOTS, ...unchecked, ...lines, ...more].map((line) => wrap(paint.yellow(line), width)),
     ...remarks,
   ].join('\n');
 }

@@ -1,8 +1,8 @@
-import { BlindSpots, evidenceOf } from '../../core/spec/blind-spots.ts';
+import { BlindSpots, evidenceOf, mergeGuarantees } from '../../core/spec/blind-spots.ts';
 import { anomalyKinds } from '../../core/spec/outcome.ts';
 import { counted, stoppedAfter } from '../../core/text/counts.ts';
 import type { Seed } from '../../core/world/random.ts';
-import { BLIND_SPOTS, blindSpotLine, remarkLines } from '../../report/blind-spots.ts';
+import { BLIND_SPOTS, blindSpotLine, guaranteeLines, remarkLines } from '../../report/blind-spots.ts';
 import { formatRunVerdicts } from '../../report/judged-run.ts';
 import { cut, table, wrap } from '../../report/layout.ts';
 import type { RunRecord } from '../../report/record/record.ts';
@@ -37,7 +37,15 @@ export function formatManyRuns(
   const first =
     judged.find((run) => run.outcome.valid === false) ??
     judged.find((run) => run.outcome.valid === 'unknown');
-  const parts = [totals(finished, judged, requested, style)];
+  const guarantees =
+    failures.length > 0
+      ? []
+      : guaranteeLines(mergeGuarantees(judged.flatMap(({ outcome }) => outcome.verdicts)));
+  const parts = [
+    [...guarantees.map((line) => wrap(line, style.width)), totals(finished, judged, requested, style)].join(
+      '\n',
+    ),
+  ];
   const crashed = finished.find(({ state }) => state === 'crashed') as CrashedRun | undefined;
   if (crashed !== undefined) parts.unshift(whyCrashed(crashed, style));
   if (first !== undefined)

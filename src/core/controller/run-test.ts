@@ -25,8 +25,8 @@ export interface TestPlan {
   readonly workload: Generator;
   /** Generator of the final reads. It observes the whole run. */
   readonly finale: Generator;
-  /** Called after the final reads, unless the run was stopped. */
-  readonly afterFinale?: (() => Promise<void>) | undefined;
+  /** Called after the final reads, unless the run was stopped. `disconnect` closes the clients' connections. */
+  readonly afterFinale?: ((disconnect: () => void) => Promise<void>) | undefined;
   /** Generator of faults, or null for none. */
   readonly nemesis: Generator | null;
   /** Adjusts the timing of the nemesis's faults during a guided search. */
@@ -102,7 +102,7 @@ async function playAll(plan: TestPlan, interpreter: Interpreter): Promise<void> 
     const wake = () => interpreter.wake();
     await interpreter.play(plan.generator?.(wake) ?? generatorOf(plan, wake));
     if (interpreter.stopped) await interpreter.play(heal());
-    else if (plan.afterFinale !== undefined) await plan.afterFinale();
+    else if (plan.afterFinale !== undefined) await plan.afterFinale(() => interpreter.close());
   } finally {
     interpreter.close();
   }

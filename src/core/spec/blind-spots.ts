@@ -19,6 +19,8 @@ export interface Evidence {
   readonly accepted?: readonly AcceptedBlindSpot[] | undefined;
   /** Permanent limitations of the world. */
   readonly limits?: readonly string[] | undefined;
+  /** The system's guarantees, each with whether the run checked it. */
+  readonly guarantees?: Verdict['guarantees'];
   /** See `Verdict.excused`. */
   readonly excused?: readonly string[] | undefined;
 }
@@ -39,8 +41,17 @@ export function evidenceOf(verdicts: readonly Verdict[]): Evidence {
     accepted: distinct(passes.flatMap(({ accepted = [] }) => accepted)),
     limits: passes.flatMap(({ limits = [] }) => limits),
     excused: verdicts.flatMap(({ excused = [] }) => excused),
+    guarantees: mergeGuarantees(verdicts),
   };
   return Object.fromEntries(Object.entries(fields).filter(([, field]) => Object.keys(field).length > 0));
+}
+
+/** Merges the guarantees of several verdicts or runs. A guarantee is checked if any of them has checked it. */
+export function mergeGuarantees(sources: readonly Pick<Verdict, 'guarantees'>[]): Record<string, boolean> {
+  const merged: Record<string, boolean> = {};
+  for (const { guarantees = {} } of sources)
+    for (const [name, isChecked] of Object.entries(guarantees)) merged[name] ||= isChecked;
+  return merged;
 }
 
 /** Returns the blind spots of a run that do not depend on other runs. */

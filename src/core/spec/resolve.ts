@@ -3,7 +3,7 @@ import { asksForEvents, NO_EVENTS } from '../../../nemeses/shared/events.ts';
 import type { Workload, WorkloadOptions } from '../../../workloads/shared/workload.ts';
 import type { NodeId } from '../faults/fault.ts';
 import { type Deployed, deploy } from '../world/deploy.ts';
-import { type Promised, promisesInTime } from '../world/liveness.ts';
+import { asksForRecovery, type Promised, promisesInTime } from '../world/liveness.ts';
 import { SECOND } from '../world/nanos.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
@@ -67,6 +67,10 @@ export interface SystemTest {
   readonly assumes: SystemModel;
   /** Whether the nodes are real servers rather than actors. */
   readonly servers: boolean;
+  /** The liveness guarantees of the system, with the bounds that it declares. */
+  readonly liveness: readonly Promised[];
+  /** Whether the run ends with a check that the system works again. */
+  readonly mustRecover: boolean;
   /** The names of the servers' maintenance operations. */
   readonly operations?: readonly string[] | undefined;
   /** Number of faulty nodes that the system tolerates, if its model has Byzantine nodes. */
@@ -117,11 +121,11 @@ export function resolveSpec(
 
   const world = resolveWorld(system, input, mistakes);
   const deployed = resolveSystem(system, bugs, input, mistakes);
-  const liveness = [
+  const liveness = promisesInTime([
     ...system.guarantees.liveness,
     ...((deployed && system.promisesInTime?.(deployed.parameters)) ?? []),
-  ];
-  const inTime = boundsIn(world, promisesInTime(liveness));
+  ]);
+  const inTime = boundsIn(world, liveness);
   // Only the requests of a single client can be repeated on a reference node.
   const clients = workloadName(system, bugs, input) === COMPARE && { concurrency: 1 };
   const defaults = { ...defaultsOf(inTime, deployed), ...clients };
@@ -219,6 +223,9 @@ export function resolveSpec(
     checkers,
     assumes,
     servers,
+    liveness,
+    mustRecover:
+      !semanticsOf(spec).skipsRecovery && (deployed.kind === 'servers' || liveness.some(asksForRecovery)),
     bears,
     operations,
   };
@@ -290,16 +297,23 @@ function defaultsOf(inTime: readonly Promised[], deployed: Deployed | undefined)
 function boundsIn(world: WorldKind, guarantees: readonly Promised[]): Promised[] {
   if (isSimulated(world)) return [...guarantees];
   return guarantees
-    .filter(({ property }) => property !== 'progress' && property !== 'synchronization')
+    .filter(
+      ({ property, isUnbounded }) =>
+        isUnbounded || (property !== 'progress' && property !== 'synchronization'),
+    )
     .map((guarantee) => ({ ...guarantee, within: 0 }));
 }
 
 /** Chooses `recovery` and `settle` so that every liveness bound expires: operations outlast the progress bound, and final reads follow all bounds. */
 function timesFor(inTime: readonly Promised[]): Partial<RunSettings> {
   if (inTime.every(({ within }) => within === 0)) return {};
-  const progress = inTime.find(({ property }) => property === 'progress');
+  const progress = inTime.find(({ property, isUnbounded }) => property === 'progress' && !isUnbounded);
   return {
-    settle: Math.max(...inTime.map(({ within }) => within)),
+    settle: Math.max(
+      ...inTime.map(({ within, property, isUnbounded }) =>
+        isUnbounded && property === 'convergence' ? SPEC_DEFAULTS.settle : within,
+      ),
+    ),
     ...(progress === undefined ? {} : { recovery: progress.within + SECOND }),
   };
 }
@@ -349,6 +363,7 @@ function resolveWorkload(
         `workload ${workload.name}`,
       ),
       ...(semanticsOf({ semantics: input.semantics }).simpleWorkloads && { legacyOperations: true }),
+      ...(semanticsOf({ semantics: input.semantics }).fixedRegisters && { fixedRegisters: true }),
     };
     workload.generator(workloadOptions);
     return { workload, workloadOptions };

@@ -1,4 +1,4 @@
-/** The safety properties that a system may guarantee, each with a short definition. Workloads choose their checkers by them. */
+/** The safety properties that a system may guarantee, each with a short definition. `workloads/guarantees/table.ts` maps them to checkers. */
 export const GUARANTEES = {
   linearizable: 'every operation takes effect at one instant between its invocation and its completion',
   'strict-serializable':
@@ -9,8 +9,14 @@ export const GUARANTEES = {
   'snapshot-isolation':
     'a transaction reads from one snapshot, and commits only if no concurrent transaction wrote the same keys',
   'read-committed': 'a transaction never reads uncommitted or intermediate writes of other transactions',
+  sequential:
+    "all operations take effect in one order that keeps each client's own order, but reads may be stale",
   regular: 'a read returns the last write that completed before the read began, or a concurrent write',
   causal: 'a client that sees a write also sees every write that causally precedes it',
+  'read-your-writes': 'a client sees its own earlier writes',
+  'monotonic-reads': 'once a client has seen a write, its later reads see it too',
+  'monotonic-writes': 'a client that sees a write also sees the earlier writes of its writer',
+  'writes-follow-reads': 'a client that sees a write also sees the writes that its writer had read',
   eventual: 'once updates and faults have ended, all replicas converge and hold every acknowledged update',
   'strong-eventual':
     'replicas that have received the same updates have the same state, and each update reaches every replica',

@@ -18,6 +18,10 @@ export const LIVENESS = {
     about: 'once faults have ended, every request to a live node succeeds',
     within: 3 * SECOND,
   },
+  'majority-progress': {
+    about: 'while a minority of the nodes stays down, the other nodes serve requests again',
+    within: 0,
+  },
   availability: {
     about: 'a live node always responds, even while it can reach no other node',
     within: 0,
@@ -61,11 +65,33 @@ export interface LivenessGuarantee {
 /** A liveness guarantee with its bound filled in. */
 export interface Promised extends LivenessGuarantee {
   readonly within: Nanos;
+  /** Set if the system gave only the property's name. The final reads, or the recovery check after them, then decide. */
+  readonly isUnbounded?: true;
 }
 
-/** Returns the guarantees that can be checked, with their bounds. Omits guarantees given only as free text. */
+/** Returns the guarantees that can be checked, with their bounds. Omits strings that do not name a property. */
 export function promisesInTime(liveness: readonly (LivenessGuarantee | string)[]): Promised[] {
-  return liveness.flatMap((guarantee) =>
-    typeof guarantee === 'string' ? [] : [{ within: LIVENESS[guarantee.property].within, ...guarantee }],
+  const bounded = liveness.filter((guarantee) => typeof guarantee !== 'string');
+  const names = liveness.flatMap((guarantee) =>
+    typeof guarantee === 'string' ? guarantee.trim().toLowerCase() : [],
   );
+  const named = (Object.keys(LIVENESS) as LivenessProperty[]).filter(
+    (name) => names.includes(name) && !bounded.some(({ property }) => property === name),
+  );
+  return [
+    ...bounded.map((guarantee) => ({ within: LIVENESS[guarantee.property].within, ...guarantee })),
+    ...named.map(
+      (property): Promised => ({
+        property,
+        given: 'the faults stay within its system model',
+        within: 0,
+        isUnbounded: true,
+      }),
+    ),
+  ];
+}
+
+/** Whether the recovery check after the final reads decides a guarantee. */
+export function asksForRecovery({ property, isUnbounded }: Promised): boolean {
+  return property === 'majority-progress' || (property === 'progress' && isUnbounded === true);
 }

@@ -165,6 +165,10 @@ export interface Semantics {
   readonly fixedListenTimeout: boolean;
   /** A traced program can open a running executable for writing, unless its host has changed that file before. */
   readonly writableExecutables: boolean;
+  /** The workloads of a system with weak guarantees never retire a register early, and do not read before they update. */
+  readonly fixedRegisters: boolean;
+  /** A run does not check that its servers recover, nor end at a livelock, and `fewSuccesses` turns off the retries of final reads. */
+  readonly skipsRecovery: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -241,6 +245,8 @@ export const NEWEST: Semantics = {
   ipv6Localhost: false,
   fixedListenTimeout: false,
   writableExecutables: false,
+  fixedRegisters: false,
+  skipsRecovery: false,
   wording: [],
 };
 
@@ -344,6 +350,8 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     ipv6Localhost: true,
     fixedListenTimeout: true,
     writableExecutables: true,
+    fixedRegisters: true,
+    skipsRecovery: true,
   }),
 ];
 

@@ -1,7 +1,7 @@
 import type { NodeId } from '../faults/fault.ts';
 import type { Client } from './client.ts';
 import type { Guarantee } from './guarantee.ts';
-import type { LivenessGuarantee } from './liveness.ts';
+import type { LivenessGuarantee, LivenessProperty } from './liveness.ts';
 import type { MessageDeployment } from './message-deployment.ts';
 import type { Nanos } from './nanos.ts';
 import type { NodeContext, NodeProgram } from './node-program.ts';
@@ -67,7 +67,7 @@ export interface System {
   assumesWith?(parameters: AnyParameterValues): SystemModel;
   readonly guarantees: {
     readonly safety: readonly Guarantee[];
-    /** A string describes a guarantee that is not checked. */
+    /** The name of a property, such as `progress` or `convergence`, is checked. Any other string is only a description. */
     readonly liveness: readonly (LivenessGuarantee | string)[];
   };
   readonly bugs: Readonly<Record<string, Bug>>;
@@ -104,7 +104,7 @@ export interface System {
   /** The safety guarantees for these parameters and this workload. Default: `guarantees.safety`. */
   promises?(parameters: AnyParameterValues, workload: string): readonly Guarantee[];
   /** Liveness guarantees for these parameters, in addition to `guarantees.liveness`. */
-  promisesInTime?(parameters: AnyParameterValues): readonly LivenessGuarantee[];
+  promisesInTime?(parameters: AnyParameterValues): readonly (LivenessGuarantee | LivenessProperty)[];
   /**
    * Whether starting its servers takes most of a run's CPU time, as on a JVM. In virtual time, 16 consecutive seeds then start them in the
    * same way and share a snapshot of that start.

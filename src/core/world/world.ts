@@ -81,6 +81,8 @@ export interface ServerHealth {
   isUp(node: NodeId): boolean;
   /** Whether all threads of a node wait for locks without a timeout. False if threads are not visible. */
   isFrozen(node: NodeId): boolean;
+  /** A deterministic measure of the work that the simulation has done so far, roughly in traced system calls. */
+  work(): number;
   /** Runs the deployment's readiness check once. Resolves to a description of its failure, or to null. */
   probe(node: NodeId): Promise<string | null>;
   /** Notes which threads wait for locks. The returned function gives the stacks later; a deadlock needs `least` of these threads. Undefined if threads are not visible. */

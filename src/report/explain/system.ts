@@ -85,7 +85,9 @@ function livenessBlocks(liveness: System['guarantees']['liveness']): Block[] {
     const unless = tolerates === undefined ? '' : `, and ${toleratedCrashes(tolerates)} crashed permanently`;
     return [property, `${LIVENESS[property].about}${bound}, provided that ${given}${unless}`] as const;
   });
-  const sentences = liveness.filter((promise) => typeof promise === 'string');
+  const sentences = liveness.filter(
+    (promise) => typeof promise === 'string' && promisesInTime([promise]).length === 0,
+  );
   return [
     ...(liveness.length === 0 ? [] : [{ text: 'Liveness:' }]),
     ...(terms.length === 0 ? [] : [{ terms }]),

@@ -42,6 +42,8 @@ export interface Judged {
   readonly acceptedBlindSpots?: readonly AcceptedBlindSpot[] | undefined;
   /** Standing limits of the world that apply to the run. */
   readonly limits?: readonly string[] | undefined;
+  /** The guarantees that the system declares, each with whether the run checked it. */
+  readonly guarantees?: Readonly<Record<string, boolean>> | undefined;
   /** Each checker's verdict. */
   readonly checks: readonly Check[];
   /** Programs that exited without being killed, grouped by cause, most frequent first. */
@@ -142,13 +144,14 @@ export function summarizeFindings(
   findings: readonly (Finding | undefined)[],
   traces: Traces,
 ): Judged {
-  const { accepted, limits } = evidenceOf(verdicts);
+  const { accepted, limits, guarantees } = evidenceOf(verdicts);
   return {
     valid: together(verdicts.map(({ valid }) => valid)),
     findings: findings.filter((finding) => finding !== undefined).sort(crashesFirst),
     ...blindSpotFields(blindSpotsOf(verdicts)),
     ...(accepted && { acceptedBlindSpots: accepted }),
     ...(limits && { limits }),
+    ...(guarantees && { guarantees }),
     checks: verdicts.map(checkOf).sort(crashesFirst),
     ...traces,
   };

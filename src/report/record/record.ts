@@ -80,6 +80,7 @@ export function recordOf(facts: Known, judged: Judged, place: Place): RunRecord 
     blindSpotNames: judged.blindSpotNames,
     ...(judged.acceptedBlindSpots && { acceptedBlindSpots: judged.acceptedBlindSpots }),
     ...(judged.limits && { limits: judged.limits }),
+    ...(judged.guarantees && { guarantees: judged.guarantees }),
     ...(facts.why && { why: facts.why }),
     ...(place.trail && { trail: place.trail }),
     crashes: judged.crashes,

@@ -26,12 +26,14 @@ import type { ScriptedFault } from '../../core/spec/script.ts';
 import { inStoredOrder, type TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashReport } from '../../core/world/crash-points.ts';
 import { deploy } from '../../core/world/deploy.ts';
+import { LIVENESS } from '../../core/world/liveness.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
 import { isPath } from '../user-files/user-module.ts';
+import { withCheckedGuarantees } from './checked-guarantees.ts';
 import { evidence, finalOperations } from './evidence.ts';
 import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
 import { withoutShortTimeouts } from './short-timeouts.ts';
@@ -94,7 +96,16 @@ export function judge(resolved: ResolvedSpec, performed: UnjudgedRun): Outcome {
 /** The checkers of a test, in the order of their verdicts. */
 export function checkersOf(resolved: SystemTest): Checker[] {
   const { workload, workloadOptions, spec } = resolved;
-  const declared = [...workload.checkers(workloadOptions), ...resolved.checkers];
+  // In real time, some liveness guarantees get no checker.
+  const checks = workload.checks?.filter(
+    (name) => !(name in LIVENESS) || workloadOptions.inTime.some(({ property }) => property === name),
+  );
+  const own = workload
+    .checkers(workloadOptions)
+    .map((checker) =>
+      checks && checker.covers?.length !== 0 ? { ...checker, guarantees: checks } : checker,
+    );
+  const declared = [...own, ...resolved.checkers];
   const lenient = spec.fewSuccesses === true;
   return [
     ...declared,
@@ -104,7 +115,11 @@ export function checkersOf(resolved: SystemTest): Checker[] {
     ...(resolved.servers ? [serverErrors({ hasErrorCodes: true })] : []),
     ...(spec.world === 'virtual' ? [repetition()] : []),
     successes({ least: minSuccessRate(resolved), lenient }),
-    finalState({ finalReads: (history) => finalOperations(history, spec), lenient, isHealed: true }),
+    finalState({
+      finalReads: (history) => finalOperations(history, spec),
+      lenient,
+      isHealed: !lenient || resolved.mustRecover,
+    }),
     evidence(resolved, declared),
     vacuity(),
   ];
@@ -126,9 +141,10 @@ const CRASH_LOOP =
 export function outcomeOf(
   resolved: SystemTest,
   { history, counts, endedBy, images, ledger = [], hints, files }: UnjudgedRun,
-  checked: readonly Verdict[],
+  judged: readonly Verdict[],
 ): Outcome {
   const { workload, workloadOptions, spec } = resolved;
+  const checked = withCheckedGuarantees(resolved, checkersOf(resolved), judged);
   const checkerVerdicts = isPath(spec.system)
     ? withResultShapeCheck(checked, workload.checkers(workloadOptions).length, spec.workload, history)
     : checked;
@@ -171,17 +187,23 @@ export function programsOf({ spec, system, systemParameters }: SystemTest): read
   return kind === 'programs' ? [] : (deployment.requires ?? []);
 }
 
-/** The progress checker, if the system guarantees progress. It works with every workload. */
+/** The progress checker, if the system guarantees progress within a bound. It works with every workload. */
 function progressChecker({ workloadOptions, nemeses, spec }: SystemTest): Checker[] {
-  const deadline = deadlineFor(workloadOptions, 'progress');
+  const deadline = workloadOptions.inTime.find(
+    ({ property, isUnbounded }) => property === 'progress' && !isUnbounded,
+  );
   const faultsExpected = nemeses.length > 0 && spec.script === undefined;
-  return deadline === undefined ? [] : [progress({ ...deadline, faultsExpected })];
+  return deadline === undefined
+    ? []
+    : [{ ...progress({ ...deadline, faultsExpected }), guarantees: ['progress'] }];
 }
 
 /** The availability checker, if the system guarantees availability. The `cap` workload has its own. */
 function availabilityChecker({ workload, workloadOptions }: SystemTest): Checker[] {
   const isGuaranteed = deadlineFor(workloadOptions, 'availability') !== undefined;
-  return isGuaranteed && workload.name !== 'cap' ? [availability({ demanded: true })] : [];
+  return isGuaranteed && workload.name !== 'cap'
+    ? [{ ...availability({ demanded: true }), guarantees: ['availability'] }]
+    : [];
 }
 
 /** Returns a run's fingerprint without judging the run. Redaction does not change it. */

@@ -2,7 +2,7 @@ import { basename, join } from 'node:path';
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import type { Outcome } from '../../core/spec/outcome.ts';
+import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import { nodesOf, type ResolvedSpec } from '../../core/spec/resolve.ts';
 import { allOf } from '../../core/world/happening.ts';
 import { isSimulated } from '../../core/world/world.ts';
@@ -38,7 +38,13 @@ export async function storedRun(
   const resolved = await resolveStoredSpec(recorded.specFile);
   const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);
   const following = mayFollow ? followLostValue(recorded.verdicts, await recorded.history()) : undefined;
-  const replayed = isSimulated(resolved.spec.world) ? await replay(resolved, recorded, following) : undefined;
+  // The messages between the servers are not worth the cost of repeating a livelock.
+  const skipsReplay =
+    orRecorded && resolved.spec.world === 'virtual' && anomalyKinds(recorded).includes('livelock');
+  const replayed =
+    isSimulated(resolved.spec.world) && !skipsReplay
+      ? await replay(resolved, recorded, following)
+      : undefined;
   const trail = replayed && following?.trail();
   if (trail !== undefined) writeTrail(folder, trail);
   if (replayed === undefined && resolved.spec.world === 'sim' && !orRecorded)

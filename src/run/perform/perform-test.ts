@@ -33,6 +33,7 @@ import { mayLosePower } from './fault-kinds.ts';
 import { integrityOf } from './integrity.ts';
 import { type FunctionTestListeners, performFunctionTest } from './perform-function-test.ts';
 import { ProgramLedger } from './program-ledger.ts';
+import { RecoveryCheck } from './recovery/recovery-check.ts';
 import type { Resumable } from './resumable.ts';
 import { StuckWatch } from './stuck-watch.ts';
 import { planFor } from './test-plan.ts';
@@ -107,10 +108,9 @@ async function performHere(
     onPermitted: (permitted) => ledger.permit(permitted),
     onTraced,
   });
-  const { world: sabotaged, saboteur } = sabotagedWorld(
-    ledger.watch(boot?.watch(baseWorld) ?? baseWorld),
-    sabotage,
-  );
+  const booted = boot?.watch(baseWorld) ?? baseWorld;
+  const recovery = resolved.mustRecover ? new RecoveryCheck(resolved, booted) : undefined;
+  const { world: sabotaged, saboteur } = sabotagedWorld(ledger.watch(recovery?.world ?? booted), sabotage);
   const { world: surveyed, report } = surveyedWorld(sabotaged, spec);
   let readyAt: Nanos | undefined;
   const start = async () => {
@@ -133,6 +133,7 @@ async function performHere(
     cues: coverage,
     isStopped: () => failFast.end !== undefined,
     restartChecks(newTest, events) {
+      if (recovery) recovery.test = newTest;
       failFast = failFastOf(newTest);
       for (const event of events) failFast.onEvent(event);
     },
@@ -145,17 +146,21 @@ async function performHere(
     ...(attached ?? plan),
     timeLimitAfter: cutoff?.timeLimitAfter,
     afterFinale:
-      stuckWatch === undefined
+      stuckWatch === undefined && recovery === undefined
         ? integrity.check
-        : async () => {
+        : async (disconnect) => {
             await integrity.check?.();
-            await stuckWatch.atEnd();
+            await stuckWatch?.atEnd();
+            if (recovery === undefined || stuckWatch?.hasFound) return;
+            disconnect();
+            await recovery.probe();
           },
     onEvent(op) {
       ledger.onEvent(op);
       integrity.onEvent(op);
       stuckWatch?.onEvent(op);
-      return onEvent?.(op) === 'stop' ? 'stop' : failFast.onEvent(op);
+      const isLivelock = recovery?.onEvent(op) === 'stop';
+      return onEvent?.(op) === 'stop' || isLivelock ? 'stop' : failFast.onEvent(op);
     },
   });
   const findings = world.findings?.();
@@ -167,7 +172,7 @@ async function performHere(
     moments: coverage?.moments,
     images: artifacts.images,
     files: artifacts.files,
-    ledger: [...ledger.verdicts(history), ...integrity.verdicts()],
+    ledger: [...ledger.verdicts(history), ...integrity.verdicts(), ...(recovery?.verdicts() ?? [])],
     sabotaged: saboteur?.log,
     hints: findings?.hints,
     sites: findings?.sites,

@@ -53,6 +53,8 @@ interface NodeState {
 export class StuckWatch {
   /** The world, with the probes before its faults. */
   readonly world: World;
+  /** Whether a stuck server was reported. */
+  hasFound = false;
   private readonly health: ServerHealth;
   private readonly excuses = new OutageExcuses();
   private readonly lockSuspects: LockSuspects | undefined;
@@ -63,7 +65,6 @@ export class StuckWatch {
   private faultFreeTime: Nanos = 0;
   private lastTick: Nanos | undefined;
   private disruptions = 0;
-  private hasFound = false;
   private report: (observation: Observation) => void = () => {};
 
   constructor(world: World, health: ServerHealth, { erasesDeadlocks }: Pick<Semantics, 'erasesDeadlocks'>) {

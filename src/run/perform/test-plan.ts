@@ -38,7 +38,9 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
   );
   const newFinale = () => workload.finale(workloadOptions);
   const retriesFinale =
-    isSimulated(spec.world) && spec.fewSuccesses !== true && !semanticsOf(spec).missesHangs;
+    isSimulated(spec.world) &&
+    (spec.fewSuccesses !== true || resolved.mustRecover) &&
+    !semanticsOf(spec).missesHangs;
   return {
     world,
     concurrency,

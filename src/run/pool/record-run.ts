@@ -1,7 +1,6 @@
 import { encodeHistory } from '../../../histories/encode.ts';
-import { LIVELOCK } from '../../../histories/stuck-events.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
-import type { Outcome } from '../../core/spec/outcome.ts';
+import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import { LONG_STALL, type Stall } from '../../core/watchdog/hang.ts';
 import type { Seed } from '../../core/world/random.ts';
@@ -85,7 +84,10 @@ export async function recordRun(
     const { crash, isFromSnapshot } = performed;
     // The logs are not worth the cost of repeating a livelock.
     const lacksLogs =
-      wantsLogs && logs === undefined && outcome.valid === false && history.fCode(LIVELOCK) < 0;
+      wantsLogs &&
+      logs === undefined &&
+      outcome.valid === false &&
+      !anomalyKinds(outcome).includes('livelock');
     if ((isFromSnapshot || lacksLogs) && outcome.valid !== true && !task.isTrial)
       return await recordRun(
         seed,

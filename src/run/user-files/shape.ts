@@ -22,7 +22,7 @@ const livenessGuarantee = z.union(
       tolerates: z.number('expected a number of nodes').optional(),
     }),
   ],
-  `expected a sentence, or { property, given } where property is one of ${Object.keys(LIVENESS).join(', ')}`,
+  `expected a property, a sentence, or { property, given } where property is one of ${Object.keys(LIVENESS).join(', ')}`,
 );
 
 const parameter = z.object(

@@ -22,7 +22,7 @@ export interface Named extends TestSelection {
 
 /** A user-defined workload, for a system that serves the functions of a built-in workload. */
 export type UserWorkload = Pick<Workload, 'generator' | 'checkers'> &
-  Partial<Pick<Workload, 'about' | 'parameters' | 'afterHealing' | 'finale'>> & {
+  Partial<Pick<Workload, 'about' | 'parameters' | 'checks' | 'afterHealing' | 'finale'>> & {
     /**
      * The built-in workload whose functions it uses, such as `register` with read, write and cas; default:
      * the first that the system serves.

@@ -82,6 +82,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./checked-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['timedLogging', 'skipsIntegrity'],
   },
+  'rejecting-server': {
+    command: `./rejecting-server.mjs --world sim ${QUIET} --few-successes --seed 1`,
+    fences: ['skipsRecovery'],
+  },
+  registers: { command: `lww-map --nodes 3 ${QUIET} --seed 1`, fences: ['fixedRegisters'] },
   'hanging-server': {
     command: `./hanging-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['missesHangs'],

@@ -1,3 +1,4 @@
+import { claimsConvergence, claimsSessions } from '../../../../workloads/guarantees/checkers-for.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Cell } from '../../../core/spec/campaign/campaign.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
@@ -88,7 +89,9 @@ function drawInput({ cell, deployment, kind, nodes }: Subject, random: RandomStr
   // A server that takes long to settle also takes long to fail over, so its faults must last longer.
   const slowness = Math.min(3, Math.max(1, (deployment.defaults?.settle ?? 0) / (10 * SECOND)));
   const needsQuiet =
-    workloadOptions.guarantees.includes('eventual') || deployment.defaults?.settle !== undefined;
+    claimsConvergence(workloadOptions) ||
+    claimsSessions(workloadOptions) ||
+    deployment.defaults?.settle !== undefined;
   const load = drawLoad(cell, { ...kind, nodes, slowness }, random.fork('load'), boot.fork('clients'));
   const machine = boot.fork('machine');
   const { beyondModel = false } = kind;

@@ -101,6 +101,7 @@ const lineSchema = z.object({
     .optional(),
   limits: z.array(text).readonly().optional(),
   excused: z.array(text).readonly().optional(),
+  guarantees: z.record(text, z.boolean()).optional(),
   isHang: z.literal(true).optional(),
   native: z
     .object({

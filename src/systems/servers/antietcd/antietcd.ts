@@ -18,6 +18,8 @@ export const antietcd: System = {
   guarantees: {
     safety: ['linearizable'],
     liveness: [
+      'progress',
+      'majority-progress',
       'operations complete while a majority can communicate, about ten seconds after a leader is lost',
     ],
   },

@@ -21,7 +21,11 @@ export const etcd: System = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: {
     safety: ['linearizable', 'strict-serializable', 'mutual-exclusion', 'fencing'],
-    liveness: ['operations complete while a majority can communicate, some seconds after a leader is lost'],
+    liveness: [
+      'progress',
+      'majority-progress',
+      'operations complete while a majority can communicate, some seconds after a leader is lost',
+    ],
   },
   bugs: {},
   serves: {

@@ -22,6 +22,7 @@ export const mariadbGalera: System = {
   guarantees: {
     safety: ['snapshot-isolation'],
     liveness: [
+      'progress',
       'operations complete while a majority can communicate, about ten seconds after a server is lost',
     ],
   },

@@ -21,9 +21,13 @@ export const mongodb: System = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: {
     safety: ['linearizable', 'snapshot-isolation'],
-    liveness: ['operations complete while a majority can communicate, some seconds after a primary is lost'],
+    liveness: [
+      'progress',
+      'operations complete while a majority can communicate, some seconds after a primary is lost',
+    ],
   },
   promises: (parameters, workload) => [guaranteeOf(parameters as Settings, workload)],
+  promisesInTime: ({ topology }) => (topology === 'replica-set' ? ['majority-progress'] : []),
   bugs: {},
   serves: {
     append: ['txn'],

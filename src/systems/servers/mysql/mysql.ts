@@ -16,7 +16,10 @@ export const mysql: System = {
     'Alvaro and Kingsbury, Jepsen: MySQL 8.0.34, 2023',
   ],
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
-  guarantees: { safety: ['serializable'], liveness: ['operations complete while the server is up'] },
+  guarantees: {
+    safety: ['serializable'],
+    liveness: ['progress', 'operations complete while the server is up'],
+  },
   promises(parameters) {
     const { isolation, 'judged-as': model } = parameters as Settings;
     return [model === 'same' ? isolation : model];

@@ -42,6 +42,8 @@ export const nats: System = {
   guarantees: {
     safety: ['linearizable'],
     liveness: [
+      'progress',
+      'majority-progress',
       'operations complete while a majority can communicate, about ten seconds after a leader is lost',
     ],
   },

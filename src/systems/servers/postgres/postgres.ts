@@ -31,6 +31,7 @@ export const postgres: System = {
   guarantees: {
     safety: ['serializable'],
     liveness: [
+      'progress',
       'operations complete once the primary is up, or once Patroni has promoted a standby, which takes about half a minute',
     ],
   },

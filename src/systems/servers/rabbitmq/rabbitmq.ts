@@ -27,9 +27,11 @@ export const rabbitmq: System = {
   guarantees: {
     safety: ['eventual'],
     liveness: [
+      'progress',
       'operations complete while a majority can communicate, about ten seconds after a leader is lost; a classic queue without mirrors also needs its server to be in that majority',
     ],
   },
+  promisesInTime: ({ queue }) => (queue === 'quorum' ? ['majority-progress'] : []),
   bugs: {},
   slowStart: true,
   serves: { queue: ['enqueue', 'dequeue'] },

@@ -20,6 +20,7 @@ export const redisCluster: System = {
   guarantees: {
     safety: ['linearizable'],
     liveness: [
+      'progress',
       'operations complete a few seconds after each slot has a primary, or a replica, that a majority can reach',
     ],
   },

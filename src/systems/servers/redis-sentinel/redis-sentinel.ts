@@ -22,6 +22,7 @@ export const redisSentinel: System = {
   guarantees: {
     safety: ['linearizable'],
     liveness: [
+      'progress',
       'operations complete a few seconds after a majority of the sentinels can reach each other and a replica',
     ],
   },

@@ -17,7 +17,10 @@ export const sqlite: System = {
     'SQLite, Atomic Commit, sqlite.org/atomiccommit.html',
   ],
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
-  guarantees: { safety: ['strict-serializable'], liveness: ['operations complete while the host is up'] },
+  guarantees: {
+    safety: ['strict-serializable'],
+    liveness: ['progress', 'operations complete while the host is up'],
+  },
   bugs: {},
   serves: { sql: ['txn'], compare: ['request'] },
   parameters: PARAMETERS,

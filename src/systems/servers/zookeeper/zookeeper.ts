@@ -36,7 +36,11 @@ export const zookeeper: System = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: {
     safety: ['linearizable', 'mutual-exclusion', 'fencing'],
-    liveness: ['operations complete while a majority can communicate, some seconds after a leader is lost'],
+    liveness: [
+      'progress',
+      'majority-progress',
+      'operations complete while a majority can communicate, some seconds after a leader is lost',
+    ],
   },
   bugs: {},
   slowStart: true,

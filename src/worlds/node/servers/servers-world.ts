@@ -205,6 +205,8 @@ class ServersRun {
       startsWithin,
       needsRecovery: recover !== undefined,
       isUp: (node) => machine(node).alive && !machine(node).paused,
+      // The events of simulated Node.js programs are much cheaper than those of traced programs.
+      work: () => this.sim.events / (this.options.machine === undefined ? 4 : 1),
       isFrozen: (node) => machine(node).isFrozen?.() ?? false,
       probe: (node) => this.control.ask((remote, done) => remote.probe(node, done)) as Promise<string | null>,
       sample: (node, least) => machine(node).sample?.(least),

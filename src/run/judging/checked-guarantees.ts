@@ -1,0 +1,64 @@
+import { blindSpot, blindSpotsIn, blindSpotVerdictFields } from '../../../checkers/blind-spot.ts';
+import type { BlindSpot, Checker, Verdict } from '../../../checkers/checker.ts';
+import { appliesTo } from '../../../workloads/guarantees/checkers-for.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import { didYouMean } from '../../core/text/did-you-mean.ts';
+import { LIVENESS, promisesInTime } from '../../core/world/liveness.ts';
+import { isPath } from '../user-files/user-module.ts';
+
+/**
+ * Records in the verdict `evidence` which declared guarantees the checkers have decided, with a blind spot for each guarantee that
+ * applies to the workload but has no checker. `verdicts` has one entry per checker.
+ */
+export function withCheckedGuarantees(
+  { system, workload, workloadOptions, liveness }: SystemTest,
+  checkers: readonly Checker[],
+  verdicts: readonly Verdict[],
+): readonly Verdict[] {
+  const verdictsOn = (name: string) => verdicts.filter((_, i) => checkers[i]?.guarantees?.includes(name));
+  const all = [...new Set([...workloadOptions.guarantees, ...liveness.map(({ property }) => property)])];
+  // Nothing is known about the checkers of a user's workload, unless it says what they check.
+  const declared =
+    isPath(workload.name) && !workload.checks ? all.filter((name) => verdictsOn(name).length > 0) : all;
+  const guarantees = Object.fromEntries(declared.map((name) => [name, isDecided(verdictsOn(name))]));
+  const spots = declared
+    .filter((name) => appliesTo(workload.name, name) && verdictsOn(name).length === 0)
+    .map((name) =>
+      blindSpot(
+        `unchecked-guarantee:${name}`,
+        `the system declares ${name}, which the workload ${workload.name} cannot test`,
+      ),
+    );
+  return verdicts.map((verdict) => {
+    if (verdict.checker !== 'evidence') return verdict;
+    const { vacuous, names } = blindSpotVerdictFields([
+      ...spots,
+      ...misspelled(system),
+      ...blindSpotsIn(verdict),
+    ]);
+    return {
+      ...verdict,
+      ...(declared.length > 0 && { guarantees }),
+      vacuous,
+      ...(names && { names: { ...verdict.names, ...names } }),
+    };
+  });
+}
+
+/** Any string in `liveness` may be a description, but a single word that resembles a property was meant to be checked. */
+function misspelled({ guarantees }: SystemTest['system']): BlindSpot[] {
+  return guarantees.liveness.flatMap((entry) => {
+    if (typeof entry !== 'string' || !/^[\w-]+$/.test(entry) || promisesInTime([entry]).length > 0) return [];
+    const hint = didYouMean(entry, Object.keys(LIVENESS));
+    return hint === ''
+      ? []
+      : blindSpot(`unchecked-guarantee:${entry}`, `the liveness property "${entry}" is unknown${hint}`);
+  });
+}
+
+function isDecided(verdicts: readonly Verdict[]): boolean {
+  if (verdicts.some(({ valid }) => valid === false)) return true;
+  return (
+    verdicts.length > 0 && verdicts.every(({ valid, compared }) => valid === true && compared?.count !== 0)
+  );
+}

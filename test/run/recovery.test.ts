@@ -1,0 +1,151 @@
+// @module-tag slow
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { blindSpotsOf, evidenceOf } from '../../src/core/spec/blind-spots.ts';
+import type { SpecInput } from '../../src/core/spec/schema.ts';
+import { keyValueSystem } from '../worlds/node/servers/key-value.ts';
+import { runServers } from '../worlds/node/servers/run-servers.ts';
+
+const pauseAt = (at: number) =>
+  ({ script: { faults: [{ at, kind: 'process/pause', node: 'n1' }] } }) as const;
+
+interface Options extends Omit<SpecInput, 'seed'> {
+  readonly liveness?: readonly unknown[];
+  /** Further code of the servers. */
+  readonly server?: string;
+}
+
+/**
+ * Runs a store of three nodes, kept in its clients' process, with a fault after about one second. It rejects a request if
+ * `rejects` holds, an expression of `f`, `key`, `node`, and `time` in seconds.
+ */
+async function run(rejects: string, { liveness = [], server = '', ...input }: Options = {}) {
+  const more = `newClient: () => ({
+    async open(node) { this.node = node; },
+    async invoke({ f, key, value }) {
+      const [{ node }, time] = [this, (Date.now() - (began ??= Date.now())) / 1e3];
+      if (${rejects}) return { type: 'fail', error: 'unavailable' };
+      return { type: 'ok', value: f === 'read' ? (state[key] ?? null) : (state[key] = value) };
+    },
+    async close() {},
+  }),`;
+  const system = keyValueSystem({ more });
+  const source = readFileSync(system, 'utf8').replace(
+    'liveness: []',
+    `liveness: ${JSON.stringify(liveness)}`,
+  );
+  writeFileSync(system, `const state = {}; let began; ${source}`);
+  writeFileSync(join(dirname(system), 'server.cjs'), server, { flag: 'a' });
+  const { outcome, found } = await runServers(system, '', {
+    nodes: 3,
+    rate: 60,
+    timeLimit: 2e9,
+    ...pauseAt(1e9),
+    ...input,
+  });
+  const { valid, verdicts, fingerprint, counts } = outcome;
+  const [anomaly] = verdicts.flatMap(({ anomalies }) => anomalies);
+  const blindSpots = blindSpotsOf(verdicts).map(({ name }) => name);
+  return {
+    valid,
+    found,
+    anomaly,
+    blindSpots,
+    fingerprint,
+    counts,
+    guarantees: evidenceOf(verdicts).guarantees,
+  };
+}
+
+const NO_WRITES = "time > 1.5 && f === 'write'";
+
+test.each([{}, { fewSuccesses: true }, { liveness: ['progress'], timeout: 0.5e9 }])(
+  'a cluster that only serves reads never recovered, with %j',
+  async (options) => {
+    const { found, anomaly } = await run(NO_WRITES, options);
+    expect(found).toEqual(['never-recovered']);
+    expect(anomaly!.message).toMatch(/^The system never recovered\. .* every write failed .* "unavailable"/);
+  },
+);
+
+test('a total outage is a violation with fewSuccesses too', async () => {
+  expect((await run('time > 1.5', { fewSuccesses: true })).found).toEqual(['never-recovered']);
+});
+
+test('writes may take 100 seconds to work again, and the check leaves the history unchanged', async () => {
+  const rejects = `${NO_WRITES} && time < 100`;
+  const { fingerprint } = await run(rejects, { semantics: 8 });
+  expect(await run(rejects, { liveness: ['progress'] })).toMatchObject({
+    valid: true,
+    fingerprint,
+    guarantees: { progress: true },
+  });
+});
+
+test.each([
+  ['everything', "time > 1.5 && node === 'n2'", 1e9],
+  ['writes', `${NO_WRITES} && node === 'n2'`, 1e9],
+  ['writes, after a fault at the very start,', `${NO_WRITES} && node === 'n2'`, 0],
+  ['everything, after a fault at the very start,', "time > 1.5 && node === 'n2'", 0],
+])('a node that rejects %s is named', async (_, rejects, at) => {
+  expect((await run(rejects, pauseAt(at))).anomaly!.message).toMatch(/^n2 never recovered/);
+});
+
+test.each([1e9, 0])(
+  'followers that only redirect are not stuck, although each has led (first fault at %i ns)',
+  async (at) => {
+    const isFollower = "node !== (time < 1.2 ? 'n1' : time < 1.6 ? 'n2' : 'n3')";
+    expect((await run(isFollower, pauseAt(at))).valid).toBe(true);
+    expect((await run(`f === 'write' && ${isFollower}`, pauseAt(at))).valid).toBe(true);
+  },
+);
+
+test.each([1e9, 0])(
+  'a node that has handed over all its shards is not stuck (first fault at %i ns)',
+  async (at) => {
+    const isNotOwner = "node !== { x0: 'n1', x1: 'n2', x2: time < 1.5 ? 'n3' : 'n1' }[key]";
+    expect((await run(isNotOwner, pauseAt(at))).valid).toBe(true);
+  },
+);
+
+test('a cluster that is read-only after a full disk is a blind spot', async () => {
+  const { valid, blindSpots } = await run(NO_WRITES, {
+    script: { faults: [{ at: 1e9, kind: 'disk/enospc', node: 'n1' }] },
+  });
+  expect(valid).toBe(true);
+  expect(blindSpots).toContain('unchecked-guarantee:progress');
+});
+
+test('a majority must make progress only if the system declares that', async () => {
+  const script = { faults: [{ at: 1e9, kind: 'process/kill', node: 'n1', forever: true }] } as const;
+  const liveness = ['majority-progress'];
+  expect((await run('time > 1.5', { script })).valid).toBe(true);
+  expect((await run('time > 1.5', { script, liveness })).anomaly!.message).toContain(
+    'With only a minority down (n1)',
+  );
+  expect(await run("time > 1.5 && node === 'n1'", { script, liveness })).toMatchObject({
+    valid: true,
+    guarantees: { 'majority-progress': true },
+  });
+});
+
+/** From the third second to `until`, each server is busy and repeats a line. */
+const busy = (until: number, index = '40') => `let rounds = 0;
+  const spin = () => { if (++rounds % 500 === 0) console.log('installing snapshot', ${index}); if (process.uptime() < ${until}) fs.stat(log, spin); };
+  setTimeout(spin, 2500);`;
+
+test.each(['time > 1.5', NO_WRITES])(
+  'a busy outage (%s) ends early as a livelock, with the repeated lines',
+  async (rejects) => {
+    const { found, anomaly, counts } = await run(rejects, { server: busy(1000) });
+    expect(found).toEqual(['livelock']);
+    expect(anomaly!.stack![0]).toMatch(/^n1, \d+ times: installing snapshot/);
+    expect(counts.nanos).toBeLessThan(30e9);
+  },
+);
+
+test('a busy recovery whose log shows progress is no livelock', async () => {
+  expect((await run('time > 1.5 && time < 7', { server: busy(7, 'rounds') })).valid).toBe(true);
+});

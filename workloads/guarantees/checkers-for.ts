@@ -1,0 +1,90 @@
+import { isReadOnly } from '../../checkers/any-run/reads.ts';
+import type { Checker } from '../../checkers/checker.ts';
+import type { History } from '../../histories/history.ts';
+import { INVOKE, NEMESIS } from '../../histories/op.ts';
+import { own } from '../../src/core/world/own.ts';
+import type { Guarantee } from '../../src/core/world/system.ts';
+import { deadlineFor } from '../shared/guarantees.ts';
+import type { WorkloadOptions } from '../shared/workload.ts';
+import { GUARANTEE_TABLE, IMPLIES, type Row, SESSION_BASED } from './table.ts';
+
+type Claims = Pick<WorkloadOptions, 'guarantees' | 'inTime'>;
+
+/**
+ * Returns a workload's checkers for a system's guarantees. Each checker names the guarantees that it verifies. For a guarantee that
+ * the workload cannot test, it checks the strongest implied guarantees that it can.
+ */
+export function checkersFor(workload: keyof typeof GUARANTEE_TABLE, claims: Claims): Checker[] {
+  const { applies, cells, coversWeaker, besides }: Row = GUARANTEE_TABLE[workload];
+  const testable = Object.keys(cells) as Guarantee[];
+  const wanted = declaredIn(claims).flatMap((name) =>
+    strongest(testable.filter((other) => impliedBy(name).has(other))),
+  );
+  const candidates = testable.filter((name) => wanted.includes(name));
+  const used = coversWeaker ? strongest(candidates) : candidates;
+  const checkers = used.flatMap((name) => {
+    const guarantees = [
+      ...applies.filter((other) => impliedBy(name).has(other)),
+      ...(name === 'eventual' ? ['convergence'] : []),
+    ];
+    return cells[name]!(claims).map((checker) => ({
+      ...(isSessionBased(name) ? onOwnNodes(checker) : checker),
+      guarantees,
+    }));
+  });
+  return [...checkers, ...(besides?.(used) ?? [])];
+}
+
+/** Whether a guarantee applies to the operations of a workload in the table. */
+export function appliesTo(workload: string, guarantee: string): boolean {
+  const name = guarantee === 'convergence' ? 'eventual' : guarantee;
+  return own<Row>(GUARANTEE_TABLE, workload)?.applies.some((other) => other === name) ?? false;
+}
+
+/** Whether the system claims that its replicas converge. */
+export function claimsConvergence(claims: Claims): boolean {
+  return declaredIn(claims).some((name) => impliedBy(name).has('eventual'));
+}
+
+/** Whether the system claims sequential or causal consistency, or a session guarantee. */
+export function claimsSessions({ guarantees }: Claims): boolean {
+  return guarantees.some(isSessionBased);
+}
+
+function isSessionBased(guarantee: Guarantee): boolean {
+  return SESSION_BASED.some((name) => name === guarantee);
+}
+
+function declaredIn(claims: Claims): readonly Guarantee[] {
+  return deadlineFor(claims, 'convergence') ? [...claims.guarantees, 'eventual'] : claims.guarantees;
+}
+
+/** A guarantee, and all guarantees that follow from it. */
+function impliedBy(guarantee: Guarantee): ReadonlySet<Guarantee> {
+  const implied = new Set([guarantee]);
+  for (const name of implied) for (const weaker of IMPLIES[name] ?? []) implied.add(weaker);
+  return implied;
+}
+
+function strongest(guarantees: readonly Guarantee[]): Guarantee[] {
+  return guarantees.filter(
+    (name) => !guarantees.some((other) => other !== name && impliedBy(other).has(name)),
+  );
+}
+
+/** Hides the final reads that a process sends to another node. They use a new client, so they are not part of its session. */
+function onOwnNodes(checker: Checker): Checker {
+  return { ...checker, check: (history, options) => checker.check(withoutMovedReads(history), options) };
+}
+
+function withoutMovedReads(history: History): History {
+  const { process, type, node, pair } = history.columns;
+  const homes = new Map<number, number>();
+  const moved = new Set<number>();
+  for (let i = 0; i < history.length; i++) {
+    if (type[i] !== INVOKE || process[i] === NEMESIS) continue;
+    if (!homes.has(process[i]!)) homes.set(process[i]!, node[i]!);
+    if (homes.get(process[i]!) !== node[i] && isReadOnly(history.op(i))) moved.add(i).add(pair[i]!);
+  }
+  return moved.size === 0 ? history : history.select((i) => !moved.has(i));
+}

@@ -1,0 +1,189 @@
+import { measured } from '../../checkers/any-run/measured.ts';
+import { bank } from '../../checkers/bank.ts';
+import { causal } from '../../checkers/causal/causal.ts';
+import type { SessionGuarantee } from '../../checkers/causal/guarantee-violations.ts';
+import { SESSION_GUARANTEES, sessionGuarantees } from '../../checkers/causal/session-guarantees.ts';
+import type { Checker } from '../../checkers/checker.ts';
+import { collections } from '../../checkers/collections/collections.ts';
+import { counter } from '../../checkers/counters/counter.ts';
+import { pnCounter } from '../../checkers/counters/pn-counter.ts';
+import { linearizable } from '../../checkers/linearizable/linearizable.ts';
+import { lock } from '../../checkers/locks/lock.ts';
+import { totalQueue } from '../../checkers/queues/total-queue.ts';
+import { longFork } from '../../checkers/registers/long-fork.ts';
+import { regular } from '../../checkers/registers/regular.ts';
+import { convergence } from '../../checkers/replicated/convergence.ts';
+import { sequential } from '../../checkers/sequential/sequential.ts';
+import { setFull } from '../../checkers/sets/set-full.ts';
+import { sqlTransactions } from '../../checkers/sql/sql.ts';
+import { listAppend } from '../../checkers/transactions/list-append.ts';
+import { type ConsistencyModel, impliedBy } from '../../checkers/transactions/models.ts';
+import { rwRegister } from '../../checkers/transactions/rw-register.ts';
+import { ALL_MONEY } from '../../src/core/world/bank-accounts.ts';
+import type { Guarantee } from '../../src/core/world/system.ts';
+import { splitSafetyAndLiveness } from '../shared/guarantees.ts';
+import type { WorkloadOptions } from '../shared/workload.ts';
+import { linearizableBank, linearizableQueue } from './linearizable-objects.ts';
+
+/** Creates the checkers of one guarantee. */
+export type Cell = (options: Pick<WorkloadOptions, 'inTime'>) => readonly Checker[];
+
+/** How one workload checks guarantees. */
+export interface Row {
+  /** The guarantees that apply to its operations. It cannot test those that have no cell. */
+  readonly applies: readonly Guarantee[];
+  readonly cells: Readonly<Partial<Record<Guarantee, Cell>>>;
+  /** Whether a cell's checkers also find all violations of the guarantees that it implies, whose own checkers then need not run. */
+  readonly coversWeaker?: true;
+  /** Further checkers, given the guarantees whose cells are used. */
+  readonly besides?: (used: readonly Guarantee[]) => readonly Checker[];
+}
+
+/** The guarantees that apply to any data type. An operation counts as a transaction, so strict serializability is linearizability. */
+const CONSISTENCY: readonly Guarantee[] = [
+  'linearizable',
+  'strict-serializable',
+  'sequential',
+  'regular',
+  'causal',
+  ...SESSION_GUARANTEES,
+  'eventual',
+  'strong-eventual',
+];
+const ISOLATION = ['serializable', 'repeatable-read', 'snapshot-isolation', 'read-committed'] as const;
+
+/** The guarantees that each guarantee directly implies. Linearizability and strict serializability imply each other. */
+export const IMPLIES: Readonly<Partial<Record<Guarantee, readonly Guarantee[]>>> = {
+  linearizable: ['strict-serializable', 'sequential', 'regular'],
+  'strict-serializable': ['linearizable'],
+  sequential: ['serializable', 'causal'],
+  serializable: ['repeatable-read', 'snapshot-isolation'],
+  'repeatable-read': ['read-committed'],
+  'snapshot-isolation': ['read-committed'],
+  causal: SESSION_GUARANTEES,
+  'strong-eventual': ['eventual'],
+};
+
+const converges: Cell = (options) => splitSafetyAndLiveness(options, 'convergence', convergence);
+const totals: Cell = () => [bank({ total: ALL_MONEY })];
+
+function each<Name extends Guarantee>(
+  names: readonly Name[],
+  create: (name: Name) => readonly Checker[],
+): Row['cells'] {
+  return Object.fromEntries(names.map((name) => [name, () => create(name)]));
+}
+
+/** The guarantees that constrain what a client sees by what it has done before. */
+export const SESSION_BASED: readonly ('sequential' | 'causal' | SessionGuarantee)[] = [
+  'sequential',
+  'causal',
+  ...SESSION_GUARANTEES,
+];
+
+/** A store that never replicates keeps every session-based guarantee, so the result should say whether it converged. */
+function measuredConvergence(used: readonly Guarantee[]): Checker[] {
+  return SESSION_BASED.some((name) => used.includes(name)) && !used.includes('eventual')
+    ? [measured(convergence())]
+    : [];
+}
+
+/** The row of a transactional workload. Without any guarantee, writes must still not interleave. */
+function transactions(against: (model: ConsistencyModel) => readonly Checker[], cells: Row['cells']): Row {
+  return {
+    applies: [...CONSISTENCY, ...ISOLATION],
+    coversWeaker: true,
+    cells: {
+      linearizable: () => against('strict-serializable'),
+      sequential: () => against('strong-session-serializable'),
+      ...each([...ISOLATION, 'causal', ...SESSION_GUARANTEES], against),
+      ...cells,
+    },
+    besides: (used) =>
+      used.length === 0 ? against('read-uncommitted') : cells.eventual ? measuredConvergence(used) : [],
+  };
+}
+
+function forbidsForks(model: ConsistencyModel): boolean {
+  return model === 'repeatable-read' || impliedBy(model).has('snapshot-isolation');
+}
+
+/** For each workload whose checkers depend on the system's guarantees, the checkers of each guarantee. */
+export const GUARANTEE_TABLE = {
+  register: {
+    applies: CONSISTENCY,
+    coversWeaker: true,
+    cells: {
+      linearizable: () => [linearizable()],
+      sequential: () => [sequential()],
+      regular: () => [regular()],
+      // The session guarantees give simpler counterexamples.
+      causal: () => [sessionGuarantees(), causal({ level: 'causal-convergence' })],
+      ...each(SESSION_GUARANTEES, (name) => [sessionGuarantees([name])]),
+      eventual: converges,
+    },
+    besides: (used) =>
+      used.join() === 'eventual' ? [measured(sessionGuarantees())] : measuredConvergence(used),
+  },
+  set: {
+    applies: CONSISTENCY,
+    cells: {
+      linearizable: () => [setFull({ linearizable: true })],
+      ...each(['regular', ...SESSION_BASED], (model) => [collections(model)]),
+      eventual: converges,
+    },
+    // Whatever a system guarantees, it must not lose elements.
+    besides: (used) => (used.includes('linearizable') || used.includes('eventual') ? [] : [setFull()]),
+  },
+  counter: {
+    applies: CONSISTENCY,
+    coversWeaker: true,
+    cells: {
+      linearizable: () => [linearizable({ model: 'counter' }), counter()],
+      regular: () => [counter()],
+      eventual: (options) => splitSafetyAndLiveness(options, 'convergence', pnCounter),
+    },
+  },
+  append: transactions((model) => [listAppend({ model })], {
+    ...each(['causal', ...SESSION_GUARANTEES], (model) => [collections(model)]),
+    eventual: converges,
+  }),
+  'rw-register': transactions(
+    (model) => [rwRegister({ model, linearizableKeys: model === 'strict-serializable' })],
+    { eventual: converges },
+  ),
+  // Lost and stale writes are not forks, but the model may forbid them.
+  'long-fork': transactions(
+    (model) => [...(forbidsForks(model) ? [longFork()] : []), rwRegister({ model })],
+    { eventual: converges },
+  ),
+  sql: transactions((model) => [sqlTransactions({ model })], {}),
+  bank: {
+    applies: [...CONSISTENCY, ...ISOLATION],
+    coversWeaker: true,
+    cells: {
+      linearizable: (options) => [...totals(options), linearizableBank()],
+      serializable: totals,
+      'repeatable-read': totals,
+      'snapshot-isolation': totals,
+    },
+  },
+  queue: {
+    applies: CONSISTENCY,
+    cells: {
+      linearizable: () => [linearizableQueue(), totalQueue({ duplicates: false })],
+      eventual: () => [totalQueue()],
+    },
+    besides: (used) => (used.length === 0 ? [totalQueue()] : []),
+  },
+  lock: {
+    applies: ['mutual-exclusion', 'fencing'],
+    cells: { 'mutual-exclusion': () => [lock()], fencing: () => [lock({ fencing: true })] },
+  },
+  likes: { applies: CONSISTENCY, cells: { linearizable: () => [linearizable({ model: 'set' })] } },
+  cap: {
+    applies: CONSISTENCY,
+    cells: { linearizable: () => [linearizable()], eventual: converges },
+    besides: (used) => (used.includes('linearizable') ? [] : [measured(linearizable())]),
+  },
+} satisfies Readonly<Record<string, Row>>;
