@@ -25,7 +25,7 @@ causal-broadcast:
   strict-comparison: 1
 causal-kv:
   moves-without-vector: 1
-  read-dependencies-dropped: 1
+  read-dependencies-dropped: 3
 collab-text:
   insert-ties: 1
   no-dedupe: 1

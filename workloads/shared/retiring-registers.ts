@@ -23,12 +23,12 @@ export interface RetiringOptions {
   readonly functions: readonly string[];
   /** Whether the system guarantees more than convergence. */
   readonly checksReads: boolean;
-  /** Whether to delete each register at most once, so that a read of null identifies the deletion that it saw. */
+  /** Set for session-based guarantees. Each register is then deleted at most once, so that a read of null identifies the deletion that it saw. */
   readonly deletesOnce: boolean;
 }
 
 /** The share of operations on registers that never retire. Stale reads and long causal chains show best there. */
-const PERMANENT_SHARE = { convergence: 0.1, reads: 0.5 };
+const PERMANENT_SHARE = { convergence: 0.1, reads: 0.5, sessions: 0.85 };
 const UPDATES_PER_REGISTER = [2, 2, 3, 5];
 const READS_FIRST = 0.75;
 /** A register may retire before other nodes have seen it, so these shares of the reads and updates go to recently retired ones. */
@@ -67,7 +67,7 @@ export class RetiringRegisters {
     const { f, register: slot } = drawn;
     if (
       !(f === 'delete' && deletesOnce) &&
-      random.chance(PERMANENT_SHARE[checksReads ? 'reads' : 'convergence'])
+      random.chance(PERMANENT_SHARE[deletesOnce ? 'sessions' : checksReads ? 'reads' : 'convergence'])
     )
       return drawn;
     const isLate = this.retired.length > 0 && random.chance(f === 'read' ? LATE_READS : LATE_UPDATES);
