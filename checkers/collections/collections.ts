@@ -59,7 +59,14 @@ export function checkCollections(
     }
   }
   const vacuous = reads.some(({ elements }) => elements.length > 0) ? [] : ['no read saw an element'];
-  return findings.verdict(checker, { counts, compared: { count: reads.length, unit: 'read' }, vacuous });
+  // Campaigns group the anomalies of transactions by their model.
+  const details = history.fCode('txn') < 0 ? undefined : { model: models[0] };
+  return findings.verdict(checker, {
+    details,
+    counts,
+    compared: { count: reads.length, unit: 'read' },
+    vacuous,
+  });
 }
 
 /** Returns the first kind of cycle that occurs. The kinds for causal consistency are the bad patterns of Bouajjani et al. (2017). */

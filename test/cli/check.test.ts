@@ -68,8 +68,8 @@ test('transactions may find what registers held at first, one value in all or on
 });
 
 test('flags about initial values that fit nothing are refused', async () => {
-  const list = await checked('gaps.edn', GAPS, '--initial', '[1]');
-  expect(list).toMatchObject({ code: 64, err: expect.stringContaining('cannot start with [1]') });
+  const list = await checked('gaps.edn', GAPS, '--initial', '1');
+  expect(list).toMatchObject({ code: 64, err: expect.stringContaining('cannot start with 1') });
   const keys = await checked('gaps.edn', GAPS, '--model', 'register', '--initial-keys', '{}');
   expect(keys).toMatchObject({ code: 64, err: expect.stringContaining('--initial-keys') });
 });

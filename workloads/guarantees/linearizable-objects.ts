@@ -1,4 +1,3 @@
-import { blindSpot, blindSpotVerdictFields } from '../../checkers/blind-spot.ts';
 import type { Checker } from '../../checkers/checker.ts';
 import { linearizable } from '../../checkers/linearizable/linearizable.ts';
 import type { History } from '../../histories/history.ts';
@@ -17,7 +16,7 @@ const MIN_STEPS = 20_000;
 
 /**
  * Balances do not identify transfers, so the search is exponential in the indeterminate transfers. It gets a budget that is linear in
- * the history. If that runs out, the verdict has a blind spot instead of being `unknown`, since the totals are still checked.
+ * the history. If that runs out, the result lists the guarantee as not checked. It is not `unknown`, since the totals are still checked.
  */
 export function linearizableBank(): Checker {
   const { online: _, ...checker } = linearizable({ model: 'bank', initial: { 0: ALL_MONEY } });
@@ -29,12 +28,7 @@ export function linearizableBank(): Checker {
       if (verdict.valid !== 'unknown') return verdict;
       const text =
         'too many transfers were concurrent or indeterminate to search for their order, so stale balances could go unnoticed';
-      return {
-        ...verdict,
-        valid: true,
-        compared: { count: 0, unit: 'result' },
-        ...blindSpotVerdictFields([blindSpot('unchecked-guarantee:linearizable', text)]),
-      };
+      return { ...verdict, valid: true, compared: undefined, notes: [text], details: { isUndecided: true } };
     },
   };
 }

@@ -59,6 +59,9 @@ function misspelled({ guarantees }: SystemTest['system']): BlindSpot[] {
 function isDecided(verdicts: readonly Verdict[]): boolean {
   if (verdicts.some(({ valid }) => valid === false)) return true;
   return (
-    verdicts.length > 0 && verdicts.every(({ valid, compared }) => valid === true && compared?.count !== 0)
+    verdicts.length > 0 &&
+    verdicts.every(
+      ({ valid, compared, details }) => valid === true && compared?.count !== 0 && !details?.isUndecided,
+    )
   );
 }

@@ -97,8 +97,10 @@ export class RecoveryCheck {
   async probe(): Promise<void> {
     const { baseline, world, test, liveNodes: nodes } = this;
     if (!this.isRequired || test.spec.workload === COMPARE) return;
-    // The checker `final-state` judges a system that failed all of its final reads, and all of their retries.
-    const isDown = this.outage !== undefined && !this.hasServedSinceHealing;
+    // The checker `final-state` judges a system that failed its final reads, and all of their retries.
+    const isDown =
+      this.outage !== undefined &&
+      (!this.hasServedSinceHealing || world.now() - this.outage.began.time >= MAX_OUTAGE);
     if (isDown && this.excuses.gone.size === 0 && (isSimulated(world.kind) || !test.spec.fewSuccesses))
       return;
     if (baseline.served.length === 0)
@@ -200,7 +202,7 @@ export class RecoveryCheck {
       gone: [...this.excuses.gone],
       attempts: failures.length,
       waited: this.world.now() - outage.began.time,
-      error: printable(commonest![0]),
+      error: printable(commonest?.[0] ?? 'none recorded'),
       ...(successes.length > 0 && { lastSuccess: Math.max(...successes) }),
       ...(load !== undefined && { load }),
       lines: this.lines.of(affected),
