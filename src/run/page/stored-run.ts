@@ -39,8 +39,7 @@ export async function storedRun(
   const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);
   const following = mayFollow ? followLostValue(recorded.verdicts, await recorded.history()) : undefined;
   // The messages between the servers are not worth the cost of repeating a livelock.
-  const skipsReplay =
-    orRecorded && resolved.spec.world === 'virtual' && anomalyKinds(recorded).includes('livelock');
+  const skipsReplay = resolved.spec.world === 'virtual' && anomalyKinds(recorded).includes('livelock');
   const replayed =
     isSimulated(resolved.spec.world) && !skipsReplay
       ? await replay(resolved, recorded, following)
