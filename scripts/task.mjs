@@ -19,6 +19,7 @@ const TASKS = {
     grouping: ['dist/bench/grouping.js'],
     scheduler: ['dist/bench/scheduler/index.js'],
     'known-bugs': ['dist/bench/known-bugs/index.js'],
+    clusters: ['dist/bench/clusters/index.js'],
     requests: ['dist/bench/known-bugs/request-rates.js'],
     'crash-points': ['dist/bench/disk/crash-points.js'],
     disk: ['dist/bench/disk/model.js'],

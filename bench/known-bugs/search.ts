@@ -26,7 +26,7 @@ export interface SearchOptions {
   readonly store: string;
   /** CPU time, s. */
   readonly budget: number;
-  /** Whether the campaign may end before its budget is spent. */
+  /** Whether the campaign may end before its budget is spent. Commands that it runs do not count towards the budget. */
   isEnough(search: Search): boolean;
 }
 
@@ -34,7 +34,7 @@ export interface SearchOptions {
 export async function search({ checkout, args, store, budget, isEnough }: SearchOptions): Promise<Search> {
   rmSync(store, { recursive: true, force: true });
   adoptOrphans();
-  const before = usedSeconds();
+  let before = usedSeconds();
   const flags = ['--store', store, '--threads', '1', '--budget', '1000h', '--no-report'];
   const momus = spawn(process.execPath, [commandIn(checkout), 'campaign', ...args, ...flags], {
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -42,7 +42,10 @@ export async function search({ checkout, args, store, budget, isEnough }: Search
   const [errors, exited] = [text(momus.stderr), once(momus, 'exit')];
   let found: Search = { store, seconds: 0, runs: 0, decided: 0, failures: [] };
   try {
-    while (found.seconds < budget && !isEnough(found)) {
+    while (found.seconds < budget) {
+      const ended = ofChildren();
+      if (isEnough(found)) break;
+      before += ofChildren() - ended;
       await sleep(POLL);
       if (momus.exitCode !== null || momus.signalCode !== null)
         throw new Error((await errors).trim() || 'the campaign ended early');
@@ -111,7 +114,7 @@ export function replayedOutput(checkout: string, store: string, run: string): st
   return writes.map(([, written]) => written!.replaceAll('\\n', '\n')).join('');
 }
 
-function commandIn(checkout: string): string {
+export function commandIn(checkout: string): string {
   return join(checkout, 'bin/momus.mjs');
 }
 

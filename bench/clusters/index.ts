@@ -1,0 +1,100 @@
+// Runs the general campaign on mutants of replicated systems; see "Clusters" in bench/README.md.
+//   npm run bench -- clusters [SET|MUTANT ...] [--seed 1] [--budget 2m] [--jobs 1] [--beside DIR] [--checkout DIR] [--prepare]
+import { execFile } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parseArgs, promisify } from 'node:util';
+import { parseDuration, SECOND } from '../../src/core/world/nanos.ts';
+import { ROOT } from '../as-user.ts';
+import { commandIn } from '../known-bugs/search.ts';
+import type { Measurement } from './measure.ts';
+import { prepare } from './prepare.ts';
+import { type Row, selectRows } from './sets.ts';
+import { describeResult, type Result, summarize } from './summary.ts';
+
+const JOB = fileURLToPath(new URL('./job.js', import.meta.url));
+
+async function main(): Promise<void> {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      seed: { type: 'string', default: '1' },
+      budget: { type: 'string' },
+      jobs: { type: 'string', default: '1' },
+      checkout: { type: 'string', default: ROOT },
+      beside: { type: 'string' },
+      prepare: { type: 'boolean' },
+    },
+  });
+  const checkouts = [values.checkout, values.beside ?? []].flat().map((path) => resolve(path));
+  for (const checkout of checkouts)
+    if (!existsSync(commandIn(checkout))) throw new Error(`${checkout} is not a checkout of Momus`);
+  if (!/^\d+$/.test(values.seed)) throw new Error('--seed must be a whole number');
+  const cores = allowedCores();
+  if (!/^[1-9]\d*$/.test(values.jobs) || Number(values.jobs) > cores.length)
+    throw new Error(`--jobs must be between 1 and ${cores.length}, the number of cores`);
+  const budget = values.budget === undefined ? undefined : parseDuration(values.budget, '--budget') / SECOND;
+  const jobs = selectRows(positionals).flatMap((row) =>
+    checkouts.map(
+      (checkout): Job => ({
+        row: { ...row, budget: budget ?? row.budget },
+        checkout,
+        label: checkouts.length > 1 ? `${row.name} (${checkout})` : row.name,
+      }),
+    ),
+  );
+  for (const { row, checkout, label } of jobs) {
+    prepare(checkout, row.subject);
+    const directory = prepare(checkout, row.subject, row.mutant?.edits);
+    if (values.prepare) console.log(`${label}\t${join(directory, row.subject.module)}`);
+  }
+  if (values.prepare) return;
+  const results = await runJobs(jobs, cores.slice(-Number(values.jobs)), values.seed);
+  console.log(`\n${summarize(results, checkouts)}`);
+  if (results.length < jobs.length)
+    throw new Error(
+      `the table omits ${jobs.length - results.length} of ${jobs.length} campaigns, which ended with an error`,
+    );
+}
+
+interface Job {
+  readonly row: Row;
+  readonly checkout: string;
+  readonly label: string;
+}
+
+/** Runs one job at a time on each core. Returns the results in the order of the jobs. */
+async function runJobs(jobs: readonly Job[], cores: readonly number[], seed: string): Promise<Result[]> {
+  const results = new Map<Job, Result>();
+  const queue = jobs.values();
+  const work = async (core: number): Promise<void> => {
+    for (const job of queue) {
+      const { row, checkout, label } = job;
+      const args = ['-c', core, process.execPath, JOB, row.name, checkout, seed, row.budget].map(String);
+      try {
+        const { stdout } = await promisify(execFile)('taskset', args);
+        const result = { ...(JSON.parse(stdout) as Measurement), row, checkout };
+        results.set(job, result);
+        console.log(`${label}: ${describeResult(result)}`);
+      } catch (error) {
+        console.error(`${label}: ${(error as Error).message}`);
+      }
+    }
+  };
+  await Promise.all(cores.map(work));
+  return jobs.flatMap((job) => results.get(job) ?? []);
+}
+
+function allowedCores(): number[] {
+  const ranges = /^Cpus_allowed_list:\s*(.*)/m.exec(readFileSync('/proc/self/status', 'utf8'))![1]!;
+  return ranges.split(',').flatMap((range) => {
+    const [first = 0, last = first] = range.split('-').map(Number);
+    return Array.from({ length: last - first + 1 }, (_, i) => first + i);
+  });
+}
+
+await main().catch((error: Error) => {
+  console.error(error.message);
+  process.exitCode = 1;
+});

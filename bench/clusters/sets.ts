@@ -1,0 +1,44 @@
+import { GOSSIP_MUTANTS } from './gossip-mutants.ts';
+import { RAFT_MUTANTS } from './raft-mutants.ts';
+import { RECOVERY_MUTANTS } from './recovery-mutants.ts';
+import { CAUSAL_GOSSIP, GOSSIP, HASHICORP_RAFT, type Mutant, PYSYNCOBJ, type Subject } from './subjects.ts';
+
+export type SetName = 'raft' | 'gossip' | 'held-out' | 'recovery' | 'unmutated';
+
+/** One campaign of the benchmark. */
+export interface Row {
+  readonly set: SetName;
+  readonly name: string;
+  /** CPU time, s. */
+  readonly budget: number;
+  readonly subject: Subject;
+  readonly mutant?: Mutant;
+}
+
+function rowsOf(set: SetName, budget: number, mutants: readonly Mutant[]): Row[] {
+  return mutants.map((mutant) => ({ set, name: mutant.name, budget, subject: mutant.subject, mutant }));
+}
+
+export const ROWS: readonly Row[] = [
+  ...rowsOf('raft', 120, RAFT_MUTANTS),
+  ...rowsOf('gossip', 60, GOSSIP_MUTANTS),
+  ...rowsOf('recovery', 120, RECOVERY_MUTANTS),
+  ...[HASHICORP_RAFT, PYSYNCOBJ, GOSSIP, CAUSAL_GOSSIP].map(
+    (subject): Row => ({
+      set: 'unmutated',
+      name: `unmutated-${subject.name}`,
+      budget: subject.library ? 120 : 60,
+      subject,
+    }),
+  ),
+];
+
+/** Selects rows by their names or the names of their sets. No names select all rows. */
+export function selectRows(names: readonly string[]): Row[] {
+  const unknown = names.find((word) => !ROWS.some(({ set, name }) => word === set || word === name));
+  if (unknown !== undefined) {
+    const known = new Set([...ROWS.map(({ set }) => set), ...ROWS.map(({ name }) => name)]);
+    throw new Error(`unknown set or mutant "${unknown}"; choose from ${[...known].join(', ')}`);
+  }
+  return ROWS.filter(({ set, name }) => names.length === 0 || names.includes(set) || names.includes(name));
+}

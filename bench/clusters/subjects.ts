@@ -1,0 +1,60 @@
+import type { Edit } from './edit.ts';
+
+/** A server and its module, without a mutation. */
+export interface Subject {
+  readonly name: string;
+  /** Directories in bench/clusters, whose files are copied into one directory. */
+  readonly sources: readonly string[];
+  readonly module: string;
+  /** An installed library, and the path of its copy. */
+  readonly library?: { readonly from: string; readonly to: string; readonly packages: string };
+  /** Changes that the mutants and their control share. */
+  readonly edits?: readonly Edit[];
+}
+
+export interface Mutant {
+  readonly name: string;
+  readonly about: string;
+  readonly subject: Subject;
+  readonly edits: readonly Edit[];
+  /** Matches `kind: message` of the anomalies that the mutation can cause. */
+  readonly symptom: RegExp;
+  /** The arguments of a `momus test` that fails with the mutation and passes without it. */
+  readonly directed?: readonly string[];
+}
+
+export const GOPATH = '/usr/share/gocode';
+export const RAFT = 'src/github.com/hashicorp/raft';
+
+export const HASHICORP_RAFT: Subject = {
+  name: 'hashicorp-raft',
+  sources: ['servers/hashicorp-raft'],
+  module: 'kv.mjs',
+  library: {
+    from: `${GOPATH}/${RAFT}`,
+    to: RAFT,
+    packages: 'golang-go golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev',
+  },
+};
+
+export const PYSYNCOBJ: Subject = {
+  name: 'pysyncobj',
+  sources: ['servers/pysyncobj'],
+  module: 'kv.mjs',
+  library: {
+    from: '/usr/lib/python3/dist-packages/pysyncobj',
+    to: 'pysyncobj',
+    packages: 'python3-pysyncobj',
+  },
+};
+
+export const GOSSIP: Subject = { name: 'gossip', sources: ['servers/gossip'], module: 'gossip.mjs' };
+export const CAUSAL_GOSSIP: Subject = { ...GOSSIP, name: 'causal-gossip', module: 'causal.mjs' };
+
+/** Excludes crashes and liveness violations, which the unmutated libraries have too. */
+export const NONLINEARIZABLE =
+  /^(nonlinearizable|(stale|future|thin-air|failed-write)-read|cas-cycle|false-mismatch|lost|stale|unexpected|duplicated|divergence):/;
+export const STALE_READ = /^(nonlinearizable|stale-read|stale|lost):/;
+export const NOT_CONVERGENT = /^(divergence|unconverged|lost|lost-update|missing|resurrected|arbitration):/;
+export const NOT_CAUSAL =
+  /^(Cyclic\w+|Write\w+Read|NoView|read-your-writes|monotonic-(reads|writes)|writes-follow-reads):/;
