@@ -1,6 +1,7 @@
 import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
 import type { LinkPolicy } from '../src/core/faults/link.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
+import type { MemberRules } from '../src/core/world/member-rules.ts';
 import type { AnyParameterValues, Parameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import type { Semantics } from '../src/core/world/semantics.ts';
@@ -24,6 +25,8 @@ export interface NemesisOptions {
   readonly clients?: boolean | undefined;
   /** The names of the maintenance operations that the system declares. */
   readonly operations?: readonly string[] | undefined;
+  /** The membership changes that the servers permit. */
+  readonly memberRules?: MemberRules | undefined;
   /** Whether faults can be aimed at events, as in virtual time. */
   readonly hasEvents?: boolean | undefined;
   /** Watches the fault sites that programs reach. `tried` has the sites that earlier runs tested. Only in virtual time. */

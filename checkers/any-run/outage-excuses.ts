@@ -1,4 +1,10 @@
 import type { History } from '../../histories/history.ts';
+import {
+  MEMBER_ABANDONED,
+  MEMBER_JOINED,
+  MEMBER_LEFT,
+  MEMBER_UNCONFIRMED,
+} from '../../histories/member-events.ts';
 import { NEMESIS, type Op } from '../../histories/op.ts';
 
 /** Tracks the faults that healing does not undo, after which a correct system may stay unavailable. */
@@ -7,8 +13,11 @@ export class OutageExcuses {
   hadDiskErrors = false;
   /** The nodes that have crashed permanently. */
   readonly gone = new Set<string>();
+  /** The nodes that are not known to be members. */
+  readonly departed = new Set<string | undefined>();
+  /** The nodes that a delayed request may have removed after they joined again. */
+  readonly possiblyRemoved = new Set<string | undefined>();
   private lasting: string | undefined;
-  private readonly departed = new Set<string | undefined>();
 
   static of(history: History): OutageExcuses {
     const excuses = new OutageExcuses();
@@ -19,8 +28,9 @@ export class OutageExcuses {
 
   observe({ process, type, f, value, node }: Op): void {
     if (process !== 'nemesis') return;
-    if (f === 'members/left') this.departed.add(node);
-    if (f === 'members/joined') this.departed.delete(node);
+    if (f === MEMBER_UNCONFIRMED) this.possiblyRemoved.add(node);
+    if (f === MEMBER_LEFT || f === MEMBER_UNCONFIRMED || f === MEMBER_ABANDONED) this.departed.add(node);
+    if (f === MEMBER_JOINED) this.departed.delete(node);
     if (type !== 'invoke') return;
     if (f === 'disk/eio' || f === 'disk/enospc') this.hadDiskErrors = true;
     else if (f === 'disk/corrupt' || f === 'disk/bit-flip') this.lasting ??= 'a fault has damaged files';

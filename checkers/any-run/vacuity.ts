@@ -1,4 +1,5 @@
 import type { History } from '../../histories/history.ts';
+import { MEMBER_ABANDONED, MEMBER_REFUSED, MEMBER_UNANSWERED } from '../../histories/member-events.ts';
 import { INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
@@ -50,6 +51,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
         ]
       : []),
     ...unverified,
+    ...unfinishedChanges(history),
     ...discardedAssertions(history),
   ];
   const notes = [
@@ -82,6 +84,16 @@ function discardedAssertions(history: History): BlindSpot[] {
       spots.push(blindSpot('unsupported-feature:libvoidstar', text));
     }
   return spots;
+}
+
+function unfinishedChanges(history: History): BlindSpot[] {
+  if (history.fCode(MEMBER_ABANDONED) < 0) return [];
+  let response = 'none';
+  for (let i = 0; i < history.length; i++)
+    if ([MEMBER_REFUSED, MEMBER_UNANSWERED, MEMBER_ABANDONED].includes(history.fName(i)))
+      response = String(history.value(i) ?? response);
+  const text = `a membership change did not finish after all faults had healed; the last response was: ${response}`;
+  return [blindSpot('ineffective-fault:members/join', text)];
 }
 
 function unsuccessful(history: History, needsOperations: boolean): BlindSpot[] {

@@ -177,8 +177,9 @@ export const KINDS = declare({
     worlds: BYZANTINE_SUPPORT,
   },
   'members/leave': {
-    about: 'removes the node from the cluster membership; its process keeps running',
-    fields: { node: 'node' },
+    about:
+      'removes the node from the cluster membership. For servers, `via` receives the request, `overlaps` does not wait for other changes, and `keepsRunning` does not stop the removed node',
+    fields: { node: 'node', via: 'node?', overlaps: 'boolean?', keepsRunning: 'boolean?' },
     label: 'member removed',
     repair: 'members/join',
     process: null,

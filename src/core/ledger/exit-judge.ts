@@ -36,6 +36,7 @@ const MAX_REACTION_TIME: Nanos = 5 * SECOND;
 const ABORT_SIGNALS: readonly string[] = ['SIGABRT', 'SIGILL', 'SIGTRAP'];
 
 const UNCAUGHT_EXCEPTION = /^(?:Exception in thread|Unhandled exception|Uncaught) /;
+const PANIC = /panic|assert|traceback|^fatal error: |^\s+(?:at |File ")/im;
 const FATAL_MESSAGE = /fatal|panic|critical|assert|terminate called/i;
 
 /** Decides whether an exit is a crash, for all kinds of tests and all worlds. Returns its excuse, or undefined for a crash. */
@@ -55,6 +56,13 @@ export function judgeExit(exit: Exit, circumstances: Circumstances): Excuse | un
 /** Whether an exit shows a crash even if the process was asked to shut down, in which case its exit code means little. */
 export function isCrashInShutdown(exit: Exit): boolean {
   return exit.code !== 0 && (crashSignalOf(exit) !== undefined || namesMemoryError(exit.error));
+}
+
+/** Whether an exit shows no sign of a crash: no fatal signal, uncaught exception, panic or failed assertion. */
+export function isDeliberate(exit: Exit): boolean {
+  const { error, thrown } = exit;
+  if (thrown !== undefined || crashSignalOf(exit) !== undefined) return false;
+  return !UNCAUGHT_EXCEPTION.test(error) && !namesProgrammingError(error) && !PANIC.test(textOf(exit));
 }
 
 /** Whether an exit is a deliberate stop because of a disk error, which happened `age` ns before. */

@@ -4,6 +4,7 @@ import type { Workload, WorkloadOptions } from '../../../workloads/shared/worklo
 import type { NodeId } from '../faults/fault.ts';
 import { type Deployed, deploy } from '../world/deploy.ts';
 import { asksForRecovery, type Promised, promisesInTime } from '../world/liveness.ts';
+import { type MemberRules, memberRulesOf } from '../world/member-rules.ts';
 import { SECOND } from '../world/nanos.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
@@ -73,6 +74,8 @@ export interface SystemTest {
   readonly mustRecover: boolean;
   /** The names of the servers' maintenance operations. */
   readonly operations?: readonly string[] | undefined;
+  /** The membership changes that the servers permit. Absent if they declare none. */
+  readonly memberRules?: MemberRules | undefined;
   /** Number of faulty nodes that the system tolerates, if its model has Byzantine nodes. */
   readonly bears: number | undefined;
 }
@@ -159,6 +162,7 @@ export function resolveSpec(
     mistakes,
   );
   const operations = deployed?.kind === 'servers' ? Object.keys(deployed.deployment.maintenance ?? {}) : [];
+  const members = deployed?.kind === 'servers' ? deployed.deployment.members : undefined;
   const nemeses = resolveNemeses(
     input.nemeses ?? defaultNemeses(system, bugs, world),
     { system, nodes, bears, model, operations, beyondModel: input.beyondModel ?? false },
@@ -228,6 +232,7 @@ export function resolveSpec(
       !semanticsOf(spec).skipsRecovery && (deployed.kind === 'servers' || liveness.some(asksForRecovery)),
     bears,
     operations,
+    memberRules: members && memberRulesOf(members, workload.workloadOptions.guarantees),
   };
 }
 

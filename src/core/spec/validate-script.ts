@@ -104,6 +104,7 @@ export function validateScript(
 }
 
 function nodesNamedBy(fault: ScriptedFault): NodeId[] {
+  if (fault.kind === 'members/leave' && fault.via !== undefined) return [fault.node, fault.via];
   if ('node' in fault) return [fault.node];
   if ('grudge' in fault) return Object.entries(fault.grudge ?? {}).flatMap(([to, from]) => [to, ...from]);
   return 'links' in fault ? (fault.links ?? []).flat() : [];

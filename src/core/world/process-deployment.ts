@@ -1,6 +1,7 @@
 import type { NodeId } from '../faults/fault.ts';
 import type { LiePolicy } from '../faults/lie.ts';
 import type { Client } from './client.ts';
+import type { MemberRules } from './member-rules.ts';
 import type { Nanos } from './nanos.ts';
 import type { NodeLocation, NodeSite } from './node-location.ts';
 import type { RandomStream } from './random.ts';
@@ -139,9 +140,21 @@ export interface StartOptions {
 /** Changes the membership of a cluster. */
 export interface MemberOperator {
   /** Starts to add a node to the cluster, or to remove it. Returns at once; the result is recorded in the history. */
-  want(node: NodeId, isMember: boolean): unknown;
+  want(node: NodeId, isMember: boolean, removal?: Removal): unknown;
   /** Starts to add every node. */
   wantAll(): void;
+  /** Waits for the pending changes. It is called after `wantAll`, once all faults have healed. */
+  finish?(): Promise<void>;
+}
+
+/** How to remove a node: the optional fields of the fault `members/leave`. */
+export interface Removal {
+  /** The member that receives the request. Default: each member in turn. */
+  readonly via?: NodeId | undefined;
+  /** Whether the removal, and the node's next join, may start while other changes are pending. */
+  readonly overlaps?: boolean | undefined;
+  /** Whether the removed node keeps running until the next join. */
+  readonly keepsRunning?: boolean | undefined;
 }
 
 /**
@@ -149,11 +162,16 @@ export interface MemberOperator {
  * refused it without any effect. If its promise rejects, the outcome is unknown and the step is retried through
  * another member, so steps must be idempotent.
  */
-export interface MemberChanges {
-  /** Removes a node from the cluster. Its processes are stopped afterwards. */
+export interface MemberChanges extends MemberRules {
+  /** Removes a node from the cluster. It is done only when the removal is committed, because `join` erases the node. */
   leave(node: NodeLocation, step: MemberStep): Promise<true | string>;
   /** Deletes the remaining data of a stopped node and adds it to the cluster. Its processes are started afterwards. */
   join(node: NodeLocation, step: MemberStep): Promise<true | string>;
+  /**
+   * Completes a join once the node's processes have started, for example by promoting a learner. The node may not
+   * listen yet. The step is retried until it is done, which means that the node is a full member.
+   */
+  afterStart?(node: NodeLocation, step: MemberStep): Promise<true | string>;
 }
 
 export interface MemberStep {

@@ -169,6 +169,8 @@ export interface Semantics {
   readonly fixedRegisters: boolean;
   /** A run does not check that its servers recover, nor end at a livelock, and `fewSuccesses` turns off the retries of final reads. */
   readonly skipsRecovery: boolean;
+  /** Healing does not wait for membership changes, and a removed server may exit only with code 0 (`legacy-operator.ts`). */
+  readonly sequentialMembers: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -247,6 +249,7 @@ export const NEWEST: Semantics = {
   writableExecutables: false,
   fixedRegisters: false,
   skipsRecovery: false,
+  sequentialMembers: false,
   wording: [],
 };
 
@@ -352,6 +355,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     writableExecutables: true,
     fixedRegisters: true,
     skipsRecovery: true,
+    sequentialMembers: true,
   }),
 ];
 

@@ -1,6 +1,7 @@
 import { isAnswer, MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
 import { OutageExcuses } from '../../../checkers/any-run/outage-excuses.ts';
 import { RESTARTS } from '../../../checkers/history/fault-spans.ts';
+import { MEMBER_LEFT, MEMBER_UNCONFIRMED } from '../../../histories/member-events.ts';
 import type { Op } from '../../../histories/op.ts';
 import { STUCK, type StuckServer } from '../../../histories/stuck-events.ts';
 import type { Aim } from '../../core/faults/aim.ts';
@@ -67,7 +68,11 @@ export class StuckWatch {
   private disruptions = 0;
   private report: (observation: Observation) => void = () => {};
 
-  constructor(world: World, health: ServerHealth, { erasesDeadlocks }: Pick<Semantics, 'erasesDeadlocks'>) {
+  constructor(
+    world: World,
+    health: ServerHealth,
+    { erasesDeadlocks, sequentialMembers }: Partial<Semantics>,
+  ) {
     this.health = health;
     this.lockSuspects = erasesDeadlocks ? undefined : new LockSuspects(health, () => world.now());
     for (const node of world.nodes)
@@ -76,7 +81,11 @@ export class StuckWatch {
       ...world,
       observe: (listener) => {
         this.report = listener;
-        world.observe?.(listener);
+        world.observe?.((observation) => {
+          // A removal ends a probe, during which the history records no observations.
+          if (!sequentialMembers && [MEMBER_LEFT, MEMBER_UNCONFIRMED].includes(observation.f)) this.disrupt();
+          listener(observation);
+        });
       },
       inject: (fault, onStrike) => {
         const inject = () => {
@@ -174,6 +183,9 @@ export class StuckWatch {
   /** Waits until a node works, or something explains why it does not. Otherwise returns the evidence. */
   private async probe(node: NodeId, before: string | undefined): Promise<StuckServer | undefined> {
     const { health, world, disruptions } = this;
+    // A removed node need not respond. Healing replaces a node that was removed late.
+    const { departed, possiblyRemoved } = this.excuses;
+    const mayBeRemoved = () => departed.has(node) || (before !== undefined && possiblyRemoved.has(node));
     const state = this.nodes.get(node)!;
     const began = world.now();
     const limit = Math.max(MAX_OUTAGE, 2 * health.startsWithin);
@@ -181,7 +193,7 @@ export class StuckWatch {
     let sample: ReturnType<ServerHealth['sample']>;
     for (let pause = FIRST_PAUSE; ; pause = Math.min(MAX_PAUSE, 2 * pause)) {
       const mustRespond = () =>
-        (this.isFaultFree && disruptions === this.disruptions) || health.isFrozen(node);
+        !mayBeRemoved() && ((this.isFaultFree && disruptions === this.disruptions) || health.isFrozen(node));
       if (!mustRespond()) return undefined;
       const probedAt = world.now();
       const probe = await health.probe(node);

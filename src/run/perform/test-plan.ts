@@ -69,7 +69,7 @@ function scriptedFaults({ faults }: Script): Generator | null {
 
 /** Combines the generators of all nemeses, each with its own random stream. */
 function drawnFaults(
-  { spec, nemeses, bears, operations }: SystemTest,
+  { spec, nemeses, bears, operations, memberRules }: SystemTest,
   world: World,
   random: RandomStream,
   steerer: Steerer | undefined,
@@ -87,6 +87,7 @@ function drawnFaults(
       ...faulty,
       clients: true,
       operations,
+      memberRules,
       semantics: semanticsOf(spec),
       primaries: () => world.primaries(),
       acknowledged,

@@ -21,6 +21,7 @@ export function withoutLastNode(spec: ScriptedSpec): ScriptedSpec {
 
 /** Removes a node from a fault. Returns an empty list if the fault then affects nothing. */
 export function withoutNode(fault: ScriptedFault, removed: NodeId): ScriptedFault[] {
+  if ('via' in fault && fault.via === removed) return [];
   if ('node' in fault && fault.node === removed) return [];
   if ('grudge' in fault && fault.grudge !== undefined) {
     const grudge = withoutMember(fault.grudge, removed);

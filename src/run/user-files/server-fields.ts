@@ -33,6 +33,11 @@ const API = fieldsOf<NonNullable<ProcessDeployment['api']>>({
   referenceParameters: 0,
 });
 
+// biome-ignore format: a list
+const MEMBERS = fieldsOf<NonNullable<ProcessDeployment['members']>>({
+  leave: 0, join: 0, afterStart: 0, overlapping: 0, keepsRunning: 0, removesLeader: 0, minMembers: 0,
+});
+
 const PROCESS = fieldsOf<ServerProcess>({ name: 0, command: 0, env: 0, folder: 0, installedIn: 0 });
 
 const SAMPLE_NODE: NodeLocation = {
@@ -49,6 +54,7 @@ export function unknownServerFields(system: object, deployment: ProcessDeploymen
     ...unknownFields('a system', system, SYSTEM, [DEPLOYMENT, 'in the result of deploy']),
     ...unknownFields('the result of deploy', deployment, DEPLOYMENT, [SYSTEM, 'next to deploy']),
     ...unknownFields('defaults', deployment.defaults, DEFAULTS),
+    ...unknownFields('members', deployment.members, MEMBERS),
     ...unknownFields('api', deployment.api, API),
     ...sampleProcesses(deployment).flatMap((process) => unknownFields('a process', process, PROCESS)),
   ];

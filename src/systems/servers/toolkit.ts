@@ -25,6 +25,7 @@ export { onAbort } from '../../core/runtime/on-abort.ts';
 export { ALL_MONEY, FIRST_ACCOUNT } from '../../core/world/bank-accounts.ts';
 export type { Client, Completion, Invocation } from '../../core/world/client.ts';
 export { logScale } from '../../core/world/log-scale.ts';
+export type { MemberRules } from '../../core/world/member-rules.ts';
 export { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 export type { Parameters, ParameterValues } from '../../core/world/parameters.ts';
 export type {

@@ -74,7 +74,9 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
     const report = (observation: Observation) => this.report(observation);
     const { members: changes } = deployment;
     this.cluster = cluster;
-    this.operator = deployment.operator ?? (changes && new Operator({ cluster, changes, report }));
+    const sync = (node: NodeId) =>
+      cluster.run(node, ['sync', '-f', cluster.node(node).location.data]).catch(() => {});
+    this.operator = deployment.operator ?? (changes && new Operator({ cluster, changes, report, sync }));
     this.integrity = deployment.integrity;
     // Real-time runs are not deterministic, so a fixed seed is good enough for the maintainer.
     this.maintainer = new Maintainer({ cluster, deployment, report, random: randomOf('maintenance') });
@@ -118,7 +120,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   /** Restarts all dead nodes. A node that does not become ready is reported, and does not fail the run. */
   async restartAll(): Promise<void> {
     await this.maintainer.finish();
-    for (const [node, why] of await this.cluster.recover())
+    for (const [node, why] of await this.cluster.recover(this.operator))
       this.report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
   }
 

@@ -9,12 +9,12 @@ import { within } from './within.ts';
 /** Timeout for one check. */
 const CHECK_TIMEOUT_MS = 60_000;
 
-/** Runs the integrity checks of a deployment, one after another, on the nodes that still exist. */
+/** Runs the integrity checks of a deployment, one after another, on the remaining members. */
 export async function checkIntegrity(
   checks: Readonly<Record<string, IntegrityCheck>>,
-  cluster: Pick<ServerCluster, 'members' | 'node' | 'run'>,
+  cluster: Pick<ServerCluster, 'members' | 'abandoned' | 'node' | 'run'>,
 ): Promise<IntegrityResult[]> {
-  const nodes = cluster.members.filter(({ id }) => !cluster.node(id).gone);
+  const nodes = cluster.members.filter(({ id }) => !cluster.node(id).gone && !cluster.abandoned.has(id));
   const results: IntegrityResult[] = [];
   for (const [name, check] of Object.entries(checks)) {
     try {

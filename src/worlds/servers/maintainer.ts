@@ -5,6 +5,7 @@ import { own } from '../../core/world/own.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { CORRUPTION, type Observation } from '../../core/world/world.ts';
+import { HAS_LEFT } from './process-faults.ts';
 import type { ServerCluster } from './server-cluster.ts';
 import { within } from './within.ts';
 
@@ -52,6 +53,7 @@ export class Maintainer {
     // A node that is down gets the new version at its next start.
     if (fault.kind === 'maintenance/upgrade') cluster.upgrades.set(node, fault.version);
     if (!processes.alive) return 'was dead';
+    if (!cluster.members.includes(location)) return HAS_LEFT;
     if (fault.kind !== 'maintenance/run') return this.track(node, 'restart', () => this.restart(node));
     const operation = own(deployment.maintenance ?? {}, fault.operation);
     if (operation === undefined) throw new Error(`unknown maintenance operation "${fault.operation}"`);

@@ -1,162 +1,279 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { thrownBy } from '../../core/errors/thrown.ts';
+import {
+  MEMBER_ABANDONED,
+  MEMBER_JOINED,
+  MEMBER_LEFT,
+  MEMBER_UNCONFIRMED,
+} from '../../../histories/member-events.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
-import type {
-  MemberChanges,
-  MemberOperator,
-  MemberStep,
-  NodeLocation,
-} from '../../core/world/process-deployment.ts';
+import { minMembersOf } from '../../core/world/member-rules.ts';
+import type { MemberChanges, MemberOperator, Removal } from '../../core/world/process-deployment.ts';
 import type { Observation } from '../../core/world/world.ts';
-import type { ServerCluster } from './server-cluster.ts';
+import { MemberSteps, type OperatedCluster, RETRY_DELAY_MS, type Step } from './member-steps.ts';
 
-/** Timeout for a member's response. It is longer than the servers' own wait for a majority. */
-const RESPONSE_TIMEOUT_MS = 8_000;
-
-/** Delay before a failed step is retried. */
-const RETRY_DELAY_MS = 250;
+/** After healing, the operator gives up if no change completes for this long, plus the time that a node needs to start. */
+const PATIENCE_MS = 30_000;
 
 export interface OperatorOptions {
-  readonly cluster: Pick<
-    ServerCluster,
-    'nodes' | 'members' | 'departures' | 'hasEnded' | 'node' | 'running' | 'start' | 'ready' | 'kill' | 'run'
-  >;
+  readonly cluster: OperatedCluster;
   readonly changes: MemberChanges;
   report(observation: Observation): void;
+  /** Makes a stopped node's files durable. */
+  sync(node: NodeId): unknown;
 }
 
+/** `confirm` repeats a removal that may have taken effect, until it has. */
+type Task = 'remove' | 'confirm' | 'add';
+
 /**
- * Removes nodes from the cluster and adds them again while other faults continue. Changes are sequential: none starts
- * until the previous outcome is known and any node that joined is ready. A rejected change is retried until it succeeds
- * or is no longer wanted.
+ * Removes nodes from the cluster and adds them again while other faults continue. Unless a removal asks for overlap, no change
+ * starts until the previous outcome is known and any node that joined is ready. A rejected change is retried until it
+ * succeeds or is no longer wanted. A node's data is erased only after its removal is confirmed.
  */
 export class Operator implements MemberOperator {
   private readonly options: OperatorOptions;
-  private readonly nonMembers = new Set<NodeId>();
-  private isWorking = false;
-  /** The failures reported since the last successful step, so that each is reported once. */
-  private readonly reported = new Set<string>();
+  private readonly cluster: OperatedCluster;
+  private readonly steps: MemberSteps;
+  private readonly unwanted = new Set<NodeId>();
+  /** The latest request to remove each node. */
+  private readonly removals = new Map<NodeId, Removal>();
+  private readonly tasks = new Map<NodeId, Task>();
+  /** The nodes whose removal only `Removal.via` has acknowledged. They are left alone until the next request. */
+  private readonly acknowledged = new Set<NodeId>();
+  /** The nodes that an unanswered request may still add. */
+  private readonly lateJoins = new Set<NodeId>();
+  private completed = 0;
+  private hasGivenUp = false;
 
   constructor(options: OperatorOptions) {
     this.options = options;
+    this.cluster = options.cluster;
+    this.steps = new MemberSteps(options.cluster, ({ f, node, value }) => this.report(f, node!, value));
   }
 
   /** Requests a change, and returns what will happen. Its completion is reported separately. */
-  want(node: NodeId, isMember: boolean): string {
-    const departure = this.options.cluster.departures.get(node);
-    if (isMember) this.nonMembers.delete(node);
-    else this.nonMembers.add(node);
-    void this.work();
+  want(node: NodeId, isMember: boolean, { via, overlaps, keepsRunning }: Removal = {}): string {
+    const { changes } = this.options;
+    const departure = this.cluster.departures.get(node);
+    this.acknowledged.delete(node);
+    if (isMember) this.unwanted.delete(node);
+    else {
+      this.unwanted.add(node);
+      this.removals.set(node, {
+        via,
+        overlaps: overlaps === true && changes.overlapping !== false,
+        keepsRunning: keepsRunning === true && changes.keepsRunning !== false,
+      });
+    }
+    this.schedule();
     if (isMember) return departure === undefined ? 'had not left' : 'joins';
     return departure === 'left' ? 'had left' : 'leaves';
   }
 
   wantAll(): void {
-    this.nonMembers.clear();
-    void this.work();
+    this.unwanted.clear();
+    this.acknowledged.clear();
+    this.schedule();
   }
 
-  private async work(): Promise<void> {
-    if (this.isWorking) return;
-    this.isWorking = true;
-    const { cluster } = this.options;
-    for (let turn = 0; !cluster.hasEnded; turn++) {
-      const candidates = this.nextToChange();
-      if (candidates.length === 0) break;
-      const location = candidates[turn % candidates.length]!;
-      const isDone = cluster.departures.has(location.id)
-        ? await this.addMember(location)
-        : await this.removeMember(location);
-      if (isDone) this.reported.clear();
-      else await sleep(RETRY_DELAY_MS);
+  async finish(): Promise<void> {
+    const { cluster } = this;
+    await this.untilIdle();
+    // A node that a late request has removed again never becomes ready, so it is replaced once more.
+    for (const node of [...cluster.lateRemovals]) {
+      if (
+        this.isOver ||
+        cluster.node(node).gone ||
+        cluster.departures.has(node) ||
+        (await this.becomesReady(node))
+      )
+        continue;
+      // If no node is ready, a removal is not the cause.
+      if ((await cluster.serving()).length === 0) return;
+      cluster.departures.set(node, 'leaving');
+      this.report(MEMBER_UNCONFIRMED, node, 'it is not ready, so an unanswered request may have removed it');
+      this.schedule();
+      await this.untilIdle();
     }
-    this.isWorking = false;
   }
 
-  /**
-   * Returns the nodes to change next. Joins come before leaves, so the number of absent nodes never exceeds the number
-   * that the nemesis removed at one time.
-   */
-  private nextToChange(): readonly NodeLocation[] {
-    const { cluster } = this.options;
-    const { nodes, departures } = cluster;
-    const wanted = nodes.filter(({ id }) => !this.nonMembers.has(id) && !cluster.node(id).gone);
-    const joining = wanted.filter(({ id }) => departures.has(id));
-    if (joining.length > 0) return joining;
-    return nodes.filter(({ id }) => this.nonMembers.has(id) && !departures.has(id));
+  private get isOver(): boolean {
+    return this.hasGivenUp || this.cluster.hasEnded;
   }
 
-  /** Removes a node from the cluster. Returns whether it succeeded. */
-  private async removeMember(location: NodeLocation): Promise<boolean> {
-    const { cluster, changes, report } = this.options;
-    cluster.departures.set(location.id, 'leaving');
-    if (!(await this.attemptStep(location, (step) => changes.leave(location, step)))) {
-      cluster.departures.delete(location.id);
-      return false;
+  private async untilIdle(): Promise<void> {
+    const { cluster, tasks } = this;
+    while (tasks.size > 0 && !this.isOver) {
+      const { completed } = this;
+      const limit = cluster.startLimit(PATIENCE_MS);
+      const isWaiting = () => tasks.size > 0 && completed === this.completed && !this.isOver;
+      while (isWaiting() && !limit.isOver) await sleep(RETRY_DELAY_MS);
+      if (!isWaiting()) continue;
+      for (const node of cluster.departures.keys()) this.report(MEMBER_ABANDONED, node);
+      this.hasGivenUp = true;
+      // Final reads must not reach a removed node.
+      await this.stopRemovedNodes();
     }
-    cluster.departures.set(location.id, 'left');
-    await cluster.kill(location.id);
-    report({ f: 'members/left', node: location.id, value: null });
-    return true;
   }
 
-  /** Adds a node back to the cluster. Returns whether it succeeded. */
-  private async addMember(location: NodeLocation): Promise<boolean> {
-    const { cluster, changes, report } = this.options;
-    if (!(await this.attemptStep(location, (step) => changes.join(location, step)))) return false;
-    cluster.departures.delete(location.id);
-    report({ f: 'members/joined', node: location.id, value: null });
-    // This fails only if the run has ended.
-    await cluster.start(location.id).catch(() => {});
-    await this.untilReady(location.id);
-    return true;
-  }
-
-  /** Waits until a node is ready. If it exits or is killed first, the supervisor or a nemesis restarts it. */
-  private async untilReady(node: NodeId): Promise<void> {
-    const { cluster } = this.options;
-    while (!cluster.hasEnded && !cluster.node(node).gone) {
-      try {
-        return await cluster.ready(node);
-      } catch {
-        await sleep(RETRY_DELAY_MS);
+  /** Starts the tasks that may start now. */
+  private schedule(): void {
+    if (this.isOver) return;
+    const { tasks, steps } = this;
+    // Joins come before removals, so no more nodes are absent than the nemesis removed at one time.
+    for (const task of ['confirm', 'add', 'remove'] as const) {
+      const nodes = this.cluster.nodes.map(({ id }) => id);
+      for (const node of nodes.sort((a, b) => steps.failuresOf(a) - steps.failuresOf(b))) {
+        const mayStart = tasks.size === 0 || (this.removals.get(node)?.overlaps && !tasks.has(node));
+        if (!mayStart || !this.isDue(task, node)) continue;
+        tasks.set(node, task);
+        void this[task](node)
+          .catch((error: Error) => {
+            this.report(MEMBER_ABANDONED, node, error.message);
+            this.hasGivenUp = true;
+          })
+          .then(() => {
+            tasks.delete(node);
+            this.schedule();
+          });
       }
     }
   }
 
-  /** Retries a step until its outcome is known. Returns false if the cluster rejected it or the run has ended. */
-  private async attemptStep(
-    location: NodeLocation,
-    step: (context: MemberStep) => Promise<true | string>,
-  ): Promise<boolean> {
-    const { cluster } = this.options;
-    // An unanswered request may still take effect, even if a later one is rejected.
-    let isIndeterminate = false;
-    for (let attempt = 0; !cluster.hasEnded; attempt++) {
-      const others = cluster.members.filter(({ id }) => id !== location.id && cluster.running(id));
-      try {
-        const via = others[attempt % others.length];
-        const result =
-          via === undefined
-            ? 'no other member runs'
-            : await step({ via, cluster, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
-        if (result === true) return true;
-        this.reportOnce('members/refused', location, result);
-        if (!isIndeterminate) return false;
-      } catch (error) {
-        this.reportOnce('members/unanswered', location, thrownBy(error).error);
-        isIndeterminate = true;
-      }
+  private isDue(task: Task, node: NodeId): boolean {
+    const { cluster, tasks, unwanted } = this;
+    const { changes } = this.options;
+    const departure = cluster.departures.get(node);
+    // Two empty nodes could form a majority with a stale member, so joins never overlap each other.
+    if (task === 'add')
+      return (
+        departure === 'left' &&
+        !unwanted.has(node) &&
+        !cluster.node(node).gone &&
+        ![...tasks.values()].includes('add')
+      );
+    const minMembers = minMembersOf(changes, cluster.nodes.length);
+    const idle = cluster.members.filter(({ id }) => !tasks.has(id));
+    if (task === 'confirm')
+      return departure === 'leaving' && !this.acknowledged.has(node) && idle.length > minMembers;
+    if (departure !== undefined || !unwanted.has(node)) return false;
+    const certain = idle.filter(({ id }) => !cluster.departures.has(id));
+    return certain.length > (this.removals.get(node)!.via ? (changes.minMembers ?? 1) : minMembers);
+  }
+
+  private readonly leave: Step = async (node, step) => {
+    const { changes } = this.options;
+    if (changes.removesLeader === false && (await this.cluster.leaders()).includes(node.id))
+      return 'the system does not permit removing its leader';
+    return changes.leave(node, step);
+  };
+
+  /** Sends the first request to remove a node. */
+  private async remove(node: NodeId): Promise<void> {
+    const { cluster, unwanted, removals } = this;
+    const removal = removals.get(node)!;
+    const { via, keepsRunning } = removal;
+    cluster.departures.set(node, 'leaving');
+    const outcome = await this.steps.attempt(node, this.leave, (id) => id === (via ?? id));
+    if (outcome === 'refused') cluster.departures.delete(node);
+    else if (outcome === 'unknown') {
+      cluster.lateRemovals.add(node);
+      this.report(MEMBER_UNCONFIRMED, node, 'the request may still take effect');
+      if (via !== undefined) await this.holdBack(node, removal);
+    } else if (via === undefined) await this.noteRemoved(node);
+    else {
+      // The majority may not know of this removal, and may still count on the node's data.
+      this.report(MEMBER_UNCONFIRMED, node, `only ${via} has acknowledged the removal`);
+      if (keepsRunning && unwanted.has(node)) this.acknowledged.add(node);
+    }
+  }
+
+  /** Keeps a removal that `via` has not answered from the other members, which go on serving clients, until another change is due. */
+  private async holdBack(node: NodeId, { via, overlaps, keepsRunning }: Removal): Promise<void> {
+    const { unwanted, removals } = this;
+    const isForVia = (id: NodeId) => removals.get(id)!.via === via;
+    // By the time that this outcome is known, `via` may be connected again, and would really remove all its peers.
+    if (!overlaps)
+      for (const other of unwanted) if (other !== node && isForVia(other)) unwanted.delete(other);
+    const isHeld = () => unwanted.has(node) && (overlaps ? [node] : [...unwanted]).every(isForVia);
+    while (keepsRunning && isHeld() && !this.isOver) await sleep(RETRY_DELAY_MS);
+  }
+
+  private async confirm(node: NodeId): Promise<void> {
+    const { cluster } = this;
+    const { via } = this.removals.get(node)!;
+    // An isolated `via` may answer from an uncommitted configuration, so the other members get a round first.
+    for (let turnsWithoutVia = cluster.nodes.length; !this.isOver; ) {
+      const outcome = await this.steps.attempt(node, this.leave, (id) => id !== via || turnsWithoutVia <= 0);
+      if (outcome === 'done') return this.noteRemoved(node);
+      if (outcome === 'unknown') cluster.lateRemovals.add(node);
+      if (!this.unwanted.has(node)) turnsWithoutVia--;
+    }
+  }
+
+  private async noteRemoved(node: NodeId): Promise<void> {
+    this.cluster.departures.set(node, 'left');
+    // A late join would make a running node a voter again, whose data must then not be erased.
+    const keepsRunning = this.removals.get(node)!.keepsRunning && !this.lateJoins.has(node);
+    if (!keepsRunning || this.isOver) await this.cluster.kill(node);
+    this.completed++;
+    this.report(MEMBER_LEFT, node);
+  }
+
+  private async add(node: NodeId): Promise<void> {
+    const { cluster } = this;
+    const { changes, sync } = this.options;
+    // Removed nodes may still have an old configuration, in which the vote of an empty node would give them a majority.
+    await this.stopRemovedNodes();
+    const join: Step = async (location, step) => {
+      const kills = cluster.killsOf(node);
+      const result = await changes.join(location, step);
+      // A power loss must not bring back a part of the erased data.
+      if (result === true) await sync(node);
+      if (cluster.killsOf(node) !== kills) throw new Error('a fault struck the node while it was prepared');
+      return result;
+    };
+    if (!(await this.repeat(node, join, false))) return;
+    cluster.departures.set(node, 'joining');
+    await cluster.start(node);
+    const afterStart: Step = async (location, step) =>
+      cluster.running(node) ? changes.afterStart!(location, step) : 'the node is not running';
+    if (changes.afterStart !== undefined && !(await this.repeat(node, afterStart, true))) return;
+    cluster.departures.delete(node);
+    this.completed++;
+    this.report(MEMBER_JOINED, node);
+    // If the node exits or is killed first, the supervisor or a nemesis restarts it.
+    while (!this.isOver && !cluster.node(node).gone && !(await this.becomesReady(node))) {
+      // `finish` replaces such a node.
+      if (cluster.lateRemovals.has(node) && cluster.isRecovering) return;
       await sleep(RETRY_DELAY_MS);
+    }
+  }
+
+  /** Repeats a step of a join, and returns whether it succeeded. A rejection ends it only if the join has had no effect so far. */
+  private async repeat(node: NodeId, step: Step, hasBegun: boolean): Promise<boolean> {
+    for (let mustSucceed = hasBegun; !this.isOver && !this.cluster.node(node).gone; mustSucceed = true) {
+      const outcome = await this.steps.attempt(node, step);
+      if (outcome === 'done') return !this.isOver;
+      if (outcome === 'unknown') this.lateJoins.add(node);
+      else if (!mustSucceed) break;
     }
     return false;
   }
 
-  /** Reports a failure, unless it was already reported. */
-  private reportOnce(f: string, { id }: NodeLocation, value: string): void {
-    const key = `${f} ${id} ${value}`;
-    if (this.reported.has(key) || this.options.cluster.hasEnded) return;
-    this.reported.add(key);
-    this.options.report({ f, node: id, value });
+  private becomesReady(node: NodeId): Promise<boolean> {
+    return this.cluster.ready(node).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  private async stopRemovedNodes(): Promise<void> {
+    for (const [node, departure] of this.cluster.departures)
+      if (departure === 'left') await this.cluster.kill(node);
+  }
+
+  private report(f: string, node: NodeId, value: unknown = null): void {
+    if (!this.cluster.hasEnded) this.options.report({ f, node, value });
   }
 }

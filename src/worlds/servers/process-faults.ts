@@ -1,6 +1,7 @@
 import type { Fault, NodeId } from '../../core/faults/fault.ts';
 import { FIXED_MEMBERS } from '../../core/faults/worlds.ts';
 import type { MemberOperator } from '../../core/world/process-deployment.ts';
+import type { Departure } from './server-cluster.ts';
 
 /** Faults that hit all processes of a node. */
 export type ProcessFault = Extract<
@@ -20,8 +21,8 @@ export interface FaultyProcesses {
       resume(): boolean | Promise<boolean>;
     };
   };
-  /** The nodes that are leaving the cluster or have left it. A node that has left is not started. */
-  readonly departures?: ReadonlyMap<NodeId, 'leaving' | 'left'>;
+  /** The nodes that are not full members. A node that has left is not started. */
+  readonly departures?: ReadonlyMap<NodeId, Departure>;
   /** Returns whether anything was running. */
   kill(id: NodeId): Promise<boolean>;
   start(id: NodeId): Promise<void>;
@@ -56,8 +57,8 @@ export async function performOnProcesses(nodes: FaultyProcesses, fault: ProcessF
 /** Asks the operator to take a node out of the cluster or to bring it back. */
 export function changeMembers(
   operator: MemberOperator | undefined,
-  { kind, node }: Extract<Fault, { readonly kind: `members/${string}` }>,
+  { kind, node, ...removal }: Extract<Fault, { readonly kind: `members/${string}` }>,
 ): ReturnType<MemberOperator['want']> {
   if (operator === undefined) throw new Error(FIXED_MEMBERS);
-  return operator.want(node, kind === 'members/join');
+  return operator.want(node, kind === 'members/join', removal);
 }

@@ -7,6 +7,7 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { formatDuration } from '../../core/world/nanos.ts';
 import type {
   Cluster,
+  MemberOperator,
   NodeLocation,
   ProcessDeployment,
   ServerProcess,
@@ -35,6 +36,9 @@ export interface ServerNode<Processes extends ServerProcesses = ServerProcesses>
   gone: boolean;
 }
 
+/** The state of a node that is not a full member. A `leaving` node may already have been removed, and a `joining` node has started. */
+export type Departure = 'leaving' | 'left' | 'joining';
+
 /** A deadline. */
 export interface TimeLimit {
   readonly isOver: boolean;
@@ -56,8 +60,14 @@ function deadlineAfter(time: number): TimeLimit {
 /** The servers of a run, started and polled as their deployment specifies. */
 export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> implements Cluster {
   readonly nodes: readonly NodeLocation[];
-  /** The nodes that are leaving the cluster or have left it. A node that has left is not started. */
-  readonly departures = new Map<NodeId, 'leaving' | 'left'>();
+  /** The nodes that are not full members. A node that has left is not started. */
+  readonly departures = new Map<NodeId, Departure>();
+  /** The nodes that an unanswered request may still remove, even after they have joined again. */
+  readonly lateRemovals = new Set<NodeId>();
+  /** The nodes whose change was unfinished when healing ended. */
+  readonly abandoned = new Set<NodeId>();
+  /** Whether all faults have healed. */
+  isRecovering = false;
   /** The directory of the version to which each node was upgraded. */
   readonly upgrades = new Map<NodeId, string>();
   private readonly killCounts = new Map<NodeId, number>();
@@ -149,9 +159,14 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return this.node(id).processes.kill();
   }
 
+  /** Creates the deadline for a node that starts now, extended by `extra` ms. */
+  startLimit(extra = 0): TimeLimit {
+    return this.limit(this.deployment.startsWithin / 1e6 + extra);
+  }
+
   async ready(id: NodeId): Promise<void> {
     const server = this.node(id);
-    const limit = this.limit(this.deployment.startsWithin / 1e6);
+    const limit = this.startLimit();
     for (;;) {
       const failure = await this.probe(id);
       // After an exit, a successful check may have reached a different process.
@@ -208,26 +223,34 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     }
   }
 
-  /** Restarts dead nodes and waits for all. Returns the nodes that do not become ready, with the reasons. */
-  async recover(): Promise<ReadonlyMap<NodeId, string>> {
+  /** Restarts dead nodes and waits for the operator and all members. Returns the nodes that do not become ready, with the reasons. */
+  async recover(operator?: MemberOperator): Promise<ReadonlyMap<NodeId, string>> {
+    this.isRecovering = true;
     const notReady = new Map<NodeId, string>();
     const remaining = this.all().filter(({ gone }) => !gone);
     if (this.deployment.recover !== undefined)
       await this.deployment.recover(this).catch((error: unknown) => notReady.set('', messageOf(error)));
     else for (const { location } of remaining) await this.start(location.id);
+    if (operator?.finish !== undefined) {
+      await operator.finish();
+      for (const id of this.departures.keys()) this.abandoned.add(id);
+    }
+    const members = remaining.filter(({ location }) => !this.abandoned.has(location.id));
     await Promise.all(
-      remaining.map(({ location }) =>
+      members.map(({ location }) =>
         this.ready(location.id).catch((error: unknown) => notReady.set(location.id, messageOf(error))),
       ),
     );
     return notReady;
   }
 
-  /** Returns the nodes that currently claim to be the leader. */
+  /** Returns the members that currently claim to be the leader. */
   async leaders(): Promise<NodeId[]> {
     const { leads } = this.deployment;
     if (leads === undefined) return [];
-    const running = this.all().filter(({ processes }) => processes.alive && !processes.paused);
+    const running = this.members
+      .map(({ id }) => this.node(id))
+      .filter(({ processes }) => processes.alive && !processes.paused);
     const failures = await Promise.all(running.map(({ location }) => this.failureOf(() => leads(location))));
     return running.filter((_, i) => failures[i] === undefined).map(({ location }) => location.id);
   }

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../core/faults/fault.ts';
-import { type Circumstances, isCrashInShutdown } from '../../core/ledger/exit-judge.ts';
+import { type Circumstances, isCrashInShutdown, isDeliberate } from '../../core/ledger/exit-judge.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { Observation } from '../../core/world/world.ts';
 import type { ServerCluster, ServerNode } from './server-cluster.ts';
@@ -22,14 +22,19 @@ const QUICK_RESTARTS = 3;
 const STABLE_AFTER_MS = 10_000;
 const MAX_DELAY_MS = 16_000;
 
+const NAMES_REMOVAL =
+  /removed|decommission|evicted|expelled|(?:not|no longer) (?:an? )?(?:member|voter|part of)/i;
+
 export interface SupervisorOptions {
-  readonly cluster: Pick<ServerCluster, 'start' | 'departures'>;
+  readonly cluster: Pick<ServerCluster, 'start' | 'departures' | 'lateRemovals'>;
   readonly deployment: Pick<ProcessDeployment, 'lastEnd' | 'mayEnd'>;
   /** Returns what the world knows that may explain an exit on this node. */
   circumstancesOf(node: NodeId): Circumstances;
   report(observation: Observation): void;
   /** Whether the delay never grows (`Semantics.endlessCrashLoops`). */
   readonly hasFixedDelay?: boolean;
+  /** Whether a removed node must exit with code 0, and is then reported as restarted (`Semantics.sequentialMembers`). */
+  readonly needsCleanDeparture?: boolean;
 }
 
 /** Reports servers that exit on their own, and restarts them. */
@@ -62,13 +67,11 @@ export class Supervisor {
     this.exits++;
     const { deployment, report, cluster } = this.options;
     const { id } = server.location;
-    // A server may exit cleanly once it learns that it is no longer a member.
-    const hasLeft = exit.code === 0 && cluster.departures.has(id);
     const event = exitEvent(
       id,
       exit,
       this.circumstancesOf(id, [
-        hasLeft && { kind: 'left-cluster', text: 'it was taken out of the cluster' },
+        this.followsRemoval(id, exit) && { kind: 'left-cluster', text: 'it was taken out of the cluster' },
         // The processes of a node depend on each other, so an exit is expected once a sibling has exited.
         earlierExit !== null && {
           kind: 'sibling-exited',
@@ -82,6 +85,7 @@ export class Supervisor {
     const delay = this.delayFor(server.location.id, earlierExit === null);
     const timer = setTimeout(() => {
       this.timers.delete(timer);
+      if (cluster.departures.get(id) === 'left' && !this.options.needsCleanDeparture) return;
       // Skip the restart if the node was killed or started in the meantime.
       if (server.exit === exit) void this.restart(server.location.id);
     }, delay);
@@ -102,6 +106,16 @@ export class Supervisor {
         how: `it ${exitText(exit)} during a graceful shutdown`,
       }),
     );
+  }
+
+  /** Whether a server has stopped because it learned that it is no longer a member. */
+  private followsRemoval(node: NodeId, exit: UnexpectedExit): boolean {
+    const { cluster, needsCleanDeparture } = this.options;
+    const departure = cluster.departures.get(node);
+    const isDeparting = departure === 'leaving' || departure === 'left';
+    if (!isDeparting && !cluster.lateRemovals.has(node)) return false;
+    if (exit.code === 0 || needsCleanDeparture) return exit.code === 0;
+    return isDeliberate(exit) && (departure === 'left' || NAMES_REMOVAL.test(exit.error));
   }
 
   /** Returns the restart delay. `isFirst` means that no other process of the node has exited since its start. */

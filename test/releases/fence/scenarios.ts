@@ -87,6 +87,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     fences: ['skipsRecovery'],
   },
   registers: { command: `lww-map --nodes 3 ${QUIET} --seed 1`, fences: ['fixedRegisters'] },
+  'member-server': {
+    command: `./member-server.mjs --world sim ${SHORT} --nemesis membership:targets=leader,interval=200ms --seed 1`,
+    fences: ['sequentialMembers'],
+  },
   'hanging-server': {
     command: `./hanging-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['missesHangs'],

@@ -71,6 +71,7 @@ test('a finding of an integrity check is a violation, and a rejection is a blind
     integrityVerdict(
       await checkIntegrity(checks, {
         members: [],
+        abandoned: new Set(),
         node: () => ({ gone: false }) as never,
         run: async () => '',
       }),

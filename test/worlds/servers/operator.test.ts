@@ -66,14 +66,20 @@ async function clusterOf(...answers: (true | string | Error)[]) {
     () => {},
   );
   await cluster.bootstrap();
+  const vias: string[] = [];
   const changes = {
-    leave: ({ id }: { id: string }) => answer(`leave ${id}`),
+    leave: ({ id }: { id: string }, { via }: { via: { id: string } }) => {
+      vias.push(via.id);
+      return answer(`leave ${id}`);
+    },
     join: ({ id }: { id: string }) => answer(`join ${id}`),
   };
   const has = (f: string, node: string) => reported.some((one) => one.f === f && one.node === node);
   return {
     cluster,
-    operator: new Operator({ cluster, changes, report }),
+    operator: new Operator({ cluster, changes, report, sync() {} }),
+    changes,
+    vias,
     asked,
     reported,
     health,
@@ -166,7 +172,7 @@ test('a server that ends well because it was taken out has not crashed; one that
     report: (observation) => reported.push(observation),
   });
   cluster.departures.set('n2', 'leaving');
-  const end = { process: 'server', signal: null, error: 'removed', log: [] };
+  const end = { process: 'server', signal: null, error: 'bad checksum', log: [] };
   for (const [node, code] of [
     ['n2', 0],
     ['n2', 2],
@@ -181,4 +187,83 @@ test('a server that ends well because it was taken out has not crashed; one that
     undefined,
     undefined,
   ]);
+});
+
+test('a removed node may stop with an error, but must not panic', async () => {
+  const { cluster, reported } = await clusterOf();
+  const report = (observation: Observation) => reported.push(observation);
+  const supervisor = new Supervisor({ cluster, deployment: {}, circumstancesOf: () => ({}), report });
+  cluster.departures.set('n1', 'left');
+  cluster.lateRemovals.add('n2');
+  for (const [node, error, isExcused] of [
+    ['n1', 'no peers', true],
+    ['n1', 'panic: removed', false],
+    ['n2', 'this node was removed', true],
+    ['n2', 'bad checksum', false],
+    ['n3', 'this node was removed', false],
+  ] as const) {
+    cluster.node(node).exit = null;
+    supervisor.exited(cluster.node(node), { process: 'server', code: 1, signal: null, error, log: [] });
+    expect(
+      (reported.at(-1)!.value as { expected?: string }).expected !== undefined,
+      `${node}: ${error}`,
+    ).toBe(isExcused);
+  }
+  supervisor.end();
+});
+
+test.each([
+  [{ minMembers: 1 }, ['leave n1', 'leave n2']],
+  [{ minMembers: 1, overlapping: false }, ['leave n1']],
+  [{}, ['leave n1']],
+])('removals overlap as far as the rules %o permit', async (rules, pending) => {
+  const { operator, changes, asked } = await clusterOf();
+  Object.assign(changes, rules);
+  for (const node of ['n1', 'n2', 'n3']) operator.want(node, false, { overlaps: true });
+  expect(asked).toEqual(pending);
+});
+
+test('a removal that only an isolated member acknowledged is confirmed before the node is erased', async () => {
+  const { cluster, operator, when, asked, vias } = await clusterOf();
+  for (const node of ['n2', 'n3']) operator.want(node, false, { via: 'n1', keepsRunning: true });
+  await when('members/unconfirmed', 'n3');
+  expect(cluster.running('n2') && cluster.running('n3')).toBe(true);
+  operator.wantAll();
+  await operator.finish();
+  expect(asked).toEqual(['leave n2', 'leave n3', 'leave n2', 'join n2', 'leave n3', 'join n3']);
+  expect(vias).toEqual(['n1', 'n1', 'n3', 'n2']);
+});
+
+test('an isolated member that does not respond gets no further request', async () => {
+  const { operator, when, asked } = await clusterOf(new Error('timeout'));
+  for (const node of ['n2', 'n3']) operator.want(node, false, { via: 'n1' });
+  await operator.finish();
+  await when('members/left', 'n2');
+  expect(asked).toEqual(['leave n2', 'leave n2']);
+});
+
+test('a node is erased while stopped, again after a power loss, and promoted while running', async () => {
+  const { cluster, operator, changes, when } = await clusterOf();
+  const steps: string[] = [];
+  const step = (name: string) => async () => {
+    if (steps.push(`${name} ${cluster.running('n2')}`) === 1) cluster.noteKill('n2');
+    return steps.length !== 3 || 'still catching up';
+  };
+  Object.assign(changes, { join: step('join'), afterStart: step('promote') });
+  operator.want('n2', false, { keepsRunning: true });
+  await when('members/left', 'n2');
+  expect(cluster.running('n2')).toBe(true);
+  operator.wantAll();
+  await when('members/joined', 'n2');
+  expect(steps).toEqual(['join false', 'join false', 'promote true', 'promote true']);
+});
+
+test('healing replaces a node that a late request has removed again', async () => {
+  const { cluster, operator, when, asked, health } = await clusterOf(new Error('timeout'));
+  operator.want('n2', false);
+  operator.wantAll();
+  await when('members/joined', 'n2');
+  health.isReady = (node) => node !== 'n2' || asked.length === 5;
+  expect(await cluster.recover(operator)).toEqual(new Map());
+  expect(asked.slice(3)).toEqual(['leave n2', 'join n2']);
 });

@@ -119,7 +119,8 @@ export class RecoveryCheck {
       if (shortfall === undefined) return this.conclude();
       if (shortfall.kinds.some((kind) => prober.exhausted.has(kind)))
         return this.skip('the workload generates no further operations');
-      const excuse = this.excuseFor(outage);
+      const mayBeRemoved = shortfall.nodes?.every((node) => this.excuses.possiblyRemoved.has(node));
+      const excuse = mayBeRemoved ? 'a delayed request may have removed them' : this.excuseFor(outage);
       if (excuse !== undefined && waited >= EXCUSED_WAIT)
         return this.conclude(
           `every ${list(shortfall.kinds.toSorted())} still failed${shortfall.nodes ? ' on some nodes' : ''}, but ${excuse}`,

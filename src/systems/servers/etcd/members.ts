@@ -15,6 +15,9 @@ const REJECTIONS = /unhealthy cluster|not enough started members/;
 
 /** Membership changes, equivalent to `etcdctl member remove` and `etcdctl member add`. */
 export const etcdMembers: MemberChanges = {
+  overlapping: true,
+  // A single member loses its quorum when it adds a node, so a `join` with an unknown outcome could not be retried.
+  minMembers: 2,
   leave: (node, step) =>
     tryChange(async () => {
       const member = await memberAt(node, step);

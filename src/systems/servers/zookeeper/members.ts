@@ -16,6 +16,10 @@ const REJECTIONS: readonly string[] = ['NewConfigNoQuorum', 'ReconfigInProgress'
 
 /** Membership changes, equivalent to the `reconfig` command of ZooKeeper's CLI. */
 export const zookeeperMembersWith = (userSettings: UserSettings): MemberChanges => ({
+  // Each change names the version of the configuration that it modifies.
+  overlapping: true,
+  // A single member rejects a node that has not started, because the new configuration would have no quorum.
+  minMembers: 2,
   leave: (node, step) =>
     tryChange(step, async (connection) => {
       const { members, version } = await configurationAt(connection);

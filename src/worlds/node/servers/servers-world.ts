@@ -171,7 +171,7 @@ class ServersRun {
         if (isMaintenance(fault)) return this.maintain(fault);
         if (fault.kind === 'members/leave' || fault.kind === 'members/join') {
           await world.inject(fault);
-          return control.ask((remote, done) => remote.want(fault.node, fault.kind === 'members/join', done));
+          return control.ask((remote, done) => remote.changeMembers(JSON.stringify(fault), done));
         }
         if (fault.kind === 'process/start' && options.changesMembers) {
           const hasLeft = await control.ask((remote, done) => remote.hasLeft(fault.node, done));
@@ -350,6 +350,7 @@ class ServersRun {
     return {
       task: JSON.stringify(this.task),
       write: (node, path, content) => machine(node).write(join(HOME, path), content),
+      sync: (node) => sim.machines.get(node)!.disk.syncAll?.(),
       start(node, processes) {
         diskFaults.start(node);
         machine(node).start(JSON.parse(processes));

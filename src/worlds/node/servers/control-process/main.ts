@@ -1,14 +1,14 @@
 import { createRequire } from 'node:module';
 import { thrownBy } from '../../../../core/errors/thrown.ts';
-import { FIXED_MEMBERS } from '../../../../core/faults/worlds.ts';
 import type { NodeLocation, ProcessDeployment } from '../../../../core/world/process-deployment.ts';
 import { CLIENT_ERROR } from '../../../../core/world/program-lines.ts';
 import { randomOf } from '../../../../core/world/random.ts';
 import type { Observation } from '../../../../core/world/world.ts';
 import { every } from '../../../servers/every.ts';
 import { checkIntegrity } from '../../../servers/integrity.ts';
+import { operatorFor } from '../../../servers/legacy-operator.ts';
 import { Maintainer } from '../../../servers/maintainer.ts';
-import { Operator } from '../../../servers/operator.ts';
+import { changeMembers } from '../../../servers/process-faults.ts';
 import { ServerCluster, type ServerNode } from '../../../servers/server-cluster.ts';
 import { Supervisor } from '../../../servers/supervisor.ts';
 import { unexpectedExit } from '../../../servers/unexpected-exit.ts';
@@ -47,10 +47,13 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     deployment,
     circumstancesOf: (node) => ({ disk: JSON.parse(simulation.diskExposure(node)) }),
     hasFixedDelay: task.semantics.endlessCrashLoops,
+    needsCleanDeparture: task.semantics.sequentialMembers,
     report,
   });
   const { members: membership } = deployment;
-  const operator = membership && new Operator({ cluster, changes: membership, report });
+  const operator =
+    membership &&
+    operatorFor(task.semantics, { cluster, changes: membership, report, sync: simulation.sync });
   const random = randomOf(`${task.seed}/maintenance`);
   const maintainer = new Maintainer({ cluster, deployment, report, random });
   const clients = new Clients(deployment, task);
@@ -69,18 +72,14 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
         stopPolling();
         operator?.wantAll();
         if (maintainer.isBusy) await maintainer.finish();
-        for (const [node, reason] of await cluster.recover())
+        for (const [node, reason] of await cluster.recover(operator))
           report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: reason });
       }),
     start: (node) =>
       void cluster
         .start(node)
         .catch((error) => report({ f: 'process/not-ready', node, value: thrownBy(error).error })),
-    want: (node, isMember, done) =>
-      respond(done, async () => {
-        if (operator === undefined) throw new Error(FIXED_MEMBERS);
-        return operator.want(node, isMember);
-      }),
+    changeMembers: (fault, done) => respond(done, async () => changeMembers(operator, JSON.parse(fault))),
     hasLeft: (node, done) => respond(done, async () => cluster.departures.get(node) === 'left'),
     maintain: (fault, done) => respond(done, async () => maintainer.begin(JSON.parse(fault))),
     probe: (node, done) => respond(done, () => cluster.probe(node)),

@@ -46,6 +46,8 @@ export interface SimulationCalls {
   ready(control: ControlCalls): void;
   /** Writes and syncs a file under a node's home directory. */
   write(node: NodeId, path: string, content: string): void;
+  /** Makes all of a node's files durable. */
+  sync(node: NodeId): void;
   /** Starts processes, given as a JSON list of `ServerProcess`. */
   start(node: NodeId, processes: string): void;
   kill(node: NodeId): boolean;
@@ -93,8 +95,8 @@ export interface ControlCalls {
   /** Restarts crashed nodes, and reports the nodes that do not recover. */
   recover(done: Done): void;
   start(node: NodeId): void;
-  /** Makes a node join or leave the cluster. The result is the outcome for the history. */
-  want(node: NodeId, isMember: boolean, done: Done): void;
+  /** Starts a membership fault, given as JSON. The result is the outcome for the history. */
+  changeMembers(fault: string, done: Done): void;
   /** Starts a `MaintenanceFault`, given as JSON. The result is the outcome for the history. */
   maintain(fault: string, done: Done): void;
   /** Runs a node's readiness check once. The result describes its failure, or is null. */

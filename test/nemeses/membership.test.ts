@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import { membership } from '../../nemeses/membership.ts';
+import { type MemberRules, memberRulesOf } from '../../src/core/world/member-rules.ts';
+import { readParameters } from '../../src/core/world/parameters.ts';
+import { randomOf } from '../../src/core/world/random.ts';
+import { BENIGN } from '../../src/core/world/system-model.ts';
+import { drawMembership } from '../../src/run/campaign/general/draw-membership.ts';
+
+const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
+
+/** Returns the removals of each of 100 drawn episodes, in which n1 leads. */
+function drawnRemovals(changes: MemberRules, guarantee = 'linearizable') {
+  return Array.from({ length: 100 }, (_, seed) => {
+    const random = randomOf(seed);
+    const [spec] = drawMembership({ random, nodes: 5, failover: 1e9, changes });
+    const episodes = membership.episodes({
+      nodes,
+      mayFail: nodes,
+      mayLie: [],
+      primaries: () => ['n1'],
+      random,
+      model: BENIGN,
+      memberRules: memberRulesOf(changes, [guarantee]),
+      parameters: readParameters(membership.parameters, spec!.parameters, 'membership'),
+    });
+    const faults = Array.from(episodes.episode()).filter((move) => 'kind' in move);
+    const removals = faults.filter((fault) => fault.kind === 'members/leave');
+    const joins = faults.filter((fault) => fault.kind === 'members/join');
+    expect(joins.map(({ node }) => node)).toEqual(removals.map(({ node }) => node));
+    return removals;
+  });
+}
+
+const mostAskedOfLeader = (rules: MemberRules) =>
+  Math.max(...drawnRemovals(rules).map((episode) => episode.filter(({ via }) => via === 'n1').length));
+
+test('an isolated leader is asked to remove as many peers as the system permits', () => {
+  expect([{}, { minMembers: 3 }, { keepsRunning: false }].map(mostAskedOfLeader)).toEqual([4, 2, 1]);
+});
+
+test('a campaign overlaps changes only if the system declares that', () => {
+  const overlaps = (rules: MemberRules) =>
+    drawnRemovals(rules)
+      .flat()
+      .some((removal) => removal.overlaps);
+  expect([{}, { overlapping: true }].map(overlaps)).toEqual([false, true]);
+});
+
+test('removed nodes of a weakly consistent store keep running only if it declares that', () => {
+  const runs = (rules: MemberRules) =>
+    drawnRemovals(rules, 'eventual')
+      .flat()
+      .some((removal) => removal.keepsRunning);
+  expect([{}, { keepsRunning: true }].map(runs)).toEqual([false, true]);
+});
+
+test('the leader stays if the system requires that', () => {
+  expect(
+    drawnRemovals({ removesLeader: false })
+      .flat()
+      .map(({ node }) => node),
+  ).not.toContain('n1');
+});
+
+test('a cluster without a spare node gets no membership changes', () => {
+  expect(
+    drawMembership({ random: randomOf(1), nodes: 3, failover: 1e9, changes: { minMembers: 3 } }),
+  ).toEqual([]);
+});

@@ -1,0 +1,30 @@
+// @module-tag slow
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { runServers } from '../node/servers/run-servers.ts';
+
+const STORE = fileURLToPath(new URL('./member-store.mjs', import.meta.url));
+
+const run = (mode: string, removed: string) =>
+  runServers(STORE, `membership:targets=leader,interval=1s,duration=20s,removed=${removed}`, {
+    rate: 30,
+    systemParameters: { mode },
+  });
+
+test('clients reach a removed node that keeps running', async () => {
+  expect((await run('plain', 'running')).found).toContain('stale-read');
+});
+
+test('a removed node is stopped if its module requires that, and healing adds it again', async () => {
+  const { outcome, noticed } = await run('must-stop', 'running');
+  expect(outcome.valid).toBe(true);
+  expect(noticed.map(({ f }) => f).slice(-4)).toEqual(['members/left', 'heal', 'heal', 'members/joined']);
+});
+
+test('a node that cannot join again is a blind spot, not a violation', async () => {
+  const { outcome } = await run('never-joins', 'stopped');
+  expect(outcome.valid).toBe(true);
+  expect(outcome.verdicts.flatMap(({ vacuous }) => vacuous)).toContain(
+    'a membership change did not finish after all faults had healed; the last response was: busy',
+  );
+});
