@@ -3,6 +3,7 @@
 // Membership changes and eventual consistency, in built-in systems and in a user's server module.
 import { expect, test } from 'vitest';
 import { inShell } from '../cli/in-shell.ts';
+import { IS_GATE, nightlyUnless } from '../suite/tags.ts';
 import { copyOf } from './copy-of.ts';
 import { describeReplay } from './describe-replay.ts';
 import { momusIn } from './fence/project.ts';
@@ -12,7 +13,9 @@ const RELEASE = '0.6.0';
 describeReplay(RELEASE, 'raft-1');
 describeReplay(RELEASE, 'eventual-kv-1');
 // Registers under partitions, a set under membership changes and a counter under kills: first correct, then without repair.
-for (const seed of [1, 2, 3, 4, 5, 6]) describeReplay(RELEASE, `gossip-${seed}`, { like: 'files' });
+// CI replays one run of each workload. The gate and the nightly tier replay all.
+for (const seed of [1, 2, 3, 4, 5, 6])
+  describeReplay(RELEASE, `gossip-${seed}`, { like: 'files', ...nightlyUnless(IS_GATE || seed % 2 === 1) });
 
 test('the saved regressions of a server still fail', () => {
   const lines = momusIn(copyOf(RELEASE), ['regress', 'clusters', '--known', '--json', '--threads', '1'])

@@ -52,6 +52,9 @@ function shapeOf(data: unknown, path = ''): string[] {
   return Object.entries(data).flatMap(([name, value]) => shapeOf(value, `${path}.${name}`));
 }
 
+/** The shape of a campaign's JSON output, by the text of the campaign file. Releases with the same file share one campaign. */
+const campaignShapes = new Map<string, Set<string>>();
+
 describe.each(readdirSync(STORES))('what %s has stored', (release) => {
   const from = join(STORES, release);
   /** A new copy of the release's files. Commands add runs to its store. */
@@ -148,13 +151,11 @@ describe.each(readdirSync(STORES))('what %s has stored', (release) => {
     };
     const spec = join(from, 'store/runs', FAILED, 'spec.yaml');
     const fresh = ['--store', temporary('fresh')];
-    const campaign = await now(
-      'campaign',
-      join(from, 'small.campaign.yaml'),
-      '--no-report',
-      '--json',
-      ...fresh,
-    );
+    const file = join(from, 'small.campaign.yaml');
+    const text = readFileSync(file, 'utf8');
+    const campaign =
+      campaignShapes.get(text) ?? (await now('campaign', file, '--no-report', '--json', ...fresh));
+    campaignShapes.set(text, campaign);
     expect(told('campaign').filter((place) => !campaign.has(place))).toEqual([]);
     const tested = await now('test', '--spec', spec, '--json', ...fresh);
     expect(told('test').filter((place) => !tested.has(place))).toEqual([]);

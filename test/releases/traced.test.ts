@@ -8,7 +8,7 @@ import { openRun } from '../../src/store/recorded-run.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { inShell } from '../cli/in-shell.ts';
 import { momus } from '../cli/momus.ts';
-import { otherMachineUnless } from '../suite/tags.ts';
+import { IS_GATE, nightlyUnless, otherMachineUnless } from '../suite/tags.ts';
 import { canBuild, compile } from '../worlds/traced/behaviours/build.ts';
 import { copyOf } from './copy-of.ts';
 
@@ -27,6 +27,11 @@ const RUNS = [
   { name: 'a run with a built-in cluster', id: 'traced.test-cluster-1' },
 ];
 
+/** CI replays one run of each release, which covers every kind of run. The gate and the nightly tier replay all. */
+function runsInCi(release: string, runIndex: number): boolean {
+  return RELEASES.findIndex((entry) => entry.release === release) % RUNS.length === runIndex;
+}
+
 const canTrace = (await whyNoVirtualTime()) === undefined && canBuild;
 
 function buildAppend(folder: string): void {
@@ -34,8 +39,8 @@ function buildAppend(folder: string): void {
 }
 
 describe.each(RELEASES)('release $release', ({ release, semantics }) => {
-  for (const { name, id, isTraced, isSaved } of RUNS)
-    describe.runIf(canTrace || !isTraced)(name, () => {
+  for (const [i, { name, id, isTraced, isSaved }] of RUNS.entries())
+    describe.runIf(canTrace || !isTraced)(name, nightlyUnless(IS_GATE || runsInCi(release, i)), () => {
       const stored = join(import.meta.dirname, 'stores', release, 'store/runs', id);
       const { fingerprint, node } = openRun(stored).record!;
       let replayed: unknown;

@@ -30,6 +30,9 @@ export function nightlyUnless(runsOnCommit: boolean): { tags: string[] } {
   return { tags: runsOnCommit ? [] : ['nightly'] };
 }
 
+/** Whether this is `npm run gate`, which replays more stored runs of old releases than CI does. */
+export const IS_GATE = process.env.MOMUS_TEST_MODE === 'gate';
+
 /** A test file, by its path in the repository, with the tags of the file and of its tests. */
 export interface TestFile {
   readonly path: string;

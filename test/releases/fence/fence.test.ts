@@ -3,6 +3,7 @@
 // @module-tag gate
 import { expect, test } from 'vitest';
 import { NEWEST, NEWEST_SEMANTICS, type Semantics, semanticsOf } from '../../../src/core/world/semantics.ts';
+import { IS_GATE } from '../../suite/tags.ts';
 import { describeFence, newestFieldsOf } from './describe-fence.ts';
 import { SCENARIOS } from './scenarios.ts';
 
@@ -71,9 +72,8 @@ test('semantics versions 1 to 5 keep their flags', () => {
 
 /** CI runs these scenarios, which cover every release and kind of program, and those of the newest version. The gate and the nightly tier run all. */
 const IN_CI = ['actors', 'kernels', 'disk', 'requests', 'typescript'];
-const isGate = process.env.MOMUS_TEST_MODE === 'gate';
 
 describeFence(
   PORTABLE,
-  (name) => !isGate && !IN_CI.includes(name) && newestFieldsOf(SCENARIOS[name]!).length === 0,
+  (name) => !IS_GATE && !IN_CI.includes(name) && newestFieldsOf(SCENARIOS[name]!).length === 0,
 );
