@@ -12,6 +12,12 @@ const LONG = { timeout: 600_000 };
 const SAVE_AND_ENQUEUE = "await post('db', '/orders/7'); await post('queue', '/jobs/7');";
 
 const FILES = {
+  // With `fetch`, every process of every run would load undici.
+  'send.mjs': `import { request } from 'node:http';
+export const send = (method, url) => new Promise((resolve, reject) => {
+  const read = (response) => resolve(response.toArray().then((chunks) => chunks.join('')));
+  request('http://' + url, { method }, read).on('error', reject).end();
+});`,
   'store.mjs': `import { createServer } from 'node:http';
 const paths = [];
 createServer(({ method, url }, response) => {
@@ -20,7 +26,8 @@ createServer(({ method, url }, response) => {
 }).listen(80);`,
   'api.mjs': `import * as fs from 'node:fs';
 import { createServer } from 'node:http';
-const post = async (host, path) => (await fetch('http://' + host + path, { method: 'POST' })).text();
+import { send } from './send.mjs';
+const post = (host, path) => send('POST', host + path);
 createServer(async ({ url }, response) => {
   if (url === '/order') { ${SAVE_AND_ENQUEUE} }
   else if (url === '/files') { fs.mkdirSync('order'); fs.mkdirSync('job'); }
@@ -29,7 +36,8 @@ createServer(async ({ url }, response) => {
 }).listen(80);`,
   'a.test.mjs': `import { existsSync } from 'node:fs';
 import { test } from 'momus/test';
-const get = (url) => fetch('http://' + url).then((response) => response.text(), () => '');
+import { send } from './send.mjs';
+const get = (url) => send('GET', url).catch(() => '');
 test('orders', { fileSystem: 'ext4' }, async ({ host, faults, always, sleep }) => {
   for (const name of ['db', 'queue']) await host(name).start('store.mjs');
   await host('api').start('api.mjs');

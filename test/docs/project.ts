@@ -12,6 +12,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
 import { ROOT } from '../source-files.ts';
+import { AS_INSTALLED } from '../worlds/hosts/project-with.ts';
 
 /** Runs a binary of the project as `npx` does, without the time that npm takes to start. */
 const NPX = '#!/bin/sh\nnpm_command=exec exec "$@"\n';
@@ -34,6 +35,7 @@ export class Project {
     onTestFinished(() => rmSync(this.directory, { recursive: true, force: true }));
     this.write('package.json', '{ "type": "module" }\n');
     this.write('node_modules/.bin/npx', NPX);
+    if (packages.includes('vitest')) this.write('vitest.config.mjs', AS_INSTALLED);
     this.link('node_modules/momus', momus);
     this.link('node_modules/.bin/momus', join(momus, 'bin/momus.mjs'));
     for (const name of new Set(packages)) {

@@ -184,13 +184,13 @@ function* enumerateCausalities(lengths: readonly number[]): Generator<Causality>
   function* extend(): Generator<Causality> {
     const op = ops[past.length];
     if (op === undefined) {
-      if (closed()) yield past.map((row) => row.slice());
+      yield past.map((row) => row.slice());
       return;
     }
     const before = op.place > 0 ? past[past.length - 1]! : lengths.map(() => 0);
     for (const row of rows(before, op.session, op.place)) {
       past.push(row);
-      yield* extend();
+      if (closed()) yield* extend();
       past.pop();
     }
   }
@@ -206,12 +206,13 @@ function* enumerateCausalities(lengths: readonly number[]): Generator<Causality>
     yield* partial;
   }
 
-  /** Whether who knows an operation knows all that it knows, and no operation knows itself. */
+  /** Whether the order is transitive and acyclic among the operations that have a row so far. */
   function closed(): boolean {
-    return ops.every((_, id) =>
-      past[id]!.every((known, s) => {
+    return past.every((row, id) =>
+      row.every((known, s) => {
         if (known === 0) return true;
         const last = idOf(s, known - 1);
+        if (last >= past.length) return true;
         return last !== id && past[last]!.every((count, t) => count <= past[id]![t]!) && !knows(last, id);
       }),
     );

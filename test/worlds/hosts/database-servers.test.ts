@@ -5,8 +5,11 @@ import { SERVERS, serverFor } from '../../../src/worlds/hosts/installed-programs
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { MARIADB, MONGOD, TRACING } from '../../suite/requirements.ts';
+import { keepProjects } from '../node/project.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
+
+keepProjects();
 
 const TESTS = `
 import assert from 'node:assert/strict';

@@ -4,7 +4,7 @@ import { ROOT } from '../../source-files.ts';
 import { project } from '../node/project.ts';
 
 /** vitest loads an installed Momus natively, but would spend seconds on transforming a linked one at every start. */
-const AS_INSTALLED = 'export default { test: { server: { deps: { external: [/\\/dist\\//] } } } };';
+export const AS_INSTALLED = 'export default { test: { server: { deps: { external: [/\\/dist\\//] } } } };';
 
 /** Writes these files as `project` does, as modules that may import Momus and these packages. */
 export function projectWith(packages: readonly string[], files: Readonly<Record<string, string>>): string {

@@ -4,8 +4,11 @@ import { expect, test } from 'vitest';
 import type { TestTask } from '../../../src/core/function-test/run/task.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { TRACING } from '../../suite/requirements.ts';
+import { keepProjects } from '../node/project.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
+
+keepProjects();
 
 /** Runs a test whose project has `main.mjs`, and returns its failure. */
 async function failureWith(main: string, body: string, settings: Partial<TestTask> = {}) {

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { connect } from 'node:net';
-import { Redis } from 'ioredis';
 import { counter as counterChecker } from 'momus/checkers';
 import { test } from 'momus/test';
 import { counter } from './counter.mjs';
@@ -50,6 +49,8 @@ test('in process', async () => {
 for (const isAtomic of [false, true])
   test(isAtomic ? 'atomic steps' : 'racy steps', async ({ host, record }) => {
     await host('redis').start(...REDIS);
+    // A static import would slow down every run of the other tests.
+    const { Redis } = await import('ioredis');
     const redis = new Redis('redis://redis', { autoResendUnfulfilledCommands: false, commandTimeout: 1_000 });
     redis.on('error', () => {});
     const add = async (n) =>

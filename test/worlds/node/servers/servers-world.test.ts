@@ -6,8 +6,11 @@ import type { Happening } from '../../../../src/core/world/happening.ts';
 import { SECOND } from '../../../../src/core/world/nanos.ts';
 import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { EFFORT } from '../../../effort.ts';
+import { keepProjects } from '../project.ts';
 import { keyValueSystem } from './key-value.ts';
 import { runServers } from './run-servers.ts';
+
+keepProjects();
 
 const POWER_LOSS = 'disk:kinds=lose-unsynced,interval=1s,duration=500ms';
 
