@@ -28,6 +28,14 @@ export interface LogEntry {
   readonly place: number;
 }
 
+/** Something that a node did, which is not an event of the history. */
+export interface NodeEvent {
+  readonly node: string;
+  readonly time: number;
+  /** A phrase that follows the node's name: `reports applied 9 = a7a3`. */
+  readonly text: string;
+}
+
 /** One violation, with a counterexample from the history. */
 export interface Anomaly {
   /** The name of the anomaly: `G1c`, `stale-read`, `lost`, `nonlinearizable` ... */
@@ -49,6 +57,8 @@ export interface Anomaly {
   readonly loss?: string | undefined;
   /** The counterexample: a minimal set of events, as indices into the whole history. */
   readonly ops: readonly number[];
+  /** For an assertion across nodes, which has no `ops`: the conflicting observations, in order. */
+  readonly observations?: readonly NodeEvent[] | undefined;
   readonly key?: Key | undefined;
   /** The keys involved in the violation. The operations may have touched other keys too. */
   readonly keys?: readonly Key[] | undefined;

@@ -174,6 +174,9 @@ const NON_TRANSACTIONAL = {
   'lock-without-lease': 'a lock was granted to a lease that did not own it at that revision',
   // Replicas.
   'corrupt-state': "an integrity check of the server failed, such as a comparison of its replicas' data",
+  disagreement: 'nodes reported different values for one key of an assertion',
+  decrease: 'a node reported a lower value than before, although an assertion says that it only increases',
+  'forbidden-line': 'a server logged a line that its module forbids',
   divergence: 'replicas that received the same updates have different states',
   unconverged: 'replicas did not converge in time after updates and faults had ended',
   'lost-update': 'an acknowledged update is in no replica, though nothing replaced it',

@@ -1,5 +1,6 @@
 import { crashes } from '../../../checkers/any-run/crashes.ts';
 import { type DeclaredNemesis, idleNemeses } from '../../../checkers/any-run/idle-nemeses.ts';
+import { NodeAssertions } from '../../../checkers/any-run/node-assertions.ts';
 import { promises } from '../../../checkers/any-run/promises.ts';
 import type { CheckScope } from '../../../checkers/any-run/unchecked.ts';
 import {
@@ -15,6 +16,7 @@ import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import { faultOfOp } from '../faults/fault.ts';
+import type { AssertionMessage } from '../function-test/program-messages/messages.ts';
 import { TESTER } from '../function-test/run/tester.ts';
 import type { ValueFlaw } from '../function-test/run/value-flaws.ts';
 import type { ErrorSource } from '../function-test/tools/backend.ts';
@@ -50,6 +52,7 @@ export interface LedgerEvidence {
  */
 export class Ledger {
   readonly checks = new Checks();
+  readonly assertions = new NodeAssertions();
   readonly lastFault = new LastFault();
   /** The injected disk faults that each host's programs were exposed to. */
   readonly diskFaults = new DiskFaultLog(() => this.now());
@@ -95,6 +98,7 @@ export class Ledger {
     return (
       this.historyMonitor.end !== undefined ||
       this.checks.hasViolation ||
+      this.assertions.hasViolation ||
       this.errors.anomalies(history).length > 0
     );
   }
@@ -147,6 +151,12 @@ export class Ledger {
     return this.errors.withdraw(id);
   }
 
+  addAssertion(host: string, { assertion, ...observed }: AssertionMessage): void {
+    this.lastFault.onHiddenVerification();
+    if (observed.value === undefined) this.assertions.declare(assertion);
+    else this.assertions.observe(assertion, { ...observed, node: host, time: this.now() });
+  }
+
   addNemesis(nemesis: DeclaredNemesis): void {
     this.nemeses.push(nemesis);
   }
@@ -186,7 +196,12 @@ export class Ledger {
       ...this.blindSpots.values(),
     ];
     const notes = [...this.notes];
-    const verdicts = this.checks.verdicts(thrown);
+    const verdicts = [
+      ...this.checks.verdicts(thrown),
+      ...this.assertions
+        .verdicts()
+        .map((verdict) => escapeVerdict(withoutUnsupportedEffects(verdict, history))),
+    ];
     if (found.length + spots.length + notes.length === 0) return verdicts;
     const ledgerVerdict = {
       checker: 'ledger',

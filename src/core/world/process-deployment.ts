@@ -1,6 +1,7 @@
 import type { NodeId } from '../faults/fault.ts';
 import type { LiePolicy } from '../faults/lie.ts';
 import type { Client } from './client.ts';
+import type { LogAssertion } from './log-assertion.ts';
 import type { MemberRules } from './member-rules.ts';
 import type { Nanos } from './nanos.ts';
 import type { NodeLocation, NodeSite } from './node-location.ts';
@@ -83,6 +84,8 @@ export interface ProcessDeployment {
   };
   /** Exits that are expected by design. Any other exit counts as a crash. */
   readonly mayEnd?: readonly PermittedEnd[];
+  /** Assertions over the servers' output: values on which all nodes agree, values that never decrease, and forbidden lines. */
+  readonly assertions?: readonly LogAssertion[];
   /**
    * The program's own record of why it last exited, or null. Not needed for servers, whose logs give the
    * reason.

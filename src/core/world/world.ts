@@ -130,6 +130,18 @@ export interface World {
   stop(): Promise<Artifacts>;
   /** Calls `listener` with each observation. Absent in a world without observations. */
   observe?(listener: (observation: Observation) => void): void;
+  /** Sets the listener for the servers' starts, output and roles. Absent if the nodes are not processes. */
+  watchServers?(listener: ServerListener): void;
   /** Lets time pass until the promise of `body` has settled. */
   run<T>(body: () => Promise<T>): Promise<T>;
+}
+
+/** Receives facts about servers that the history does not record. */
+export interface ServerListener {
+  /** Called after the last output of a node's old processes, and before the first output of its new ones. */
+  onStart(node: NodeId): void;
+  /** Receives a chunk of output. `stream` distinguishes the outputs of one node. */
+  onOutput(node: NodeId, stream: string, text: string): void;
+  /** Receives the result of asking a node whether it leads. */
+  onRole(node: NodeId, leads: boolean): void;
 }

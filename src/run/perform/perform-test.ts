@@ -105,7 +105,7 @@ async function performHere(
     ...listeners,
     coverage,
     lineFileOf,
-    onPermitted: (permitted) => ledger.permit(permitted),
+    onDeployed: (deployment) => ledger.configure(deployment),
     onTraced,
   });
   const booted = boot?.watch(baseWorld) ?? baseWorld;

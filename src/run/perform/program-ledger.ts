@@ -12,9 +12,11 @@ import { messageRecorder } from '../../core/function-test/program-messages/messa
 import { withSpecInvariants } from '../../core/function-test/program-messages/spec-invariants.ts';
 import { Recording } from '../../core/function-test/run/recording.ts';
 import { Ledger } from '../../core/ledger/ledger.ts';
-import type { PermittedEnd } from '../../core/world/process-deployment.ts';
+import { LogMatcher } from '../../core/ledger/log-matcher.ts';
+import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
-import type { Observation, World } from '../../core/world/world.ts';
+import { REFERENCE } from '../../core/world/server-api.ts';
+import { isSimulated, type Observation, type World } from '../../core/world/world.ts';
 import { ClientErrors } from './client-errors.ts';
 
 /** Polling interval for the files that real processes write, in ms. */
@@ -26,13 +28,16 @@ const POLL_INTERVAL = 100;
  */
 export class ProgramLedger {
   private world: World | undefined;
-  private readonly now = () => this.world?.now() ?? 0;
+  /** In real time, the clock restarts when the servers are ready. */
+  private hasClock = false;
+  private readonly now = () => (this.hasClock ? this.world!.now() : 0);
   private readonly recording = new Recording(this.now);
   private readonly ledger = new Ledger(this.now);
   private readonly recorder = messageRecorder(this.recording, this.ledger);
   private readonly clientErrors = new ClientErrors();
   private readonly writers = new Map<NodeId, object>();
   private readonly inboxes = new Map<NodeId, LineInbox>();
+  private matcher: LogMatcher | undefined;
   private timer: NodeJS.Timeout | undefined;
 
   /** The file to which the real processes of a node write their lines. */
@@ -45,6 +50,18 @@ export class ProgramLedger {
   /** Wraps a world so that program reports go to this ledger instead of to its observers. */
   watch(world: World): World {
     this.world = world;
+    this.hasClock = isSimulated(world.kind);
+    world.watchServers?.({
+      onStart: (node) => {
+        this.readInboxes();
+        this.matcher?.end([node]);
+        this.ledger.assertions.noteStart(node);
+      },
+      onOutput: (node, stream, text) => {
+        if (node !== REFERENCE) this.matcher?.add(node, stream, text, this.now());
+      },
+      onRole() {},
+    });
     const observe = (listener: (observation: Observation) => void) =>
       world.observe?.((observation) => {
         const { f, node = '', value } = observation;
@@ -64,11 +81,13 @@ export class ProgramLedger {
 
   /** Receives each event of the history. */
   onEvent(event: Op): void {
+    this.hasClock = true;
     if (event.process === 'nemesis') this.ledger.observe(event);
   }
 
-  permit(permitted: readonly PermittedEnd[]): void {
-    this.ledger.permitted = permitted;
+  configure({ mayEnd = [], assertions = [] }: ProcessDeployment): void {
+    this.ledger.permitted = mayEnd;
+    this.matcher = new LogMatcher(assertions, this.ledger.assertions);
   }
 
   addBlindSpot(name: BlindSpotName, description: string): void {
@@ -77,12 +96,17 @@ export class ProgramLedger {
 
   private addLine(node: NodeId, line: string): void {
     if (!this.writers.has(node)) this.writers.set(node, {});
-    this.recorder.line(this.writers.get(node)!, 'a program', node, line);
+    const writer = this.writers.get(node)!;
+    const message = this.recorder.read(writer, 'a program', line);
+    // The reference node is not a member of the cluster, so it need not agree with the others.
+    if (message !== null && !(node === REFERENCE && 'assertion' in message))
+      this.recorder.message(writer, node, message);
   }
 
   /** The verdicts on everything that the programs reported. Empty if they reported nothing. */
   verdicts(history: History): Verdict[] {
     this.readInboxes();
+    this.matcher?.end();
     const reported = this.recording.history;
     const errorVerdicts = [...this.ledger.verdicts(history, undefined), ...this.clientErrors.verdicts()];
     if (reported.length === 0) return errorVerdicts;

@@ -46,6 +46,6 @@ function isFirstAndOnlyKind(violation: Violation, { outcome, history }: FailedRu
   return anomaliesIn(outcome.verdicts).every(
     (reported) =>
       isSameFailure(violation, failureOf(reported)) &&
-      violationTime({ ops: reported.anomaly.ops }, history) >= violation.shown,
+      violationTime(reported.anomaly, history) >= violation.shown,
   );
 }

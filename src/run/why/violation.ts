@@ -66,7 +66,7 @@ function counterexamplesOf(failure: Failure, verdicts: readonly Verdict[], histo
 
 function counterexampleTimes(anomaly: Anomaly, history: History) {
   const { ops } = anomaly;
-  const shown = violationTime({ ops }, history);
+  const shown = violationTime(anomaly, history);
   // For a failed check or a crash, the listed operations are only context.
   if (ops.length === 0 || eventOf({ ops }, history) !== undefined)
     return { begun: shown, complete: shown, shown };

@@ -34,7 +34,7 @@ export async function makeWorld(
     const { requireUpgradeVersions } = await import('./upgrades.ts');
     requireUpgradeVersions(resolved, deployed.deployment);
   }
-  if (deployed.kind === 'servers') listeners.onPermitted?.(deployed.deployment.mayEnd ?? []);
+  if (deployed.kind === 'servers') listeners.onDeployed?.(deployed.deployment);
   const { coverage } = listeners;
   // The simulator records the coverage of actors itself, because tracing their events would be slower than running them.
   const coverageListener = coverage && deployed.kind !== 'programs' ? coverHappenings(coverage) : undefined;

@@ -4,7 +4,7 @@ import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { Deployed, DeploymentKind } from '../../core/world/deploy.ts';
 import type { Halt } from '../../core/world/halt.ts';
 import type { HappeningListener } from '../../core/world/happening.ts';
-import type { PermittedEnd } from '../../core/world/process-deployment.ts';
+import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { World } from '../../core/world/world.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
@@ -23,8 +23,8 @@ export interface WorldListeners {
   readonly states?: boolean | undefined;
   /** Returns the file to which a node's real processes write their reports for the test (`MOMUS_OUTPUT`). */
   readonly lineFileOf?: ((node: NodeId) => string) | undefined;
-  /** Receives the deployment's `mayEnd` entries. */
-  readonly onPermitted?: ((permitted: readonly PermittedEnd[]) => void) | undefined;
+  /** Receives the deployment, if it consists of servers. */
+  readonly onDeployed?: ((deployment: ProcessDeployment) => void) | undefined;
   /** Receives coverage features of a virtual-time run. */
   readonly coverage?: Coverage | undefined;
   /** Receives the parts of a run of traced servers that snapshots need. */

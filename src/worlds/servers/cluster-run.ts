@@ -5,7 +5,8 @@ import { Deadline } from '../../core/watchdog/deadline.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { MemberOperator, NodeLocation, ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { randomOf } from '../../core/world/random.ts';
-import type { Artifacts, Observation, World } from '../../core/world/world.ts';
+import type { Artifacts, Observation, ServerListener, World } from '../../core/world/world.ts';
+import { every } from './every.ts';
 import { checkIntegrity } from './integrity.ts';
 import { watchLag } from './lag.ts';
 import { watchLeaders } from './leaders.ts';
@@ -16,6 +17,9 @@ import { type ClusterDeployment, ServerCluster, type ServerNode } from './server
 import type { ServerProcesses } from './server-processes.ts';
 import { Supervisor } from './supervisor.ts';
 import type { ExitListener } from './unexpected-exit.ts';
+
+/** The interval at which the servers' logs are read, in ms. */
+const LOG_POLL_MS = 50;
 
 export interface ClusterRunOptions<Processes> {
   readonly deployment: ClusterDeployment &
@@ -54,6 +58,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   private readonly supervisor: Supervisor;
   private readonly integrity: ProcessDeployment['integrity'];
   private readonly listeners: ((observation: Observation) => void)[] = [];
+  private serverListener: ServerListener | undefined;
   private startTime = process.hrtime.bigint();
 
   constructor({ deployment, locations, processesOf, onStart, explainExit }: ClusterRunOptions<Processes>) {
@@ -74,6 +79,10 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
     const report = (observation: Observation) => this.report(observation);
     const { members: changes } = deployment;
     this.cluster = cluster;
+    cluster.beforeStart = (node) => {
+      this.pollServers();
+      this.serverListener?.onStart(node);
+    };
     const sync = (node: NodeId) =>
       cluster.run(node, ['sync', '-f', cluster.node(node).location.data]).catch(() => {});
     this.operator = deployment.operator ?? (changes && new Operator({ cluster, changes, report, sync }));
@@ -96,6 +105,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
 
   async stop(): Promise<Artifacts> {
     const nanos = this.now();
+    this.pollServers();
     this.timers.close();
     this.cluster.end();
     this.supervisor.end();
@@ -133,12 +143,25 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
       nodes: this.cluster.nodes.map(({ id }) => id),
       now: () => this.now(),
       after: (delay, wake) => this.timers.after(delay, wake),
+      watchServers: (listener) => {
+        this.serverListener = listener;
+      },
       primaries: () => this.leaders(),
       start: () => this.start(),
       stop: () => this.stop(),
       observe: (listener) => void this.listeners.push(listener),
       run: (body) => Promise.race([body(), this.failure, aborted(signal)]),
     };
+  }
+
+  /** Reports the servers' new output and their roles. */
+  private pollServers(): void {
+    const listener = this.serverListener;
+    if (listener === undefined) return;
+    for (const { location, processes } of this.cluster.all()) {
+      processes.readOutput?.((process, text) => listener.onOutput(location.id, process, text));
+      listener.onRole(location.id, this.leaders().includes(location.id));
+    }
   }
 
   protected startClock(): void {
@@ -152,6 +175,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
     const reportLag = (stall: unknown) => this.report({ f: 'controller/lag', value: stall });
     this.monitors.push(
       leaders.end,
+      every(LOG_POLL_MS, async () => this.pollServers()),
       watchLag(() => this.now(), reportLag),
     );
   }

@@ -132,6 +132,10 @@ export class CommandProcesses implements ServerProcesses {
     return lastLines(this.logOf(process).sinceStart(), LAST_LINES);
   }
 
+  readOutput(listener: (process: string, text: string) => void): void {
+    for (const [process, log] of this.logs) for (const text of log.newOutput()) listener(process, text);
+  }
+
   private launch(server: ServerProcess): ServerCommand {
     const { commands, onExit } = this.options;
     const log = this.logOf(server.name);

@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { StringDecoder } from 'node:string_decoder';
 
 /** Maximum number of bytes read from the end of a log. Some runtimes dump every thread after the relevant message. */
 const MAX_TAIL_BYTES = 1024 * 1024;
@@ -7,6 +8,8 @@ const MAX_TAIL_BYTES = 1024 * 1024;
 export class ProcessLog {
   readonly file: string;
   private startOffset = 0;
+  private readOffset = 0;
+  private readonly decoder = new StringDecoder();
 
   constructor(file: string) {
     this.file = file;
@@ -15,6 +18,24 @@ export class ProcessLog {
   /** Marks the position at which the output of the next start begins. */
   markStart(): void {
     this.startOffset = statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
+  }
+
+  /** Yields the output since the last call, in chunks. */
+  *newOutput(): Iterable<string> {
+    const end = statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
+    if (end <= this.readOffset) return;
+    const descriptor = openSync(this.file, 'r');
+    try {
+      const bytes = Buffer.alloc(Math.min(MAX_TAIL_BYTES, end - this.readOffset));
+      while (this.readOffset < end) {
+        const length = readSync(descriptor, bytes, 0, bytes.length, this.readOffset);
+        if (length === 0) return;
+        this.readOffset += length;
+        yield this.decoder.write(bytes.subarray(0, length));
+      }
+    } finally {
+      closeSync(descriptor);
+    }
   }
 
   /** Returns the output of the process since its last start. */

@@ -60,6 +60,8 @@ function deadlineAfter(time: number): TimeLimit {
 /** The servers of a run, started and polled as their deployment specifies. */
 export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> implements Cluster {
   readonly nodes: readonly NodeLocation[];
+  /** Called when a node's old processes are gone, and its new ones are about to start. */
+  beforeStart: ((node: NodeId) => void) | undefined;
   /** The nodes that are not full members. A node that has left is not started. */
   readonly departures = new Map<NodeId, Departure>();
   /** The nodes that an unanswered request may still remove, even after they have joined again. */
@@ -131,6 +133,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
       ...rest,
       command: [program, ...args.map(String)],
     });
+    this.beforeStart?.(id);
     server.processes.start(this.processesOf(server.location, options).map(stringifyArgs));
     this.onStart(server);
   }

@@ -2,6 +2,8 @@ import type { ServerProcess } from '../../core/world/process-deployment.ts';
 
 /** The processes of one node, in any world. They are started together, and faults hit them together. */
 export interface ServerProcesses {
+  /** Passes on the output since the last call. Absent if the world reports output as it is written. */
+  readOutput?(listener: (process: string, text: string) => void): void;
   /** Whether all started processes are still running. */
   readonly alive: boolean;
   readonly paused: boolean;

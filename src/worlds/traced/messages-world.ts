@@ -11,7 +11,7 @@ import { formatDuration, MILLISECOND } from '../../core/world/nanos.ts';
 import type { NodeLocation } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
-import type { World } from '../../core/world/world.ts';
+import type { ServerListener, World } from '../../core/world/world.ts';
 import { searchPath } from '../local/programs/search-path.ts';
 import { DEFAULT_START_DATE } from '../node/machine/host.ts';
 import { createLan } from '../node/machine/lan-in.ts';
@@ -60,6 +60,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
     return { id, number: i + 1, address: '127.0.0.1', data: '/node/data', home: '/node/home' };
   });
   const lan = createLan(sim);
+  let serverListener: ServerListener | undefined;
   const nodes = new Map(
     locations.map((location) => {
       const node = new MessageNode({
@@ -72,7 +73,10 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
         scheduling: options.scheduling ?? {},
         network: lan.join(location.id, sim.join(location.id)),
         logs: options.folder === null ? null : join(options.folder, 'logs', location.id),
-        onStart: () => greeter.greet(location),
+        onStart: () => {
+          serverListener?.onStart(location.id);
+          greeter.greet(location);
+        },
         onLine: (line) => post.take(location.id, line),
         onEnd: () => post.hangUp(location.id),
       });
@@ -135,6 +139,9 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
   return {
     ...world,
     kind: 'virtual',
+    watchServers(listener) {
+      serverListener = listener;
+    },
     can(fault) {
       const can = world.can(fault);
       return can === true && fault.startsWith('network/') ? checkFaultSupport('stdio', fault) : can;

@@ -292,7 +292,11 @@ export class TracedHost implements Machine {
           return;
         }
         this.watches.get(running)?.end({ code, error, log, refused });
-        sim.at(sim.now + restartDelay, () => this.running.has(running) && this.begin(running));
+        sim.at(sim.now + restartDelay, () => {
+          if (!this.running.has(running)) return;
+          listener.onRestart?.(host);
+          this.begin(running);
+        });
       },
     };
     this.jobs.set(running, job);

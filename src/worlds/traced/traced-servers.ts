@@ -115,7 +115,7 @@ export class TracedServers implements NodeServers {
       const job: Job = {
         name,
         onOutput: (stream, text) => {
-          listener.onOutput(location.id, stream, text);
+          listener.onOutput(location.id, stream, text, name);
           this.log.add(name, text);
         },
         onEnd: (code) => {

@@ -4,7 +4,8 @@ import { MESSAGE_FIELD } from '../../world/program-lines.ts';
 import { NEWEST, type Semantics } from '../../world/semantics.ts';
 import type { Note } from '../run/recording.ts';
 import { readAntithesisLine } from './antithesis-lines.ts';
-import type { Message } from './messages.ts';
+import { ASSERTION_FIELDS, readAssertionLine } from './assertion-lines.ts';
+import type { AssertionMessage, Message } from './messages.ts';
 import { KIND_FIELDS, type OperationLine, readOwnLine } from './own-lines.ts';
 
 /** The history event for a line that could not be parsed. */
@@ -15,6 +16,9 @@ const MAX_LINE_LENGTH = 500;
 
 /** Maximum number of positions that `skipPartialLine` tries. */
 const MAX_START_POSITIONS = 100;
+
+/** The fields with which a line may begin. Some encoders sort the fields. */
+const FIRST_FIELDS = [...KIND_FIELDS, ...ASSERTION_FIELDS, 'acrossRestarts'];
 
 /** Parses the lines that one program writes for its test, over the program's lifetime. */
 export class LineReader {
@@ -41,6 +45,7 @@ export class LineReader {
       if (line.startsWith(`{"${MESSAGE_FIELD}":`)) return JSON.parse(line)[MESSAGE_FIELD];
       const content = parseLine(line, this.semantics);
       if (content === null) return null;
+      if ('assertion' in content) return { ...content, program: this.prefix };
       return 'process' in content ? this.operation(content) : this.deduplicate(content);
     } catch (error) {
       const { message: why } = error as Error;
@@ -76,8 +81,12 @@ export class LineReader {
   }
 }
 
-function parseLine(text: string, { strictSdkEvents }: Semantics): Note | OperationLine | null {
-  const line: unknown = JSON.parse(isJson(text) ? text : skipPartialLine(text));
+function parseLine(
+  text: string,
+  { strictSdkEvents }: Semantics,
+): AssertionMessage | Note | OperationLine | null {
+  const json = isJson(text) ? text : skipPartialLine(text);
+  const line: unknown = JSON.parse(json);
   if (typeof line !== 'object' || line === null || Array.isArray(line))
     throw new Error('it is no JSON object');
   const [[name, content] = ['', null], ...otherFields] = Object.entries(line);
@@ -88,9 +97,14 @@ function parseLine(text: string, { strictSdkEvents }: Semantics): Note | Operati
     return readAntithesisLine(name, content);
   const kind = KIND_FIELDS.find((field) => Object.hasOwn(line, field));
   if (kind !== undefined) return readOwnLine(kind, line);
+  const mayAssert = otherFields.length > 0 || typeof content === 'string';
+  if (mayAssert && ASSERTION_FIELDS.some((field) => Object.hasOwn(line, field)))
+    return readAssertionLine(json, line);
   // Do not take a scalar under a name such as `alway` for an event: it is more likely a mistyped assertion.
   const isEvent = isObject || (isSdkEvent && (content === null || didYouMean(name, KIND_FIELDS) === ''));
   if (otherFields.length === 0 && isEvent) return readAntithesisLine(name, content);
+  const hint = didYouMean(name, ASSERTION_FIELDS);
+  if (hint !== '') throw new Error(`unknown field "${name}"${hint}`);
   throw new Error(`none of its fields is ${KIND_FIELDS.join(', ')}${didYouMean(name, KIND_FIELDS)}`);
 }
 
@@ -101,7 +115,7 @@ function skipPartialLine(text: string): string {
     at = text.indexOf('{"', at + 1);
     if (at < 0) break;
     const rest = text.slice(at);
-    if (isJson(rest) && KIND_FIELDS.some((name) => rest.startsWith(`{"${name}"`))) return rest;
+    if (isJson(rest) && FIRST_FIELDS.some((name) => rest.startsWith(`{"${name}"`))) return rest;
   }
   return text;
 }

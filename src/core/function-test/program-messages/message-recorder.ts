@@ -30,6 +30,7 @@ export function messageRecorder(
       // A real program reports only the first evaluation of an invariant, so assume that it keeps evaluating it.
       if ('f' in message && message.f === INVARIANT_EVENT) ledger.lastFault.onHiddenVerification();
       if ('f' in message) recording.note(host, message);
+      else if ('assertion' in message) ledger.addAssertion(host, message);
       else if ('raised' in message)
         ledger.raise(message.error, message.source, host, `${host}/${message.raised}`);
       else if ('withdrawn' in message) ledger.withdraw(`${host}/${message.withdrawn}`);

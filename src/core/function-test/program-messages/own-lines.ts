@@ -60,7 +60,12 @@ export const KIND_FIELDS = Object.keys(KINDS) as readonly (keyof typeof KINDS)[]
 
 /** Parses a line in the format of `docs/record-from-any-language.md`. Throws an error that describes the first mistake. */
 export function readOwnLine(kind: keyof typeof KINDS, line: object): Note | OperationLine {
-  const parsed = KINDS[kind].safeParse(line);
+  return parseWith<Note | OperationLine>(KINDS[kind], line);
+}
+
+/** Validates a line. Throws an error that describes the first mistake. */
+export function parseWith<Line>(schema: z.ZodType<Line>, line: object): Line {
+  const parsed = schema.safeParse(line);
   if (parsed.success) return parsed.data;
   const [{ path, message }] = parsed.error.issues as [z.core.$ZodIssue];
   throw new Error(path.length === 0 ? message : `${path.map(String).join('.')}: ${message}`);

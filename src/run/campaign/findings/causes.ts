@@ -8,6 +8,7 @@ import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import type { Weakness } from '../../../core/world/system.ts';
+import { locatingEvents } from '../../../report/violation-time.ts';
 import { faultsBefore, identifyingFaults, isDamage } from './fault-names.ts';
 import { identifyingFiles, lostFilesBefore } from './lost-files.ts';
 import { keyAfter, normalized, type Symptom, summaryOf, symptomsOf } from './symptoms.ts';
@@ -61,8 +62,8 @@ export function causesOf(
     const undocumented = anomalies.filter((anomaly) => weaknessOf(anomaly) === undefined);
     const shown = undocumented.length > 0 ? undocumented : anomalies;
     const anomaly = shown[0]!;
-    const faults = faultsBefore(anomaly.ops, history);
-    const effective = faultsBefore(anomaly.ops, history, hadEffect);
+    const faults = faultsBefore(locatingEvents(anomaly, history), history);
+    const effective = faultsBefore(locatingEvents(anomaly, history), history, hadEffect);
     const ineffective = faults.filter((name) => !effective.includes(name));
     const variants = variantsOf(symptom, shown, sourceLine);
     const { kind, summary } = variants[0]!;
@@ -86,7 +87,9 @@ export function causesOf(
         documented,
       };
     const files =
-      symptom.isSpecific || documented ? [] : (neededFiles ?? lostFilesBefore(anomaly.ops, history));
+      symptom.isSpecific || documented
+        ? []
+        : (neededFiles ?? lostFilesBefore(locatingEvents(anomaly, history), history));
     // Documented causes also include their faults in the ID, so that each set of faults is reduced. A reduction may show
     // that the documented weakness is not the cause.
     const parts = [
@@ -187,7 +190,9 @@ function allows(
   return (
     isListed &&
     (after === undefined ||
-      faultsBefore(anomaly.ops, history, hadEffect).some((name) => after.includes(name))) &&
+      faultsBefore(locatingEvents(anomaly, history), history, hadEffect).some((name) =>
+        after.includes(name),
+      )) &&
     (message?.test([anomaly.message, ...(anomaly.stack ?? [])].join('\n')) ?? true)
   );
 }

@@ -52,6 +52,11 @@ export function etcdDeployment({
     members: etcdMembers,
     maintenance: MAINTENANCE,
     integrity: INTEGRITY,
+    // Without syncs, a member may forget its vote. A forced new cluster counts its own terms.
+    assertions:
+      skipsSyncs || userSettings.some(([name]) => /force.new.cluster/i.test(name))
+        ? []
+        : [{ agree: 'leader of term', pattern: / became leader at term (?<key>\d+)/, optional: true }],
     mayEnd: [
       {
         says: /cannot fetch cluster info from peer urls|error validating peerURLs/,

@@ -31,7 +31,10 @@ const LOADS_WITHIN: Nanos = 5 * SECOND;
 const MAX_READING: Nanos = 60 * SECOND;
 
 export interface ProgramListener
-  extends Pick<HostListener, 'observer' | 'onOutput' | 'onLine' | 'onRefused' | 'onChildCrash' | 'onKilled'> {
+  extends Pick<
+    HostListener,
+    'observer' | 'onOutput' | 'onLine' | 'onRefused' | 'onChildCrash' | 'onKilled' | 'onRestart'
+  > {
   /** `isAwaited` means that the test was waiting for the program, and receives the error. */
   onEnd(host: Host, running: Running, end: ProcessEnd, isAwaited: boolean): void;
 }

@@ -61,6 +61,7 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
       const event = childCrashEvent(name, crash, circumstancesOf(name, ioErrorAt), reported.has(running));
       if (event !== null) recording.observe(event);
     },
+    onRestart: ({ name }) => ledger.assertions.noteStart(name),
     onKilled: (host, running) => {
       recording.lose(running.process ?? running, host.name, 'killed');
       recording.lose(host.name, host.name, 'killed');

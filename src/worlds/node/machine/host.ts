@@ -91,6 +91,8 @@ export interface HostListener {
   onChildCrash?(host: Host, running: Running, crash: ChildCrash, ioErrorAt: Nanos | null): void;
   /** Called when a fault has killed a program. */
   onKilled(host: Host, running: Running): void;
+  /** Called when a restart policy starts a program again. */
+  onRestart?(host: Host): void;
 }
 
 /** One execution of a program on a machine, from start to exit. */

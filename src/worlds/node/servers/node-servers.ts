@@ -58,7 +58,8 @@ export interface NodeServersOptions {
 /** Callbacks for the programs of a node. */
 export interface NodeListener {
   onStart(node: NodeId): void;
-  onOutput(node: NodeId, stream: OutputStream, text: string): void;
+  /** `server` names the process. It is undefined for a command. */
+  onOutput(node: NodeId, stream: OutputStream, text: string, server: string | undefined): void;
   /** Called when a server exits, unless it was killed. */
   onExit(node: NodeId, end: EndedServer): void;
   onChildCrash(node: NodeId, crash: ChildCrash): void;

@@ -14,7 +14,7 @@ import type { NodeLocation, ProcessDeployment } from '../../../core/world/proces
 import { lineObservation, PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
-import type { IntegrityResult, ServerHealth, World } from '../../../core/world/world.ts';
+import type { IntegrityResult, ServerHealth, ServerListener, World } from '../../../core/world/world.ts';
 import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
@@ -89,6 +89,7 @@ class ServersRun {
   private leaders: readonly NodeId[] = [];
   private readonly tracedRoles = new Map<NodeId, boolean>();
   private exits = 0;
+  private serverListener: ServerListener | undefined;
   /** When the last exit was sent to the control process. */
   private lastExitAt: Nanos | undefined;
   /** Replaces real paths with fixed paths in text that enters the history. */
@@ -164,6 +165,9 @@ class ServersRun {
         checkIntegrity: () =>
           control.ask((remote, done) => remote.checkIntegrity(done)) as Promise<IntegrityResult[]>,
       }),
+      watchServers: (listener) => {
+        this.serverListener = listener;
+      },
       primaries: () => this.leaders,
       health: this.health(),
       inject: async (fault) => {
@@ -300,7 +304,8 @@ class ServersRun {
         this.tracedRoles.delete(node);
         sim.tracer?.record({ what: 'started', node });
       },
-      onOutput: (node, stream, text) => {
+      onOutput: (node, stream, text, server) => {
+        if (server !== undefined) this.serverListener?.onOutput(node, `${server} ${stream}`, text);
         sim.observer({ f: PROGRAM_OUTPUT, node, value: text });
         sim.tracer?.record({ what: 'console', node, level: levelOf(stream, text), text });
       },
@@ -321,6 +326,7 @@ class ServersRun {
   private traceRole(node: NodeId, leads: boolean): void {
     if (this.tracedRoles.get(node) === leads) return;
     this.tracedRoles.set(node, leads);
+    this.serverListener?.onRole(node, leads);
     this.sim.tracer?.record({ what: 'state', node, changed: { leads } });
   }
 
@@ -351,7 +357,8 @@ class ServersRun {
       task: JSON.stringify(this.task),
       write: (node, path, content) => machine(node).write(join(HOME, path), content),
       sync: (node) => sim.machines.get(node)!.disk.syncAll?.(),
-      start(node, processes) {
+      start: (node, processes) => {
+        this.serverListener?.onStart(node);
         diskFaults.start(node);
         machine(node).start(JSON.parse(processes));
       },

@@ -136,7 +136,7 @@ export class SimulatedServers implements NodeServers {
   }
 
   private onOutput(running: Running, stream: OutputStream, text: string): void {
-    this.listener.onOutput(this.location.id, stream, text);
+    this.listener.onOutput(this.location.id, stream, text, this.servers.get(running));
     this.commands.get(running)?.[stream].push(text);
     const server = this.servers.get(running);
     if (server !== undefined) this.log.add(server, text);
