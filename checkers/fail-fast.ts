@@ -8,6 +8,8 @@ export interface EarlyEnd {
   /** Index and time (ns) of the event at which it found the violation. */
   readonly event: number;
   readonly time: number;
+  /** Set if only the workload and the faults ended there. */
+  readonly hasFinalReads?: true;
 }
 
 /** Stops a run at the first violation that an online checker finds. */

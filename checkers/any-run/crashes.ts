@@ -1,6 +1,6 @@
 import { crashSignalOf, type ExcuseFields, fatalSignalOf } from '../../histories/excuses.ts';
 import type { History } from '../../histories/history.ts';
-import { NEMESIS } from '../../histories/op.ts';
+import { NEMESIS, type Op } from '../../histories/op.ts';
 import { lastLineText, programWordsIn, TOLERATED_CALLS } from '../../histories/recorded-texts.ts';
 import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { errorPattern } from './errors.ts';
@@ -179,6 +179,18 @@ export function watchCrashLoops(): OnlineChecker {
         ? null
         : anomalyOf({ ...end, first: index, nodes: new Map([[node, count]]) });
     },
+  };
+}
+
+/** Returns a function that receives each event, and says whether it is at least the third crash of any server with one cause. */
+export function watchRepeatedCrashes(): (event: Op) => boolean {
+  const counts = new Map<string, number>();
+  return ({ f, value, error, process, node }) => {
+    const end = process === 'nemesis' ? parseTermination(f, value, error) : undefined;
+    if (end?.why !== 'mistake' || node === undefined) return false;
+    const count = (counts.get(causeOf(end)) ?? 0) + 1;
+    counts.set(causeOf(end), count);
+    return count >= LOOP_CRASHES;
   };
 }
 

@@ -5,6 +5,7 @@
 export const BLIND_SPOT_KINDS = {
   'unverified-writes': { subject: 'key' },
   'unchecked-guarantee': { subject: 'guarantee' },
+  'unused-capability': { subject: 'field' },
   'unchecked-fault': { subject: null },
   'vacuous-check': { subject: 'checker' },
   'unchecked-operations': { subject: null },

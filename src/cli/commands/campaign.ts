@@ -334,12 +334,12 @@ function exitCode(
     : EXIT.valid;
 }
 
-/** Counts the strict tests that have an invariant or goal which no run reached, or a guarantee which no run checked. */
+/** Counts the strict tests that have an invariant or goal which no run reached, or a guarantee or capability which no run covered. */
 function unreachedInStrictMode({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
   return [...cells].filter(
     ([id, { resolved }]) =>
       (resolved.spec.strict && tally.cells.get(id)!.blindSpots.unreached.length > 0) ||
-      tally.guarantees.failsStrictMode(resolved.spec),
+      tally.coverage.failsStrictMode(resolved.spec),
   ).length;
 }
 
@@ -359,8 +359,9 @@ function printJson(
         asExpected: isExpected,
         ...counts,
         kinds: Object.fromEntries(kinds),
-        ...blindSpotFields([...spots.all, ...tally.guarantees.blindSpotsOf(cell.resolved.spec)]),
-        guarantees: tally.guarantees.bySystem.get(cell.resolved.spec.system),
+        ...blindSpotFields([...spots.all, ...tally.coverage.blindSpotsOf(cell.resolved.spec)]),
+        guarantees: tally.coverage.guarantees.get(cell.resolved.spec.system),
+        struck: tally.coverage.struck.get(cell.resolved.spec.system),
         ...(spots.accepted.length > 0 && { acceptedBlindSpots: spots.accepted }),
         ...(spots.excusedExits.length > 0 && { excusedExits: spots.excusedExits }),
         ...(stoppedSeeds.length > 0 && { stoppedSeeds }),

@@ -18,6 +18,7 @@ import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunSummary } from '../../run/campaign/chunk.ts';
 import type { CellCounts, Tally } from '../../run/campaign/tally.ts';
+import { describeFaultCounts } from '../../run/perform/fault-counts.ts';
 import { type FindingReport, findingList, findingTable } from './finding-list.ts';
 
 /** Maximum numbers of cells (the campaign's tests) and of blind spots listed in the terminal. */
@@ -54,7 +55,9 @@ export function campaignReport(
   const parts = [
     cellTable(result, style, interrupted),
     list(findings, style),
-    checkedGuarantees(result, style),
+    coverageLines(result.tally)
+      .map((line) => wrap(line, style.width))
+      .join('\n'),
     blindSpots(result, style),
   ];
   return parts.filter((part) => part !== '').join('\n\n');
@@ -148,14 +151,13 @@ function foundColumn({ runs, kinds }: CellCounts, isExpected: boolean, { paint, 
   return isExpected ? short : paint.red(short);
 }
 
-/** Lists the guarantees of a campaign on one system. With several systems, only the blind spots name guarantees. */
-function checkedGuarantees({ tally }: CampaignResult, { width }: Style): string {
-  const [only, ...others] = tally.guarantees.bySystem.values();
-  return others.length > 0
-    ? ''
-    : guaranteeLines(only)
-        .map((line) => wrap(line, width))
-        .join('');
+/** Says what struck, and lists the guarantees of a campaign on one system. With several systems, only the blind spots name guarantees. */
+export function coverageLines({ coverage }: Tally): string[] {
+  const [only, ...others] = coverage.guarantees.values();
+  return [
+    ...[...coverage.struck.values()].map((counts) => `faults and changes: ${describeFaultCounts(counts)}`),
+    ...(others.length > 0 ? [] : guaranteeLines(only)),
+  ];
 }
 
 function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): string {
@@ -171,12 +173,10 @@ function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): 
     limits: tally.blindSpots.limits,
     excusedExits: byExcuse(tally.blindSpots.excusedExits),
   }).map((line) => wrap(paint.dim(line), width));
-  const unchecked = new Set(
-    [...cells.values()].flatMap(({ resolved }) =>
-      tally.guarantees.blindSpotsOf(resolved.spec).map((spot) => printable(`! ${blindSpotText(spot)}`)),
-    ),
-  );
-  if (spots.length + unchecked.size === 0) return remarks.join('\n');
+  const unchecked = tally.coverage
+    .blindSpotsOf(...[...cells.values()].map(({ resolved }) => resolved.spec))
+    .map((spot) => printable(`! ${blindSpotText(spot)}`));
+  if (spots.length + unchecked.length === 0) return remarks.join('\n');
   const lines = spots
     .slice(0, MAX_BLIND_SPOTS)
     .map((spot) => blindSpotLine(spot, (run) => `${nameOf(run)} seed ${run.seed}`));

@@ -1,10 +1,11 @@
 import type { History } from '../../../histories/history.ts';
+import type { Op } from '../../../histories/op.ts';
 import { LivelockError } from '../errors/livelock-error.ts';
 import { UnsupportedStartError } from '../errors/start-error.ts';
 import { type Bursts, inBursts } from '../generator/bursts.ts';
 import { any } from '../generator/choice.ts';
 import type { Generator, Planned } from '../generator/generator.ts';
-import { changingTimeLimit, timeLimit } from '../generator/limits.ts';
+import { changingTimeLimit, timeLimit, untilEvent } from '../generator/limits.ts';
 import { once } from '../generator/operations.ts';
 import { sleep, stagger } from '../generator/pace.ts';
 import { phases } from '../generator/sequence.ts';
@@ -41,6 +42,8 @@ export interface TestPlan {
   readonly timeLimit: Nanos;
   /** Returns the current time limit, if it may be lowered during the run. */
   readonly timeLimitAfter?: ((elapsed: Nanos) => Nanos) | undefined;
+  /** Receives each event, and returns true to end the faults before the time limit. */
+  readonly endsFaults?: ((event: Op) => boolean) | undefined;
   /** How long the workload continues after all faults are healed. */
   readonly recovery: Nanos;
   /** Transforms each operation that is invoked after healing. */
@@ -122,7 +125,14 @@ export function generatorOf(plan: TestPlan, wake: () => void): Generator {
     plan.recovery,
     plan.afterHealing ? map(plan.afterHealing, continued) : continued,
   );
-  return phases(faultPhase(plan, clients, wake), heal(), recovery, sleep(plan.settle), finalReads(plan));
+  const faults = faultPhase(plan, clients, wake);
+  return phases(
+    plan.endsFaults ? untilEvent(plan.endsFaults, faults) : faults,
+    heal(),
+    recovery,
+    sleep(plan.settle),
+    finalReads(plan),
+  );
 }
 
 /** The workload has its own random stream, so adding or removing a fault does not change the clients' requests. */

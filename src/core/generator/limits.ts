@@ -1,3 +1,4 @@
+import type { Op } from '../../../histories/op.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { Generator } from './generator.ts';
 import { earlierWait } from './step.ts';
@@ -34,5 +35,17 @@ export function changingTimeLimit(durationAfter: (elapsed: Nanos) => Nanos, gene
       return { pending: earlierWait(step.pending, { until: end }) };
     },
     observe: generator.observe?.bind(generator),
+  };
+}
+
+/** Emits the operations of a generator until an event of the history matches. */
+export function untilEvent(isEnd: (event: Op) => boolean, generator: Generator): Generator {
+  let hasEnded = false;
+  return {
+    next: (context) => (hasEnded ? 'done' : generator.next(context)),
+    observe(event, context) {
+      hasEnded ||= isEnd(event);
+      generator.observe?.(event, context);
+    },
   };
 }

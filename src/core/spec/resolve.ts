@@ -74,6 +74,8 @@ export interface SystemTest {
   readonly mustRecover: boolean;
   /** The names of the servers' maintenance operations. */
   readonly operations?: readonly string[] | undefined;
+  /** Whether the servers can form a cluster, and report its leaders. */
+  readonly hasLeaders?: boolean | undefined;
   /** The membership changes that the servers permit. Absent if they declare none. */
   readonly memberRules?: MemberRules | undefined;
   /** Number of faulty nodes that the system tolerates, if its model has Byzantine nodes. */
@@ -232,6 +234,10 @@ export function resolveSpec(
       !semanticsOf(spec).skipsRecovery && (deployed.kind === 'servers' || liveness.some(asksForRecovery)),
     bears,
     operations,
+    hasLeaders:
+      deployed.kind === 'servers' &&
+      deployed.deployment.leads !== undefined &&
+      deployed.deployment.nodes.max > 1,
     memberRules: members && memberRulesOf(members, workload.workloadOptions.guarantees),
   };
 }

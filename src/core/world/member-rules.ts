@@ -1,3 +1,5 @@
+import { claimsLinearizability } from './claims-linearizability.ts';
+
 /** The membership changes that a system permits. Momus never makes a change that these fields rule out. */
 export interface MemberRules {
   /**
@@ -30,7 +32,7 @@ export function minMembersOf({ minMembers }: MemberRules, nodes: number): number
 /** Returns a system's rules, with the default that depends on its safety guarantees. */
 export function memberRulesOf(rules: MemberRules, guarantees: readonly string[]): MemberRules {
   // Such a system must also be safe between a removal and the stop, which may take any time.
-  const isLinearizable = guarantees.includes('linearizable') || guarantees.includes('strict-serializable');
+  const isLinearizable = claimsLinearizability(guarantees);
   const { overlapping, keepsRunning = isLinearizable, removesLeader, minMembers } = rules;
   return { overlapping, keepsRunning, removesLeader, minMembers };
 }

@@ -171,6 +171,11 @@ export interface Semantics {
   readonly skipsRecovery: boolean;
   /** Healing does not wait for membership changes, and a removed server may exit only with code 0 (`legacy-operator.ts`). */
   readonly sequentialMembers: boolean;
+  /**
+   * Only a crash loop of one node ends a run early, without final reads (`wind-down.ts`). The wait for an unresponsive server begins
+   * only after the retries of the final reads.
+   */
+  readonly waitsAfterFailure: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -250,6 +255,7 @@ export const NEWEST: Semantics = {
   fixedRegisters: false,
   skipsRecovery: false,
   sequentialMembers: false,
+  waitsAfterFailure: false,
   wording: [],
 };
 
@@ -356,6 +362,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     fixedRegisters: true,
     skipsRecovery: true,
     sequentialMembers: true,
+    waitsAfterFailure: true,
   }),
 ];
 

@@ -7,6 +7,7 @@ import type { Seed } from '../../core/world/random.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Logs } from '../../store/run-folder.ts';
 import type { RunCoverage } from '../explore/run-coverage.ts';
+import type { FaultCounts } from '../perform/fault-counts.ts';
 import type { StoppedRun } from '../pool/run-task.ts';
 import type { Cause } from './findings/causes.ts';
 import type { NativeOptions, NativeSummary } from './native/protocol.ts';
@@ -45,6 +46,8 @@ export interface RunSummary extends Evidence {
   readonly fingerprint?: string | undefined;
   readonly operations: number;
   readonly faults: number;
+  /** The faults and changes by kind, for a run of servers. */
+  readonly struck?: FaultCounts | undefined;
   /** The number of simulator events, which indicates the cost of a replay. */
   readonly events: number;
   /** The run's duration in virtual time. */

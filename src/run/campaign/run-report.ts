@@ -4,6 +4,7 @@ import { commandUseIn } from '../../../checkers/compared-requests/compared-reque
 import { reasonCodeOf } from '../../../checkers/compose.ts';
 import { evidenceOf } from '../../core/spec/blind-spots.ts';
 import { StoreError } from '../../store/store-error.ts';
+import { faultCountsIn } from '../perform/fault-counts.ts';
 import type { JudgedRun, RunResult } from '../pool/run-task.ts';
 import type { Chunk, RunReport, RunSummary } from './chunk.ts';
 import { violationsOf } from './findings/symptoms.ts';
@@ -40,6 +41,7 @@ function judgedReport(
   const { valid, fingerprint, counts } = outcome;
   const evidence = evidenceOf(outcome.verdicts);
   const commands = commandUseIn(outcome.verdicts);
+  const struck = faultCountsIn(counts);
   const line: RunSummary = {
     cell,
     seed,
@@ -52,6 +54,7 @@ function judgedReport(
     nanos: counts.nanos ?? 0,
     ...(valid === true ? {} : { kinds: failureKinds(outcome) }),
     ...evidence,
+    ...(struck && { struck }),
     ...(commands && { commands }),
     ...(native && { native }),
     ...(valid === 'unknown' && { names: { ...evidence.names, ...reasonCodes(outcome.verdicts) } }),

@@ -4,8 +4,8 @@ import type { RunSummary } from './chunk.ts';
 import { type Finding, Findings } from './findings/findings.ts';
 import type { KnownFinding } from './findings/known-findings.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
-import { GuaranteeCoverage } from './guarantee-coverage.ts';
 import { NativeTally } from './native/native-tally.ts';
+import { SystemCoverage } from './system-coverage.ts';
 
 /** Numbers of runs, by result. */
 export interface Counts {
@@ -38,7 +38,7 @@ export class Tally {
   readonly findings: Findings;
   /** For each system that has run the workload `compare`, whether each of its commands has succeeded. */
   readonly commands = new Map<string, Map<string, boolean>>();
-  readonly guarantees = new GuaranteeCoverage();
+  readonly coverage = new SystemCoverage();
   readonly native = new NativeTally();
   private readonly specs: ReadonlyMap<string, TestSpec>;
   /** Whether the campaign generates a random test for each run. Each anomaly kind then counts as a separate cause. */
@@ -80,7 +80,7 @@ export class Tally {
       line,
     );
     const spec = this.specs.get(line.cell)!;
-    this.guarantees.add(spec, line);
+    this.coverage.add(spec, this.isGeneralCampaign ? line : { guarantees: line.guarantees });
     for (const [name, isUsed] of Object.entries(line.commands ?? {})) {
       const commands = this.commands.get(spec.system) ?? new Map<string, boolean>();
       this.commands.set(spec.system, commands.set(name, isUsed || commands.get(name) === true));

@@ -134,8 +134,8 @@ function minSuccessRate({ spec: { script, steering }, servers }: SystemTest): nu
   return servers ? LEAST_SHARE_OF_SERVERS : LEAST_SHARE;
 }
 
-const CRASH_LOOP =
-  'the crash loop ended the run before its final reads and integrity checks were complete, so lost data may have gone unnoticed';
+const CUT_SHORT =
+  'this failure ended the run before its final reads and integrity checks were complete, so lost data may have gone unnoticed';
 
 /** Combines the checkers' verdicts and the run's metadata into its outcome. */
 export function outcomeOf(
@@ -158,10 +158,9 @@ export function outcomeOf(
     ],
     hints,
   );
-  // Without fail-fast, only a crash loop ends a run early.
-  const isCutShort = endedBy !== undefined && !resolved.spec.failFast;
+  const isCutShort = endedBy !== undefined && !endedBy.hasFinalReads && !resolved.spec.failFast;
   const verdicts = withStrictVerdict(
-    withHints(allVerdicts, isCutShort ? [CRASH_LOOP] : []).map((verdict) =>
+    withHints(allVerdicts, isCutShort ? [CUT_SHORT] : []).map((verdict) =>
       withoutShortTimeouts(verdict, history, resolved.spec.timeout),
     ),
     resolved.spec,

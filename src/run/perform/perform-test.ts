@@ -29,6 +29,7 @@ import { makeWorld } from '../worlds/make-world.ts';
 import type { WorldListeners } from '../worlds/world-factory.ts';
 import { EarlyCutoff } from './early-cutoff.ts';
 import { withRun } from './failed-assertion.ts';
+import { FaultCounter } from './fault-counts.ts';
 import { mayLosePower } from './fault-kinds.ts';
 import { integrityOf } from './integrity.ts';
 import { type FunctionTestListeners, performFunctionTest } from './perform-function-test.ts';
@@ -37,6 +38,7 @@ import { RecoveryCheck } from './recovery/recovery-check.ts';
 import type { Resumable } from './resumable.ts';
 import { StuckWatch } from './stuck-watch.ts';
 import { planFor } from './test-plan.ts';
+import { WindDown, windsDown } from './wind-down.ts';
 
 export interface PerformListeners
   extends Omit<WorldListeners, 'coverage' | 'lineFileOf' | 'onTraced'>,
@@ -122,7 +124,10 @@ async function performHere(
   const semantics = semanticsOf(spec);
   const stuckWatch =
     health && !semantics.missesHangs ? new StuckWatch(started, health, semantics) : undefined;
-  const world = stuckWatch?.world ?? started;
+  const watched = stuckWatch?.world ?? started;
+  const windDown = windsDown(resolved) ? new WindDown(resolved, watched) : undefined;
+  const world = windDown?.world ?? watched;
+  const faultCounter = resolved.servers ? new FaultCounter() : undefined;
   // Also watch responses in a resumable run, because its snapshot may be resumed as a test with power failures.
   if (mayLosePower(resolved) || resumable !== undefined) world.watchResponses?.();
   let failFast = failFastOf(resolved);
@@ -131,7 +136,7 @@ async function performHere(
     plan,
     boot: boot!,
     cues: coverage,
-    isStopped: () => failFast.end !== undefined,
+    isStopped: () => failFast.end !== undefined || windDown?.hasFailed === true,
     restartChecks(newTest, events) {
       if (recovery) recovery.test = newTest;
       failFast = failFastOf(newTest);
@@ -149,7 +154,8 @@ async function performHere(
       stuckWatch === undefined && recovery === undefined
         ? integrity.check
         : async (disconnect) => {
-            await integrity.check?.();
+            if (!windDown?.hasCrashLoop) await integrity.check?.();
+            if (windDown?.hasFailed) return;
             await stuckWatch?.atEnd();
             if (recovery === undefined || stuckWatch?.hasFound) return;
             disconnect();
@@ -160,15 +166,21 @@ async function performHere(
       integrity.onEvent(op);
       stuckWatch?.onEvent(op);
       const isLivelock = recovery?.onEvent(op) === 'stop';
-      return onEvent?.(op) === 'stop' || isLivelock ? 'stop' : failFast.onEvent(op);
+      const hasFailed = windDown?.onEvent(op) === 'stop';
+      faultCounter?.noteLeaders(world.primaries());
+      return onEvent?.(op) === 'stop' || isLivelock || hasFailed ? 'stop' : failFast.onEvent(op);
     },
   });
   const findings = world.findings?.();
   for (const spot of findings?.blindSpots ?? []) ledger.addBlindSpot('ineffective-fault:event', spot);
   return {
     history,
-    counts: { ...countOperationsAndFaults(history), ...artifacts.counts },
-    endedBy: failFast.end,
+    counts: {
+      ...countOperationsAndFaults(history),
+      ...artifacts.counts,
+      ...faultCounter?.countsOf(history, resolved),
+    },
+    endedBy: failFast.end ?? windDown?.end,
     moments: coverage?.moments,
     images: artifacts.images,
     files: artifacts.files,
@@ -182,10 +194,10 @@ async function performHere(
   };
 }
 
-/** Creates the online checks that end a run early: all checkers with `failFast`, otherwise only the check for crash loops. */
+/** Creates the online checks that end a run early: all checkers with `failFast`, otherwise the check for crash loops, unless `WindDown` handles them. */
 function failFastOf(resolved: SystemTest): FailFast {
   if (resolved.spec.failFast) return new FailFast(checkersOf(resolved));
-  const endsLoops = resolved.servers && !semanticsOf(resolved.spec).endlessCrashLoops;
+  const endsLoops = resolved.servers && !windsDown(resolved) && !semanticsOf(resolved.spec).endlessCrashLoops;
   return new FailFast(endsLoops ? [{ name: 'crashes', online: watchCrashLoops }] : []);
 }
 

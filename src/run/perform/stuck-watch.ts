@@ -45,6 +45,8 @@ interface NodeState {
   hasWorked: boolean;
   /** When the oldest request since its last answer began. */
   waitingSince: Nanos | null;
+  /** Set if it was not ready after healing, and has neither answered nor been disrupted since. A probe continues from there. */
+  unready?: { readonly since: Nanos; readonly sample: ReturnType<ServerHealth['sample']> } | undefined;
 }
 
 /**
@@ -62,6 +64,7 @@ export class StuckWatch {
   private readonly nodes = new Map<NodeId, NodeState>();
   /** The node of each client's current operation. */
   private readonly targets = new Map<Op['process'], NodeId | undefined>();
+  private readonly countsFromHealing: boolean;
   private openFaults: Fault[] = [];
   private faultFreeTime: Nanos = 0;
   private lastTick: Nanos | undefined;
@@ -71,9 +74,10 @@ export class StuckWatch {
   constructor(
     world: World,
     health: ServerHealth,
-    { erasesDeadlocks, sequentialMembers }: Partial<Semantics>,
+    { erasesDeadlocks, sequentialMembers, waitsAfterFailure }: Partial<Semantics>,
   ) {
     this.health = health;
+    this.countsFromHealing = !waitsAfterFailure;
     this.lockSuspects = erasesDeadlocks ? undefined : new LockSuspects(health, () => world.now());
     for (const node of world.nodes)
       this.nodes.set(node, { answeredAt: 0, hasWorked: false, waitingSince: null });
@@ -112,6 +116,9 @@ export class StuckWatch {
     this.excuses.observe(event);
     if (process === 'nemesis') {
       if (DISRUPTIONS.has(f)) this.disrupt(node);
+      const state = f === 'process/not-ready' ? this.nodes.get(node ?? '') : undefined;
+      if (state !== undefined && this.countsFromHealing && this.isFaultFree)
+        state.unready = { since: time, sample: this.health.sample(node!) };
     } else if (type === 'invoke') {
       this.targets.set(process, node);
       const state = this.nodes.get(node ?? '');
@@ -187,10 +194,10 @@ export class StuckWatch {
     const { departed, possiblyRemoved } = this.excuses;
     const mayBeRemoved = () => departed.has(node) || (before !== undefined && possiblyRemoved.has(node));
     const state = this.nodes.get(node)!;
-    const began = world.now();
+    const began = state.unready?.since ?? world.now();
     const limit = Math.max(MAX_OUTAGE, 2 * health.startsWithin);
     state.hasWorked = false;
-    let sample: ReturnType<ServerHealth['sample']>;
+    let sample = state.unready?.sample;
     for (let pause = FIRST_PAUSE; ; pause = Math.min(MAX_PAUSE, 2 * pause)) {
       const mustRespond = () =>
         !mayBeRemoved() && ((this.isFaultFree && disruptions === this.disruptions) || health.isFrozen(node));
@@ -213,6 +220,7 @@ export class StuckWatch {
     this.tick();
     state.answeredAt = this.faultFreeTime;
     state.hasWorked = true;
+    state.unready = undefined;
     state.waitingSince = null;
   }
 
@@ -230,7 +238,7 @@ export class StuckWatch {
   private disrupt(restarted?: NodeId): void {
     this.tick();
     this.disruptions++;
-    for (const state of this.nodes.values()) state.hasWorked = false;
+    for (const state of this.nodes.values()) Object.assign(state, { hasWorked: false, unready: undefined });
     if (restarted !== undefined) this.lockSuspects?.clear(restarted);
     if (restarted !== undefined && this.nodes.has(restarted))
       Object.assign(this.nodes.get(restarted)!, { answeredAt: this.faultFreeTime, waitingSince: null });

@@ -20,6 +20,7 @@ import { sitesOf } from '../../core/world/sites.ts';
 import { combineModels } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
 import { withFinalRetries } from './final-retries.ts';
+import { watchFailure, windsDown } from './wind-down.ts';
 
 /** Builds the plan of a test in a world. Operations and faults come from the spec's generators, or from its script. */
 export function planFor(resolved: SystemTest, world: World, random: RandomStream, cues?: Cues): TestPlan {
@@ -45,6 +46,7 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
     world,
     concurrency,
     timeLimit,
+    endsFaults: windsDown(resolved) ? watchFailure() : undefined,
     recovery,
     settle,
     timeout,

@@ -101,7 +101,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   'crashing-server': {
     command: `./crashing-server.mjs --world sim ${QUIET} --rate 3 --time-limit 8s --seed 1`,
-    fences: ['endlessCrashLoops', 'ignoresStackTraces'],
+    fences: ['endlessCrashLoops', 'waitsAfterFailure', 'ignoresStackTraces'],
   },
   'traced-server': {
     command: `./traced-server.mjs --world virtual ${QUIET} --seed 1/2`,

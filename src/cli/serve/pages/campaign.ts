@@ -1,11 +1,12 @@
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
+import { blindSpotText } from '../../../report/blind-spots.ts';
 import { type Markup, markup } from '../../../report/html/markup.ts';
 import { cut, sanitizeName } from '../../../report/layout.ts';
 import type { Finding } from '../../../run/campaign/findings/findings.ts';
 import type { CellCounts } from '../../../run/campaign/tally.ts';
 import { failuresText, formatCoarseDuration, rateText } from '../../reports/campaign-progress.ts';
-import { asExpected } from '../../reports/campaign-report.ts';
+import { asExpected, coverageLines } from '../../reports/campaign-report.ts';
 import { findingName, isFailing, needsOf } from '../../reports/finding-list.ts';
 import type { CampaignState } from '../watched-campaign.ts';
 import { ago, frame } from './frame.ts';
@@ -35,6 +36,10 @@ export function campaignPage(store: string, state: CampaignState): string {
   const rate = elapsedMs === 0 ? '' : `, ${rateText(tally.total.runs / (elapsedMs / 1e3))}`;
   const findings = tally.findings.all;
   const unseen = tally.findings.unseen(new Set(record.subjects));
+  const coverage = [
+    ...coverageLines(tally),
+    ...tally.coverage.blindSpotsOf(...specs.values()).map((spot) => `blind spot: ${blindSpotText(spot)}`),
+  ];
   return frame(
     { title: record.name, store, live: true },
     markup`<p class="kicker">Campaign, ${stateOf(state)}</p>
@@ -47,6 +52,8 @@ export function campaignPage(store: string, state: CampaignState): string {
     unseen.length > 0 &&
       markup`<section><h2>Known findings not seen</h2><table>
 <tbody>${unseen.map(({ id, finding, reason, link }) => markup`<tr><td>${id}</td><td>${finding ?? reason ?? link ?? ''}</td></tr>`)}</tbody></table></section>`,
+    coverage.length > 0 &&
+      markup`<section><h2>Coverage</h2>${coverage.map((line) => markup`<p>${line}</p>`)}</section>`,
     markup`<section><h2>Tests</h2><table>
 <thead><tr><th></th><th>system</th><th>workload</th><th>nemeses</th><th>runs</th><th>found</th></tr></thead>
 <tbody>${[...specs].map(([id, spec]) => testLine(spec, tally.cells.get(id)!, record))}</tbody></table></section>`,

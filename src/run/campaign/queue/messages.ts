@@ -102,6 +102,7 @@ const lineSchema = z.object({
   limits: z.array(text).readonly().optional(),
   excused: z.array(text).readonly().optional(),
   guarantees: z.record(text, z.boolean()).optional(),
+  struck: z.record(text, amount).optional(),
   isHang: z.literal(true).optional(),
   native: z
     .object({

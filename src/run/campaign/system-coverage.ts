@@ -1,0 +1,67 @@
+import { blindSpot } from '../../../checkers/blind-spot.ts';
+import type { BlindSpot } from '../../../checkers/checker.ts';
+import { reasonFor } from '../../core/spec/accept.ts';
+import { mergeGuarantees } from '../../core/spec/blind-spots.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { MAINTENANCE } from '../perform/fault-counts.ts';
+import { isPath } from '../user-files/user-module.ts';
+import type { RunSummary } from './chunk.ts';
+
+/** Tracks, for each system of a campaign, which declared guarantees any run has checked, and what has struck its servers. */
+export class SystemCoverage {
+  readonly guarantees = new Map<string, Readonly<Record<string, boolean>>>();
+  /** The sums of the runs' `FaultCounts`. Only a general campaign has them, because it must use everything that a system declares. */
+  readonly struck = new Map<string, Record<string, number>>();
+
+  add({ system }: TestSpec, run: Pick<RunSummary, 'guarantees' | 'struck'>): void {
+    if (run.guarantees)
+      this.guarantees.set(system, mergeGuarantees([{ guarantees: this.guarantees.get(system) }, run]));
+    if (run.struck === undefined) return;
+    const sums = this.struck.get(system) ?? {};
+    for (const [name, count] of Object.entries(run.struck)) sums[name] = (sums[name] ?? 0) + count;
+    this.struck.set(system, sums);
+  }
+
+  /** The guarantees that no run has checked and the capabilities that no run has used, unless the tests accept that. */
+  blindSpotsOf(...specs: readonly TestSpec[]): BlindSpot[] {
+    const spots = specs.flatMap(({ system, accept = {} }) =>
+      [...this.uncheckedGuarantees(system), ...this.unusedCapabilities(system)].filter(
+        ({ name }) => reasonFor(name, accept) === undefined,
+      ),
+    );
+    return [...new Map(spots.map((spot) => [spot.text, spot])).values()];
+  }
+
+  /** Whether strict mode rejects a test. The declarations of a built-in system are not the user's claims, so a campaign may check only some. */
+  failsStrictMode(spec: TestSpec): boolean {
+    return spec.strict === true && isPath(spec.system) && this.blindSpotsOf(spec).length > 0;
+  }
+
+  private uncheckedGuarantees(system: string): BlindSpot[] {
+    return Object.entries(this.guarantees.get(system) ?? {})
+      .filter(([, isChecked]) => !isChecked)
+      .map(([name]) => {
+        const hint = name === 'majority-progress' ? '; it needs the nemesis kill:restart=no' : '';
+        return blindSpot(
+          `unchecked-guarantee:${name}`,
+          `${system} declares ${name}, but no run checked it${hint}`,
+        );
+      });
+  }
+
+  private unusedCapabilities(system: string): BlindSpot[] {
+    const counts = this.struck.get(system) ?? {};
+    // An operation that ran but never succeeded is an unreached goal of its test.
+    const operations = Object.keys(counts)
+      .filter((name) => name.startsWith(MAINTENANCE) && counts[name] === 0)
+      .map((name) => `"${name.slice(MAINTENANCE.length)}"`);
+    const gaps = {
+      leads: counts.leaderChanges === 0 && 'no run saw the leader change',
+      members: counts.membershipChanges === 0 && 'no membership change completed',
+      maintenance: operations.length > 0 && `no run tried ${operations.join(', ')}`,
+    };
+    return Object.entries(gaps).flatMap(([field, gap]) =>
+      gap ? blindSpot(`unused-capability:${field}`, `${system} declares ${field}, but ${gap}`) : [],
+    );
+  }
+}

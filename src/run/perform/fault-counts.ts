@@ -1,0 +1,95 @@
+import { faultsOf, hadEffect } from '../../../checkers/history/fault-spans.ts';
+import type { History } from '../../../histories/history.ts';
+import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import { counted } from '../../core/text/counts.ts';
+
+/** The counters of what struck the servers, each with its noun. */
+const NOUNS = {
+  leaderChanges: 'leader change',
+  partitions: 'partition',
+  kills: 'kill',
+  powerLosses: 'power loss',
+  pauses: 'pause',
+  clockFaults: 'clock fault',
+  diskFaults: 'disk fault',
+  membershipChanges: 'membership change',
+} as const;
+
+/** The counter of each kind of fault, or else of its group. */
+const COUNTERS: Readonly<Record<string, keyof typeof NOUNS>> = {
+  'network/cut': 'partitions',
+  'process/kill': 'kills',
+  'disk/lose-unsynced': 'powerLosses',
+  'process/pause': 'pauses',
+  clock: 'clockFaults',
+  disk: 'diskFaults',
+};
+
+/** The prefix of the counter for the requests of one maintenance operation. */
+export const MAINTENANCE = 'maintenance:';
+
+/** The counters for leader changes, membership changes and maintenance exist only if the system declares these. */
+export type FaultCounts = Readonly<Record<string, number>>;
+
+/** Counts the faults that took effect in a run of servers, and the changes of leaders and members. */
+export class FaultCounter {
+  private leaders: readonly NodeId[] = [];
+  private leaderChanges = 0;
+
+  /** Receives the nodes that claim to lead. A change counts once a former leader no longer does, and another node does. */
+  noteLeaders(current: readonly NodeId[]): void {
+    const former = this.leaders;
+    if (former.length === 0) this.leaders = current;
+    else if (
+      current.some((node) => !former.includes(node)) &&
+      former.some((node) => !current.includes(node))
+    ) {
+      this.leaders = current;
+      this.leaderChanges++;
+    }
+  }
+
+  countsOf(
+    history: History,
+    {
+      hasLeaders,
+      memberRules,
+      operations = [],
+    }: Pick<SystemTest, 'hasLeaders' | 'memberRules' | 'operations'>,
+  ): FaultCounts {
+    const names = [...Object.values(COUNTERS), ...operations.map((name) => MAINTENANCE + name)];
+    const counts = Object.fromEntries(names.map((name) => [name, 0]));
+    for (const span of faultsOf(history).spans) {
+      const { kind, from } = span;
+      const name = COUNTERS[kind] ?? COUNTERS[kind.split('/')[0]!];
+      if (name !== undefined && hadEffect(span, history)) counts[name]!++;
+      if (kind !== 'maintenance/run') continue;
+      const key = MAINTENANCE + (history.value(from) as { readonly operation: string }).operation;
+      counts[key] = (counts[key] ?? 0) + 1;
+    }
+    if (hasLeaders) counts.leaderChanges = this.leaderChanges;
+    if (memberRules !== undefined) {
+      const codes = [MEMBER_LEFT, MEMBER_JOINED].map((f) => history.fCode(f));
+      counts.membershipChanges = history.f.filter((f, i) => i < history.length && codes.includes(f)).length;
+    }
+    return counts;
+  }
+}
+
+/** Selects the counters of a `FaultCounter` from all counts of a run. Returns undefined for a run without servers. */
+export function faultCountsIn(counts: Readonly<Record<string, number>>): FaultCounts | undefined {
+  if (counts.clockFaults === undefined) return undefined;
+  return Object.fromEntries(
+    Object.entries(counts).filter(([name]) => name in NOUNS || name.startsWith(MAINTENANCE)),
+  );
+}
+
+/** Formats counts as `12 leader changes, 9 partitions, 0 kills`. */
+export function describeFaultCounts(counts: FaultCounts): string {
+  return Object.entries(NOUNS)
+    .filter(([name]) => name in counts)
+    .map(([name, noun]) => counted(counts[name]!, noun))
+    .join(', ');
+}

@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest';
+import { HistoryBuilder } from '../../../histories/builder.ts';
+import { campaignPage } from '../../../src/cli/serve/pages/campaign.ts';
+import type { CampaignState } from '../../../src/cli/serve/watched-campaign.ts';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { Tally } from '../../../src/run/campaign/tally.ts';
+import {
+  describeFaultCounts,
+  FaultCounter,
+  type FaultCounts,
+} from '../../../src/run/perform/fault-counts.ts';
+import { registry } from '../../../src/run/registry.ts';
+
+const { spec } = resolveSpec({ system: 'etcd', seed: 1 }, registry);
+const specs = new Map([['cell', spec]]);
+const UNUSED = { leaderChanges: 0, kills: 2, membershipChanges: 0, 'maintenance:compact': 0 };
+
+function tallyOf(isGeneral: boolean, ...runs: (FaultCounts | undefined)[]): Tally {
+  const tally = new Tally(specs, isGeneral);
+  for (const [seed, struck] of runs.entries())
+    tally.add({ cell: 'cell', seed, valid: true, operations: 0, faults: 0, events: 0, nanos: 0, struck });
+  return tally;
+}
+
+test('only faults with an effect, completed changes and new leaders count', () => {
+  const builder = new HistoryBuilder();
+  const add = (type: 'invoke' | 'info', f: string, value: unknown) =>
+    builder.append({ process: 'nemesis', time: 0, type, f, value });
+  for (const [f, result] of [
+    ['disk/lose-unsynced', null],
+    ['process/kill', 'was dead'],
+    ['clock/step', null],
+    ['clock/reset', null],
+    ['members/leave', 'leaves'],
+    ['members/leave', 'leaves'],
+  ] as const) {
+    add('invoke', f, { node: 'n1' });
+    add('info', f, result);
+  }
+  add('info', 'members/left', null);
+  const counter = new FaultCounter();
+  for (const leaders of [[], ['n1'], [], ['n1'], ['n1', 'n2'], ['n2'], ['n1', 'n2'], ['n2']])
+    counter.noteLeaders(leaders);
+  expect(describeFaultCounts(counter.countsOf(builder.build(), { hasLeaders: true, memberRules: {} }))).toBe(
+    '1 leader change, 0 partitions, 0 kills, 1 power loss, 0 pauses, 1 clock fault, 0 disk faults, 1 membership change',
+  );
+});
+
+test('a capability is a blind spot of a general campaign until a run uses it', () => {
+  const unused = ({ coverage }: Tally) => coverage.blindSpotsOf(spec).map(({ name }) => name.split(':')[1]);
+  expect(unused(tallyOf(true, UNUSED))).toEqual(['leads', 'members', 'maintenance']);
+  expect(unused(tallyOf(true, { leaderChanges: 1, 'maintenance:compact': 1 }, UNUSED))).toEqual(['members']);
+  expect(unused(tallyOf(false, UNUSED))).toEqual([]);
+});
+
+test('the page shows the sums, unless an earlier release stored the runs', () => {
+  const record = { name: 'etcd', build: '', ended: true, expect: 'valid', cells: {} };
+  const page = (tally: Tally) =>
+    campaignPage('.', { record, specs, tally, elapsedMs: 1 } as unknown as CampaignState);
+  expect(page(tallyOf(true, UNUSED, UNUSED))).toMatch(
+    /0 leader changes, 4 kills.*no membership change completed/s,
+  );
+  expect(page(tallyOf(true, undefined))).not.toContain('leader change');
+});
