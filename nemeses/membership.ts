@@ -73,8 +73,9 @@ export const membership = episodic({
     const pick = (choices: readonly string[]) => (choices.length === 1 ? choices[0]! : random.pick(choices));
     return {
       episode() {
-        const kind = pick(kinds);
+        const drawn = pick(kinds);
         // Both sides of a partition must keep serving clients to show a split brain.
+        const kind = drawn === 'isolated-leader' && !keepsRunning ? 'replace' : drawn;
         const runsOn = keepsRunning && (kind === 'isolated-leader' || pick(removed) === 'running');
         const episode = new Episode(options, values, runsOn);
         if (kind === 'replace') return episode.replace(random.pick(targets));
@@ -131,7 +132,7 @@ class Episode {
     const { nodes, primaries, random, memberRules = {} } = this.options;
     const leader = drawTargets('leader', nodes.length, this.aim, primaries(), random)[0]!;
     const peers = random.shuffle(this.aim.filter((node) => node !== leader));
-    const removesAll = this.keepsRunning && random.chance(2 / 3);
+    const removesAll = random.chance(2 / 3);
     const leaving = peers.slice(0, removesAll ? nodes.length - (memberRules.minMembers ?? 1) : 1);
     const grudge = isolate(nodes, leader);
     yield { kind: 'network/cut', grudge, mode: 'drop' };

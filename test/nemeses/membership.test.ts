@@ -35,7 +35,7 @@ const mostAskedOfLeader = (rules: MemberRules) =>
   Math.max(...drawnRemovals(rules).map((episode) => episode.filter(({ via }) => via === 'n1').length));
 
 test('an isolated leader is asked to remove as many peers as the system permits', () => {
-  expect([{}, { minMembers: 3 }, { keepsRunning: false }].map(mostAskedOfLeader)).toEqual([4, 2, 1]);
+  expect([{}, { minMembers: 3 }, { keepsRunning: false }].map(mostAskedOfLeader)).toEqual([4, 2, 0]);
 });
 
 test('a campaign overlaps changes only if the system declares that', () => {
