@@ -1,5 +1,6 @@
 // Runs the general campaign on mutants of replicated systems; see "Clusters" in bench/README.md.
-//   npm run bench -- clusters [SET|MUTANT ...] [--seed 1] [--budget 2m] [--jobs 1] [--beside DIR] [--checkout DIR] [--prepare]
+//   npm run bench -- clusters [SET|MUTANT ...] [--seed 1] [--budget 2m] [--jobs 1] [--beside DIR] [--checkout DIR]
+//                             [--prepare | --directed]
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -8,10 +9,11 @@ import { parseArgs, promisify } from 'node:util';
 import { parseDuration, SECOND } from '../../src/core/world/nanos.ts';
 import { ROOT } from '../as-user.ts';
 import { commandIn } from '../known-bugs/search.ts';
+import { runDirected } from './directed.ts';
 import type { Measurement } from './measure.ts';
 import { prepare } from './prepare.ts';
 import { type Row, selectRows } from './sets.ts';
-import { describeResult, type Result, summarize } from './summary.ts';
+import { describeJudgement, describeResult, type Result, summarize } from './summary.ts';
 
 const JOB = fileURLToPath(new URL('./job.js', import.meta.url));
 
@@ -24,6 +26,7 @@ async function main(): Promise<void> {
       jobs: { type: 'string', default: '1' },
       checkout: { type: 'string', default: ROOT },
       beside: { type: 'string' },
+      directed: { type: 'boolean' },
       prepare: { type: 'boolean' },
     },
   });
@@ -50,6 +53,7 @@ async function main(): Promise<void> {
     if (values.prepare) console.log(`${label}\t${join(directory, row.subject.module)}`);
   }
   if (values.prepare) return;
+  if (values.directed) return verify(jobs, Number(values.seed));
   const results = await runJobs(jobs, cores.slice(-Number(values.jobs)), values.seed);
   console.log(`\n${summarize(results, checkouts)}`);
   if (results.length < jobs.length)
@@ -62,6 +66,28 @@ interface Job {
   readonly row: Row;
   readonly checkout: string;
   readonly label: string;
+}
+
+/** Runs the directed tests instead of campaigns. Throws unless each exposes its mutant. */
+function verify(jobs: readonly Job[], seed: number): void {
+  const directed = jobs.filter(({ row }) => row.mutant?.directed);
+  if (directed.length === 0) throw new Error('only the sets raft and held-out have directed runs');
+  let verified = 0;
+  for (const { row, checkout, label } of directed) {
+    const { store, judged } = runDirected(row.mutant!, checkout, seed);
+    const isVerified = judged.some(({ rejected }) => rejected === undefined);
+    if (isVerified) verified++;
+    console.log(
+      [
+        `${label}: ${isVerified ? 'verified' : 'not verified'}`,
+        ...judged.map(describeJudgement),
+        `store: ${store}`,
+      ].join('\n    '),
+    );
+  }
+  const total = `${verified} of ${directed.length} directed runs fail with the mutation and pass without it`;
+  if (verified < directed.length) throw new Error(total);
+  console.log(total);
 }
 
 /** Runs one job at a time on each core. Returns the results in the order of the jobs. */

@@ -9,8 +9,8 @@ import { type Judgement, judge } from './judge.ts';
 import { CACHE, prepare } from './prepare.ts';
 import type { Row } from './sets.ts';
 
-/** Real time after which a control is abandoned, ms. */
-const CONTROL_TIMEOUT = 300_000;
+/** Real time after which a single test is abandoned, ms. */
+const TEST_TIMEOUT = 300_000;
 /** Time between samples of the memory, ms. */
 const MEMORY_POLL = 1_000;
 
@@ -45,11 +45,11 @@ export async function measure(
   const isEnough = ({ failures }: Search): boolean => {
     for (const failure of failures.slice(judged.length)) {
       if (firstFind() !== undefined) break;
-      const rerun = (): unknown =>
-        runTest(checkout, control, ['--spec', specFile(store, failure.run)], join(store, 'control')).at(-1)
-          ?.valid;
+      const runControl = (): unknown => rerun(checkout, control, store, failure.run);
       judged.push(
-        mutant ? judge(failure, mutant.symptom, budget, rerun) : judge(failure, /^/, Infinity, () => true),
+        mutant
+          ? judge(failure, mutant.symptom, budget, runControl)
+          : judge(failure, /^/, Infinity, () => true),
       );
     }
     return firstFind() !== undefined;
@@ -83,21 +83,21 @@ export function newStore(name: string): string {
   return mkdtempSync(join(CACHE, 'stores', `${name}-`));
 }
 
-export function specFile(store: string, run: string): string {
+function specFile(store: string, run: string): string {
   return join(store, 'runs', run, 'spec.yaml');
 }
 
-/** Runs `momus test`, and returns its line for each run. Throws if the command is rejected. */
-export function runTest(
-  checkout: string,
-  cwd: string,
-  args: readonly string[],
-  store: string,
-): { readonly valid: unknown }[] {
+/** Runs the spec of a stored run on the server in another directory, and returns its validity. */
+export function rerun(checkout: string, cwd: string, store: string, run: string): unknown {
+  return runTest(checkout, cwd, ['--spec', specFile(store, run)], join(store, 'control'));
+}
+
+/** Runs `momus test` once, and returns the validity, or undefined after a timeout. Throws if the command is rejected. */
+export function runTest(checkout: string, cwd: string, args: readonly string[], store: string): unknown {
   const { stdout, stderr, error } = spawnSync(
     process.execPath,
     [commandIn(checkout), 'test', ...args, '--store', store, '--threads', '1', '--no-report', '--json'],
-    { cwd, encoding: 'utf8', maxBuffer: 2 ** 28, timeout: CONTROL_TIMEOUT },
+    { cwd, encoding: 'utf8', maxBuffer: 2 ** 28, timeout: TEST_TIMEOUT },
   );
   const lines = stdout
     .split('\n')
@@ -106,7 +106,7 @@ export function runTest(
     .filter((line) => 'valid' in line);
   if (lines.length === 0 && error === undefined)
     throw new Error(`momus test in ${cwd} failed: ${stderr}${stdout}`);
-  return lines;
+  return lines[0]?.valid;
 }
 
 function describeSpec(file: string): string {

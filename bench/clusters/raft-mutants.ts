@@ -1,11 +1,35 @@
 // Textbook mistakes in Raft. Sections refer to Ongaro and Ousterhout (2014), extended version.
 import type { Edit } from './edit.ts';
-import { HASHICORP_RAFT, type Mutant, NONLINEARIZABLE, RAFT, STALE_READ } from './subjects.ts';
+import { HASHICORP_RAFT, type Mutant, NONLINEARIZABLE, RAFT, STALE_READ, scenario } from './subjects.ts';
 
 const file = `${RAFT}/raft.go`;
 
+/** The scenario that exposes each mutant, and further flags of its directed run. */
+const DIRECTED: Readonly<Record<string, readonly [name: string, flags?: string]>> = {
+  'vote-ignores-index': ['laggard'],
+  'accepts-old-term': ['late'],
+  'no-barrier': ['restart'],
+  'no-previous-term': ['conflict'],
+  'commit-past-match': ['conflict'],
+  'no-verify': ['stuck'],
+  'ack-before-sync': ['power'],
+  'longer-log-wins': ['longer'],
+  'commit-earlier-term': [
+    'figure8',
+    '--time-limit 9s --rate 60 --param settings=election=500ms;max-append=1',
+  ],
+  'vote-not-persisted': ['revote', '--time-limit 7s'],
+  'stale-append-truncates': ['resend', '--time-limit 10s --timeout 10s'],
+};
+
 function mutant(name: string, about: string, edits: readonly Edit[], symptom = NONLINEARIZABLE): Mutant {
-  return { name, about, subject: HASHICORP_RAFT, edits, symptom };
+  const [faults, flags = ''] = DIRECTED[name]!;
+  const directed = scenario(
+    'raft-scenarios.mjs',
+    faults,
+    `--workload set:reads=0.3 --param settings=election=500ms ${flags}`,
+  );
+  return { name, about, subject: HASHICORP_RAFT, edits, symptom, directed };
 }
 
 export const RAFT_MUTANTS: readonly Mutant[] = [

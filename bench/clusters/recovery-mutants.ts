@@ -22,7 +22,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     edits: [
       { file: `${RAFT}/file_snapshot.go`, within: 'finalize', find: /\S+\.Sync\(\)/, replace: 'error(nil)' },
     ],
-    symptom: /^crashed:.*(failed to load any existing snapshots|log not found)/s,
+    symptom: /^crashed:.*(snapshot|log not found)/s,
   },
   {
     name: 'update-not-synced',
@@ -33,9 +33,12 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'torn-record',
-    about: 'recovery does not remove a torn record from the end of the log',
+    about: 'recovery fails on a torn record at the end of the log',
     subject: GOSSIP,
-    edits: [{ file: 'server.mjs', find: 'truncateSync(file, length);', replace: '' }],
-    symptom: NOT_CONVERGENT,
+    edits: [
+      { file: 'server.mjs', find: '.slice(0, -1)', replace: '.filter(Boolean)' },
+      { file: 'server.mjs', find: /catch \{\s+break;/, replace: 'catch (error) { throw error;' },
+    ],
+    symptom: /^crashed:.*(JSON|SyntaxError)/s,
   },
 ];

@@ -1,4 +1,5 @@
 import { GOSSIP_MUTANTS } from './gossip-mutants.ts';
+import { HELD_OUT_MUTANTS } from './held-out/mutants.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
 import { RECOVERY_MUTANTS } from './recovery-mutants.ts';
 import { CAUSAL_GOSSIP, GOSSIP, HASHICORP_RAFT, type Mutant, PYSYNCOBJ, type Subject } from './subjects.ts';
@@ -22,6 +23,7 @@ function rowsOf(set: SetName, budget: number, mutants: readonly Mutant[]): Row[]
 export const ROWS: readonly Row[] = [
   ...rowsOf('raft', 120, RAFT_MUTANTS),
   ...rowsOf('gossip', 60, GOSSIP_MUTANTS),
+  ...rowsOf('held-out', 120, HELD_OUT_MUTANTS),
   ...rowsOf('recovery', 120, RECOVERY_MUTANTS),
   ...[HASHICORP_RAFT, PYSYNCOBJ, GOSSIP, CAUSAL_GOSSIP].map(
     (subject): Row => ({

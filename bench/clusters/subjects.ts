@@ -1,3 +1,5 @@
+import { join } from 'node:path';
+import { ROOT } from '../as-user.ts';
 import type { Edit } from './edit.ts';
 
 /** A server and its module, without a mutation. */
@@ -58,3 +60,13 @@ export const STALE_READ = /^(nonlinearizable|stale-read|stale|lost):/;
 export const NOT_CONVERGENT = /^(divergence|unconverged|lost|lost-update|missing|resurrected|arbitration):/;
 export const NOT_CAUSAL =
   /^(Cyclic\w+|Write\w+Read|NoView|read-your-writes|monotonic-(reads|writes)|writes-follow-reads):/;
+
+/** The arguments of a short directed run, with a scenario from a file in bench/clusters. `flags` override the defaults. */
+export function scenario(file: string, name: string, flags: string): string[] {
+  const defaults = '--concurrency 12 --rate 40 --time-limit 6s --timeout 1s --settle 2s --few-successes';
+  return [
+    '--nemesis',
+    `${join(ROOT, 'bench/clusters', file)}:name=${name},interval=500ms`,
+    ...`${defaults} ${flags}`.trim().split(' '),
+  ];
+}

@@ -1,4 +1,5 @@
 import { table } from '../../src/report/layout.ts';
+import type { Judgement } from './judge.ts';
 import type { Measurement } from './measure.ts';
 import type { Row, SetName } from './sets.ts';
 import { HASHICORP_RAFT } from './subjects.ts';
@@ -58,6 +59,10 @@ function throughput({ runs, seconds, mb }: Result): string {
   return `${((60 * runs) / seconds).toFixed(1)} in ${mb} MB`;
 }
 
+export function describeJudgement({ run, kind, rejected }: Judgement): string {
+  return `${run}: ${kind}${rejected ? `, not counted: ${rejected}` : ''}`;
+}
+
 /** The lines for a finished campaign. */
 export function describeResult(result: Result): string {
   const { row, find, seconds, runs, undecided, others, store } = result;
@@ -70,9 +75,7 @@ export function describeResult(result: Result): string {
   return [
     `${outcome}; ${Math.round(seconds)} CPU s, ${runs} runs${undecided > 0 ? ` (${undecided} without a verdict)` : ''}`,
     ...(find ? [`${find.run}: ${find.spec}`] : []),
-    ...others.map(
-      ({ run, kind, rejected }) => `${run}: ${kind}${rejected ? `, not counted: ${rejected}` : ''}`,
-    ),
+    ...others.map(describeJudgement),
     `store: ${store}`,
   ].join('\n    ');
 }

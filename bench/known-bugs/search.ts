@@ -131,7 +131,8 @@ function jsonLines<T>(file: string): T[] {
   return lines.map((line) => JSON.parse(line) as T);
 }
 
-function failureOf(store: string, run: string, seconds: number): Failure {
+/** Reads a stored invalid run. */
+export function failureOf(store: string, run: string, seconds: number): Failure {
   const folder = join(store, 'runs', run);
   const { workload, nodes } = readSpecFile(join(folder, 'spec.yaml')).data;
   const { verdicts } = JSON.parse(readFileSync(join(folder, 'verdict.json'), 'utf8')) as {
