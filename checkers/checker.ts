@@ -77,6 +77,8 @@ export interface Anomaly {
   readonly values?: readonly string[] | undefined;
   /** For `crashed` and `failed`: the error in the program's own words, or the code of a message of Momus, such as `test-timeout`. */
   readonly error?: string | undefined;
+  /** For `crashed`: the `error` that earlier releases gave it, so that their known findings stay known. */
+  readonly formerError?: string | undefined;
   /** For `crashed` and `failed`: the source location, such as `shop.test.mjs:12:5`. */
   readonly at?: string | undefined;
   /** For a crash: the stack trace or log lines. For a violated invariant: its details, if they are long. */
@@ -102,6 +104,15 @@ export interface Compared {
   readonly count: number;
   /** A noun in the singular: `read`, `transaction`. */
   readonly unit: string;
+}
+
+/** Facts about the servers of a run that its history lacks. Reports build a timeline from them. */
+export interface ClusterFacts {
+  readonly nodes: number;
+  /** The periods in which a node answered that it leads. */
+  readonly leaders: readonly { readonly node: string; readonly begin: number; readonly end?: number }[];
+  /** If servers may be stuck: an excerpt of each node's output since its last start. */
+  readonly logs?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
 /** The findings of a checker. Plain data. */
@@ -139,6 +150,8 @@ export interface Verdict {
   readonly reason?: string | undefined;
   /** When `unknown`: a stable name for the reason, if the checker has more than one: `no-operations`, `unsupported-feature`. */
   readonly code?: string | undefined;
+  /** Present if a test of servers has failed this check. */
+  readonly cluster?: ClusterFacts | undefined;
   /** Human-readable measurements. */
   readonly notes?: readonly string[] | undefined;
   /** Further measurements, as plain data for reports. */

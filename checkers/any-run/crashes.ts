@@ -25,6 +25,7 @@ export interface Ends {
   readonly why: 'mistake' | 'purpose' | 'fault' | 'unsupported';
   /** The error message that the program gave at the first of these terminations. */
   readonly error: string;
+  readonly formerError?: Anomaly['formerError'];
   readonly at?: string | undefined;
   /** The error with its location and Momus's explanation. */
   readonly description: string;
@@ -216,6 +217,7 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
       isChild,
       hasCrashSignal: crashSignalOf(end) !== undefined,
       error: `${process}: ${programWordsIn(programError)}`,
+      ...(end.formerError !== undefined && { formerError: `${process}: ${programWordsIn(end.formerError)}` }),
       description: `${process}${ended}: ${description}`,
       stack: log,
     };
@@ -250,6 +252,7 @@ interface TerminationValue extends Explanation, ExcuseFields {
   readonly isChild?: boolean;
   /** For an exit, the name of the process and the log lines that explain it. */
   readonly process?: string;
+  readonly formerError?: string;
   readonly log?: readonly string[];
   readonly code?: number | null;
   readonly signal?: string | null;
@@ -275,9 +278,25 @@ function addToGroup(groups: Map<string, Group>, end: Termination, node: string, 
   group.nodes.set(node, (group.nodes.get(node) ?? 0) + 1);
 }
 
-function anomalyOf({ error, at, description, stack, first, nodes }: Omit<Ends, 'count'>): Anomaly {
+function anomalyOf({
+  error,
+  formerError,
+  at,
+  description,
+  stack,
+  first,
+  nodes,
+}: Omit<Ends, 'count'>): Anomaly {
   const message = `${describeCounts(nodes, 'crashed')}: ${description}`;
-  return { kind: 'crashed', message, ops: [first], error, ...(at && { at }), stack };
+  return {
+    kind: 'crashed',
+    message,
+    ops: [first],
+    error,
+    ...(formerError && { formerError }),
+    ...(at && { at }),
+    stack,
+  };
 }
 
 /** Formats the terminations per node: `n1 crashed 3 times, n2 once`. */

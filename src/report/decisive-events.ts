@@ -27,7 +27,8 @@ function operationsIn(history: History, healed: Nanos): OperationsByValue {
   return index;
 }
 
-function healedAt(history: History): Nanos {
+/** The time of the final healing, or infinity if there was none. */
+export function healedAt(history: History): Nanos {
   let healed = healTimes.get(history);
   if (healed === undefined) healTimes.set(history, (healed = findHealing(history)));
   return healed;

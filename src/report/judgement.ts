@@ -3,6 +3,7 @@ import { SERIAL_CHECKER } from '../../checkers/serial/serial.ts';
 import type { LastOutput } from '../core/spec/outcome.ts';
 import { counted } from '../core/text/counts.ts';
 import { BLIND_SPOTS, blindSpotTexts, guaranteeLines, remarkLines } from './blind-spots.ts';
+import { formatTimeline } from './cluster-timeline/format-timeline.ts';
 import { faultTable } from './fault-table.ts';
 import { cut, cutMiddle, sanitizeName, wrap } from './layout.ts';
 import { withSourcePaths } from './printed.ts';
@@ -44,7 +45,17 @@ type JudgedRecord = Judged & { readonly reason?: string | undefined };
 
 /** Formats the checkers' results: the violations with their counterexamples, then each verdict. `remark` follows the headline. */
 export function formatJudgement(judged: JudgedRecord, style: Style, remark?: string): string {
-  const explained = judged.findings.flatMap((finding) => explanation(finding, judged.output, style));
+  // Several checkers may report one outage, which needs only one timeline.
+  const outage = judged.findings.find(({ property, timeline }) => property === 'liveness' && timeline);
+  const explained = judged.findings.flatMap((finding) => {
+    const isRepeated =
+      finding.timeline !== undefined && finding.property === 'liveness' && finding !== outage;
+    return explanation(
+      isRepeated ? { ...finding, timeline: undefined, faults: [] } : finding,
+      judged.output,
+      style,
+    );
+  });
   const parts = [wrap(headline(judged, remark, style), style.width), ...explained, summary(judged, style)];
   return parts.filter((part) => part !== '').join('\n\n');
 }
@@ -73,7 +84,7 @@ function headline(judged: JudgedRecord, remark: string | undefined, { paint }: S
 
 /** Formats a violation with its message and its counterexample. */
 function explanation(finding: Finding, output: LastOutput, style: Style): string[] {
-  const { message, stack = [], operations, checker } = finding;
+  const { message, stack = [], operations, checker, timeline } = finding;
   // The message ends with the location, so a stack with only that frame adds nothing.
   const isRedundant = stack.length === 1 && message.endsWith(stack[0]!);
   const shown =
@@ -92,7 +103,8 @@ function explanation(finding: Finding, output: LastOutput, style: Style): string
     operations.length === 0 || checker === SERIAL_CHECKER
       ? ''
       : `${sinceText(finding)}${proofTable(finding, style, '    ')}`;
-  return [text, table, checker === SERIAL_CHECKER ? '' : faultTable(finding, style, '    '), ...printed];
+  const faults = timeline ? formatTimeline(timeline, style, '    ') : faultTable(finding, style, '    ');
+  return [text, table, checker === SERIAL_CHECKER ? '' : faults, ...printed];
 }
 
 /** Replaces the tabs with which Java and Go indent stack frames, because tabs would be shown as escapes. */

@@ -15,6 +15,8 @@ export interface LostWrite {
   readonly node?: string | undefined;
   /** When its operation began and ended. Absent if a failed check names a value that no recorded operation wrote. */
   readonly operation?: { readonly start: Nanos; readonly end: Nanos } | undefined;
+  /** Set if the client got no acknowledgement, for example after a timeout. */
+  readonly isUnacknowledged?: true | undefined;
   /** The start of the last read that returned it. */
   readonly seen?: Nanos | undefined;
   /** The end of the first read or check that missed it. */
@@ -30,11 +32,16 @@ export function lostWriteOf(anomaly: Anomaly, history: History): LostWrite | und
   const event = eventOf(anomaly, history);
   if (event !== undefined) return anomaly.kind === 'crashed' ? undefined : namedByCheck(event, history);
   const rows = anomaly.ops.filter((i) => history.process[i] !== NEMESIS).map((i) => rowAround(history, i));
+  const { keys = anomaly.key === undefined ? undefined : [anomaly.key] } = anomaly;
+  const isInvolved = (key: Key) => keys?.includes(key) ?? true;
   const violatedAt = violationTime(anomaly, history);
   if (!LOSS_KINDS.has(anomaly.kind) && !(anomaly.kind === 'lost-update' && rows.at(-1)?.f === 'read'))
-    return lostAppend(rows, history);
+    return lostAppend(rows, history, isInvolved);
   // Checkers list the operation that misses the write last.
-  const write = rows.slice(0, -1).findLast(({ f }) => f !== 'read');
+  const write = rows
+    .slice(0, -1)
+    .flatMap((row) => writesIn(row, isInvolved))
+    .at(-1);
   if (write === undefined) return undefined;
   const { f, asked, key } = write;
   const value = longest(scalarsIn(f === 'cas' && Array.isArray(asked) ? asked[1] : asked));
@@ -43,6 +50,14 @@ export function lostWriteOf(anomaly: Anomaly, history: History): LostWrite | und
     read.f === 'read' && read.key === key && Array.isArray(read.answered) ? read.answered : undefined,
   );
   return { ...originOf(write), value, key, seen, missed: Math.min(missed, violatedAt), isCertain: true };
+}
+
+/** The writes of an operation. A transaction counts only with its writes to the keys of the violation. */
+function writesIn(row: ProofRow, isInvolved: (key: Key) => boolean): ProofRow[] {
+  if (row.f !== 'txn') return row.f === 'read' ? [] : [row];
+  return microOperations(row.asked)
+    .filter(([f, key]) => (f === 'w' || f === 'append') && isInvolved(key))
+    .map(([f, key, asked]) => ({ ...row, f, key, asked }));
 }
 
 /** Finds the write whose value a failed check or assertion names. */
@@ -60,10 +75,14 @@ function namedByCheck(event: number, history: History): LostWrite | undefined {
 }
 
 /** Finds an acknowledged append, among the transactions of a counterexample, that is missing from the last reads of its list. */
-function lostAppend(rows: readonly ProofRow[], history: History): LostWrite | undefined {
+function lostAppend(
+  rows: readonly ProofRow[],
+  history: History,
+  isInvolved: (key: Key) => boolean,
+): LostWrite | undefined {
   for (const write of rows.filter(({ f, outcome }) => f === 'txn' && outcome === 'ok'))
     for (const [f, key, element] of microOperations(write.asked)) {
-      if (f !== 'append') continue;
+      if (f !== 'append' || !isInvolved(key)) continue;
       const value = String(element);
       const { seen, missed } = findReads(history, write, value, (read) => {
         const list = microOperations(read.answered).findLast((micro) => micro[0] === 'r' && micro[1] === key);
@@ -101,8 +120,13 @@ function findReads(
   return missed === undefined ? {} : { missed };
 }
 
-function originOf({ node, start, end = start }: ProofRow): Pick<LostWrite, 'node' | 'operation'> {
-  return { node, operation: { start, end } };
+function originOf({
+  node,
+  start,
+  end = start,
+  outcome,
+}: ProofRow): Pick<LostWrite, 'node' | 'operation' | 'isUnacknowledged'> {
+  return { node, operation: { start, end }, ...(outcome !== 'ok' && { isUnacknowledged: true }) };
 }
 
 function longest(texts: readonly string[]): string | undefined {

@@ -3,6 +3,7 @@ import { isUntimed } from '../../checkers/history/describe.ts';
 import type { FaultSpan } from '../../checkers/history/fault-spans.ts';
 import type { History } from '../../histories/history.ts';
 import { type Key, NEMESIS } from '../../histories/op.ts';
+import { HEAL } from '../core/controller/interpreter.ts';
 import { type CallPlace, callPlaceIn } from '../core/faults/aim.ts';
 import { type FileRanges, LATE_LOSS } from '../core/faults/storage/disk-event.ts';
 import type { Nanos } from '../core/world/nanos.ts';
@@ -53,17 +54,20 @@ export function proofOf(anomaly: Anomaly, history: History, spans: readonly Faul
   };
 }
 
-export function proofFault({ kind, from, begin, end }: FaultSpan, history: History): ProofFault {
+export function proofFault({ kind, from, to, begin, end }: FaultSpan, history: History): ProofFault {
   const outcome = history.pair[from]! < 0 ? null : history.value(history.pair[from]!);
   const damage = damageIn(
     outcome === 'soon' && kind === 'disk/lose-unsynced' ? lateLoss(history, from) : outcome,
   );
+  const { forever } = (history.value(from) ?? {}) as { readonly forever?: unknown };
+  // The final healing ends every span, but does not restart a node that was killed permanently.
+  const isPermanent = !Number.isFinite(end) || (forever === true && history.fName(to) === HEAL);
   const place = callPlaceIn(outcome);
   return {
     kind,
     value: history.value(from),
     begin,
-    end: Number.isFinite(end) ? end : undefined,
+    end: isPermanent ? undefined : end,
     ...(damage.length > 0 && { damage }),
     ...(place !== undefined && { place }),
   };

@@ -5,7 +5,7 @@ import type { Nanos } from '../core/world/nanos.ts';
 import { decisiveEvents } from './decisive-events.ts';
 import { type LostWrite, lostWriteOf } from './lost-write.ts';
 import { rowAround } from './proof-row.ts';
-import { eventOf } from './violation-time.ts';
+import { eventOf, violationTime } from './violation-time.ts';
 
 /** The faults that may have caused a violation. */
 export interface RelevantFaults {
@@ -38,6 +38,10 @@ export function relevantFaults(
   spans: readonly FaultSpan[],
 ): RelevantFaults {
   if (spans.length === 0) return { spans };
+  if (anomaly.observations !== undefined) {
+    const earlier = activeIn(spans, 0, violationTime(anomaly, history));
+    return { spans: earlier.filter((span) => hadEffect(span, history)).reverse(), title: 'faults before it' };
+  }
   const event = eventOf(anomaly, history);
   const lost = lostWriteOf(anomaly, history);
   if (lost?.operation !== undefined) {

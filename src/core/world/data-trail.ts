@@ -10,6 +10,14 @@ export interface FollowedValue {
   readonly missed: Nanos;
 }
 
+/** A value shorter than this may also occur by coincidence, for example in a counter or a checksum. */
+export const MIN_DISTINCTIVE_LENGTH = 6;
+
+/** Whether a match of this value may well be a coincidence. */
+export function isAmbiguous(value: string): boolean {
+  return Buffer.byteLength(value) < MIN_DISTINCTIVE_LENGTH && !/[a-z].*\d/i.test(value);
+}
+
 /** The first message between two endpoints that carried the value. Clients of actors are named `client`. */
 export interface CarryingMessage {
   readonly kind: 'message';

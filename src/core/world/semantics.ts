@@ -157,6 +157,8 @@ export interface Semantics {
   readonly erasesDeadlocks: boolean;
   /** The event for a crash of Redis or Valkey quotes the end of its bug report, and not the cause. */
   readonly ignoresBugReports: boolean;
+  /** The event for an exit quotes a panic's banner or the report of an abort, instead of the message beside it. */
+  readonly quotesCrashBanners: boolean;
   /** An imported TypeScript file with `import.meta` is an ES module, even if the program's other files are compiled to CommonJS. */
   readonly mixedTypeScript: boolean;
   /** `localhost` resolves to `::1` before `127.0.0.1`. */
@@ -248,6 +250,7 @@ export const NEWEST: Semantics = {
   typescriptAsModules: false,
   erasesDeadlocks: false,
   ignoresBugReports: false,
+  quotesCrashBanners: false,
   mixedTypeScript: false,
   ipv6Localhost: false,
   fixedListenTimeout: false,
@@ -356,6 +359,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 8: release 0.6.0.
   () => ({
     mixedTypeScript: true,
+    quotesCrashBanners: true,
     ipv6Localhost: true,
     fixedListenTimeout: true,
     writableExecutables: true,

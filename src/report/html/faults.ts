@@ -17,7 +17,8 @@ export function pageFaults(history: History, nodes: Names, end: number): Fault[]
         ...(fault.damage && { damaged: describeDamagedFiles(fault.damage) }),
         nodes: span.node === undefined ? [] : [nodes.number(span.node)],
         begin: span.begin,
-        end: Math.min(span.end, end),
+        end: Math.min(fault.end ?? end, end),
+        ...(fault.end === undefined && { isPermanent: true }),
       };
     })
     .sort((a, b) => a.begin - b.begin);

@@ -5,6 +5,7 @@ import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import { own } from '../../core/world/own.ts';
 import { type Edge, type Finding, MESSAGE } from '../browser/format/header.ts';
+import { timelineOf } from '../cluster-timeline/timeline.ts';
 import { sanitizeName } from '../layout.ts';
 import { relevantFaults } from '../relevant-faults.ts';
 import { crashesFirst, eventOf } from '../violation-time.ts';
@@ -32,15 +33,12 @@ export function findingsOf(
   clientsRunOnNodes: boolean,
   logGrowth: LogGrowth,
 ): Finding[] {
-  return verdicts
-    .toSorted(crashesFirst)
-    .flatMap(({ checker, anomalies }) =>
-      anomalies
-        .slice(0, MAX_PER_CHECKER)
-        .map((anomaly) =>
-          findingOf(checker, anomaly, history, operations, nodes, clientsRunOnNodes, logGrowth),
-        ),
-    );
+  return verdicts.toSorted(crashesFirst).flatMap(({ checker, anomalies, cluster }) =>
+    anomalies.slice(0, MAX_PER_CHECKER).map((anomaly) => ({
+      ...findingOf(checker, anomaly, history, operations, nodes, clientsRunOnNodes, logGrowth),
+      timeline: timelineOf(anomaly, history, cluster),
+    })),
+  );
 }
 
 function findingOf(
@@ -73,6 +71,7 @@ function findingOf(
   const locatingEvent = violationEvent ?? (isInvariant ? anomaly.ops.at(-1) : anomaly.ops[0]);
   // A violation that only operations show has no single node and time, so its `event` is null.
   const isShownOnlyByOperations = ops.length > 0 && !isInvariant && violationEvent === undefined;
+  const observed = anomaly.observations?.at(-1);
   const { spans, title } = relevantFaults(anomaly, history, faultsOf(history).spans);
   const node = locatingEvent === undefined ? undefined : history.node(locatingEvent);
   return {
@@ -101,8 +100,9 @@ function findingOf(
     ...(title !== undefined && {
       suspects: { title, faults: spans.map((span) => faultsOf(history).spans.indexOf(span)) },
     }),
-    event:
-      isShownOnlyByOperations || locatingEvent === undefined
+    event: observed
+      ? { node: nodes.number(observed.node), time: observed.time }
+      : isShownOnlyByOperations || locatingEvent === undefined
         ? null
         : { node: node === undefined ? -1 : nodes.number(node), time: history.time[locatingEvent]! },
   };

@@ -5,7 +5,7 @@ import { blindSpotsOf, evidenceOf } from '../../core/spec/blind-spots.ts';
 import type { Inevitability } from '../../core/spec/inevitability.ts';
 import type { DataTrail } from '../../core/world/data-trail.ts';
 import type { Happening } from '../../core/world/happening.ts';
-import { blindSpotText, remarkLines } from '../blind-spots.ts';
+import { blindSpotText, guaranteeLines, remarkLines } from '../blind-spots.ts';
 import type { Check, Command, Fact, Turn } from '../browser/format/header.ts';
 import { sentencesOf } from '../inevitable.ts';
 import { sanitizeName } from '../layout.ts';
@@ -93,7 +93,7 @@ export class PageMaker {
         findings,
         checks: verdicts.map(checkOf),
         doubts: blindSpotsOf(verdicts).map(blindSpotText),
-        remarks: remarkLines(evidenceOf(verdicts)),
+        remarks: [...guaranteeLines(evidenceOf(verdicts).guarantees), ...remarkLines(evidenceOf(verdicts))],
         end,
         timed: !isUntimed(history),
         near: near.near,

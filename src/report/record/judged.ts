@@ -19,6 +19,7 @@ import { blindSpotsOf, evidenceOf } from '../../core/spec/blind-spots.ts';
 import type { LastOutput } from '../../core/spec/outcome.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { own } from '../../core/world/own.ts';
+import { type Timeline, timelineOf } from '../cluster-timeline/timeline.ts';
 import { describeFault } from '../fault-table.ts';
 import { type Proof, type ProofFault, proofOf } from '../proof.ts';
 import { crashesFirst, eventOf, violationTime } from '../violation-time.ts';
@@ -58,6 +59,8 @@ export interface Judged {
 export interface Finding extends Proof {
   /** The faults that most likely caused it, each with a description such as `n1 n2 | n3`. */
   readonly faults: readonly (ProofFault & { readonly text: string })[];
+  /** In a test of servers: the faults, leaders and evidence in order. Reports show it instead of `faults`. */
+  readonly timeline?: Timeline | undefined;
   /** Which of `checks` found it. */
   readonly checker: string;
   /** The name of the anomaly: `stale-read`, `G1c`, `crashed` ... */
@@ -173,13 +176,14 @@ export function tracesOf(history: History): Traces {
 
 /** Converts the smallest anomaly of a verdict into a finding with its counterexample. */
 export function findingOf(
-  { checker, valid, anomalies: [first] }: Verdict,
+  { checker, valid, anomalies: [first], cluster }: Verdict,
   history: History,
 ): Finding | undefined {
   if (first === undefined || valid === true) return undefined;
   const { kind, message, loss, keys, stack, since, values } = first;
   const proof = proofOf(first, history, faultsOf(history).spans);
   const event = kind === 'crashed' ? undefined : eventOf(first, history);
+  const timeline = timelineOf(first, history, cluster);
   const namedOperations = event === undefined ? [] : operationsAbout(history, event);
   return {
     checker,
@@ -195,6 +199,7 @@ export function findingOf(
     ...(since !== undefined && { since }),
     ...(values && { values }),
     ...proof,
+    ...(timeline && { timeline }),
     faults: proof.faults.map((fault) => ({ ...fault, text: describeFault(fault) })),
     ...(keys && { keys }),
     ...withOperationIndexes(first, proof),

@@ -143,7 +143,7 @@ function intact(kept: readonly Copy[]): Conclusion {
   const sentence =
     copy === undefined
       ? 'No fault destroyed a visible copy of the value.'
-      : `No fault destroyed the bytes: they are still in ${fileOf(copy)} on ${copy.node}. The system ignored or superseded them.`;
+      : `No fault destroyed the bytes: they are still in ${fileOf(copy)} on ${copy.node}.`;
   return { sentences: [sentence], isDestroyed: false };
 }
 
@@ -162,7 +162,7 @@ function byNetwork(
   const nodes = list([...new Set(dropped.map(({ node }) => node))]);
   const cause = culprit === undefined ? 'the network' : faultText(culprit, first.time);
   return {
-    sentences: [`It did not reach ${nodes}: ${cause} dropped the messages from ${first.from}.`],
+    sentences: [`It was not seen to reach ${nodes}: ${cause} dropped the messages from ${first.from}.`],
     culprit,
   };
 }

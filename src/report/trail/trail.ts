@@ -1,5 +1,5 @@
 import type { NodeId } from '../../core/faults/fault.ts';
-import type { DataTrail, TrailStep } from '../../core/world/data-trail.ts';
+import { type DataTrail, isAmbiguous, type TrailStep } from '../../core/world/data-trail.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { LostWrite } from '../lost-write.ts';
 import { messageName } from '../message-name.ts';
@@ -23,10 +23,16 @@ export function trailOf(lost: LostWrite, observations: Observations): DataTrail 
   if (!lost.isCertain && (!isDestroyed || culprit === undefined)) return undefined;
   const nodes = [...holders.keys()].slice(0, MAX_NODES);
   const dropped = messages.filter(({ isDelivered, node }) => !isDelivered && !holders.has(node));
+  const isUncertain = isAmbiguous(lost.value);
+  const subject = isUncertain ? 'matching bytes' : 'it';
   const steps: TrailStep[] = [
-    ...messages.filter(({ isDelivered, node }) => isDelivered && nodes.includes(node)).map(messageStep),
-    ...dropped.slice(0, MAX_NODES).map(messageStep),
-    ...nodes.flatMap((node) => mostRelevant(copies.filter((copy) => copy.node === node)).flatMap(copySteps)),
+    ...messages
+      .filter(({ isDelivered, node }) => isDelivered && nodes.includes(node))
+      .map((message) => messageStep(message, subject)),
+    ...dropped.slice(0, MAX_NODES).map((message) => messageStep(message, subject)),
+    ...nodes.flatMap((node) =>
+      mostRelevant(copies.filter((copy) => copy.node === node)).flatMap((copy) => copySteps(copy, subject)),
+    ),
     ...(lost.seen === undefined
       ? []
       : [{ time: lost.seen, node: '', text: 'the last read that returns it begins' }]),
@@ -38,18 +44,28 @@ export function trailOf(lost: LostWrite, observations: Observations): DataTrail 
     const text = CRASH_TEXTS[crash?.fault.kind ?? ''];
     return text === undefined ? [] : [{ time: crash!.time, node, text }];
   });
-  const response = operation ? [{ time: operation.end, node: '', text: 'the client gets the response' }] : [];
+  const outcome = lost.isUnacknowledged
+    ? 'the operation ends without an acknowledgement'
+    : 'the client gets the response';
+  const response = operation ? [{ time: operation.end, node: '', text: outcome }] : [];
   const isVisible = messages.length > 0 || copies.some(({ isMatch }) => isMatch);
   return {
     value: lost.value,
     steps: [...response, ...crashes, ...steps].sort((a, b) => a.time - b.time),
-    conclusion: [...(isVisible ? [] : [ENCODED_NOTE]), ...sentences],
+    conclusion: [
+      ...(isVisible ? [] : [ENCODED_NOTE]),
+      ...(isVisible && isUncertain ? [AMBIGUOUS_NOTE] : []),
+      ...sentences,
+    ],
     ...(culprit && { culprit: { kind: culprit.fault.kind, time: culprit.time } }),
   };
 }
 
 const ENCODED_NOTE =
   'The value is not visible in any message or file, so it is probably encoded. These steps follow from timing alone.';
+
+const AMBIGUOUS_NOTE =
+  'The value is so short that a match may be a coincidence; the following assumes that none is.';
 
 const CRASH_TEXTS: Readonly<Record<string, string>> = {
   'process/kill': 'is killed',
@@ -83,17 +99,17 @@ function mostRelevant(copies: readonly Copy[]): Copy[] {
   return [isLost(first) ? first : { ...first, gone: undefined, renamed: undefined }, last];
 }
 
-function messageStep({ time, node, from, content, isDelivered }: Message): TrailStep {
+function messageStep({ time, node, from, content, isDelivered }: Message, subject: string): TrailStep {
   const { ports, text } = (content ?? {}) as { readonly ports?: unknown; readonly text?: unknown };
   const isBinary = typeof text === 'string' && /[^\t\n\r -~]/.test(text.slice(0, 24));
   const name = isBinary ? '' : messageName(content);
   const message =
     name !== '' ? `"${name}"` : typeof ports === 'string' ? `a packet (ports ${ports})` : 'a message';
-  if (isDelivered) return { time, node, text: `receives it from ${from} in ${message}` };
-  return { time, node: from, text: `sends it to ${node} in ${message}, which is dropped` };
+  if (isDelivered) return { time, node, text: `receives ${subject} from ${from} in ${message}` };
+  return { time, node: from, text: `sends ${subject} to ${node} in ${message}, which is dropped` };
 }
 
-function copySteps(copy: Copy): TrailStep[] {
+function copySteps(copy: Copy, subject: string): TrailStep[] {
   const { node, file, isMatch, written, synced, syncFailed, renamed, gone } = copy;
   const step = (time: Nanos | undefined, text: string) => (time === undefined ? [] : [{ time, node, text }]);
   const name = fileOf(copy);
@@ -101,12 +117,12 @@ function copySteps(copy: Copy): TrailStep[] {
     lost: synced === undefined ? `loses the unsynced bytes in ${name}` : `loses its copy in ${name}`,
     removed: `removes ${name}`,
     truncated: `truncates ${name}`,
-    overwritten: `overwrites it in ${name}`,
+    overwritten: `overwrites ${subject} in ${name}`,
     replaced: `replaces ${name} with another file`,
   };
   const isRenamedFirst = renamed !== undefined && renamed.time < (synced ?? syncFailed ?? 0);
   return [
-    ...step(written, isMatch ? `writes it to ${file}` : `writes to ${file} during the operation`),
+    ...step(written, isMatch ? `writes ${subject} to ${file}` : `writes to ${file} during the operation`),
     ...step(synced, `syncs ${isRenamedFirst ? name : file}`),
     ...step(syncFailed, `fails to sync ${isRenamedFirst ? name : file}`),
     ...step(renamed?.time, `renames ${file} to ${name}`),

@@ -60,6 +60,7 @@ export interface UnjudgedRun {
   readonly evidence?: LedgerEvidence | undefined;
   /** Verdicts on the assertions that the programs of a spec test reported. */
   readonly ledger?: readonly Verdict[] | undefined;
+  readonly cluster?: Verdict['cluster'];
   /** The effects of the sabotage, in a mutation test. */
   readonly sabotaged?: SabotageLog | undefined;
   /** The last output of the hosts of a function test. */
@@ -140,7 +141,7 @@ const CUT_SHORT =
 /** Combines the checkers' verdicts and the run's metadata into its outcome. */
 export function outcomeOf(
   resolved: SystemTest,
-  { history, counts, endedBy, images, ledger = [], hints, files }: UnjudgedRun,
+  { history, counts, endedBy, images, ledger = [], cluster, hints, files }: UnjudgedRun,
   judged: readonly Verdict[],
 ): Outcome {
   const { workload, workloadOptions, spec } = resolved;
@@ -168,7 +169,9 @@ export function outcomeOf(
   return {
     spec: images === undefined ? resolved.spec : inStoredOrder({ ...resolved.spec, images }),
     valid: together(verdicts.map(({ valid }) => valid)),
-    verdicts,
+    verdicts: verdicts.map((verdict) =>
+      cluster && verdict.valid === false ? { ...verdict, cluster } : verdict,
+    ),
     beyond: beyondAssumptions(resolved),
     endedBy,
     platform: resolved.spec.world === 'virtual' ? platformOf(programsOf(resolved)) : undefined,

@@ -185,6 +185,7 @@ async function performHere(
     images: artifacts.images,
     files: artifacts.files,
     ledger: [...ledger.verdicts(history), ...integrity.verdicts(), ...(recovery?.verdicts() ?? [])],
+    cluster: resolved.servers ? ledger.cluster.facts(world.nodes.length) : undefined,
     sabotaged: saboteur?.log,
     hints: findings?.hints,
     sites: findings?.sites,
@@ -228,6 +229,7 @@ function resultOf({
   endedBy,
   moments,
   ledger,
+  cluster,
   sabotaged,
   hints,
   sites,
@@ -236,5 +238,18 @@ function resultOf({
   files,
   timeLimit,
 }: UnjudgedRun): SpecResult {
-  return { counts, endedBy, moments, ledger, sabotaged, hints, sites, crash, readyAt, files, timeLimit };
+  return {
+    counts,
+    endedBy,
+    moments,
+    ledger,
+    cluster,
+    sabotaged,
+    hints,
+    sites,
+    crash,
+    readyAt,
+    files,
+    timeLimit,
+  };
 }

@@ -18,6 +18,7 @@ import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/pro
 import { REFERENCE } from '../../core/world/server-api.ts';
 import { isSimulated, type Observation, type World } from '../../core/world/world.ts';
 import { ClientErrors } from './client-errors.ts';
+import { ClusterRecorder } from './cluster-recorder.ts';
 
 /** Polling interval for the files that real processes write, in ms. */
 const POLL_INTERVAL = 100;
@@ -27,6 +28,7 @@ const POLL_INTERVAL = 100;
  * the history, so reporting them does not change it.
  */
 export class ProgramLedger {
+  readonly cluster = new ClusterRecorder();
   private world: World | undefined;
   /** In real time, the clock restarts when the servers are ready. */
   private hasClock = false;
@@ -56,11 +58,13 @@ export class ProgramLedger {
         this.readInboxes();
         this.matcher?.end([node]);
         this.ledger.assertions.noteStart(node);
+        this.cluster.noteStart(node, this.now());
       },
       onOutput: (node, stream, text) => {
+        this.cluster.noteOutput(node, text);
         if (node !== REFERENCE) this.matcher?.add(node, stream, text, this.now());
       },
-      onRole() {},
+      onRole: (node, leads) => this.cluster.noteRole(node, leads && node !== REFERENCE, this.now()),
     });
     const observe = (listener: (observation: Observation) => void) =>
       world.observe?.((observation) => {
@@ -82,6 +86,7 @@ export class ProgramLedger {
   /** Receives each event of the history. */
   onEvent(event: Op): void {
     this.hasClock = true;
+    this.cluster.onEvent(event);
     if (event.process === 'nemesis') this.ledger.observe(event);
   }
 

@@ -61,8 +61,10 @@ export async function recordRun(
       unconfirmed !== undefined || task.skipsSnapshots || keep === 'all'
         ? undefined
         : snapshotUseOf(resolved, task.isTrial === true, task.lastSeed ?? task.seeds.at(-1));
-    const wantsLogs = task.bringsLogs === true && resolved.kind === 'system' && resolved.servers;
-    if (wantsLogs && snapshots === undefined) logs = new ReturnedLogs();
+    const storesLogs = keep === 'failures' && !isMutant;
+    const wantsLogs =
+      (task.bringsLogs === true || storesLogs) && resolved.kind === 'system' && resolved.servers;
+    if (wantsLogs && (snapshots === undefined || snapshots === 'none')) logs = new ReturnedLogs();
     const folder = logs?.folder ?? recorder.path;
     const performed = await performTest(resolved, {
       ...watch.listeners,
@@ -119,7 +121,7 @@ export async function recordRun(
       const judged = summarizeFindings(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
       return { ...common, ...attachments, judged, run: undefined, notKept: undefined };
     }
-    if (!isMutant) recorder.finish(outcome, history);
+    if (!isMutant) recorder.finish(outcome, history, logs);
     const judged = summarizeVerdicts(outcome.verdicts, history);
     return { ...common, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {

@@ -5,7 +5,11 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { describeError, isUserError } from '../perform/describe-error.ts';
+import type { ReturnedLogs } from './returned-logs.ts';
 import type { Keep } from './run-task.ts';
+
+/** A failure among several runs keeps this many bytes from the end of each log. */
+const MAX_LOG_BYTES = 2 ** 26;
 
 /** Writes one run to the store. A disk error stops the recording, but does not fail the run. */
 export class Recorder {
@@ -48,7 +52,7 @@ export class Recorder {
     this.attempt(() => this.folder?.restart());
   }
 
-  finish(outcome: Outcome, history: History): void {
+  finish(outcome: Outcome, history: History, logs?: ReturnedLogs): void {
     // A live event may have preceded the header that identified its credential, so write the history again.
     if (outcome.redactedFingerprint !== undefined && this.folder !== undefined) {
       this.restart();
@@ -56,7 +60,8 @@ export class Recorder {
     }
     this.attempt(() => {
       if (this.folder !== undefined) this.id = this.folder.finish(outcome);
-      else if (outcome.valid !== true) this.id = this.store.keep(outcome, history);
+      else if (outcome.valid !== true)
+        this.id = this.store.keep(outcome, history, { logs: logs?.read(MAX_LOG_BYTES) });
     });
     const { spec, valid, fingerprint } = outcome;
     this.attempt(() => this.store.note([{ spec, valid, fingerprint, run: this.run }]));

@@ -103,6 +103,7 @@ function slowStartingPoints(
   const { spans } = faultsOf(history);
   const [likeliest] = relevantFaults(anomaly, history, spans).spans;
   const begin = Math.min(
+    ...(anomaly.observations ?? []).map(({ time }) => time),
     likeliest?.begin ?? violation.complete,
     ...[...violation.operations].map(({ at }) => at),
   );
@@ -115,7 +116,7 @@ function slowStartingPoints(
 
 /** The scripted operations of an anomaly, and the time of its last event. */
 function violationOf(
-  { ops }: Anomaly,
+  { ops, observations }: Anomaly,
   history: History,
   operations: readonly ScriptedOperation[],
 ): Violation {
@@ -123,7 +124,7 @@ function violationOf(
   const begun = events.filter((i) => history.type[i] === INVOKE);
   return {
     operations: new Set(operations.filter((op) => begun.some((i) => isSame(op, history, i)))),
-    complete: Math.max(...events.map((i) => history.time[i]!)),
+    complete: observations?.at(-1)?.time ?? Math.max(...events.map((i) => history.time[i]!)),
   };
 }
 

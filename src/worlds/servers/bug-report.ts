@@ -1,6 +1,6 @@
 import type { CrashCause } from './crash-cause.ts';
 
-const START = /^=== \w+ BUG REPORT START/;
+export const BUG_REPORT_START = /^=== \w+ BUG REPORT START/;
 
 /** The lines of a report that say what has failed: an assertion, a panic or a signal. */
 const CAUSE = /==> .* is not true|Guru Meditation: .*|crashed by signal: \d+/;
@@ -20,7 +20,7 @@ const MAX_FRAMES = 8;
  */
 export function bugReportIn(log: string): CrashCause | undefined {
   const all = log.split('\n').map((line) => line.trimEnd());
-  const start = all.findLastIndex((line) => START.test(line));
+  const start = all.findLastIndex((line) => BUG_REPORT_START.test(line));
   const lines = start < 0 ? [] : all.slice(start);
   const cause = lines.flatMap((line) => CAUSE.exec(line) ?? [])[0];
   if (cause === undefined) return undefined;

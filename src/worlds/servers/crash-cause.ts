@@ -119,7 +119,8 @@ export function lastLines(log: string, count: number): string[] {
   return lastToShow(lines, count).map((i) => lines[i]!);
 }
 
-function linesOf(log: string): string[] {
+/** Splits a log into lines, without colours and with a limited length. */
+export function linesOf(log: string): string[] {
   return stripVTControlCharacters(log)
     .split('\n')
     .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}...` : line.trimEnd()));
@@ -252,7 +253,7 @@ function endOfStack(lines: readonly string[], at: number): number {
 }
 
 /** Strips the timestamp and PID, which differ between runs. */
-function stripTimestamp(line: string): string {
+export function stripTimestamp(line: string): string {
   const entry = /^\{.*\}$/.test(line) ? fromJson(line) : undefined;
   return entry ?? line.replace(/^.{0,40}?\b\d\d:\d\d:\d\d\S*( UTC| [+-]\d{4})?[\]\s]*(\[\d+\]\s*)?/, '');
 }

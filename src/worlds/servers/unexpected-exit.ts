@@ -7,6 +7,7 @@ import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { bugReportIn } from './bug-report.ts';
 import { crashCause, lastLines, lastLoggedError } from './crash-cause.ts';
+import { ownMessageIn } from './own-message.ts';
 import { diagnosisIn } from './unsupported-features.ts';
 
 /** Describes a process of a node that exited without being asked to. */
@@ -16,6 +17,8 @@ export interface UnexpectedExit {
   readonly signal: string | null;
   /** The cause on one line: the process's error message, or its last output. */
   readonly error: string;
+  /** The banner or signal that releases up to 0.6.0 gave as `error`. */
+  readonly formerError?: string | undefined;
   /** The log lines that show what went wrong. */
   readonly log: readonly string[];
   /** For a traced process, the system calls that Momus has refused it. */
@@ -41,12 +44,13 @@ export function exitEvent(
   circumstances: Circumstances,
   extra: object = {},
 ): Observation & { readonly value: ExcuseFields } {
-  const { process, code, signal, log, thrown, error } = exit;
+  const { process, code, signal, log, thrown, error, formerError } = exit;
   const value = {
     process,
     code,
     signal,
     log,
+    ...(formerError !== undefined && thrown === undefined && { formerError }),
     ...thrown,
     ...extra,
     ...excuseFields(judgeExit(exit, circumstances)),
@@ -81,7 +85,8 @@ export function unexpectedExit(
   {
     ignoresStackTraces,
     ignoresBugReports,
-  }: Pick<Semantics, 'ignoresStackTraces' | 'ignoresBugReports'> = NEWEST,
+    quotesCrashBanners,
+  }: Pick<Semantics, 'ignoresStackTraces' | 'ignoresBugReports' | 'quotesCrashBanners'> = NEWEST,
 ): UnexpectedExit {
   const execFailure = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(output)?.[1];
   if (execFailure !== undefined) return { ...end, error: `cannot execute ${execFailure}`, log: [] };
@@ -91,8 +96,13 @@ export function unexpectedExit(
   const report = ignoresBugReports ? undefined : bugReportIn(output);
   const cause = report ?? (ignoresStackTraces ? lastLoggedError(output) : crashCause(output));
   const signal = signalOf(end);
-  if (cause !== undefined && (cause.fatal || !SILENT_SIGNALS.includes(signal ?? '')))
-    return { ...end, error: cause.message, log: cause.lines };
+  if (cause !== undefined && (cause.fatal || !SILENT_SIGNALS.includes(signal ?? ''))) {
+    const { message, lines } = cause;
+    const error = quotesCrashBanners ? undefined : ownMessageIn(output, message);
+    if (error === undefined) return { ...end, error: message, log: lines };
+    const log = lines.some((line) => line.includes(error)) ? lines : [error, ...lines];
+    return { ...end, error, formerError: message, log };
+  }
   const log = lastLines(output, LAST_LINES);
   return { ...end, error: lastLineText(log.at(-1)), log };
 }

@@ -268,7 +268,7 @@ export class TracedHost implements Machine {
       },
       onEnd: (code) => {
         exitCode = code;
-        const { error, log } = unexpectedExit(
+        const { error, formerError, log } = unexpectedExit(
           { process: job.name, code, signal: null },
           printed,
           this.sim.semantics,
@@ -280,7 +280,7 @@ export class TracedHost implements Machine {
           const diedWithContainer =
             code === 128 + SIGKILL && machine.outerId !== INIT && !machine.processes.has(INIT);
           const why = diedWithContainer && !isFirst ? { excuse: CONTAINER_ENDED } : {};
-          const cause = { error: why.excuse?.text ?? error, log };
+          const cause = { error: why.excuse?.text ?? error, formerError, log };
           listener.onEnd(host, running, {
             code,
             printed: cause,

@@ -95,6 +95,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./hanging-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['missesHangs'],
   },
+  'panicking-server': {
+    command: `./panicking-server.mjs --world sim ${QUIET} --rate 5 --time-limit 6s --seed 1`,
+    fences: ['quotesCrashBanners'],
+  },
   'reporting-server': {
     command: `./reporting-server.mjs --world sim ${QUIET} --rate 5 --time-limit 6s --seed 1`,
     fences: ['ignoresBugReports'],

@@ -50,6 +50,16 @@ test('a violation comes to the page with its operations marked in the words', ()
   expect([run.clientOf(2), run.nodeOf(2), run.end(2) - run.op.start[2]!]).toEqual(['client 1', 'n2', 15e6]);
 });
 
+test('the page has the timeline of a cluster, and the checked guarantees', () => {
+  const data = shown(STALE);
+  const cluster = { nodes: 2, leaders: [{ node: 'n1', begin: 0 }] };
+  const verdicts = data.verdicts.map((verdict) => ({ ...verdict, cluster, guarantees: { causal: true } }));
+  const { header } = runOf(new PageMaker(['n1', 'n2']).pack({ ...data, verdicts }));
+  const texts = header.findings[0]!.timeline!.entries.map(({ text }) => text);
+  expect([texts[0], texts.at(-1)]).toEqual(['n1 leads', 'read x at n2: 1']);
+  expect(header.remarks).toContain('guarantees checked: causal');
+});
+
 test('a power loss comes to the page with the files that it has damaged', () => {
   const fault = { time: 45e6, process: 'nemesis', f: 'disk/lose-unsynced' } as const;
   const events: OpEvent[] = [

@@ -1,9 +1,14 @@
 // @module-tag slow
+
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { momus } from '../../cli/momus.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
 import { runServers } from '../../worlds/node/servers/run-servers.ts';
 
+const temporary = temporaryFolder();
 const REPLICAS = fileURLToPath(new URL('./replicas.mjs', import.meta.url));
 const CHECKER = new URL('../../../dist/checkers/any-run/node-assertions.js', import.meta.url);
 
@@ -16,6 +21,18 @@ test.each([
   expect(found).toEqual(kinds);
   expect(outcome.verdicts.find(({ checker }) => checker === 'assertions')!.compared!.count).toBeGreaterThan(
     9,
+  );
+});
+
+test('a failure among several runs keeps its logs, and shows the timeline and log of a stuck node', async () => {
+  const store = temporary('store');
+  const flags =
+    '--param flaw=stuck --nodes 1 --nemesis kill:interval=1s --seed 1 --runs 2 --bail --threads 1';
+  await momus('test', REPLICAS, ...flags.split(' '), '--store', store);
+  expect(readFileSync(`${store}/runs/replicas-1/logs/n1/replica.log`, 'utf8')).toContain('applied 1 hash');
+  const { out } = await momus('show', 'replicas-1', '--store', store);
+  expect(out).toMatch(
+    /n1 leads.*last success.*killed: n1.*since its last start\s+Failed to read.*times: waiting/s,
   );
 });
 

@@ -505,3 +505,12 @@ test('the reduction of a traced run waits until the campaign has made enough run
   expect([1, 23, 24].map((runs) => queue.isDue(runs, false))).toEqual([false, false, true]);
   expect(queue.isDue(1, true)).toBe(true);
 });
+
+test('crashes below one banner are different findings, and stay known under the ID of the banner', () => {
+  const crash = (error: string) => causes([], [{ kind: 'crashed', error, formerError: 'PANIC' }, 'failed']);
+  const runs = [crash('no snapshot'), crash('a gap')];
+  const [banner, consequence] = causes([], [{ kind: 'crashed', error: 'PANIC' }, 'failed']);
+  expect(statuses(findingsOf(runs))).toEqual(['new crashed 1', 'new crashed 1']);
+  const known = { id: banner!.id, also: [consequence!.id], reason: 'reported' };
+  expect(statuses(findingsOf(runs, [known]))).toEqual(['known crashed 2']);
+});

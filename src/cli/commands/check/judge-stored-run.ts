@@ -47,7 +47,10 @@ export async function judgeStoredRun(folder: string, budget: Budget): Promise<Ju
       : []),
   ];
   const takenFor = `a run of ${spec.system}, ${isFunctionTest(spec) ? 'test' : 'workload'} ${JSON.stringify(spec.workload)}`;
-  const judged = { ...summarizeVerdicts(verdicts, history), ...(run.output && { output: run.output }) };
+  // The history lacks the leaders and logs of a timeline.
+  const cluster = isIntact ? run.verdicts.find((verdict) => verdict.cluster)?.cluster : undefined;
+  const withCluster = verdicts.map((verdict) => ({ ...verdict, cluster }));
+  const judged = { ...summarizeVerdicts(withCluster, history), ...(run.output && { output: run.output }) };
   return { state: 'judged', events: history.length, warnings, takenFor, verdicts, judged };
 }
 

@@ -104,6 +104,19 @@ export interface Finding {
   readonly values?: readonly string[] | undefined;
   /** The indexes of the faults that may have caused it, likeliest first. Default: the faults active during `ops`. */
   readonly suspects?: { readonly title: string; readonly faults: readonly number[] } | undefined;
+  /** In a test of servers, it replaces the list of faults. */
+  readonly timeline?: Timeline | undefined;
+}
+
+/** The faults, leaders and evidence of a violation in order, and the logs of stuck nodes. */
+export interface Timeline {
+  readonly entries: readonly {
+    readonly time: number;
+    readonly kind: string;
+    readonly text: string;
+    readonly until?: number | undefined;
+  }[];
+  readonly logs: Readonly<Record<string, readonly string[]>>;
 }
 
 export interface Mention {
@@ -148,6 +161,8 @@ export interface Fault {
   readonly text: string;
   /** The files that the fault has damaged, if any. */
   readonly damaged?: string | undefined;
+  /** Whether it was never repaired. `end` is then the end of the run. */
+  readonly isPermanent?: boolean | undefined;
   /** The indexes of the affected nodes. Empty for a fault of links. */
   readonly nodes: readonly number[];
   readonly begin: number;

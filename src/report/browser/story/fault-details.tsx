@@ -7,7 +7,7 @@ import type { Store } from '../view/store.ts';
 import { Facts } from './facts.tsx';
 
 export function FaultDetails({ store, id }: { readonly store: Store; readonly id: number }) {
-  const { kind, text, damaged = '', begin, end } = store.run.header.faults[id]!;
+  const { kind, text, damaged = '', begin, end, isPermanent } = store.run.header.faults[id]!;
   const length = end - begin;
   return (
     <>
@@ -18,7 +18,7 @@ export function FaultDetails({ store, id }: { readonly store: Store; readonly id
           ['what', text],
           ['damaged', damaged],
           ['began', moment(begin)],
-          ['ended', moment(end)],
+          ['ended', isPermanent ? 'never' : moment(end)],
           ['lasted', duration(length)],
           ['operations invoked', begunWithin(store.run, begin, end)],
           ['messages lost', lostWithin(store.run, begin, end)],

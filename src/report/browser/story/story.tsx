@@ -7,6 +7,7 @@ import { completionLabel, invocationLabel } from '../run/operation-labels.ts';
 import { type Run, spanOf } from '../run/run.ts';
 import { type Store, useView } from '../view/store.ts';
 import { Chain } from './chain.tsx';
+import { ClusterTimeline } from './cluster-timeline.tsx';
 import { Command } from './command.tsx';
 import { Cycle } from './cycle.tsx';
 import { Facts } from './facts.tsx';
@@ -69,6 +70,7 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
         <h2>{since === 0 ? 'Before that' : `From ${moment(since)}, when it still held`}</h2>
       )}
       <Operations store={store} finding={finding} />
+      {finding.timeline && <ClusterTimeline store={store} timeline={finding.timeline} />}
       <Statements store={store} finding={finding} />
       {event !== null && since !== undefined && (
         <NodeLog store={store} node={-1} around={event.time} since={since} values={values} />
@@ -87,7 +89,7 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
         </section>
       )}
       <Chain store={store} finding={finding} />
-      <RelatedFaults store={store} finding={finding} />
+      {!finding.timeline && <RelatedFaults store={store} finding={finding} />}
       <Trail store={store} />
       {event === null && <LastSyncs store={store} finding={finding} />}
       {event === null && <LastLogs store={store} finding={finding} />}
@@ -280,13 +282,17 @@ function RelatedFaults({ store, finding }: { readonly store: Store; readonly fin
     <section>
       <h2>{isSingleEvent ? 'Earlier faults' : title}</h2>
       <ul class="faults">
-        {shown.map(({ id, kind, text, damaged, begin: from, end: to }) => (
+        {shown.map(({ id, kind, text, damaged, begin: from, end: to, isPermanent }) => (
           <li key={id}>
             <button type="button" onClick={() => store.select({ kind: 'fault', id })}>
               <b>{faultName(kind)}</b> {text}
               {damaged !== undefined && `; damaged ${damaged}`}{' '}
               <span class="soft">
-                {moment(from) === moment(to) ? `at ${moment(from)}` : `${moment(from)} to ${moment(to)}`}
+                {isPermanent
+                  ? `from ${moment(from)} on`
+                  : moment(from) === moment(to)
+                    ? `at ${moment(from)}`
+                    : `${moment(from)} to ${moment(to)}`}
               </span>
             </button>
           </li>

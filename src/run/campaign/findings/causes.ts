@@ -9,9 +9,17 @@ import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import type { Weakness } from '../../../core/world/system.ts';
 import { locatingEvents } from '../../../report/violation-time.ts';
-import { faultsBefore, identifyingFaults, isDamage } from './fault-names.ts';
+import { faultsBefore, identifyingFaults, isApartFromCrashes, isDamage } from './fault-names.ts';
 import { identifyingFiles, lostFilesBefore } from './lost-files.ts';
-import { keyAfter, normalized, type Symptom, summaryOf, symptomsOf } from './symptoms.ts';
+import {
+  formerKeyOf,
+  isMissingData,
+  keyAfter,
+  normalized,
+  type Symptom,
+  summaryOf,
+  symptomsOf,
+} from './symptoms.ts';
 import { type SourceReader, sourceReader, topFrame } from './top-frame.ts';
 import type { Variant } from './traits.ts';
 
@@ -34,6 +42,8 @@ export interface Cause {
   readonly ineffective?: readonly string[] | undefined;
   /** The patterns of the files that lost unsynced changes, if they are part of the ID. */
   readonly files?: readonly string[] | undefined;
+  /** Set if no crash coincided with the loss. Only its own reduction can then attribute it to a crash. */
+  readonly isApart?: true | undefined;
   /** If this symptom is a consequence of another symptom in the same run, the ID of that symptom's cause. */
   readonly follows?: string | undefined;
   /** Set if the system's documentation allows this failure. */
@@ -79,10 +89,12 @@ export function causesOf(
     const weakness = weaknessOf(anomaly);
     const documented = weakness && { about: weakness.about, source: weakness.source };
     const primary = symptoms.find((other) => other.key === symptom.follows);
+    const formerKey = formerKeyOf(primary ?? symptom);
     if (primary !== undefined)
       return {
         id: findingId(subject, key, 'after', primary.key),
         ...cause,
+        ...(formerKey && { formerIds: [findingId(subject, key, 'after', formerKey)] }),
         follows: causeOf(primary).id,
         documented,
       };
@@ -98,6 +110,17 @@ export function causesOf(
       ...(documented ? ['documented'] : []),
     ];
     const id = findingId(subject, keyAfter(symptom, faults.some(isDamage)), ...parts);
+    const common = { ...cause, ...(files.length > 0 && { files }), documented };
+    if (formerKey) return { id, ...common, formerIds: [findingId(subject, formerKey, ...parts)] };
+    // A reduced run has only the faults that it needs.
+    const mayBeApart =
+      test.kind === 'system' &&
+      test.servers &&
+      outcome.spec.nodes > 1 &&
+      neededFiles === undefined &&
+      !documented;
+    if (mayBeApart && isMissingData(symptom) && isApartFromCrashes(anomaly, history))
+      return { id: findingId(subject, key, 'apart from crashes'), ...common, formerIds: [id], isApart: true };
     // The message of an integrity check identifies a bug, as that of a crash does. Earlier releases used the faults instead.
     const evidence = anomaly.kind === 'corrupt-state' && !documented && anomaly.error?.split('; ')[0];
     const formerIds = evidence
@@ -105,10 +128,8 @@ export function causesOf(
       : anomaly.formerSubtypes?.map((subtype) => findingId(subject, `${anomaly.kind} ${subtype}`, ...parts));
     return {
       id: evidence ? findingId(subject, key, normalized(evidence)) : id,
-      ...cause,
+      ...common,
       ...(formerIds && { formerIds }),
-      ...(files.length > 0 && { files }),
-      documented,
     };
   };
   return symptoms.map(causeOf);
@@ -135,6 +156,7 @@ export function mayExplain(reduced: Cause, cause: Cause): boolean {
   return (
     reduced.subject === cause.subject &&
     reduced.documented === undefined &&
+    !cause.isApart &&
     keyAfter({ key: reduced.symptom }, true) === keyAfter({ key: cause.symptom }, true) &&
     needed.some(isDamage) &&
     needed.every((name) => present.includes(name)) &&

@@ -1,7 +1,11 @@
+import type { Anomaly } from '../../../../checkers/checker.ts';
 import { type FaultSpan, faultsOf } from '../../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../../histories/history.ts';
 import type { FaultKind } from '../../../core/faults/fault.ts';
 import { own } from '../../../core/world/own.ts';
+import { lostWriteOf } from '../../../report/lost-write.ts';
+import { rowAround } from '../../../report/proof-row.ts';
+import { violationTime } from '../../../report/violation-time.ts';
 
 // These names are part of the IDs of findings, which users commit. Do not change them.
 
@@ -60,6 +64,19 @@ export function faultsBefore(
 /** The last of these events and their completions, or -1. An operation may take effect at any time until it completes. */
 export function lastEventOf(events: readonly number[], history: History): number {
   return events.reduce((latest, i) => Math.max(latest, i, history.pair[i] ?? i), -1);
+}
+
+/**
+ * Whether data went missing while only delays such as a partition were active, in a run that had kills or power losses at other
+ * times. Those crashes are then probably not the cause.
+ */
+export function isApartFromCrashes(anomaly: Anomaly, history: History): boolean {
+  const damage = faultsBefore(anomaly.ops, history).filter(isDamage);
+  if (damage.length === 0 || damage.some((name) => name !== KILL && name !== POWER_LOSS)) return false;
+  const from = Math.min(...anomaly.ops.map((i) => rowAround(history, i).start));
+  const to = lostWriteOf(anomaly, history)?.missed ?? violationTime(anomaly, history);
+  const active = faultsOf(history).spans.filter(({ begin, end }) => begin <= to && end >= from);
+  return active.length > 0 && active.every(({ kind }) => kind in DELAYS);
 }
 
 export function isDamage(name: string): boolean {

@@ -198,12 +198,14 @@ export class Findings {
       // Merge a consequence into the finding that explains it, with two exceptions. A known finding absorbs only the
       // consequences that its entry lists, and a documented finding absorbs only documented consequences.
       const isAbsorbed = this.entryOf(primary)
-        ? this.knownById.has(cause.id)
+        ? [cause.id, ...(cause.formerIds ?? [])].some((id) => this.knownById.has(id))
         : !this.isDocumented(cause.follows);
       if (isAbsorbed) return primary;
     }
     const reduced = this.reductions.get(cause.id)?.cause;
-    const formerIds = [cause, reduced].flatMap((one) => one?.formerIds ?? []);
+    const formerIds = (cause.isApart && reduced ? [reduced] : [cause, reduced]).flatMap(
+      (one) => one?.formerIds ?? [],
+    );
     const former = this.entryOf(cause.id) ? undefined : formerIds.find((id) => this.entryOf(id));
     if (former !== undefined) return former;
     const { id, subject, documented } = reduced ?? cause;

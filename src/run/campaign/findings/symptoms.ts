@@ -113,6 +113,16 @@ export function symptomKeyOf(anomaly: Anomaly, verdict: Verdict): string {
   return identityOf(anomaly, verdict, () => '').key;
 }
 
+/** The key that releases up to 0.6.0 gave a crash, if it was different. */
+export function formerKeyOf({ anomalies: [{ formerError }] }: Symptom): string | undefined {
+  return formerError === undefined ? undefined : `crashed ${normalized(formerError)}`;
+}
+
+/** Whether a symptom is lost or stale data. */
+export function isMissingData({ key }: Symptom): boolean {
+  return key === LOSS || key === STALENESS;
+}
+
 type Identity = Pick<Symptom, 'key' | 'isSpecific'>;
 
 function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader): Identity {

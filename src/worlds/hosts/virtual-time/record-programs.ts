@@ -93,7 +93,14 @@ function crashOf(
     const log = printed?.log ?? run.outputs.lastLines()[node] ?? [];
     const why = printed?.error ?? `ended with exit code ${code}`;
     const excuse = judgeExit({ code, error: why, log }, circumstances);
-    const value = { process, code, log, ...excuseFields(excuse), ...hintFor(why) };
+    const value = {
+      process,
+      code,
+      log,
+      ...(printed?.formerError && { formerError: printed.formerError }),
+      ...excuseFields(excuse),
+      ...hintFor(why),
+    };
     return { f: 'process/exit', node, value, error: why };
   }
   const { error: message, at = null, stack } = thrownBy(error);

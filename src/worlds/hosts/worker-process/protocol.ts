@@ -103,6 +103,7 @@ export interface SpecResult {
   readonly moments?: Moments | undefined;
   readonly sabotaged?: SabotageLog | undefined;
   readonly ledger?: readonly Verdict[] | undefined;
+  readonly cluster?: Verdict['cluster'];
   readonly crash?: CrashReport | undefined;
   readonly hints?: readonly string[] | undefined;
   readonly sites?: SiteVisits | undefined;

@@ -37,7 +37,11 @@ export interface ProcessEnd {
   /** The machine on whose behalf the process's code was running. */
   readonly on?: string;
   /** The cause of the exit as parsed from the process's output, if no exception was seen. */
-  readonly printed?: { readonly error: string; readonly log: readonly string[] };
+  readonly printed?: {
+    readonly error: string;
+    readonly formerError?: string | undefined;
+    readonly log: readonly string[];
+  };
   /** The unsupported API that caused the exit. */
   readonly unsupported?: string;
   /** A reason, known to its machine, why the exit may not be the program's fault. */

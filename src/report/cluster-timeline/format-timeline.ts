@@ -1,0 +1,27 @@
+import { type Nanos, SECOND } from '../../core/world/nanos.ts';
+import { cut } from '../layout.ts';
+import type { Style } from '../style.ts';
+import type { Timeline } from './timeline.ts';
+
+/** Formats a timeline for a terminal, followed by the logs of stuck nodes. */
+export function formatTimeline({ entries, logs }: Timeline, { paint, width }: Style, indent: string): string {
+  const column = seconds(entries.at(-1)!.time).length;
+  const room = width - indent.length - 2;
+  const rows = entries.map(({ time, kind, text, until }) => {
+    if (kind === 'gap') return paint.dim(`${'...'.padStart(column)}  ${text}`);
+    const duration = until === undefined ? '' : `, until ${seconds(until)}`;
+    const row = `${seconds(time).padStart(column)}  ${cut(text, room - column - duration.length)}${duration}`;
+    return kind === 'evidence' ? paint.bold(row) : row;
+  });
+  const excerpts = Object.entries(logs).map(([node, lines]) => [
+    paint.dim(`log of ${node} since its last start`),
+    ...lines.map((line) => `  ${cut(line, room)}`),
+  ]);
+  return [[paint.dim('timeline (s)'), ...rows], ...excerpts]
+    .map((lines) => lines.map((line) => indent + line).join('\n'))
+    .join('\n\n');
+}
+
+function seconds(time: Nanos): string {
+  return (time / SECOND).toFixed(3);
+}

@@ -1,0 +1,156 @@
+import { gzipSync } from 'node:zlib';
+import { Chalk } from 'chalk';
+import { expect, test } from 'vitest';
+import { crashes } from '../../checkers/any-run/crashes.ts';
+import { NodeAssertions } from '../../checkers/any-run/node-assertions.ts';
+import { stuckPrograms } from '../../checkers/any-run/stuck.ts';
+import { type ClusterFacts, DEFAULT_BUDGET, type Verdict } from '../../checkers/checker.ts';
+import { setFull } from '../../checkers/sets/set-full.ts';
+import { historyOf } from '../../histories/builder.ts';
+import type { History } from '../../histories/history.ts';
+import type { OpEvent } from '../../histories/op.ts';
+import { STUCK } from '../../histories/stuck-events.ts';
+import type { Outcome } from '../../src/core/spec/outcome.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import { foldLog } from '../../src/core/text/fold-log.ts';
+import { formatJudgement } from '../../src/report/judgement.ts';
+import { lostWriteOf } from '../../src/report/lost-write.ts';
+import { summarizeVerdicts } from '../../src/report/record/judged.ts';
+import { Observations } from '../../src/report/trail/observations.ts';
+import { trailOf } from '../../src/report/trail/trail.ts';
+import { causesOf, mayExplain } from '../../src/run/campaign/findings/causes.ts';
+import { registry } from '../../src/run/registry.ts';
+import { ValuePattern } from '../../src/worlds/sim/trace/value-pattern.ts';
+
+const OPTIONS = { budget: DEFAULT_BUDGET };
+const NODES = ['n1', 'n2', 'n3'];
+const ns = (seconds: number) => Math.round(seconds * 1e9);
+
+const op = (at: number, f: string, value: unknown, result = value, type: 'ok' | 'info' = 'ok'): OpEvent[] => [
+  { time: ns(at), process: Math.floor(at), type: 'invoke', f, value, node: 'n2' },
+  { time: ns(at + 0.01), process: Math.floor(at), type, f, value: result, node: 'n2' },
+];
+const fault = (at: number, f: string, value: object | null = null): OpEvent[] => [
+  { time: ns(at), process: 'nemesis', type: 'invoke', f, value },
+  { time: ns(at), process: 'nemesis', type: 'info', f, value: null },
+];
+const isolate = (at: number, node: string) => {
+  const others = NODES.filter((other) => other !== node);
+  const grudge = { [node]: others, ...Object.fromEntries(others.map((other) => [other, [node]])) };
+  return [...fault(at, 'network/cut', { grudge }), ...fault(at + 0.9, 'network/heal', { grudge })];
+};
+const kill = (at: number, f = 'process/kill') => [
+  ...fault(at, f, { node: 'n2' }),
+  ...fault(at + 0.5, 'process/start', { node: 'n2' }),
+];
+const event = (at: number, f: string, value: object, error?: string): OpEvent[] => [
+  { time: ns(at), process: 'nemesis', type: 'info', f, value, node: 'n2', error },
+];
+const merged = (...events: OpEvent[][]) => historyOf(events.flat().sort((a, b) => a.time - b.time));
+
+/** Twenty leaders in a row are isolated, on slow links and disks. */
+const leaders = Array.from({ length: 20 }, (_, i) => ({
+  node: NODES[i % 3]!,
+  begin: ns(i + 0.1),
+  end: ns(i + 1.05),
+}));
+const CHURN = [
+  fault(0, 'network/shape', { delay: ns(0.01) }),
+  ...NODES.map((node) => fault(0, 'disk/slow', { node, fsync: ns(0.01) })),
+  ...leaders.map(({ node }, i) => isolate(i + 0.4, node)),
+  // This partition is healed at once, so no timeline shows it.
+  isolate(0, 'n1').map((step) => ({ ...step, time: ns(9.35) })),
+  fault(21, 'heal'),
+].flat();
+
+function expectReport(name: string, verdict: Verdict, history: History, cluster: ClusterFacts) {
+  const judged = summarizeVerdicts([{ ...verdict, cluster }], history);
+  const text = formatJudgement(judged, { paint: new Chalk({ level: 0 }), width: 100 });
+  return expect(`${text}\n`).toMatchFileSnapshot(`cluster-reports/${name}.txt`);
+}
+
+test('a disagreement ends the timeline, and lasting slowdowns take one line', async () => {
+  const checker = new NodeAssertions();
+  for (const [node, at, value] of [
+    ['n1', 9.2, '51c0'],
+    ['n2', 11.35, 'a7a3'],
+  ] as const)
+    checker.observe({ form: 'agree', name: 'applied' }, { node, time: ns(at), key: '9', value });
+  await expectReport('disagreement', checker.verdicts()[0]!, merged(CHURN), { nodes: 3, leaders });
+});
+
+test('a loss shows the faults around its write, and ends at the first read that missed it', async () => {
+  const history = merged(CHURN, op(4.5, 'add', 3), op(15, 'read', null, []), op(22, 'read', null, []));
+  await expectReport('loss', setFull().check(history, OPTIONS), history, { nodes: 3, leaders });
+});
+
+test('a stuck node shows the first fault after its last success, and its folded log', async () => {
+  const kills = Array.from({ length: 12 }, (_, i) => kill(2.66 + 3 * i));
+  const history = merged(
+    op(2, 'add', 1),
+    ...kills,
+    event(160, STUCK, { waited: ns(120), probe: 'not ready', lines: [] }),
+  );
+  const log = [
+    'Failed to read the header',
+    ...[...'abcdefghij'].map((name) => `loaded ${name}`),
+    'retry 1',
+    'retry 2',
+  ];
+  const logs = { n1: ['fine'], n2: foldLog(log.join('\n')) };
+  await expectReport('stuck', stuckPrograms(history)[0]!, history, { nodes: 2, leaders: [], logs });
+});
+
+test('a permanent kill has no end', async () => {
+  const exit = event(3, 'process/exit', { process: 'store', code: 1 }, 'The log has a gap.');
+  const history = merged(fault(1, 'process/kill', { node: 'n1', forever: true }), fault(2, 'heal'), exit);
+  await expectReport('crash', crashes().check(history, OPTIONS), history, {
+    nodes: 3,
+    leaders: leaders.slice(0, 2),
+  });
+});
+
+test('a loss during a partition is not filed under power losses at other times', () => {
+  const etcd = resolveSpec({ system: 'etcd', seed: 1 }, registry);
+  const causeWithPowerLoss = (at: number) => {
+    const reads = [op(6, 'read', null, []), op(9, 'read', null, [])];
+    const history = merged(kill(at, 'disk/lose-unsynced'), isolate(3, 'n2'), op(3.5, 'add', 3), ...reads);
+    const outcome = { spec: etcd.spec, verdicts: [setFull().check(history, OPTIONS)] };
+    return causesOf(etcd, outcome as unknown as Outcome, history)[0]!;
+  };
+  const [during, before] = [causeWithPowerLoss(4), causeWithPowerLoss(1)];
+  expect(before.id).not.toBe(during.id);
+  expect(before.formerIds).toEqual([during.id]);
+  expect([mayExplain(during, during), mayExplain(during, before)]).toEqual([true, false]);
+});
+
+test.each(['G0-realtime', 'lost-write'])('the trail of a %s follows the key of the violation', (kind) => {
+  const reads = [
+    ['r', 'a', []],
+    ['r', 'b', []],
+  ];
+  const history = merged(
+    op(1, 'txn', [
+      ['append', 'a', 100],
+      ['append', 'b', 7],
+    ]),
+    op(2, 'txn', reads),
+  );
+  expect(lostWriteOf({ kind, message: '', ops: [1, 3], keys: ['b'] }, history)).toMatchObject({
+    key: 'b',
+    value: '7',
+  });
+});
+
+test('the trail does not call a timeout a response', () => {
+  const history = merged(op(1, 'add', 3, 3, 'info'), op(2, 'read', null, []));
+  const lost = lostWriteOf({ kind: 'lost', message: '', ops: [1, 3] }, history)!;
+  expect(trailOf(lost, new Observations())!.steps[0]!.text).toContain('without an acknowledgement');
+});
+
+test('the trail finds a short value in a binary record, but not in compressed data', () => {
+  const compressed = gzipSync(Array.from({ length: 999 }, (_, i) => i ** 3).join()).toString('latin1');
+  expect(compressed).toContain('3');
+  expect(new ValuePattern('3').find(compressed, true)).toBeUndefined();
+  expect(new ValuePattern('3').find(`${'\0'.repeat(40)}set3\x9f\xe2`, true)).toEqual([43, 44]);
+});
