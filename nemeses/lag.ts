@@ -46,6 +46,11 @@ const parameters = {
     min: 1,
     about: 'acknowledged changes that the node misses, on average',
   },
+  idle: {
+    type: 'duration',
+    default: 0,
+    about: 'how much longer the node then stays away, while the clients are idle',
+  },
   restart: {
     type: 'probability',
     default: 0.75,
@@ -208,6 +213,11 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
       const [fault, repair] = DELAYS[random.pick(kinds)]!(node, nodes);
       yield fault;
       yield* waitForChanges(random.between(Math.ceil(values.behind / 2), Math.ceil(1.5 * values.behind)));
+      if (values.idle > 0) {
+        const resume = options.load?.suspend();
+        yield { wait: values.idle };
+        resume?.();
+      }
       if (remainingInterruptions.length === 0) remainingInterruptions = random.shuffle(interruptions);
       const interruption = remainingInterruptions.pop()!;
       yield* interruption === 'rotate' ? rotate(node, repair) : catchUp(node, repair, interruption);

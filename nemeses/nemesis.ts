@@ -1,7 +1,10 @@
 import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
 import type { LinkPolicy } from '../src/core/faults/link.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
+
+import type { Load } from '../src/core/generator/load-control.ts';
 import type { MemberRules } from '../src/core/world/member-rules.ts';
+import type { Nanos } from '../src/core/world/nanos.ts';
 import type { AnyParameterValues, Parameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import type { Semantics } from '../src/core/world/semantics.ts';
@@ -37,6 +40,10 @@ export interface NemesisOptions {
   readonly primaries: () => readonly NodeId[];
   /** Returns the number of changes that the system has acknowledged to the workload's clients. */
   readonly acknowledged?: (() => number) | undefined;
+  /** Controls when the workload's clients send operations. Absent in a function test. */
+  readonly load?: Load | undefined;
+  /** How long the system takes to replace its leader, if the test says so. */
+  readonly failover?: Nanos | undefined;
   /** This nemesis's own random stream. */
   readonly random: RandomStream;
   /** The model that faults must keep within. */

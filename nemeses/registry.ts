@@ -1,4 +1,5 @@
 import { byzantine } from './byzantine.ts';
+import { churn } from './churn/churn.ts';
 import { clock } from './clock.ts';
 import { disk } from './disk.ts';
 import { kill } from './kill.ts';
@@ -23,6 +24,7 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   pause,
   disk,
   lag,
+  churn,
   sites,
   membership,
   maintenance,

@@ -18,8 +18,8 @@ export const counter: Workload = {
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { reads, decrements, 'max-amount': maxAmount } = parameters as ParameterValues<typeof PARAMETERS>;
-    return operations(({ random }) => {
-      if (random.chance(reads)) return { f: 'read', value: null };
+    return operations(({ random, wanted }) => {
+      if (wanted ? wanted === 'read' && reads > 0 : random.chance(reads)) return { f: 'read', value: null };
       const amount = random.between(1, maxAmount);
       return { f: 'add', value: decrements > 0 && random.chance(decrements) ? -amount : amount };
     });

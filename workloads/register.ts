@@ -42,11 +42,14 @@ export const register: Workload = {
   about: 'reads, writes, compare-and-sets and deletions of a few registers; every written value is unique',
   parameters: PARAMETERS,
   shapes: { keys: [2, 4, 8, 16], skew: [0, 1, 2], reads: [0.5, 2, 8], writes: [0.25, 1], cas: [1, 4] },
+  sparseShapes: { keys: [1, 2, 3], reads: [1], writes: [1], cas: [0.25] },
   generator(options) {
     const { keys, skew } = valuesOf(options.parameters);
     const shares = sharesOf(options);
-    const draw = (random: RandomStream) => ({
-      f: drawFunction(shares, random),
+    const draw = (random: RandomStream, wanted?: string) => ({
+      f:
+        shares.find(([f]) => f === (wanted === 'change' ? 'write' : wanted))?.[0] ??
+        drawFunction(shares, random),
       register: drawSkewed(random, keys, skew),
     });
     const recent = new RecentValues();
@@ -61,10 +64,10 @@ export const register: Workload = {
       : undefined;
     const dependent = retiring && claimsSessions(options) ? new DependentReads() : undefined;
     let written = 0;
-    const ops = operations(({ random }, thread) => {
+    const ops = operations(({ random, wanted }, thread) => {
       const dependency = dependent?.next(thread);
       if (dependency !== undefined) return { f: 'read', key: dependency, value: null };
-      const { f, register: number } = retiring?.next(thread, random) ?? draw(random);
+      const { f, register: number } = retiring?.next(thread, random) ?? draw(random, wanted);
       const key = keyOf(number);
       if (f === 'read' || f === 'delete') return { f, key, value: null };
       if (f === 'write') return { f, key, value: ++written };

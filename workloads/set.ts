@@ -21,12 +21,15 @@ export const set: Workload = {
   about: 'adds unique elements to a set and reads it, with a final read on every node',
   parameters: PARAMETERS,
   shapes: { reads: [0.02, 0.1] },
+  sparseShapes: { reads: [0.3, 0.4] },
   generator({ functions, parameters }) {
     const { reads } = parameters as ParameterValues<typeof PARAMETERS>;
     const readable = functions.includes('read');
     let added = 0;
-    return operations(({ random }) =>
-      readable && random.chance(reads) ? { f: 'read', value: null } : { f: 'add', value: ++added },
+    return operations(({ random, wanted }) =>
+      readable && (wanted ? wanted === 'read' && reads > 0 : random.chance(reads))
+        ? { f: 'read', value: null }
+        : { f: 'add', value: ++added },
     );
   },
   finale: (options) => readEverywhere(options, [{ f: 'read', value: null }]),

@@ -76,6 +76,7 @@ export function describeFault({ kind, value, place }: Pick<ProofFault, 'kind' | 
 const CALL_FAULT_TEXTS: Readonly<Record<CallFault, (call: string) => string>> = {
   'slow-request': (call) => `${call} is delayed`,
   'slow-response': (call) => `the response to ${call} is delayed`,
+  'late-request': (call) => `${call} fails with a reset, but arrives late`,
   'lost-response': (call) => `the response to ${call} is lost`,
 };
 

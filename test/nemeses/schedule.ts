@@ -20,6 +20,7 @@ export interface Setting {
   /** The same as they were read already. */
   readonly parameters?: AnyParameterValues;
   readonly primaries?: readonly NodeId[];
+  readonly failover?: Nanos;
   readonly aim?: readonly NodeId[];
   /** Default: yes. */
   readonly clients?: boolean;
@@ -49,6 +50,7 @@ export function generatorOf(name: string, setting: Setting = {}): Generator {
     mayFail: nodeIds(nodes),
     mayLie: model.nodes === 'byzantine' ? nodeIds(Math.floor((nodes - 1) / 3)) : [],
     aim,
+    failover: setting.failover ?? SECOND / 5,
     clients,
     operations: ['compact', 'snapshot'],
     primaries: () => primaries,

@@ -31,6 +31,8 @@ export interface Workload {
   readonly parameters: Parameters;
   /** Candidate values for each parameter. The general campaign draws from them. */
   readonly shapes?: Readonly<Record<string, readonly (string | number)[]>>;
+  /** Replaces some `shapes` in runs with few operations, in which most writes must soon be read. */
+  readonly sparseShapes?: Workload['shapes'];
   /** This workload's relative share of the general campaign's work. Default: 1. */
   readonly weight?: number;
   /** The guarantees that its checkers verify together, if the system declares them. See also `Checker.guarantees`. */

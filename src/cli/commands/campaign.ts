@@ -361,6 +361,7 @@ function printJson(
         kinds: Object.fromEntries(kinds),
         ...blindSpotFields([...spots.all, ...tally.coverage.blindSpotsOf(cell.resolved.spec)]),
         guarantees: tally.coverage.guarantees.get(cell.resolved.spec.system),
+        failover: cell.failover?.measured,
         struck: tally.coverage.struck.get(cell.resolved.spec.system),
         ...(spots.accepted.length > 0 && { acceptedBlindSpots: spots.accepted }),
         ...(spots.excusedExits.length > 0 && { excusedExits: spots.excusedExits }),

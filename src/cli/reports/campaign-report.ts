@@ -6,6 +6,7 @@ import { shortNemeses, shortWorkload } from '../../core/spec/short-form.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { printable } from '../../core/text/in-quotes.ts';
+import { SECOND } from '../../core/world/nanos.ts';
 import { formatModel } from '../../core/world/system-model.ts';
 import {
   BLIND_SPOTS,
@@ -55,7 +56,7 @@ export function campaignReport(
   const parts = [
     cellTable(result, style, interrupted),
     list(findings, style),
-    coverageLines(result.tally)
+    [...failoverLines(result), ...coverageLines(result.tally)]
       .map((line) => wrap(line, style.width))
       .join('\n'),
     blindSpots(result, style),
@@ -149,6 +150,14 @@ function foundColumn({ runs, kinds }: CellCounts, isExpected: boolean, { paint, 
   const text = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, n]) => (n > 1 ? `${n} ${kind}` : kind));
   const short = cut(text.join(', '), width / 2);
   return isExpected ? short : paint.red(short);
+}
+
+/** The variants of a system may have different failover times. */
+function failoverLines({ campaign }: CampaignResult): string[] {
+  const times = new Set(campaign.cells.flatMap(({ failover }) => failover?.measured ?? []));
+  return times.size === 0
+    ? []
+    : [`measured failover time: ${[...times].map((time) => `${time / SECOND} s`).join(', ')}`];
 }
 
 /** Says what struck, and lists the guarantees of a campaign on one system. With several systems, only the blind spots name guarantees. */

@@ -6,6 +6,7 @@ import { type Bursts, inBursts } from '../generator/bursts.ts';
 import { any } from '../generator/choice.ts';
 import type { Generator, Planned } from '../generator/generator.ts';
 import { changingTimeLimit, timeLimit, untilEvent } from '../generator/limits.ts';
+import type { LoadControl } from '../generator/load-control.ts';
 import { once } from '../generator/operations.ts';
 import { sleep, stagger } from '../generator/pace.ts';
 import { phases } from '../generator/sequence.ts';
@@ -38,6 +39,8 @@ export interface TestPlan {
   readonly rate: number | null;
   /** Groups the operations into bursts, at the same mean rate. Default: they are evenly spaced. */
   readonly bursts?: Bursts | undefined;
+  /** Holds the nemeses' requests for further operations, or for none. */
+  readonly load?: LoadControl | undefined;
   /** How long the workload and the nemesis run. */
   readonly timeLimit: Nanos;
   /** Returns the current time limit, if it may be lowered during the run. */
@@ -150,7 +153,8 @@ function faultPhase(plan: TestPlan, clients: Generator, wake: () => void): Gener
   if (nemesis === null) return changingTimeLimit(timeLimitAfter, clients);
   const steered = steerer?.steer(nemesis, wake) ?? nemesis;
   const seeded = withRandom(random.fork('nemesis'), branching(random.branch, steered));
-  return changingTimeLimit(timeLimitAfter, any(clients, onNemesis(seeded)));
+  const controlled = plan.load?.apply(clients, plan.workload, random.fork('requested'));
+  return changingTimeLimit(timeLimitAfter, any(controlled ?? clients, onNemesis(seeded)));
 }
 
 function heal(): Generator {

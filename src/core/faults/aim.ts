@@ -13,8 +13,11 @@ export const FAULT_EVENTS = {
 
 export type FaultEvent = keyof typeof FAULT_EVENTS;
 
-/** The faults that affect one call and spare the rest of its link. A lost response ends with a reset of its connection. */
-export const CALL_FAULTS = ['slow-request', 'slow-response', 'lost-response'] as const;
+/**
+ * The faults that affect one call and spare the rest of its link. A lost response ends with a reset of its connection. The sender of a
+ * late request sees a reset at once, but the request still arrives, as it may behind a proxy.
+ */
+export const CALL_FAULTS = ['slow-request', 'slow-response', 'lost-response', 'late-request'] as const;
 
 export type CallFault = (typeof CALL_FAULTS)[number];
 

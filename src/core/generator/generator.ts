@@ -21,6 +21,8 @@ export interface GeneratorContext {
   readonly threads: readonly Thread[];
   /** The subset of `threads` with no operation in progress. */
   readonly free: readonly Thread[];
+  /** The kind of operation that a nemesis has requested now. A generator may ignore it. */
+  readonly wanted?: 'read' | 'change' | undefined;
 }
 
 /** An operation that a generator has assigned to a thread, to be invoked now. */

@@ -101,6 +101,11 @@ export function isUnderSwarm({ nemeses }: TestSpec): boolean {
   return nemeses.length === 1 && nemeses[0]!.name === 'swarm';
 }
 
+/** Whether a test needs to know of each new leader at once. */
+export function tracksElections({ nemeses, failover }: TestSpec): boolean {
+  return nemeses.some(({ name }) => name === 'churn' || failover !== undefined);
+}
+
 /** Names of the settings whose declarations have these properties. */
 type NamesWith<Declared> = {
   [Name in keyof Settings]: Settings[Name] extends Declared ? Name : never;

@@ -13,6 +13,7 @@ import type { Finding, Reduction } from './findings/findings.ts';
 import type { KnownFinding } from './findings/known-findings.ts';
 import { ReductionQueue } from './findings/reduction-queue.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
+import { RepeatedCrashes } from './repeated-crashes.ts';
 import { withAllKinds } from './run-report.ts';
 import { Scheduler } from './scheduler.ts';
 import { Tally } from './tally.ts';
@@ -39,6 +40,7 @@ export class CampaignResults {
   protected readonly scheduler: Scheduler;
   protected readonly reductions: ReductionQueue;
   protected readonly folder: CampaignFolder;
+  private readonly crashes = new RepeatedCrashes();
   private readonly failedTrials: RunSummary[] = [];
   private readonly build: string;
   private readonly store: Store;
@@ -130,6 +132,23 @@ export class CampaignResults {
     return performance.now() - this.began;
   }
 
+  /** Draws the test of a general campaign's chunk again, with what the campaign has learned so far. */
+  protected redrawn(chunk: Chunk): Chunk {
+    const { draw } = this.cells.get(chunk.cell)!;
+    if (draw === undefined) return chunk;
+    const { spec } = draw(chunk.seeds[0]!, this.isOpenEnded ? this.crashes.faults : undefined);
+    return { ...chunk, spec: this.isOpenEnded ? this.sites.inform(spec) : spec };
+  }
+
+  /** Stores and counts a failure that is not one of the campaign's runs. Returns the new findings. */
+  protected storeExtraFailure(report: RunReport, chunk: Chunk): Finding[] {
+    const found = { ...this.withCauses(report), isTrial: true, run: this.keep(report, chunk) } as const;
+    return this.storeFailedTrial({
+      ...found,
+      causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
+    });
+  }
+
   protected storeReduction(id: string, reduction: Reduction): void {
     this.tally.findings.addReduction(id, reduction);
     this.folder.ensureOwn();
@@ -157,17 +176,8 @@ export class CampaignResults {
       const run = this.keep(report, chunk);
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
       this.offer(lines.at(-1)!, report.whole);
-      for (const other of report.further ?? []) {
-        const found = { ...this.withCauses(other), isTrial: true, run: this.keep(other, chunk) } as const;
-        further.push(
-          ...this.addFailedTrial({
-            ...found,
-            causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
-          }),
-        );
-      }
+      for (const other of report.further ?? []) further.push(...this.storeExtraFailure(other, chunk));
     }
-    if (reports.some((report) => report.further?.length)) this.writeRecord(false);
     if (lines.length > 0) this.folder.append(lines);
     return [...lines.flatMap((line) => this.count(line)), ...further];
   }
@@ -193,6 +203,7 @@ export class CampaignResults {
   }
 
   private note(line: RunSummary, took?: number): RunSummary | undefined {
+    if (this.isGeneral && line.native === undefined) this.crashes.add(line);
     return this.scheduler.record(line, took, this.tally.findings.areRepeated(line.causes ?? []));
   }
 

@@ -52,6 +52,8 @@ export interface RunSummary extends Evidence {
   readonly events: number;
   /** The run's duration in virtual time. */
   readonly nanos: number;
+  /** The failover time, if the run has measured it. */
+  readonly failover?: number | undefined;
   /** For the workload `compare`: which commands of the server have succeeded. */
   readonly commands?: CommandUse | undefined;
   /** Set for a batch of native runs. If one has failed, the other fields describe its repetition in virtual time. */

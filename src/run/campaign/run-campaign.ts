@@ -206,8 +206,12 @@ export class CampaignRun extends CampaignResults {
     return { maxTime, ...(this.tally.total.runs > 0 && { deadline: Date.now() + limit - this.elapsed }) };
   }
 
-  private async performChunk(chunk: Chunk, executor: Executor, listener: CampaignListener) {
+  private async performChunk(planned: Chunk, executor: Executor, listener: CampaignListener) {
     try {
+      if (this.isGeneral && planned.spec.failover !== undefined && planned.native === undefined)
+        await this.measureFailover(planned, executor, listener);
+      if (this.isStopped) return;
+      const chunk = this.redrawn(planned);
       const stopped: StoppedRun[] = [];
       const finished = await executor.perform(chunk, (run) => stopped.push(run));
       for (const report of finished) this.stopped.noteFinished(report);
@@ -220,9 +224,19 @@ export class CampaignRun extends CampaignResults {
       if (reports.length === 0 && !this.isStopped && !isPast(chunk.deadline))
         throw new Error(`no results were returned for ${chunk.seeds.length} runs of ${chunk.spec.system}`);
     } finally {
-      this.activeChunks.delete(chunk);
-      this.scheduler.release(chunk);
+      this.activeChunks.delete(planned);
+      this.scheduler.release(planned);
     }
+  }
+
+  /** The runs of the measurement are checked too, but only their violations count. */
+  private async measureFailover({ cell, maxTime }: Chunk, executor: Executor, listener: CampaignListener) {
+    await this.cells.get(cell)!.failover?.measure(async (spec) => {
+      const chunk = { cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true, maxTime };
+      const [report] = this.isStopped ? [] : await executor.perform(chunk);
+      if (report?.line.valid === false) this.announce(this.storeExtraFailure(report, chunk), listener);
+      return report?.line.valid === 'crashed' ? undefined : report?.line;
+    });
   }
 
   /** Returns the stop condition that has been reached, if any. */

@@ -52,6 +52,7 @@ function judgedReport(
     faults: counts.faults ?? 0,
     events: counts.events ?? 0,
     nanos: counts.nanos ?? 0,
+    ...(counts.failover && { failover: counts.failover }),
     ...(valid === true ? {} : { kinds: failureKinds(outcome) }),
     ...evidence,
     ...(struck && { struck }),

@@ -2,12 +2,15 @@ import type { Cell } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { CellRuns } from './cell-runs.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
-import { NATIVE } from './general/kinds.ts';
+import { NATIVE, testsReplication } from './general/kinds.ts';
 
 /** A run that only repeats findings costs this many times as much. Its pair still gets runs, because a test with one bug often has more. */
 const REPEAT_COST = 4;
 
-/** The share of a campaign's time that goes to native runs, and the number of simulator events that cost as much as 1 ms of them. */
+/** The share of a cluster's time that goes to its replication protocol. */
+const REPLICATION_SHARE = 1 / 2;
+
+/** The share of the remaining time that goes to native runs, and the number of simulator events that cost as much as 1 ms of them. */
 const NATIVE_SHARE = 1 / 3;
 const EVENTS_PER_MS = 3;
 
@@ -28,20 +31,24 @@ class Account {
   }
 }
 
+/** Each group of kinds has its own share of the campaign's time. Ties go to the earlier group. */
+const GROUPS = ['native', 'replication', 'other'] as const;
+
+type Group = (typeof GROUPS)[number];
+
 /** A cell and one of its kinds of run. A cell of a campaign file has a single kind. */
 interface Pair {
   readonly cell: CellRuns;
   readonly kind: string;
-  /** The accounts of the pair, of its cell, and of its kind in all cells. */
+  /** The accounts of the pair, of its cell within its group, and of its kind in all cells. */
   readonly accounts: readonly Account[];
-  /** Whether it has the share of native runs. Its charges then go to its own account and to that of all native runs. */
-  isNative: boolean;
+  group: Group;
 }
 
 /**
  * Chooses the next run of a campaign: the next seed of the pair whose three accounts have the lowest total usage. In a long campaign,
  * each pair gets work in proportion to its weight. A short campaign has fewer runs than pairs, and the accounts of the cells and
- * kinds spread those runs. Native runs are outside this order: they come next whenever they have had less than their share.
+ * kinds spread those runs. This order applies within a group. The group that has had the least of its share comes next.
  */
 export class Scheduler {
   /** By cell ID. */
@@ -49,8 +56,8 @@ export class Scheduler {
   private readonly pairs: Pair[] = [];
   /** The runs that were charged by their events. They define the average run. */
   private readonly measured = { runs: 0, events: 0 };
-  /** The charges of all native runs, and of all others. They follow the measured time, since the cost of an event depends on the server. */
-  private readonly totals = { native: new Account(NATIVE_SHARE), other: new Account(1 - NATIVE_SHARE) };
+  /** The charges of each group. They follow the measured time, since the cost of an event depends on the server. */
+  private readonly totals: Readonly<Record<Group, Account>>;
   /** The symptoms that native runs have shown. */
   private readonly nativeSymptoms = new Set<string>();
 
@@ -59,17 +66,22 @@ export class Scheduler {
     const kindAccounts = new Map<string, Account>();
     for (const [id, declared] of cells) {
       const cell = new CellRuns(id, declared, withTriedSites);
-      const cellAccount = new Account();
-      // Native runs have no snapshots, so they gain little if the servers start slowly. They are then a kind like any other.
-      const startsSlowly = declared.resolved.kind === 'system' && declared.resolved.system.slowStart;
+      const cellAccounts = { replication: new Account(), other: new Account() };
       this.cells.set(id, cell);
       for (const [kind, share] of cell.kinds) {
         kindAccounts.set(kind, kindAccounts.get(kind) ?? new Account());
-        const accounts = [new Account(), cellAccount, kindAccounts.get(kind)!];
+        const group = testsReplication(kind) ? 'replication' : 'other';
+        const accounts = [new Account(), cellAccounts[group], kindAccounts.get(kind)!];
         for (const account of accounts) account.weight += share * (declared.weight ?? 1);
-        this.pairs.push({ cell, kind, accounts, isNative: kind === NATIVE && !startsSlowly });
+        this.pairs.push({
+          cell,
+          kind,
+          accounts,
+          group: kind === NATIVE && !startsSlowly(declared) ? 'native' : group,
+        });
       }
     }
+    this.totals = groupAccounts([...cells.values()]);
   }
 
   /**
@@ -79,8 +91,11 @@ export class Scheduler {
   next(maxRuns: number, threads: number): Chunk | undefined {
     const { runs, events } = this.measured;
     const average = runs === 0 ? 1 : events / runs;
-    const isNativeDue = this.totals.native.usage(average) <= this.totals.other.usage(average);
-    const best = this.leastUsed(isNativeDue, average) ?? this.leastUsed(!isNativeDue, average);
+    const groups = GROUPS.filter((group) => this.totals[group].weight > 0).sort(
+      (a, b) => this.totals[a].usage(average) - this.totals[b].usage(average),
+    );
+    let best: Pair | undefined;
+    for (const group of groups) best ??= this.leastUsed(group, average);
     if (best === undefined) return undefined;
     // Towards the end, chunks get smaller, so that each thread still gets several.
     const chunk = best.cell.take(best.kind, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
@@ -107,7 +122,7 @@ export class Scheduler {
     const nativeTime = native === undefined ? 0 : native.counts.cpuTime + native.counts.shrinkTime;
     const events = summary.events + EVENTS_PER_MS * nativeTime;
     const factor = isRepeat && native?.failure === undefined ? REPEAT_COST : 1;
-    if (native?.unavailable !== undefined) this.pairOf(cell, seed).isNative = false;
+    if (native?.unavailable !== undefined) this.pairOf(cell, seed).group = 'other';
     // A general campaign is charged per event, and a campaign file per run. A run that has crashed reports no events.
     if (cell.isGeneral && events > 0) {
       this.charge(cell, seed, 'events', factor * events, EVENTS_PER_MS * this.timeOf(summary, duration));
@@ -153,17 +168,19 @@ export class Scheduler {
     totalAmount = amount,
   ): void {
     const pair = this.pairOf(cell, seed);
-    const total = this.totals[pair.isNative ? 'native' : 'other'];
+    const total = this.totals[pair.group];
     for (const account of accountsOf(pair)) account[unit] += amount;
     total[unit] += totalAmount;
   }
 
-  private leastUsed(isNative: boolean, average: number): Pair | undefined {
+  private leastUsed(group: Group, average: number): Pair | undefined {
     let best: Pair | undefined;
     let lowest = Number.POSITIVE_INFINITY;
     for (const pair of this.pairs) {
-      if (pair.isNative !== isNative) continue;
-      const usage = accountsOf(pair).reduce((sum, account) => sum + account.usage(average), 0);
+      if (pair.group !== group) continue;
+      // Half of the coming run is counted, so that a short campaign does not spend its few runs on the pairs of low weight.
+      const ahead = group === 'replication' ? average / 2 / pair.accounts[0]!.weight : 0;
+      const usage = accountsOf(pair).reduce((sum, account) => sum + account.usage(average), ahead);
       if (usage < lowest && pair.cell.mayBegin(pair.kind)) [best, lowest] = [pair, usage];
     }
     return best;
@@ -175,6 +192,23 @@ export class Scheduler {
   }
 }
 
-function accountsOf({ accounts, isNative }: Pair): readonly Account[] {
-  return isNative ? accounts.slice(0, 1) : accounts;
+function groupAccounts(cells: readonly Cell[]): Record<Group, Account> {
+  const weightOf = (some: readonly Cell[]) => some.reduce((sum, { weight = 1 }) => sum + weight, 0);
+  const clusters = cells.filter(({ kinds }) => [...(kinds?.keys() ?? [])].some(testsReplication));
+  const replication = (REPLICATION_SHARE * weightOf(clusters)) / weightOf(cells);
+  const native = cells.some((cell) => cell.kinds?.has(NATIVE) && !startsSlowly(cell)) ? NATIVE_SHARE : 0;
+  return {
+    native: new Account((1 - replication) * native),
+    replication: new Account(replication),
+    other: new Account((1 - replication) * (1 - native)),
+  };
+}
+
+/** Native runs have no snapshots, so they gain little if the servers start slowly. They are then a kind like any other. */
+function startsSlowly({ resolved }: Cell): boolean {
+  return resolved.kind === 'system' && resolved.system.slowStart === true;
+}
+
+function accountsOf({ accounts, group }: Pair): readonly Account[] {
+  return group === 'native' ? accounts.slice(0, 1) : accounts;
 }

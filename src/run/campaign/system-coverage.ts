@@ -41,7 +41,10 @@ export class SystemCoverage {
     return Object.entries(this.guarantees.get(system) ?? {})
       .filter(([, isChecked]) => !isChecked)
       .map(([name]) => {
-        const hint = name === 'majority-progress' ? '; it needs the nemesis kill:restart=no' : '';
+        const hint =
+          name === 'majority-progress' && !this.struck.has(system)
+            ? '; it needs the nemesis kill:restart=no'
+            : '';
         return blindSpot(
           `unchecked-guarantee:${name}`,
           `${system} declares ${name}, but no run checked it${hint}`,

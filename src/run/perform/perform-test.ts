@@ -29,6 +29,7 @@ import { makeWorld } from '../worlds/make-world.ts';
 import type { WorldListeners } from '../worlds/world-factory.ts';
 import { EarlyCutoff } from './early-cutoff.ts';
 import { withRun } from './failed-assertion.ts';
+import { FailoverMeter } from './failover-meter.ts';
 import { FaultCounter } from './fault-counts.ts';
 import { mayLosePower } from './fault-kinds.ts';
 import { integrityOf } from './integrity.ts';
@@ -145,6 +146,7 @@ async function performHere(
   });
   const onEvent = listeners.onEvent && wrapAsHostCode(listeners.onEvent);
   const integrity = integrityOf(world, spec);
+  const meter = FailoverMeter.of(spec, () => world.primaries());
   const cutoff =
     listeners.maxTime === undefined ? undefined : new EarlyCutoff(spec.timeLimit, listeners.maxTime);
   const { history, artifacts } = await runTest({
@@ -163,6 +165,7 @@ async function performHere(
           },
     onEvent(op) {
       ledger.onEvent(op);
+      meter?.onEvent(op);
       integrity.onEvent(op);
       stuckWatch?.onEvent(op);
       const isLivelock = recovery?.onEvent(op) === 'stop';
@@ -179,6 +182,7 @@ async function performHere(
       ...countOperationsAndFaults(history),
       ...artifacts.counts,
       ...faultCounter?.countsOf(history, resolved),
+      ...(meter?.longest && { failover: meter.longest }),
     },
     endedBy: failFast.end ?? windDown?.end,
     moments: coverage?.moments,

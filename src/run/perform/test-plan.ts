@@ -9,6 +9,7 @@ import type { Cues } from '../../core/coverage/coverage.ts';
 import { burstsOf } from '../../core/generator/bursts.ts';
 import { any } from '../../core/generator/choice.ts';
 import type { Generator } from '../../core/generator/generator.ts';
+import { LoadControl } from '../../core/generator/load-control.ts';
 import { sleep } from '../../core/generator/pace.ts';
 import { timeline } from '../../core/generator/timeline.ts';
 import { faultyNodes } from '../../core/spec/faulty-nodes.ts';
@@ -37,6 +38,7 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
         any(timeline(operations), sleep(timeLimit + timeout + recovery)),
     semanticsOf(spec).guessesChanges ? (f) => !guessTraits(f).readOnly : showsProgress(spec.workload),
   );
+  const load = new LoadControl();
   const newFinale = () => workload.finale(workloadOptions);
   const retriesFinale =
     isSimulated(spec.world) &&
@@ -55,10 +57,14 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
     finale: retriesFinale ? withFinalRetries(newFinale, workload.name === 'kafka') : newFinale(),
     nemesis:
       script === undefined
-        ? drawnFaults(resolved, world, random.fork('nemeses'), steerer, clients.acknowledged)
+        ? drawnFaults(resolved, world, random.fork('nemeses'), steerer, {
+            acknowledged: clients.acknowledged,
+            load,
+          })
         : scriptedFaults(script),
     rate: operations === undefined ? spec.rate : null,
     bursts: burstsOf(spec),
+    load,
     // A script already contains the operations that follow healing.
     afterHealing: operations === undefined ? workload.afterHealing?.(workloadOptions) : undefined,
     random: random.fork('test'),
@@ -75,7 +81,7 @@ function drawnFaults(
   world: World,
   random: RandomStream,
   steerer: Steerer | undefined,
-  acknowledged: () => number,
+  clients: Pick<NemesisOptions, 'acknowledged' | 'load'>,
 ): Generator | null {
   if (nemeses.length === 0) return null;
   const faulty = faultyNodes(world.nodes, { bears, model: spec.model }, random.fork('faulty'));
@@ -92,7 +98,8 @@ function drawnFaults(
       memberRules,
       semantics: semanticsOf(spec),
       primaries: () => world.primaries(),
-      acknowledged,
+      ...clients,
+      failover: spec.failover,
       sites: sitesOf(world, spec.triedSites),
       hasEvents: isVirtual,
       random: nemesisRandom.fork(`${i}/${nemesis.name}`),

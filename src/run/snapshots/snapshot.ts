@@ -2,6 +2,7 @@ import { coverageStartOf } from '../../core/coverage/coverage.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { tracksElections } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
 import { SITES_NEMESIS } from '../../core/world/sites.ts';
@@ -43,7 +44,7 @@ export function worldKeyOf(resolved: SystemTest): string {
   const { seed, script, branch, steering, timeLimit, recovery, settle, failFast, ...others } = resolved.spec;
   const { rate, burst, workloadParameters, nemeses, beyondModel, triedSites, ...rest } = others;
   const faults = faultKindsOf(resolved);
-  const pollsLeaders = nemeses.length > 0;
+  const pollsLeaders = [nemeses.length > 0, tracksElections(resolved.spec)];
   // Include the nemeses of an upgrade test, because their versions are checked when the world is created.
   const upgrades = faults.has('maintenance/upgrade') && nemeses;
   // A script switches the steerer off.

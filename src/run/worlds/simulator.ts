@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
+import { tracksElections } from '../../core/spec/test-spec.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
 import { requirePackages } from '../../worlds/local/npm-packages.ts';
@@ -59,6 +60,7 @@ export function serversOptions(
     bugs: spec.bugs,
     parameters: systemParameters,
     watchesLeaders: spec.nemeses.length > 0 || !semanticsOf(spec).unwatchedLeaders,
+    tracksElections: tracksElections(spec),
     timeout: spec.timeout,
     steady: spec.script?.steady,
     faultyClients: spec.linux?.clientNetwork === 'faulty',

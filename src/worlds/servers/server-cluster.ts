@@ -247,11 +247,12 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return notReady;
   }
 
-  /** Returns the members that currently claim to be the leader. */
-  async leaders(): Promise<NodeId[]> {
+  /** Returns the members that currently claim to be the leader. With `only`, no other node is asked. */
+  async leaders(only?: NodeId): Promise<NodeId[]> {
     const { leads } = this.deployment;
     if (leads === undefined) return [];
     const running = this.members
+      .filter(({ id }) => id === (only ?? id))
       .map(({ id }) => this.node(id))
       .filter(({ processes }) => processes.alive && !processes.paused);
     const failures = await Promise.all(running.map(({ location }) => this.failureOf(() => leads(location))));

@@ -22,6 +22,7 @@ export type Release = (sends: boolean) => void;
 /** One direction of a connection, as a fault sees it. */
 export interface Direction {
   hold(): Release;
+  resetSender(): Release;
   resetBothEnds(): void;
 }
 

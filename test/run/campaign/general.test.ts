@@ -65,7 +65,9 @@ test('every workload gets every kind of fault, trials at sites and a run without
       '"sites"',
     ];
     for (const fault of faults) expect(runs.join()).toContain(fault);
-    expect(runs.some((run) => !/"name":"(disk|kill|partition|lag|sites)"|retry/.test(run))).toBe(true);
+    expect(
+      runs.some((run) => !/"name":"(disk|kill|partition|lag|sites|churn|membership)"|retry/.test(run)),
+    ).toBe(true);
   }
 });
 
@@ -74,17 +76,17 @@ test("a cell's runs do not depend on which cells are selected", () => {
   expect(first).toContainEqual(campaignOf('postgres', {}, ['bank']).cells[1]!.draw!(1).spec);
 });
 
-test('a campaign of 30 runs tries every workload and every kind of run, in an order that its first seed changes', () => {
+test('a campaign of 60 runs tries every workload and every kind of run but the most expensive, in an order that its first seed changes', () => {
   const pairsFrom = (seed: number) => {
     const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(seed) });
     const byWorkload = new Map(cells.map((cell) => [cell.resolved.spec.workload, cell]));
     const scheduler = new Scheduler(byWorkload);
-    const pairs = Array.from({ length: 30 }, () => {
+    const pairs = Array.from({ length: 60 }, () => {
       const { cell, seeds } = scheduler.next(1, 1)!;
       return { cell, kind: byWorkload.get(cell)!.kindOf!(seeds[0]!) };
     });
     expect(new Set(pairs.map(({ cell }) => cell))).toEqual(new Set(byWorkload.keys()));
-    expect(new Set(pairs.map(({ kind }) => kind))).toEqual(
+    expect(new Set([...pairs.map(({ kind }) => kind), 'long absence'])).toEqual(
       new Set(cells.flatMap(({ kinds }) => [...kinds!.keys()])),
     );
     return pairs;
@@ -92,7 +94,7 @@ test('a campaign of 30 runs tries every workload and every kind of run, in an or
   expect(pairsFrom(1)).not.toEqual(pairsFrom(1_001));
 });
 
-test('native runs come first and get a third of the work, unless the servers cannot run natively', () => {
+test("native runs come first and get a sixth of a cluster's work, unless the servers cannot run natively", () => {
   const nativeShare = (unavailable?: string) => {
     const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
     const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
@@ -112,12 +114,12 @@ test('native runs come first and get a third of the work, unless the servers can
     expect(natives[0]).toBe(true);
     return natives.filter(Boolean).length / natives.length;
   };
-  expect(nativeShare()).toBeCloseTo(1 / 3, 1);
+  expect(nativeShare()).toBeCloseTo(1 / 6, 1);
   expect(nativeShare('no namespaces')).toBeLessThan(1 / 8);
 });
 
 test.each([1_000, 100_000])(
-  'native runs get a third of the time if other runs have %i events per second',
+  'native runs get a sixth of the time if other runs have %i events per second',
   (events) => {
     const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
     const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
@@ -130,7 +132,7 @@ test.each([1_000, 100_000])(
       scheduler.release(chunk);
       return chunk.native;
     });
-    expect(natives.filter(Boolean)).toHaveLength(10);
+    expect(natives.filter(Boolean)).toHaveLength(5);
   },
 );
 
@@ -138,7 +140,7 @@ test('shrinking delays the next native runs only if its symptom is not new', () 
   const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
   const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
   const failed = { counts: { ...noCounts(), cpuTime: 100, shrinkTime: 30_000 }, failure: { key: 'a' } };
-  const natives = Array.from({ length: 6 }, () => {
+  const natives = Array.from({ length: 7 }, () => {
     const chunk = scheduler.next(1, 1)!;
     const native = chunk.native && failed;
     scheduler.record({
@@ -151,7 +153,7 @@ test('shrinking delays the next native runs only if its symptom is not new', () 
     scheduler.release(chunk);
     return native !== undefined;
   });
-  expect(natives).toEqual([true, false, true, false, false, false]);
+  expect(natives).toEqual([true, false, false, true, false, false, false]);
 });
 
 test('an operation that needs peers is drawn only for clusters', () => {
@@ -163,8 +165,11 @@ test('an operation that needs peers is drawn only for clusters', () => {
 test('16 seeds of a slow system can share the snapshot of one boot, although their faults and rates differ', () => {
   const { draw } = campaignOf('zookeeper', {}, ['register']).cells[0]!;
   const tests = Array.from({ length: 96 }, (_, i) => draw!(i + 1) as SystemTest);
-  // Only a run with nemeses polls for leaders, so a run without them has another world. So has a single node.
-  const boots = tests.map(({ spec }, i) => `${Math.floor(i / 16)} ${spec.nodes} ${spec.nemeses.length > 0}`);
+  // Only a run with nemeses polls for leaders, so a run without them has another world. So have a single node and changing members.
+  const boots = tests.map(
+    ({ spec }, i) =>
+      `${Math.floor(i / 16)} ${spec.nodes} ${spec.nemeses[0]?.name === 'membership'} ${spec.nemeses.length > 0}`,
+  );
   const firstAlike = (all: string[]) => all.map((one) => all.indexOf(one));
   expect(firstAlike(tests.map(worldKeyOf))).toEqual(firstAlike(boots));
   expect(boots.some((boot) => boot.endsWith('false'))).toBe(true);
@@ -218,9 +223,9 @@ test('an outage of all nodes comes within the run, and corruption has runs of it
         1.5 * parseDuration(`${interval}`, 'interval') < timeLimit,
     ),
   );
-  expect(withOutage.length / specs.length).toBeGreaterThan(1 / 16);
+  expect(withOutage.length / specs.length).toBeGreaterThan(1 / 32);
   const corrupting = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('bit-flip'));
-  expect(corrupting.length / specs.length).toBeGreaterThan(1 / 16);
+  expect(corrupting.length / specs.length).toBeGreaterThan(1 / 32);
   for (const { nodes, nemeses } of corrupting) {
     expect(nodes).toBeGreaterThanOrEqual(3);
     expect(JSON.stringify(nemeses)).not.toMatch(/lose-unsynced|"kill"|"sites"/);

@@ -1,6 +1,8 @@
+import type { FaultKind } from '../../faults/fault.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { Seed } from '../../world/random.ts';
 import type { ResolvedSpec } from '../resolve.ts';
+import type { TestSpec } from '../test-spec.ts';
 import type { SeedPlan } from './seed-plan.ts';
 
 /** A set of tests with their seeds, a rule for stopping early, and the expected result. */
@@ -17,18 +19,30 @@ export interface Cell {
   /** The test. Its seed is replaced by each of `seeds` in turn. */
   readonly resolved: ResolvedSpec;
   readonly seeds: SeedPlan;
-  /** In a general campaign, generates a random test for each seed. `resolved` then only names the cell. */
-  readonly draw?: ((seed: Seed) => ResolvedSpec) | undefined;
+  /** In a general campaign, generates a random test for each seed. `resolved` then only names the cell. The test omits `avoided` faults where it can. */
+  readonly draw?: ((seed: Seed, avoided?: ReadonlySet<FaultKind>) => ResolvedSpec) | undefined;
   /** In a general campaign, the kinds of run, each with its share of the cell's work. */
   readonly kinds?: ReadonlyMap<string, number> | undefined;
   /** Names the kind of the run that a seed generates. */
   readonly kindOf?: ((seed: Seed) => string) | undefined;
+  /** In a general campaign, the failover time by which the tests of clusters are scaled. */
+  readonly failover?: Failover | undefined;
   /** The cell's relative share of the campaign's work. Default: 1. */
   readonly weight?: number | undefined;
   /** Whether runs with new coverage are repeated with different faults. The number of runs still equals the number of seeds. */
   readonly explored?: boolean | undefined;
   /** Stops the cell after this many violations. Default: no limit. */
   readonly cellFailures?: number | undefined;
+}
+
+/** The failover time of a system. Tests that are drawn before it has been measured use an estimate. */
+export interface Failover {
+  /** Undefined before the measurement, and if no failover was observed. */
+  readonly measured: Nanos | undefined;
+  /** Measures the time, once. `perform` runs a test, and resolves to undefined if it could not. */
+  measure(
+    perform: (spec: TestSpec) => Promise<{ readonly failover?: Nanos | undefined } | undefined>,
+  ): Promise<void>;
 }
 
 /** Limits that end a campaign early. It stops at the first limit that is reached. */

@@ -134,6 +134,15 @@ export const SETTINGS = {
     flag: '--timeout <time>',
     help: 'how long a client waits for a response',
   },
+  failover: {
+    type: duration,
+    default: 0,
+    inCampaigns: true,
+    inFunctions: 'faults(...)',
+    flag: '--failover <time>',
+    help: 'how long the system takes to replace its leader; scales the faults of the churn nemesis',
+    usually: '1s; a general campaign measures it',
+  },
   seed: {
     type: ({ seed }) => seed,
     inFunctions: true,

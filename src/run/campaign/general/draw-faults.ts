@@ -12,6 +12,7 @@ import {
 } from '../../../core/spec/plain-parameters.ts';
 import { logScale } from '../../../core/world/log-scale.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
+import type { MemberChanges } from '../../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { beyond, type SystemModel } from '../../../core/world/system-model.ts';
 import { isCluster } from './cluster.ts';
@@ -31,6 +32,10 @@ export interface FaultSetting {
   readonly files: string | undefined;
   /** The factor by which this system's faults must last longer than usual. */
   readonly slowness: number;
+  readonly failover: Nanos;
+  /** How long the clients may be idle, in addition to `timeLimit`. */
+  readonly idle: Nanos;
+  readonly members: MemberChanges | undefined;
 }
 
 /** Draws some of the nemeses of a run. Returns none if the system's model or the number of nodes rules them out. */
@@ -71,12 +76,6 @@ const diskErrors: NemesisDraw = (setting) => {
   });
 };
 
-const pauses: NemesisDraw = (setting) =>
-  member('pause', setting, { ...delayPace(setting), targets: ['leader', 'one'] });
-
-const partitions: NemesisDraw = (setting) =>
-  member('partition', setting, { ...delayPace(setting), mode: setting.random.pick(['reset', 'drop']) });
-
 /** These faults mask each other: a disk error excuses an exit, and a power loss may cause a documented loss that hides later losses. */
 const SITE_KINDS = [
   ['power-loss'],
@@ -85,9 +84,10 @@ const SITE_KINDS = [
   ['eio', 'enospc', 'power-loss'],
 ];
 
-/** Draws nemeses whose faults overlap. One run in four also gets a milder nemesis. */
+/** Draws nemeses whose faults overlap. One run in four also gets a milder nemesis, unless that would undo the faults of `churn` or disturb an idle cluster. */
 export function drawNemeses(draws: readonly NemesisDraw[], setting: FaultSetting): NemesisSpec[] {
   const nemeses = drawEach(draws, setting);
+  if (setting.idle > 0 || nemeses.some(({ name }) => name === 'churn')) return nemeses;
   const extra = { ...setting, random: setting.random.fork('extra') };
   const name = extra.random.pick(['packet', 'reconnect', 'clock', 'pause']);
   if (!extra.random.chance(1 / 4) || nemeses.some((other) => other.name === name)) return nemeses;
@@ -97,10 +97,10 @@ export function drawNemeses(draws: readonly NemesisDraw[], setting: FaultSetting
   return [...nemeses, ...member(name, extra, { duration, interval: time(extra, 'recovery'), ...kinds })];
 }
 
-/** One or two kinds of fault, at random times. */
+/** One or two kinds of crash or disk fault, at random times. */
 export const randomFaults: NemesisDraw = (setting) => {
-  const { random, nodes } = setting;
-  const interruptions = [powerLosses, kills, ...(isCluster(nodes) ? [pauses, partitions] : [])];
+  const { random } = setting;
+  const interruptions = [powerLosses, kills];
   const draws = new Set([random.pick([...interruptions, slowDisk, diskErrors]), random.pick(interruptions)]);
   return drawEach([...draws], setting);
 };
@@ -199,12 +199,12 @@ export function restarts(frequency: 'often' | 'seldom'): NemesisDraw {
   };
 }
 
-function drawEach(draws: readonly NemesisDraw[], setting: FaultSetting): NemesisSpec[] {
+export function drawEach(draws: readonly NemesisDraw[], setting: FaultSetting): NemesisSpec[] {
   return draws.flatMap((draw, i) => draw({ ...setting, random: setting.random.fork(`${i}`) }));
 }
 
 /** A nemesis with the parameters of a swarm and these changes. */
-function member(name: string, setting: FaultSetting, changes: PlainParameters): NemesisSpec[] {
+export function member(name: string, setting: FaultSetting, changes: PlainParameters): NemesisSpec[] {
   const { random, nodes, model, beyondModel } = setting;
   const swarm = { random: random.fork('swarm'), nodes, mayFail: nodes, mayLie: 0, clients: true, model };
   return drawSwarm([name], swarm).members.flatMap(({ nemesis, parameters }) => {
@@ -215,7 +215,11 @@ function member(name: string, setting: FaultSetting, changes: PlainParameters): 
   });
 }
 
-function ifPermitted(nemesis: Nemesis, model: SystemModel, parameters: PlainParameters): NemesisSpec[] {
+export function ifPermitted(
+  nemesis: Nemesis,
+  model: SystemModel,
+  parameters: PlainParameters,
+): NemesisSpec[] {
   const { name } = nemesis;
   const { on: _, ...own } = parameters;
   const needs = nemesis.permits(readPlainParameters(nemesis.parameters, own, name));
@@ -235,6 +239,6 @@ function time({ random, slowness }: FaultSetting, from: keyof typeof TIMES, to =
   return milliseconds(slowness * logScale(random, TIMES[from], TIMES[to]));
 }
 
-function milliseconds(time: number): string {
+export function milliseconds(time: number): string {
   return `${Math.round(time)}ms`;
 }

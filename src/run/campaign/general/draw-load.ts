@@ -1,7 +1,7 @@
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import { SPEC_DEFAULTS, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { logScale } from '../../../core/world/log-scale.ts';
-import { SECOND } from '../../../core/world/nanos.ts';
+import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { isCluster } from './cluster.ts';
 
@@ -9,6 +9,12 @@ import { isCluster } from './cluster.ts';
 export interface LoadShape {
   /** The longest duration. A run lasts at least half as long. */
   readonly seconds: number;
+  /** Replaces `seconds` for a cluster, whose nodes use CPU time even while the clients are idle. */
+  readonly clusterSeconds?: number;
+  /** The longest duration in failover times. If it is set, `seconds` is only an upper limit. */
+  readonly failovers?: number;
+  /** The share of runs whose operations are evenly spaced instead of coming in bursts. Default: 0. */
+  readonly steadyShare?: number;
   /** The range of the number of operations on a single node. CPU time grows with the operations, and hardly with the duration. */
   readonly operations: readonly [min: number, max: number];
   /** The share of these operations that a run with several nodes makes. */
@@ -17,6 +23,8 @@ export interface LoadShape {
   readonly burstPeriod?: number;
   /** Set if one node of a cluster falls behind the others. */
   readonly holdsNodeBack?: true;
+  /** Multiplies the number of clients of each node in such a run. */
+  readonly clientFactor?: number;
 }
 
 /** The faults of a slow system last longer, and so do its runs, up to this many seconds. */
@@ -33,12 +41,16 @@ type Load = Pick<TestSpec, 'concurrency' | 'rate' | 'burst' | 'timeLimit' | 'tim
 /** Draws the clients and their pace. The runs of a system with `slowStart` share a snapshot, so their clients come from `boot`. */
 export function drawLoad(
   { spec: usual, system }: SystemTest,
-  shape: LoadShape & { readonly nodes: number; readonly slowness: number },
+  shape: LoadShape & { readonly nodes: number; readonly slowness: number; readonly failover: Nanos },
   random: RandomStream,
   boot: RandomStream,
 ): Load {
-  const { nodes, slowness, burstPeriod } = shape;
-  const longest = Math.min(MAX_SECONDS, Math.round(shape.seconds * slowness));
+  const { nodes, slowness, burstPeriod, failovers, failover, steadyShare = 0 } = shape;
+  const usualSeconds = (isCluster(nodes) && shape.clusterSeconds) || shape.seconds;
+  const longest =
+    failovers === undefined
+      ? Math.min(MAX_SECONDS, Math.round(usualSeconds * slowness))
+      : Math.min(shape.seconds, Math.ceil((failovers * failover) / SECOND));
   const seconds = logScale(random, Math.ceil(longest / 2), longest);
   // A low default rate means costly operations. The servers of a slow system cost more than that even while they are idle.
   const economy = system.slowStart ? 1 : Math.min(1, usual.rate / SPEC_DEFAULTS.rate);
@@ -53,18 +65,20 @@ export function drawLoad(
   const most = system.slowStart ? 2 * fewest.clients : Math.max(fewest.clients, perBurst);
   const suitable = FACTORS.map((factor) => factor * fewest.clients).filter((clients) => clients <= most);
   const early = system.slowStart ? boot : random;
-  const several = holdsNodeBack ? fewest.clients * nodes : early.pick(suitable);
+  const several = holdsNodeBack
+    ? Math.ceil(fewest.clients * (shape.clientFactor ?? 1)) * nodes
+    : early.pick(suitable);
   // A test whose default is a single client has checks that need one, but only several clients find races.
   const concurrency = usual.concurrency === 1 && early.chance(1 / 2) ? 1 : several;
   const burst =
     burstPeriod === undefined
       ? Math.min(Math.max(1, Math.floor(perBurst / concurrency)), fewest.burst * random.pick(FACTORS))
       : Math.ceil((burstPeriod * slowness * rate) / concurrency);
-  const patience = early.pick(holdsNodeBack ? [1] : [1, 2, 5]) * slowness * SECOND;
+  const patience = Math.round(early.pick(holdsNodeBack ? [1] : [1, 2, 5]) * slowness * SECOND);
   return {
     concurrency,
     rate,
-    burst,
+    burst: random.fork('steady').chance(steadyShare) ? 0 : burst,
     timeLimit: seconds * SECOND,
     timeout: Math.min(usual.timeout, patience),
   };

@@ -1,43 +1,48 @@
-import { claimsConvergence, claimsSessions } from '../../../../workloads/guarantees/checkers-for.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { FaultKind } from '../../../core/faults/fault.ts';
 import type { Cell } from '../../../core/spec/campaign/campaign.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec, type SystemTest } from '../../../core/spec/resolve.ts';
-import { deploy } from '../../../core/world/deploy.ts';
+import { logScale } from '../../../core/world/log-scale.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import { type RandomStream, randomOf, type Seed } from '../../../core/world/random.ts';
 import { bootSeedOf } from '../../snapshots/boot.ts';
-import { isCluster, SMALLEST_CLUSTER } from './cluster.ts';
+import { isCluster, isWeaklyConsistent, SMALLEST_CLUSTER, type Subject, slownessOf } from './cluster.ts';
 import { drawNemeses } from './draw-faults.ts';
 import { drawLoad } from './draw-load.ts';
 import { drawParameters, drawValues } from './draw-parameters.ts';
-import { type Kind, kindsOf } from './kinds.ts';
+import type { FailoverProbe } from './failover-probe.ts';
+import { type Kind, kindsOf, sharesOf } from './kinds.ts';
+import { withoutFaults } from './without-faults.ts';
 
 /** Draws that a system may reject, such as a number of nodes that does not suit its topology, before the error is the user's. */
 const TRIES = 8;
+
+/** The smallest cluster in which a minority has more than one node. */
+const LARGE_CLUSTER = 5;
 
 /**
  * The kinds of run of a cell in a general campaign, and the test of each seed. That test is an ordinary spec, which replays without the
  * campaign. `given` names the user's parameters, which no draw may change.
  */
 export function drawnRuns(
-  cell: SystemTest,
+  subject: Subject,
   registry: Registry,
   given: readonly string[],
-): Required<Pick<Cell, 'kinds' | 'kindOf' | 'draw'>> {
-  const { system, spec, systemParameters } = cell;
-  const options = { workload: spec.workload, bugs: new Set<string>(), parameters: systemParameters };
-  const deployment = deploy(system, options).deployment as ProcessDeployment;
+  failover: FailoverProbe,
+): Required<Pick<Cell, 'kinds' | 'kindOf' | 'draw' | 'failover'>> {
+  const { cell, deployment } = subject;
+  const { system, spec } = cell;
   // Versions and the user's settings do not change the draw, so that two versions meet the same tests.
   const { version: _, 'reference-version': __, settings: ___, ...variant } = spec.systemParameters;
   const name = `general/${spec.workload}/${JSON.stringify(variant)}`;
-  const kinds = kindsOf(cell, deployment.nodes.max);
+  const kinds = kindsOf(subject);
   // Consecutive seeds take these turns. Each cell has another order, so that a few seeds cover many kinds.
   const turns = randomOf(name).shuffle(kinds.flatMap((kind) => Array<Kind>(kind.weight).fill(kind)));
   const kindOf = (seed: Seed) => turns[numberOf(seed) % turns.length]!;
 
-  const draw = (seed: Seed, attempt = 1): SystemTest => {
+  const draw = (seed: Seed, avoided: ReadonlySet<FaultKind>, attempt = 1): SystemTest => {
     const kind = kindOf(seed);
     const stream = `${name}/${attempt}`;
     const random = randomOf(seed).fork(stream);
@@ -50,17 +55,18 @@ export function drawnRuns(
       // Drawn parameters may enable further maintenance operations.
       const parameters = drawParameters(cell, { given, keepsDefaults }, boot.fork('tunables'));
       const tuned = resolveSpec({ ...spec, systemParameters: parameters }, registry) as SystemTest;
-      const input = drawInput({ cell: tuned, deployment, kind, nodes }, random, boot);
-      return resolveSpec({ ...input, seed }, registry);
+      const input = drawInput({ cell: tuned, deployment, kind, nodes, failover }, random, boot);
+      return resolveSpec({ ...input, nemeses: withoutFaults(input.nemeses, avoided), seed }, registry);
     } catch (error) {
       if (!(error instanceof UsageError) || attempt === TRIES) throw error;
-      return draw(seed, attempt + 1);
+      return draw(seed, avoided, attempt + 1);
     }
   };
   return {
-    kinds: new Map(kinds.map(({ name, weight }) => [name, weight / turns.length])),
+    kinds: sharesOf(kinds, subject),
     kindOf: (seed) => kindOf(seed).name,
-    draw: (seed) => draw(seed),
+    draw: (seed, avoided = new Set()) => draw(seed, avoided),
+    failover,
   };
 }
 
@@ -71,35 +77,45 @@ function numberOf(seed: Seed): number {
 }
 
 /** Small clusters cost least, and have the fewest copies to hide a loss. */
-function drawNodes({ nodes }: ProcessDeployment, { size }: Kind, random: RandomStream): number {
+function drawNodes(
+  { nodes }: ProcessDeployment,
+  { size, largeShare = 1 / 16 }: Kind,
+  random: RandomStream,
+): number {
   if (!isCluster(size === 'fewest nodes' ? nodes.min : nodes.max)) return nodes.min;
-  return Math.max(SMALLEST_CLUSTER, random.chance(1 / 16) ? nodes.default : nodes.min);
+  const large = Math.max(nodes.default, nodes.max >= LARGE_CLUSTER ? LARGE_CLUSTER : 0);
+  return Math.max(SMALLEST_CLUSTER, random.chance(largeShare) ? large : nodes.min);
 }
 
-interface Subject {
-  readonly cell: SystemTest;
-  readonly deployment: ProcessDeployment;
+interface Drawn extends Subject {
+  readonly failover: FailoverProbe;
   readonly kind: Kind;
   readonly nodes: number;
 }
 
 /** `boot` draws what must be known before the servers start. */
-function drawInput({ cell, deployment, kind, nodes }: Subject, random: RandomStream, boot: RandomStream) {
-  const { spec, system, workload, workloadOptions, operations = [] } = cell;
-  // A server that takes long to settle also takes long to fail over, so its faults must last longer.
-  const slowness = Math.min(3, Math.max(1, (deployment.defaults?.settle ?? 0) / (10 * SECOND)));
-  const needsQuiet =
-    claimsConvergence(workloadOptions) ||
-    claimsSessions(workloadOptions) ||
-    deployment.defaults?.settle !== undefined;
-  const load = drawLoad(cell, { ...kind, nodes, slowness }, random.fork('load'), boot.fork('clients'));
+function drawInput(
+  { cell, deployment, kind, nodes, failover: probe }: Drawn,
+  random: RandomStream,
+  boot: RandomStream,
+) {
+  const { spec, system, workload, operations = [] } = cell;
+  const failover = probe.time;
+  const slowness = slownessOf(deployment, isCluster(nodes) ? probe.measured : undefined);
+  const needsQuiet = isWeaklyConsistent(cell) || deployment.defaults?.settle !== undefined;
+  const shape = { ...kind, nodes, slowness, failover };
+  const load = drawLoad(cell, shape, random.fork('load'), boot.fork('clients'));
+  const idle = kind.idleSeconds ? logScale(random.fork('idle'), ...kind.idleSeconds) * SECOND : 0;
   const machine = boot.fork('machine');
   const { beyondModel = false } = kind;
   return {
     system: spec.system,
     systemParameters: spec.systemParameters,
     workload: spec.workload,
-    workloadParameters: drawValues(workload.shapes, random.fork('shape')),
+    workloadParameters: drawValues(
+      { ...workload.shapes, ...(kind.failovers && workload.sparseShapes) },
+      random.fork('shape'),
+    ),
     nemeses: drawNemeses(kind.nemeses, {
       random: random.fork('faults'),
       timeLimit: load.timeLimit,
@@ -110,12 +126,17 @@ function drawInput({ cell, deployment, kind, nodes }: Subject, random: RandomStr
       impossible: operations.filter((name) => nodes === 1 && deployment.maintenance?.[name]?.needsPeers),
       files: system.checksummedFiles,
       slowness,
+      failover,
+      idle,
+      members: deployment.members,
     }),
     beyondModel,
     nodes,
     ...load,
-    // Healing already waits until every node is ready.
-    settle: needsQuiet ? spec.settle : SECOND / 2,
+    timeLimit: load.timeLimit + idle,
+    ...(isCluster(nodes) && { failover }),
+    // Healing already waits until every node is ready. Peers that back off exponentially may retry only after a second absence.
+    settle: needsQuiet ? spec.settle + idle : SECOND / 2,
     // A slow system keeps the schedule of its shared boot.
     schedule: machine.chance(2 / 3) || (kind.needsStalls && !system.slowStart) ? 'stalls' : 'uniform',
     cores: machine.chance(1 / 8) ? 2 : 1,

@@ -10,7 +10,9 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import { own } from '../../../core/world/own.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { worldsOf } from '../../../core/world/system.ts';
+import { deployed, isCluster } from './cluster.ts';
 import { drawnRuns } from './draw-run.ts';
+import { FailoverProbe } from './failover-probe.ts';
 
 /** The first variant is the most productive, such as the strictest isolation level. It gets this many times the work of another. */
 const FIRST_WEIGHT = 3;
@@ -42,6 +44,7 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
   const cells = new Map<string, Cell>();
   const served = new Set<string>();
   const refusals = new Map<string, UsageError>();
+  const probes = new Map<Variant, FailoverProbe>();
   for (const variant of variants)
     for (const workload of workloads) {
       const systemParameters = merged(variant, parameters);
@@ -57,7 +60,10 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
         const resolved = resolveSpec(input, registry);
         if (!resolved.servers) throw notServers(name);
         const weight = (resolved.workload.weight ?? 1) * (variant === variants[0] ? FIRST_WEIGHT : 1);
-        const runs = drawnRuns(resolved, registry, Object.keys(systemParameters));
+        const [subject, given] = [deployed(resolved), Object.keys(systemParameters)];
+        const probe = probes.get(variant) ?? new FailoverProbe(subject, registry, given);
+        if (isCluster(subject.deployment.nodes.max)) probes.set(variant, probe);
+        const runs = drawnRuns(subject, registry, given, probe);
         cells.set(cellId({ resolved }), { resolved, seeds, weight, ...runs });
         served.add(workload);
       } catch (error) {

@@ -91,6 +91,7 @@ const lineSchema = z.object({
   faults: amount,
   events: amount,
   nanos: amount,
+  failover: amount.optional(),
   kinds: z.array(text).readonly().optional(),
   doubts: z.array(text).readonly().optional(),
   reached: z.record(text, z.boolean()).optional(),

@@ -89,6 +89,9 @@ export class RecoveryCheck {
       // The report must wait until this event has been recorded.
       if (hasTriedAll && this.overloadIn(outage) !== undefined)
         this.world.after(0, () => this.fail({ kinds: [f] }, outage));
+      // An excused livelock is no violation, but further retries would take many CPU minutes.
+      else if (hasTriedAll && this.excuseFor(outage) !== undefined && this.loadIn(outage) !== undefined)
+        return 'stop';
     }
     return undefined;
   }
@@ -179,9 +182,11 @@ export class RecoveryCheck {
   private overloadIn(outage: Outage): number | undefined {
     const { began } = outage;
     const isDue = this.world.now() - began.time >= (this.declared?.within ?? 0);
-    return isDue && this.isRequired && this.excuseFor(outage) === undefined
-      ? this.meter.overload(began, this.reading(), this.lines.showLoop)
-      : undefined;
+    return isDue && this.isRequired && this.excuseFor(outage) === undefined ? this.loadIn(outage) : undefined;
+  }
+
+  private loadIn({ began }: Outage): number | undefined {
+    return this.meter.overload(began, this.reading(), this.lines.showLoop);
   }
 
   private fail({ kinds, nodes }: Shortfall, outage: Outage): void {

@@ -34,6 +34,7 @@ import { declareSourceUrls } from '../modules/source-urls.ts';
 import { evaluateOn } from '../process/evaluate.ts';
 import { CONTROL, ControlNode } from './control-node.ts';
 import type { ControlTask, SimulationCalls } from './control-process/protocol.ts';
+import { LeaderTracker } from './leader-tracker.ts';
 import type { NodeListener, NodeServers, NodeServersOptions } from './node-servers.ts';
 import { SimulatedServers } from './simulated-servers.ts';
 
@@ -51,6 +52,8 @@ export interface ServersOptions
   readonly syncsAtStart?: boolean | undefined;
   /** Whether to poll the nodes for leaders. Nemeses target leaders, and reports show them. Default: true. */
   readonly watchesLeaders?: boolean | undefined;
+  /** Whether a `LeaderTracker` replaces the polls at fixed intervals. */
+  readonly tracksElections?: boolean | undefined;
   /** Whether nodes leave and rejoin the cluster. Default: false. */
   readonly changesMembers?: boolean | undefined;
   /** Timeout of an operation, in ns. */
@@ -87,6 +90,7 @@ class ServersRun {
   private readonly locations: readonly NodeLocation[];
   private readonly diskFaults = new DiskFaultLog(() => this.sim.now);
   private leaders: readonly NodeId[] = [];
+  private tracker: LeaderTracker | undefined;
   private readonly tracedRoles = new Map<NodeId, boolean>();
   private exits = 0;
   private serverListener: ServerListener | undefined;
@@ -112,6 +116,7 @@ class ServersRun {
     this.portable = (text) => view?.seenIn(text) ?? text;
     this.control = new ControlNode(sim, this.portable);
     const lan = createLan(sim);
+    if (options.tracksElections) lan.onPayload = (from, to) => this.tracker?.noteMessage(from, to);
     const networks = [...nodes, CLIENTS].map((name) => lan.join(name, sim.join(name)));
     this.locations = nodes.map((id, i) => ({
       id,
@@ -172,6 +177,7 @@ class ServersRun {
       health: this.health(),
       inject: async (fault) => {
         diskFaults.inject(fault);
+        this.tracker?.noteFault();
         if (isMaintenance(fault)) return this.maintain(fault);
         if (fault.kind === 'members/leave' || fault.kind === 'members/join') {
           await world.inject(fault);
@@ -188,6 +194,7 @@ class ServersRun {
         return world.inject(faultyClients ? extendToNeighbour(fault, nodes[0]!, CLIENTS) : fault);
       },
       healAll: async () => {
+        this.tracker?.stop();
         healAll(sim, { starts: false });
         diskFaults.healAll();
         await control.ask((remote, done) => remote.recover(done));
@@ -270,6 +277,13 @@ class ServersRun {
       });
     if (this.options.syncsAtStart)
       for (const { id } of this.locations) this.sim.machines.get(id)!.disk.syncAll?.();
+    if (this.options.tracksElections && this.options.deployment.leads !== undefined)
+      this.tracker = new LeaderTracker({
+        clock: this.sim,
+        nodes: this.options.nodes,
+        leads: (node) => this.control.ask((remote, done) => remote.leads(node, done)) as Promise<boolean>,
+        onChange: (leaders) => this.setLeaders(leaders),
+      });
   }
 
   private get task(): ControlTask {
@@ -283,7 +297,7 @@ class ServersRun {
       workload,
       bugs,
       parameters: paths.seenIn(parameters),
-      watchesLeaders,
+      watchesLeaders: watchesLeaders && !this.options.tracksElections,
       // Built-in servers keep the delay, because their published seeds and results depend on it.
       pollsAtOnce: this.options.isOfUser === true && !this.sim.semantics.unwatchedLeaders,
       changesMembers,
@@ -320,6 +334,11 @@ class ServersRun {
       },
       onKilled: (node) => sim.tracer?.record({ what: 'killed', node }),
     };
+  }
+
+  private setLeaders(leaders: readonly NodeId[]): void {
+    this.leaders = leaders;
+    for (const node of this.machines.keys()) this.traceRole(node, leaders.includes(node));
   }
 
   /** Adds a node's role to the trace, if the role has changed since the last poll or the node has restarted. */
@@ -374,10 +393,7 @@ class ServersRun {
         ),
       printed: (node, process) => machine(node).printed(process),
       diskExposure: (node) => JSON.stringify(diskFaults.of(node, machine(node).ioErrorAt)),
-      leads: (nodes) => {
-        this.leaders = JSON.parse(nodes);
-        for (const node of this.machines.keys()) this.traceRole(node, this.leaders.includes(node));
-      },
+      leads: (nodes) => this.setLeaders(JSON.parse(nodes)),
       report: (observation) =>
         sim.wakeAt(sim.now, () => sim.observer(JSON.parse(this.portable(observation)))),
     };

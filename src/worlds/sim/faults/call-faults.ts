@@ -8,6 +8,9 @@ import type { Call } from '../traffic.ts';
 /** The time after which a call with a lost response is reset. The peer has usually responded by then. */
 const RESET_DELAY = 100 * MILLISECOND;
 
+/** The time in which a caller writes all parts of a request. */
+const WRITE_TIME = MILLISECOND;
+
 interface DisturbedCall {
   readonly link: Link;
   end(): void;
@@ -24,7 +27,7 @@ export function disturbCall(
 ): void {
   const calls = disturbed.get(sim) ?? new Set();
   const isLost = how === 'lost-response';
-  const release = (how === 'slow-request' ? request : response).hold();
+  let release = (how.endsWith('request') ? request : response).hold();
   const call: DisturbedCall = {
     link,
     end() {
@@ -35,6 +38,10 @@ export function disturbCall(
   };
   disturbed.set(sim, calls.add(call));
   if (isLost) sim.at(sim.now + RESET_DELAY, call.end);
+  if (how === 'late-request')
+    sim.at(sim.now + WRITE_TIME, () => {
+      if (calls.has(call)) release = request.resetSender();
+    });
 }
 
 /** Lets the slow calls on these links continue. Default: all links. */

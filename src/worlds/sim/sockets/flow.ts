@@ -93,6 +93,26 @@ export class Flow {
     };
   }
 
+  /** Resets only the sender's end. The returned function delivers the data that had not arrived by then, followed by a FIN. */
+  resetSender(): Release {
+    const { from, to, unsent } = this;
+    if (!from.isOpen || this.isFinDelivered) return () => {};
+    for (const { kind, bytes } of [...this.flight.drop()].reverse()) this.putBack(kind, bytes);
+    const segments: [SegmentKind, Uint8Array][] = this.opening ? [[OPEN, EMPTY_PACKET]] : [];
+    while (unsent.size > 0) segments.push([DATA, unsent.take(unsent.size)]);
+    segments.push([FIN, EMPTY_PACKET]);
+    this.stop();
+    resetEnd(from);
+    return () => {
+      const at = this.wires.now;
+      for (const [kind, bytes] of segments) {
+        if (!to.host.powered || !to.isOpen) return;
+        if (!this.deliver({ kind, bytes, at, message: this.traceSegment(kind, bytes, at) })) break;
+      }
+      if (to.isOpen) this.wires.at(at, () => to.onReadable());
+    };
+  }
+
   /** Sends a FIN after the written data. */
   finish(): void {
     this.finishing = true;

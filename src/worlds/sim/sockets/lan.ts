@@ -25,6 +25,11 @@ export class Lan implements Neighbours {
     this.wires.listener = listener;
   }
 
+  /** Sets the listener for packets that carry data to another machine. */
+  set onPayload(listener: PacketTransport['onPayload']) {
+    this.wires.onPayload = listener;
+  }
+
   /** Sets the listener for refused connections. */
   set onRefused(listener: RefusalListener) {
     this.wires.onRefused = listener;

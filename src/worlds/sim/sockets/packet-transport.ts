@@ -44,6 +44,8 @@ export class PacketTransport {
   onRefused: RefusalListener = () => {};
   /** Called with both ends of each new connection. They are sockets, whose module imports this one. */
   onConnection: (client: object, server: object) => void = () => {};
+  /** Called for each packet with a payload that is on its way to another machine. */
+  onPayload: ((from: NodeId, to: NodeId) => void) | null = null;
   private readonly surroundings: NetworkContext;
   private readonly links: Links;
   private readonly randomSource: StatelessRandomSource;
@@ -75,6 +77,7 @@ export class PacketTransport {
     if (from === to) return this.loopbackArrival(from);
     const at = this.links.arrival(from.number, to.number, now, packet);
     if (at === LOST) return LOST;
+    if (packet !== EMPTY_PACKET) this.onPayload?.(from.name, to.name);
     return this.links.carried(from.number, to.number, packet, now) === packet ? at : LOST;
   }
 
@@ -94,6 +97,7 @@ export class PacketTransport {
       if (arrival === LOST) return LOST;
       last = Math.max(last, arrival);
     }
+    this.onPayload?.(from.name, to.name);
     return last;
   }
 

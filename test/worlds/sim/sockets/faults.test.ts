@@ -1,6 +1,8 @@
 // @module-tag slow
+
 import { expect, test } from 'vitest';
 import { MILLISECOND, MINUTE, SECOND } from '../../../../src/core/world/nanos.ts';
+import type { Call } from '../../../../src/worlds/sim/traffic.ts';
 import { connected, Reader, ToyLan } from './toy-lan.ts';
 
 const both = [
@@ -151,4 +153,20 @@ test('long writes arrive in pieces, and small ones together, by chance', () => {
     );
   expect(counts((client) => client.write('x'.repeat(5000)))).toEqual(new Set([1, 2]));
   expect(counts((client) => [client.write('{'), client.write('}')])).toEqual(new Set([1, 2]));
+});
+
+test('a late request arrives whole and in order, although its sender has seen a reset', () => {
+  const toy = new ToyLan();
+  const { client, server } = connected(toy);
+  const calls: Call[] = [];
+  toy.a.traffic.callObservers.add((call) => calls.push(call));
+  client.write('in flight, ');
+  calls[0]!.request.hold();
+  client.write('held');
+  const release = calls[0]!.request.resetSender();
+  toy.pass(MINUTE);
+  expect([client.events, server.events, server.text]).toEqual([['connected', 'ECONNRESET'], [], '']);
+  release(true);
+  toy.pass(MILLISECOND);
+  expect([server.events, server.text]).toEqual([['EOF'], 'in flight, held']);
 });
