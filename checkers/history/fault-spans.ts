@@ -2,6 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS } from '../../histories/op.ts';
 import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import { REPAIRS } from '../../src/core/faults/repair.ts';
+import { linksIn, withLinks, withoutLinks } from './fault-links.ts';
 
 /** One fault, from its injection to its repair. */
 export interface FaultSpan {
@@ -15,6 +16,8 @@ export interface FaultSpan {
   readonly begin: Nanos;
   /** The time of the repair, or infinity if the fault was never repaired. */
   readonly end: Nanos;
+  /** Set if `exactSpansOf` has split the fault: its parameters, with the links that it affected during this span. */
+  readonly part?: object;
 }
 
 export interface Faults {
@@ -46,6 +49,7 @@ interface OpenSpan {
   readonly from: number;
   readonly begin: Nanos;
   readonly value: FaultValue;
+  readonly isPart?: boolean;
 }
 
 /** The fields of a nemesis operation's value that match a repair to its fault. */
@@ -60,25 +64,43 @@ interface FaultValue {
  * Extracts the faults from the nemesis's operations, by function name. `heal` ends every fault. A repair that names a
  * node, a grudge (the partition's blocked pairs) or links ends only the faults with equal fields. Jepsen's `stop-x`
  * ends `start-x`. A strobe ends after its stated duration. Any function that is not a known repair counts as a fault.
+ * The span of a fault that is repaired link by link is therefore an upper bound. Verdicts depend on these spans; reports use `exactSpansOf`.
  */
 export function faultsOf(history: History): Faults {
   let faults = cache.get(history);
-  if (faults === undefined) cache.set(history, (faults = readFaults(history)));
+  if (faults === undefined) cache.set(history, (faults = readFaults(history, false)));
   return faults;
 }
 
+/**
+ * Like `faultsOf`, but a network fault's span ends as soon as one of its links is repaired. The remaining links continue as a new span,
+ * unless another partition cuts them too.
+ */
+export function exactSpansOf(history: History): readonly FaultSpan[] {
+  let spans = exactCache.get(history);
+  if (spans === undefined) {
+    spans = readFaults(history, true)
+      .spans.filter(({ part, begin, end }) => part === undefined || end > begin)
+      .sort((a, b) => a.begin - b.begin);
+    exactCache.set(history, spans);
+  }
+  return spans;
+}
+
 /** False for a fault whose completion or repair reports that it hit nothing: no process, no file, or no packet. */
-export function hadEffect({ kind, from, to }: FaultSpan, history: History): boolean {
+export function hadEffect({ kind, from, to, part }: FaultSpan, history: History): boolean {
   const result = history.pair[from]! < 0 ? undefined : history.value(history.pair[from]!);
   if (result === 'was dead' || result === 'no such file') return false;
-  const repair = kind === 'network/cut' && to < history.length ? history.value(to) : undefined;
+  const repair =
+    kind === 'network/cut' && part === undefined && to < history.length ? history.value(to) : undefined;
   return (repair as { readonly lostToCuts?: number } | null | undefined)?.lostToCuts !== 0;
 }
 
 /** Cached, because several checkers need the faults of the same history. */
 const cache = new WeakMap<History, Faults>();
+const exactCache = new WeakMap<History, readonly FaultSpan[]>();
 
-function readFaults(history: History): Faults {
+function readFaults(history: History, splits: boolean): Faults {
   const spans: FaultSpan[] = [];
   const refused = new Map<string, string>();
   let open: OpenSpan[] = [];
@@ -86,7 +108,27 @@ function readFaults(history: History): Faults {
     const { kind, from, begin, value } = span;
     const repaired = to < history.length ? history.time[to]! : Number.POSITIVE_INFINITY;
     const end = Math.min(repaired, begin + (value.lasts ?? Number.POSITIVE_INFINITY));
-    spans.push({ kind, node: value.node, from, to, begin, end });
+    spans.push({ kind, node: value.node, from, to, begin, end, ...(span.isPart && { part: value }) });
+  };
+  const repairLinks = (f: string, repair: FaultValue, to: number): void => {
+    const repaired = linksIn(repair);
+    const affected = open.filter(
+      ({ kind, value }) =>
+        FAULTS_BY_REPAIR[f]?.includes(kind) &&
+        withoutLinks(repaired, linksIn(value)).length < repaired.length,
+    );
+    open = open.filter((span) => !affected.includes(span));
+    for (const span of affected) {
+      const remaining = withoutLinks(linksIn(span.value), repaired);
+      close(remaining.length > 0 ? { ...span, isPart: true } : span, to);
+      const cuts = span.kind === 'network/cut' ? open.filter(({ kind }) => kind === span.kind) : [];
+      const links = withoutLinks(
+        remaining,
+        cuts.flatMap(({ value }) => linksIn(value)),
+      );
+      if (links.length > 0)
+        open.push({ ...span, begin: history.time[to]!, value: withLinks(span.value, links), isPart: true });
+    }
   };
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.type[i] !== INVOKE) continue;
@@ -100,6 +142,7 @@ function readFaults(history: History): Faults {
       const ended = open.filter((span) => endsFault(f, value, span));
       open = open.filter((span) => !ended.includes(span));
       for (const span of ended) close(span, done);
+      if (splits && done < history.length) repairLinks(f, value, done);
     } else {
       const span = { kind: f, from: i, begin: history.time[i]!, value };
       if (findFaultDeclaration(f)?.repair === null) close(span, done);

@@ -57,7 +57,7 @@ export function blindSpotLine<Run>(
   const sentence = cutMiddle(text, MAX_SENTENCE_LENGTH);
   const line = isUnreached
     ? `! ${sentence} in ${counted(runs, 'run')}, so a pass proves little`
-    : `! ${counted(runs, 'run')} (${nameOf(first)}${runs > 1 ? ' ...' : ''}): ${sentence}, so the pass proves little`;
+    : `! ${counted(runs, 'run')}${runs > 1 ? `, for example ${nameOf(first)}` : ` (${nameOf(first)})`}: ${sentence}, so the pass proves little`;
   return blindSpotText({ name: cutMiddle(name, MAX_SENTENCE_LENGTH), text: line });
 }
 

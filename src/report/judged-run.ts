@@ -57,7 +57,7 @@ function earlyEnd({ endedBy, model }: RunRecord): string | undefined {
   const { checker, event, time, timeLimit } = endedBy;
   // A function test normally finishes long before its time limit, so the limit is not worth mentioning.
   const ofTimeLimit = model !== undefined && timeLimit > time ? ` of ${formatDuration(timeLimit)}` : '';
-  return `ended at ${seconds(time)}${ofTimeLimit}, event ${grouped(event)}, as soon as ${checker} found this`;
+  return `ended at ${seconds(time)}${ofTimeLimit}, event ${grouped(event)}, when the checker "${checker}" found a violation`;
 }
 
 /** A label and the path or command that it introduces. */

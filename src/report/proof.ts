@@ -54,7 +54,7 @@ export function proofOf(anomaly: Anomaly, history: History, spans: readonly Faul
   };
 }
 
-export function proofFault({ kind, from, to, begin, end }: FaultSpan, history: History): ProofFault {
+export function proofFault({ kind, from, to, begin, end, part }: FaultSpan, history: History): ProofFault {
   const outcome = history.pair[from]! < 0 ? null : history.value(history.pair[from]!);
   const damage = damageIn(
     outcome === 'soon' && kind === 'disk/lose-unsynced' ? lateLoss(history, from) : outcome,
@@ -65,7 +65,7 @@ export function proofFault({ kind, from, to, begin, end }: FaultSpan, history: H
   const place = callPlaceIn(outcome);
   return {
     kind,
-    value: history.value(from),
+    value: part ?? history.value(from),
     begin,
     end: isPermanent ? undefined : end,
     ...(damage.length > 0 && { damage }),

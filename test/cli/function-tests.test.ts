@@ -132,7 +132,7 @@ test('skip, only and todo select the tests, and skipped tests are listed', async
   const { code, out, err } = await run('test', marked, '--threads', '1');
   expect(out).toMatch(/^✓ 1 +2 seeds.*\n✓ 2 +1 seed /m);
   expect(out).toContain(
-    '\n1\nblind spots:\n! 2 runs (seed 1 ...): no add succeeded, so the pass proves little',
+    '\n1\nblind spots:\n! 2 runs, for example seed 1: no add succeeded, so the pass proves little',
   );
   expect([code, err.trim()]).toEqual([0, 'skipped: "0", "3", "4"']);
   write('.skip', '.todo');

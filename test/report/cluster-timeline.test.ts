@@ -55,7 +55,10 @@ const leaders = Array.from({ length: 20 }, (_, i) => ({
   end: ns(i + 1.05),
 }));
 const CHURN = [
-  fault(0, 'network/shape', { delay: ns(0.01) }),
+  fault(0, 'network/shape', {
+    links: NODES.flatMap((a) => NODES.filter((b) => a !== b).map((b) => [a, b])),
+    policy: { latency: { base: ns(0.01), tail: 0 } },
+  }),
   ...NODES.map((node) => fault(0, 'disk/slow', { node, fsync: ns(0.01) })),
   ...leaders.map(({ node }, i) => isolate(i + 0.4, node)),
   // This partition is healed at once, so no timeline shows it.
@@ -108,6 +111,52 @@ test('a permanent kill has no end', async () => {
     nodes: 3,
     leaders: leaders.slice(0, 2),
   });
+});
+
+test('partitions end with their first healed link, leaders with their power loss, and removals have no end', async () => {
+  const history = merged(
+    isolate(1, 'n1').slice(0, 2),
+    isolate(2, 'n3').slice(0, 2),
+    fault(2.1, 'network/heal', { grudge: { n1: ['n2'], n2: ['n1'] } }),
+    fault(3, 'network/heal', { grudge: { n1: ['n3'], n3: ['n1'] } }),
+    fault(4, 'network/heal', { grudge: { n2: ['n3'], n3: ['n2'] } }),
+    fault(5, 'disk/lose-unsynced', { node: 'n1', fate: 'lost' }),
+    fault(6, 'members/leave', { node: 'n2', via: 'n3', overlaps: true, keepsRunning: true }),
+    fault(7, 'members/join', { node: 'n2' }),
+    fault(8, 'disk/eio', { node: 'n2', probability: 1 }),
+    fault(8.1, 'network/shape', {
+      links: [
+        ['n1', 'n2'],
+        ['n2', 'n1'],
+      ],
+      policy: { loss: 0.5 },
+    }),
+    fault(8.2, 'network/unshape', { links: [['n1', 'n2']] }),
+  );
+  const checker = new NodeAssertions();
+  for (const [node, at] of [
+    ['n1', 0.1],
+    ['n2', 8.5],
+  ] as const)
+    checker.observe({ form: 'agree', name: 'applied' }, { node, time: ns(at), key: '9', value: node });
+  await expectReport('durations', checker.verdicts()[0]!, history, {
+    nodes: 3,
+    leaders: [{ node: 'n1', begin: ns(0.5), end: ns(8) }],
+  });
+});
+
+test('only lines that are identical apart from timestamps count as repeats', () => {
+  const log = [
+    '[10:00:01] retry 1',
+    '[10:00:02] retry 1',
+    'applied 3 61dd',
+    'applied 4 fa07',
+    'applied 4 fa07',
+  ];
+  expect(foldLog(log.join('\n'))).toEqual([
+    '2 times: [10:00:02] retry 1',
+    '3 similar lines, the last: applied 4 fa07',
+  ]);
 });
 
 test('a loss during a partition is not filed under power losses at other times', () => {

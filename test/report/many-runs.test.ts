@@ -69,7 +69,9 @@ test('runs that all pass are one line', () => {
 
 test('passes that prove little are told with the first seed', () => {
   const lines = report(judged(1, true), judged(2, true, ['no read']), judged(3, true, ['no read']));
-  expect(lines).toContain('! 2 runs (seed 2 ...): no read, so the pass proves little [vacuous-check:c]');
+  expect(lines).toContain(
+    '! 2 runs, for example seed 2: no read, so the pass proves little [vacuous-check:c]',
+  );
 });
 
 test('runs that were stopped are left out of the count', () => {

@@ -1,14 +1,13 @@
-import { list } from '../../../checkers/history/describe.ts';
-import { type FaultSpan, faultsOf, hadEffect } from '../../../checkers/history/fault-spans.ts';
+import type { ClusterFacts } from '../../../checkers/checker.ts';
+import { exactSpansOf, type FaultSpan, hadEffect } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
 import { NEMESIS } from '../../../histories/op.ts';
 import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import { healedAt } from '../decisive-events.ts';
-import { describeDamagedFiles, describeFault } from '../fault-table.ts';
 import { proofFault } from '../proof.ts';
 import type { Candidate } from './entry.ts';
+import { faultText } from './fault-text.ts';
 
 const SLOWDOWNS = ['network/shape', 'disk/slow'];
 
@@ -19,47 +18,55 @@ const EVENT_TEXTS: ReadonlyMap<string, string> = new Map([
   [MEMBER_JOINED, 'has joined the cluster'],
 ]);
 
-/** The faults that began by `end` and had an effect. Slowdowns that last for most of the run share one entry. */
-export function faultEntries(history: History, suspects: readonly FaultSpan[], end: Nanos): Candidate[] {
+/** The faults that began by `end` and had an effect. Slowdowns that begin and end together share one entry. */
+export function faultEntries(
+  history: History,
+  suspects: readonly FaultSpan[],
+  end: Nanos,
+  nodes: number | undefined,
+): Candidate[] {
   const isVoid = (span: FaultSpan) => span.kind === 'network/cut' && span.end === span.begin;
-  const spans = faultsOf(history).spans.filter(
+  const spans = exactSpansOf(history).filter(
     (span) => span.begin <= end && !isVoid(span) && hadEffect(span, history),
   );
-  const healed = Math.min(healedAt(history), history.time[history.length - 1]!);
-  const isLasting = (span: FaultSpan) =>
-    span.end >= healed || span.end - span.begin > (healed - history.time[0]!) / 2;
-  const lasting = spans.filter((span) => SLOWDOWNS.includes(span.kind) && isLasting(span));
-  const merged = lasting.length > 1 ? lasting : [];
-  const entries = spans
-    .filter((span) => !merged.includes(span))
-    .map((span) => ({ ...faultEntry(span, history), isPinned: suspects.includes(span) }));
-  if (merged.length === 0) return entries;
-  const nodes = [...new Set(merged.flatMap(({ node }) => node ?? []))].sort();
-  const text = list([
-    ...(merged.some(({ kind }) => kind === 'network/shape') ? [labelOf('network/shape')] : []),
-    ...(nodes.length > 0 ? [`slow disks on ${nodes.join(' ')}`] : []),
-  ]);
-  return [
-    { time: merged[0]!.begin, end: Math.max(...merged.map((span) => span.end)), kind: 'fault', text },
-    ...entries,
-  ];
+  const groups = new Map<unknown, FaultSpan[]>();
+  for (const span of spans) {
+    const key = SLOWDOWNS.includes(span.kind) ? `${span.begin} ${Math.min(span.end, end + 1)}` : span;
+    groups.set(key, [...(groups.get(key) ?? []), span]);
+  }
+  return [...groups.values()].map((group) => {
+    const first = group[0]!;
+    const disks = group.length > 1 ? group.filter(({ kind }) => kind === 'disk/slow') : [];
+    const texts = group
+      .filter((span) => !disks.includes(span))
+      .map((span) => faultText(proofFault(span, history), nodes));
+    if (disks.length > 0)
+      texts.push(`slow disk: ${[...new Set(disks.map(({ node }) => node))].sort().join(' ')}`);
+    // A removal is retried even after the next join is requested. Separate events show when each completes.
+    const isInstant = first.kind === 'members/leave' || findFaultDeclaration(first.kind)?.repair === null;
+    return {
+      time: first.begin,
+      end: isInstant ? undefined : (proofFault(first, history).end ?? Number.POSITIVE_INFINITY),
+      kind: 'fault',
+      text: texts.join('; '),
+      isPinned: group.some((span) => suspects.includes(span)),
+    };
+  });
 }
 
-function faultEntry(span: FaultSpan, history: History): Candidate {
-  const fault = proofFault(span, history);
-  const damage = fault.damage === undefined ? '' : `; damaged ${describeDamagedFiles(fault.damage)}`;
-  return {
-    time: span.begin,
-    end:
-      findFaultDeclaration(span.kind)?.repair === null ? undefined : (fault.end ?? Number.POSITIVE_INFINITY),
-    kind: 'fault',
-    text: `${labelOf(span.kind)}: ${describeFault(fault).replace('forever true', 'permanently')}${damage}`,
-  };
-}
-
-function labelOf(kind: string): string {
-  // The cluster may reject the request. A separate event shows that the node has left.
-  return kind === 'members/leave' ? 'removal requested' : (findFaultDeclaration(kind)?.label ?? kind);
+/** The leaderships that began by `last`. A kill or a power loss ends a leadership, although polling notices that later. */
+export function leaderEntries(history: History, leaders: ClusterFacts['leaders'], last: Nanos): Candidate[] {
+  const isDelayed = ({ from }: FaultSpan) =>
+    history.pair[from]! >= 0 && history.value(history.pair[from]!) === 'soon';
+  const kills = exactSpansOf(history).filter(
+    (span) => findFaultDeclaration(span.kind)?.process === 'killed' && !isDelayed(span),
+  );
+  return leaders
+    .filter(({ begin }) => begin <= last)
+    .map(({ node, begin, end = Number.POSITIVE_INFINITY }) => {
+      const kill = kills.find((span) => span.node === node && span.begin >= begin);
+      return { time: begin, end: Math.min(end, kill?.begin ?? end), kind: 'leader', text: `${node} leads` };
+    });
 }
 
 /** The exits and completed membership changes before `end`. */

@@ -1,5 +1,5 @@
 import type { Anomaly } from '../../../checkers/checker.ts';
-import { type FaultSpan, faultsOf, hadEffect } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf, type FaultSpan, hadEffect } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { NEMESIS, OK } from '../../../histories/op.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -40,7 +40,7 @@ export function evidenceOf(anomaly: Anomaly, history: History): Evidence {
     return { entries, focus: entries.map(({ time }) => time), suspects: [] };
   }
   if (isStuck(anomaly)) return ofStuckNode(anomaly, history);
-  const suspects = relevantFaults(anomaly, history, faultsOf(history).spans).spans.slice(0, MAX_SUSPECTS);
+  const suspects = relevantFaults(anomaly, history, exactSpansOf(history)).spans.slice(0, MAX_SUSPECTS);
   if (eventOf(anomaly, history) === undefined) return { ...ofOperations(anomaly, history), suspects };
   const time = violationTime(anomaly, history);
   const text = `${nodeOf(anomaly, history) ?? ''} ${kind}`.trim();
@@ -56,7 +56,7 @@ function ofStuckNode(anomaly: Anomaly, history: History): Evidence {
   if (!isSuccess(last))
     while (last >= 0 && !(isSuccess(last) && (node === undefined || history.node(last) === node))) last--;
   const row = last < 0 ? undefined : rowAround(history, last);
-  const later = faultsOf(history).spans.filter(
+  const later = exactSpansOf(history).filter(
     (span) => span.from > (row?.first ?? -1) && hadEffect(span, history),
   );
   const suspects = [later[0], later.find((span) => span.node === node)].filter((span) => span !== undefined);

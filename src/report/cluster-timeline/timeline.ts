@@ -4,7 +4,7 @@ import { printable } from '../../../histories/text/printable.ts';
 import { counted } from '../../core/text/counts.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { cut } from '../layout.ts';
-import { eventEntries, faultEntries } from './context.ts';
+import { eventEntries, faultEntries, leaderEntries } from './context.ts';
 import type { Candidate, TimelineEntry } from './entry.ts';
 import { evidenceOf, isStuck, nodeOf } from './evidence.ts';
 
@@ -37,17 +37,12 @@ export function timelineOf(
   const { entries: evidence, focus, suspects } = evidenceOf(anomaly, history);
   const end = evidence.at(-1)?.time;
   if (end === undefined) return undefined;
-  const leaders = (cluster?.leaders ?? [])
-    .filter(({ begin }) => begin <= end)
-    .map(
-      ({ node, begin, end = Number.POSITIVE_INFINITY }): Candidate => ({
-        time: begin,
-        end,
-        kind: 'leader',
-        text: `${node} leads`,
-      }),
-    );
-  const context = [...leaders, ...faultEntries(history, suspects, end), ...eventEntries(history, end)];
+  const leaders = leaderEntries(history, cluster?.leaders ?? [], end);
+  const context = [
+    ...leaders,
+    ...faultEntries(history, suspects, end, cluster?.nodes),
+    ...eventEntries(history, end),
+  ];
   if (context.length === 0 && !stuck) return undefined;
   const all = [...evidence.slice(0, -1), ...context, evidence.at(-1)!].sort((a, b) => a.time - b.time);
   // A livelock already quotes the lines that its servers repeat.

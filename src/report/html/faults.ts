@@ -1,4 +1,4 @@
-import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { Down, Fault } from '../browser/format/header.ts';
@@ -8,8 +8,8 @@ import type { Names } from './names.ts';
 
 /** The nemesis's faults, each from its injection to its repair. */
 export function pageFaults(history: History, nodes: Names, end: number): Fault[] {
-  return faultsOf(history)
-    .spans.map((span) => {
+  return exactSpansOf(history)
+    .map((span) => {
       const fault = proofFault(span, history);
       return {
         kind: span.kind,

@@ -1,6 +1,6 @@
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import { ANOMALIES } from '../../../checkers/glossary/anomalies.ts';
-import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import { own } from '../../core/world/own.ts';
@@ -72,7 +72,7 @@ function findingOf(
   // A violation that only operations show has no single node and time, so its `event` is null.
   const isShownOnlyByOperations = ops.length > 0 && !isInvariant && violationEvent === undefined;
   const observed = anomaly.observations?.at(-1);
-  const { spans, title } = relevantFaults(anomaly, history, faultsOf(history).spans);
+  const { spans, title } = relevantFaults(anomaly, history, exactSpansOf(history));
   const node = locatingEvent === undefined ? undefined : history.node(locatingEvent);
   return {
     checker: sanitizeName(checker),
@@ -98,7 +98,7 @@ function findingOf(
     ...(isInvariant && { since: lastHeldAt }),
     ...(values && { values }),
     ...(title !== undefined && {
-      suspects: { title, faults: spans.map((span) => faultsOf(history).spans.indexOf(span)) },
+      suspects: { title, faults: spans.map((span) => exactSpansOf(history).indexOf(span)) },
     }),
     event: observed
       ? { node: nodes.number(observed.node), time: observed.time }

@@ -11,7 +11,7 @@ import type {
 } from '../../../checkers/checker.ts';
 import { together } from '../../../checkers/compose.ts';
 import { ANOMALIES, propertyOf } from '../../../checkers/glossary/anomalies.ts';
-import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import { operationsAbout } from '../../../checkers/history/subjects.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Key } from '../../../histories/op.ts';
@@ -170,7 +170,7 @@ export function tracesOf(history: History): Traces {
     return { why, error, stack, time: history.time[first]!, hosts: Object.fromEntries(nodes) };
   });
   const injected = new Map<string, number>();
-  for (const { kind } of faultsOf(history).spans) injected.set(kind, (injected.get(kind) ?? 0) + 1);
+  for (const { kind } of exactSpansOf(history)) injected.set(kind, (injected.get(kind) ?? 0) + 1);
   return { crashes, output: lastOutput(history), injected: sortByCount(injected) };
 }
 
@@ -181,7 +181,7 @@ export function findingOf(
 ): Finding | undefined {
   if (first === undefined || valid === true) return undefined;
   const { kind, message, loss, keys, stack, since, values } = first;
-  const proof = proofOf(first, history, faultsOf(history).spans);
+  const proof = proofOf(first, history, exactSpansOf(history));
   const event = kind === 'crashed' ? undefined : eventOf(first, history);
   const timeline = timelineOf(first, history, cluster);
   const namedOperations = event === undefined ? [] : operationsAbout(history, event);

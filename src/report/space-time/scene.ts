@@ -1,4 +1,4 @@
-import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
@@ -81,13 +81,13 @@ function sceneOf(operations: readonly ProofRow[], { history, messages, nodes }: 
 }
 
 function faultsWithin(history: History, begin: Nanos, end: Nanos): SceneFault[] {
-  return faultsOf(history)
-    .spans.filter((span) => span.begin <= end && span.end >= begin)
+  return exactSpansOf(history)
+    .filter((span) => span.begin <= end && span.end >= begin)
     .map((span) => ({
       kind: span.kind,
       node: span.node,
       begin: Math.max(begin, span.begin),
       end: Math.min(end, span.end),
-      about: `${span.kind} ${describeFault({ kind: span.kind, value: history.value(span.from), place: callPlaceAt(history, span.from) })}`,
+      about: `${span.kind} ${describeFault({ kind: span.kind, value: span.part ?? history.value(span.from), place: callPlaceAt(history, span.from) })}`,
     }));
 }

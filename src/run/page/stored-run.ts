@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path';
-import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
@@ -103,10 +103,10 @@ async function replay(
 async function readBack(folder: string, resolved: ResolvedSpec, recorded: RecordedRun): Promise<TracedRun> {
   const page = pageFor(resolved);
   const history = await recorded.history();
-  const cuts = faultsOf(history).spans.filter(({ kind }) => kind === 'network/cut');
+  const cuts = exactSpansOf(history).filter(({ kind }) => kind === 'network/cut');
   const isCut = (from: string, to: string, time: number) =>
-    cuts.some(({ begin, end, from: event }) => {
-      const { grudge } = (history.value(event) ?? {}) as {
+    cuts.some(({ begin, end, from: event, part }) => {
+      const { grudge } = (part ?? history.value(event) ?? {}) as {
         readonly grudge?: Readonly<Record<string, readonly string[]>>;
       };
       return time > begin && time < end && grudge?.[to]?.includes(from);

@@ -1,5 +1,5 @@
 import type { Anomaly } from '../../../checkers/checker.ts';
-import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE } from '../../../histories/op.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
@@ -100,7 +100,7 @@ function slowStartingPoints(
   readyAt: Nanos,
 ): [likely: ScriptedSpec[], others: ScriptedSpec[]] {
   const violation = violationOf(anomaly, history, recorded.script.operations);
-  const { spans } = faultsOf(history);
+  const spans = exactSpansOf(history);
   const [likeliest] = relevantFaults(anomaly, history, spans).spans;
   const begin = Math.min(
     ...(anomaly.observations ?? []).map(({ time }) => time),

@@ -1,4 +1,4 @@
-import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Fault } from '../../core/faults/fault.ts';
 import type { Inevitability, Turn } from '../../core/spec/inevitability.ts';
@@ -65,7 +65,7 @@ export async function findCause(
     runs: branches.count,
   });
 
-  const [likeliest] = relevantFaults(violation.anomaly, history, faultsOf(history).spans).spans;
+  const [likeliest] = relevantFaults(violation.anomaly, history, exactSpansOf(history)).spans;
   const isLoss = likeliest !== undefined && destroysData(likeliest.kind) && isCertainLoss(violation, history);
   const dataLossResult = await testSuspect(
     culprit ?? (isLoss ? { kind: likeliest.kind, time: likeliest.begin } : undefined),

@@ -1,5 +1,5 @@
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
-import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { decisiveEvents } from '../../report/decisive-events.ts';
@@ -42,7 +42,7 @@ export function violationOf(verdicts: readonly Verdict[], history: History): Vio
 function isFinalCheck(anomaly: Anomaly, history: History): boolean {
   const event = eventOf(anomaly, history);
   if (event === undefined || anomaly.kind === 'crashed' || anomaly.since) return false;
-  return faultsOf(history).spans.every(({ to }) => to < event);
+  return exactSpansOf(history).every(({ to }) => to < event);
 }
 
 /** Whether a branch shows the same violation, as opposed to an independent one at another time. */

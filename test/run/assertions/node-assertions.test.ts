@@ -32,7 +32,7 @@ test('a failure among several runs keeps its logs, and shows the timeline and lo
   expect(readFileSync(`${store}/runs/replicas-1/logs/n1/replica.log`, 'utf8')).toContain('applied 1 hash');
   const { out } = await momus('show', 'replicas-1', '--store', store);
   expect(out).toMatch(
-    /n1 leads.*last success.*killed: n1.*since its last start\s+Failed to read.*times: waiting/s,
+    /n1 leads.*last success.*killed: n1.*since its last start\s+Failed to read.*similar lines, the last: waiting/s,
   );
 });
 

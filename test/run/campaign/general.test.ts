@@ -244,7 +244,7 @@ test("the user's settings replace tunables, and another version gets the same te
 });
 
 test('an invalid system, parameter or workload is rejected before any run', () => {
-  expect(() => campaignOf('raft')).toThrow('has no general campaign');
+  expect(() => campaignOf('raft')).toThrow(/has no general campaign.*add 'virtual' to its `worlds`/);
   expect(() => campaignOf('etcd', { settings: 'oops' })).toThrow('settings: expected name=value');
   expect(() => campaignOf('etcd', { version: 'etcd-3.5' })).toThrow('expected the absolute path');
   expect(() => campaignOf('etcd', {}, ['watch', 'bank'])).toThrow('does not support workload bank');

@@ -40,7 +40,7 @@ describe.runIf(canTrace)('a run wastes no CPU time', () => {
   test('a server that crashes in the same way at each restart ends the run', async () => {
     const { code, text } = await inShell(projectOf(CRASHES), {}, 'test', ...FLAGS);
     expect(text).toContain('n1 crashed 3 times');
-    expect(text).toContain('as soon as crashes found this');
+    expect(text).toContain('when the checker "crashes" found a violation');
     expect(text.replace(/\s+/g, ' ')).toContain('ended the run before its final reads');
     expect(code).toBe(1);
   });

@@ -38,7 +38,11 @@ export interface GeneralOptions {
 export function generalCampaign(registry: Registry, options: GeneralOptions): Campaign {
   const { system: name, parameters, seeds, time } = options;
   const system = own(registry.systems, name);
-  if (system === undefined || !worldsOf(system).includes('virtual')) throw notServers(name);
+  if (system === undefined) throw notServers(name);
+  if (!worldsOf(system).includes('virtual'))
+    throw new UsageError(
+      `${name} has no general campaign, which needs the world virtual; if it is your own server module, add 'virtual' to its \`worlds\`, and otherwise list it in a campaign file`,
+    );
   const variants = variantsFor(system.variants ?? [], parameters);
   const workloads = options.workloads ?? Object.keys(system.serves);
   const cells = new Map<string, Cell>();

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
+import { foldedLine } from '../../../core/text/fold-log.ts';
 
 const MAX_DISTINCT = 2_000;
 const MAX_LENGTH = 300;
@@ -48,6 +49,6 @@ export class RepeatedLines {
       .sort((a, b) => b.count - a.count);
     return nodes
       .flatMap((name) => frequent.filter(({ node }) => node === name).slice(0, SHOWN_PER_NODE))
-      .map(({ node, count, text }) => `${node}, ${count} times: ${text}`);
+      .map(({ node, count, text, unchanged }) => `${node}, ${foldedLine(text, count, unchanged < count)}`);
   }
 }
