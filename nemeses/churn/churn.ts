@@ -59,7 +59,9 @@ export const churn = episodic({
     ...slow.flatMap((part) => SLOW_FAULTS[part]!),
   ],
   shapes: ({ kinds, slow }) =>
-    slow.includes('links') || kinds.includes('hold') ? { latency: { base: 1, tail: 1 } } : {},
+    slow.includes('links') || kinds.some((kind) => STRIKES[kind]!.uses?.includes('network/shape'))
+      ? { latency: { base: 1, tail: 1 } }
+      : {},
   ignoresBursts: () => true,
   episodes(options, values) {
     const nodes = options.aim ?? options.nodes;

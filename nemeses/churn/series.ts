@@ -87,7 +87,7 @@ export class Series {
     yield* this.strike(second, suddenCut(random.between(1, 3)));
     const third = yield* cluster.nextLeader();
     if (third === undefined) return;
-    yield { wait: random.between(2 * roundTrip, 5 * roundTrip) };
+    yield { wait: random.between(2 * roundTrip, 4 * roundTrip) };
     yield* this.strike(third, { ...suddenCut(0), leavesSuspect: true });
   }
 
@@ -96,17 +96,22 @@ export class Series {
     const { cluster, absent } = this;
     const { random } = cluster;
     let leader = yield* this.serve();
-    if (leader !== undefined && absent?.leavesSuspect)
-      leader = yield* this.prepareSuccessor(leader, absent.nodes[0]);
-    else if (leader !== undefined && (absent === undefined || random.chance(1 / 3))) {
+    if (leader === undefined) return yield* this.release();
+    const strike = absent?.leavesSuspect ? STRIKES.isolate! : this.nextStrike();
+    if (absent?.leavesSuspect) leader = yield* this.prepareSuccessor(leader, absent.nodes[0]);
+    else if (strike.needsAllNodes) leader = yield* this.reunite();
+    else if (absent === undefined || random.chance(1 / 6)) {
       leader = yield* this.reunite();
-      if (leader !== undefined && random.chance(1 / 3)) leader = yield* this.prepareSuccessor(leader);
+      if (leader !== undefined && random.chance(2 / 3)) leader = yield* this.prepareSuccessor(leader);
     }
     if (leader === undefined) return yield* this.release();
-    if (absent?.leavesSuspect || !cluster.options.mayFail.includes(leader))
-      return yield* this.strike(leader, STRIKES.isolate!);
-    if (this.remainingKinds.length === 0) this.remainingKinds = random.shuffle(this.values.kinds);
-    yield* this.strike(leader, STRIKES[this.remainingKinds.pop()!]!);
+    yield* this.strike(leader, cluster.options.mayFail.includes(leader) ? strike : STRIKES.isolate!);
+  }
+
+  private nextStrike(): Strike {
+    if (this.remainingKinds.length === 0)
+      this.remainingKinds = this.cluster.random.shuffle(this.values.kinds);
+    return STRIKES[this.remainingKinds.pop()!]!;
   }
 
   /** Reads from the next leader at once, commits changes, and then reads from the previous leader. Returns the new leader. */
@@ -156,7 +161,6 @@ export class Series {
   /** Deposes a leader, and lets the absent nodes return at the same moment. */
   private *strike(leader: NodeId, strike: Strike): Script {
     const { cluster } = this;
-    if (strike.needsAllNodes) yield* this.release();
     const repair = yield* strike.inject(cluster, leader);
     yield* this.release();
     this.absent = { ...strike, nodes: [...cluster.struck], repair };

@@ -16,7 +16,7 @@ export interface Strike {
   readonly uses?: readonly FaultKind[];
   /** Set if the deposed leader may still respond to clients as a leader when it is released. */
   readonly leavesStaleLeader?: true;
-  /** Set if the previous leader must return before this strike, rather than just after it. */
+  /** Set if the previous leader must return and catch up before this strike, rather than just after it. */
   readonly needsAllNodes?: true;
   /** Set if the deposed leader may keep a wrong log, which clients see only once it leads again. */
   readonly leavesSuspect?: true;
@@ -121,6 +121,16 @@ export const STRIKES: Readonly<Record<string, Strike>> = {
     inject: restartVoters,
   },
   hold: { needs: DELAYS, uses: ['network/shape', 'network/unshape'], inject: holdConnection },
+  // The leader's last messages arrive only when its successor has committed other changes.
+  late: {
+    needs: DELAYS,
+    uses: ['network/shape', 'network/unshape'],
+    needsAllNodes: true,
+    *inject(cluster, leader) {
+      const release = yield* holdCalls(cluster, leader, cluster.followersOf(leader), 'late-request');
+      return repairBy(yield* isolateLeader(cluster, leader), release);
+    },
+  },
   // A lease that is measured by the wall clock now outlasts the next election.
   clock: {
     needs: { ...DELAYS, clockError: MAX_CLOCK_STEP },
@@ -147,11 +157,7 @@ export function* isolateLeader(
   for (const node of group) cluster.depose(node);
   const heal = yield* cluster.cut(isolateGroup(group, options.nodes), mode);
   // Its log should sometimes be longer than that of its successor.
-  yield* cluster.send(
-    leader,
-    changes ?? (random.chance(2 / 3) ? random.between(1, 3) : MAX_REQUESTS),
-    'change',
-  );
+  yield* cluster.send(leader, changes ?? random.pick([1, 2, 5, MAX_REQUESTS]), 'change');
   return heal;
 }
 
@@ -175,26 +181,37 @@ function* restartVoters(cluster: ClusterView, leader: NodeId): Steps<Repair> {
   return heal;
 }
 
-/** Holds one connection between the leader and a follower, and releases it when later messages have overtaken it. */
+/** Holds one connection between the leader and a follower, and releases it when later messages of the same term have overtaken it. */
 function* holdConnection(cluster: ClusterView, leader: NodeId): Steps<Repair> {
-  const { random, options, roundTrip } = cluster;
+  const { random } = cluster;
   const [follower = cluster.peersOf(leader)[0]!] = cluster.followersOf(leader);
-  const links = cutLinks(split([[leader], [follower]]));
-  const only: CallFault = random.chance(3 / 4)
-    ? 'late-request'
-    : random.pick(['slow-request', 'slow-response']);
+  const how = random.chance(3 / 4) ? 'late-request' : random.pick(['slow-request', 'slow-response'] as const);
+  const release = yield* holdCalls(cluster, leader, [follower], how);
+  if (yield* cluster.commit(leader, 2)) yield* cluster.commit(leader, 2);
+  // Data on an intact connection cannot cross a cut.
+  if (how !== 'late-request') yield* repairBy(release, { wait: cluster.roundTrip })();
+  const heal = yield* isolateLeader(cluster, leader, 'reset');
+  if (how === 'late-request') yield* release();
+  return heal;
+}
+
+/** Sends the leader a change, and holds the calls that replicate it to these followers. */
+function* holdCalls(
+  cluster: ClusterView,
+  leader: NodeId,
+  followers: readonly NodeId[],
+  only: CallFault,
+): Steps<Repair> {
+  const { random, options, roundTrip } = cluster;
+  if (followers.length === 0) return repairBy();
+  const links = cutLinks(split([[leader], followers]));
   const aim = options.hasEvents && ({ on: 'call', only, within: 2 * roundTrip, optional: true } as const);
-  // Without a call to aim at, the whole link is delayed.
+  // Without a call to aim at, the whole links are delayed.
   const policy = { latency: { base: 2 * roundTrip, tail: 0 } };
   yield { wait: roundTrip };
   yield* cluster.send(leader, 1, 'change');
   // A server may use one connection for heartbeats and another for data.
-  for (let i = aim ? random.between(1, 3) : 1; i > 0; i--)
+  for (let i = aim ? followers.length + random.int(3) : 1; i > 0; i--)
     yield { kind: 'network/shape', links, policy, ...aim };
-  if (yield* cluster.commit(leader, 2)) yield* cluster.commit(leader, 2);
-  const release = repairBy({ kind: 'network/unshape', links }, () => cluster.slowLinks(links));
-  const heal = yield* isolateLeader(cluster, leader, only === 'late-request' ? 'reset' : 'drop');
-  if (only !== 'late-request' || random.chance(1 / 4)) return repairBy(heal, release);
-  yield* release();
-  return heal;
+  return repairBy({ kind: 'network/unshape', links }, () => cluster.slowLinks(links));
 }

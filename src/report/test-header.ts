@@ -25,6 +25,7 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
     counted(spec.nodes, 'node'),
     counted(spec.concurrency, 'client'),
     `${grouped(spec.rate)} operations/s${spec.burst === undefined ? '' : ` in bursts of ${spec.burst}`}`,
+    ...(spec.failover === undefined ? [] : [`failover ${formatDuration(spec.failover)}`]),
     formatDuration(spec.timeLimit),
     seeds,
     ...semantics,

@@ -10,14 +10,18 @@ import type { Nanos } from '../../core/world/nanos.ts';
  * acknowledgement of a change that began after the pause.
  */
 export class FailoverMeter {
-  /** The longest failover so far. */
-  longest: Nanos | undefined;
+  /** The longest waits for another leader, and for a change. */
+  private readonly waits: { leader?: Nanos; change?: Nanos } = {};
+  private hasSeenLeader = false;
   private readonly primaries: () => readonly NodeId[];
   private readonly isChange: (f: string) => boolean;
   private pause: { at: Nanos; leaders: readonly NodeId[]; invokers: Set<Op['process']> } | undefined;
 
   /** Returns a meter for a test that estimates its failover time, and has no faults but pauses. */
-  static of({ failover, nemeses, workload }: TestSpec, primaries: () => readonly NodeId[]) {
+  static of(
+    { failover, nemeses, workload }: TestSpec,
+    primaries: () => readonly NodeId[],
+  ): FailoverMeter | undefined {
     const isProbe = failover !== undefined && nemeses.length === 1 && nemeses[0]!.name === 'pause';
     return isProbe ? new FailoverMeter(primaries, showsProgress(workload)) : undefined;
   }
@@ -27,17 +31,24 @@ export class FailoverMeter {
     this.isChange = isChange;
   }
 
+  /** The longest failover so far. A pause before the first election measures nothing. */
+  get longest(): Nanos | undefined {
+    return this.hasSeenLeader ? this.waits.leader : this.waits.change;
+  }
+
   onEvent({ f, type, time, process }: Op): void {
-    const { pause } = this;
+    const { pause, waits } = this;
+    this.hasSeenLeader ||= this.primaries().length > 0;
     if (f === 'process/pause') this.pause = { at: time, leaders: this.primaries(), invokers: new Set() };
     else if (pause !== undefined) {
       const isResumed = f === 'process/resume' || f === HEAL;
       if (type === 'invoke') pause.invokers.add(process);
+      const goal = pause.leaders.length > 0 ? 'leader' : 'change';
       const isOver =
-        pause.leaders.length > 0
+        goal === 'leader'
           ? this.primaries().some((node) => !pause.leaders.includes(node))
           : isResumed || (type === 'ok' && this.isChange(f) && pause.invokers.has(process));
-      if (isOver) this.longest = Math.max(this.longest ?? 0, time - pause.at);
+      if (isOver) waits[goal] = Math.max(waits[goal] ?? 0, time - pause.at);
       if (isOver || isResumed) this.pause = undefined;
     }
   }

@@ -55,7 +55,7 @@ test('a longer probe follows if the first sees no failover, and its result scale
       limits.push(timeLimit) === 1 ? {} : { failover: 9.95e9 },
     );
   const after = cell.draw!(seed!).spec;
-  expect(limits).toEqual([4e9, 40e9]);
+  expect(limits).toEqual([4e9, 12e9]);
   expect(after.failover).toBe(10e9);
   expect(after.timeLimit).toBeGreaterThan(8 * before.timeLimit);
 });

@@ -16,7 +16,7 @@ import { drawMembership } from './draw-membership.ts';
 /** The ways to depose a leader that suit each other. A restart rebuilds a node's state from its log, which hides an earlier divergence. */
 const CHURN = {
   partitions: { kinds: ['isolate'], early: 0.75 },
-  delays: { kinds: ['pause', 'hang', 'hold', 'one-way', 'bridge', 'clock'], early: 0 },
+  delays: { kinds: ['pause', 'hang', 'hold', 'late', 'one-way', 'bridge', 'clock'], early: 0 },
   crashes: { kinds: ['power-loss', 'vote', 'kill', 'hold'], early: 0 },
 };
 

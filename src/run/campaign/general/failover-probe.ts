@@ -10,11 +10,14 @@ import { drawParameters } from './draw-parameters.ts';
 
 const SEED = 'failover';
 
-/** How long the first and the second probe wait for a new leader, in seconds. A slow server gets only the second. */
-const WAITS = [4, 40];
+/** How long successive probes wait for a new leader, in seconds. A slow server gets only the last. */
+const WAITS = [4, 12, 40];
 
 /** Operations in each probe. They also determine how often it looks for a new leader. */
 const OPERATIONS = 50;
+
+/** Shorter faults would hardly outlast a restart or a TCP retransmission. */
+const MIN_FAILOVER: Nanos = 400 * MILLISECOND;
 
 /** Results are rounded up to a multiple of this. */
 const RESOLUTION: Nanos = 100 * MILLISECOND;
@@ -46,13 +49,13 @@ export class FailoverProbe implements Failover {
   private async probe(perform: Parameters<Failover['measure']>[0]): Promise<void> {
     const { deployment } = this.subject;
     if (!mayHaveLeader(this.subject)) return;
-    for (const seconds of slownessOf(deployment) > 1 ? WAITS.slice(1) : WAITS) {
+    for (const seconds of slownessOf(deployment) > 1 ? WAITS.slice(-1) : WAITS) {
       const spec = this.specFor(seconds);
       const result = spec && (await perform(spec));
       if (result === undefined) return;
       if (result.failover === undefined) continue;
       // Without `leads`, a short time may only mean that the probe has missed the leader.
-      const least = deployment.leads === undefined ? this.time : 2 * RESOLUTION;
+      const least = deployment.leads === undefined ? this.time : MIN_FAILOVER;
       this.measured = Math.max(least, Math.ceil(result.failover / RESOLUTION) * RESOLUTION);
       return;
     }
@@ -71,7 +74,9 @@ export class FailoverProbe implements Failover {
       system,
       workload,
       systemParameters: drawParameters(cell, { given: this.given, keepsDefaults: false }, randomOf(SEED)),
-      nemeses: [{ name: 'pause', parameters: { targets: ['leader'], interval: '400ms', duration } }],
+      nemeses: [
+        { name: 'pause', parameters: { targets: ['leader'], interval: `${100 * seconds}ms`, duration } },
+      ],
       nodes,
       concurrency: 4 * nodes,
       rate: Math.ceil(OPERATIONS / timeLimit),

@@ -121,7 +121,7 @@ const REPLICATION: readonly Kind[] = [
   },
   {
     name: 'lost minority',
-    weight: 1,
+    weight: 2,
     nemeses: [lostMinority, sideFaults],
     ...MIXED,
     applies: ({ cell }) => cell.liveness.some(({ property }) => property === 'majority-progress'),
@@ -211,6 +211,7 @@ const KINDS: readonly Kind[] = [
     nemeses: [retries, maintenanceOf('few')],
     ...LOAD,
     seconds: MAX_SECONDS,
+    clusterSeconds: 24,
     operations: [270, 540],
     burstPeriod: 4,
     applies: ({ cell: { operations = [] } }) => operations.length > 0,
