@@ -42,7 +42,7 @@ export const register: Workload = {
   about: 'reads, writes, compare-and-sets and deletions of a few registers; every written value is unique',
   parameters: PARAMETERS,
   shapes: { keys: [2, 4, 8, 16], skew: [0, 1, 2], reads: [0.5, 2, 8], writes: [0.25, 1], cas: [1, 4] },
-  sparseShapes: { keys: [1, 2, 3], reads: [1], writes: [1], cas: [0.25] },
+  sparseShapes: { keys: [2, 3], reads: [1], writes: [1], cas: [0.25] },
   generator(options) {
     const { keys, skew } = valuesOf(options.parameters);
     const shares = sharesOf(options);

@@ -124,7 +124,7 @@ export const lostMinority: NemesisDraw = (setting) =>
 export const longAbsence: NemesisDraw = (setting) =>
   ifPermitted(lag, setting.model, {
     kinds: [setting.random.pick(['partition', 'partition', 'partition', 'kill'])],
-    behind: 40,
+    behind: 100,
     idle: milliseconds(setting.idle / MILLISECOND),
     restart: 0,
     interruptions: ['none', 'kill-leader'],
