@@ -52,10 +52,11 @@ test('those that are aimed at are cut off from all others: alone, several togeth
     for (const way of ['both ways', 'one way, out', 'one way, in']) expect(ways).toContain(`${off} ${way}`);
 });
 
-test('every nemesis can be aimed at one node, or at all', () => {
+test('every nemesis can be aimed at all nodes, and at one unless it needs a successor', () => {
   // `sites` needs running programs, and has its own tests.
   for (const name of Object.keys(nemeses).filter((one) => one !== 'sites')) {
-    expect(schedule(name, { aim: ['n1'] }).length, name).toBeGreaterThan(0);
+    if (name === 'churn') expect(() => schedule(name, { aim: ['n1'] })).toThrow('needs at least 2 nodes');
+    else expect(schedule(name, { aim: ['n1'] }).length, name).toBeGreaterThan(0);
     expect(schedule(name, { aim: ['n1', 'n2'], nodes: 2 }).length, name).toBeGreaterThan(0);
   }
 });

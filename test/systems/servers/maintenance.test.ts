@@ -88,7 +88,7 @@ test('corruption that an operation reports is a violation, even if the run ends 
   const integrity = integrityOf({} as never, etcd({}).spec);
   expect(integrity.verdicts()).toEqual([]);
   const maintainer = new Maintainer({
-    cluster: { node: () => ({ processes: { alive: true } }) } as never,
+    cluster: { members: ['n1'], node: () => ({ location: 'n1', processes: { alive: true } }) } as never,
     deployment: {
       maintenance: {
         reindex: { about: '', run: async (_, step) => step.reportCorruption('a row is missing') },
