@@ -1,4 +1,5 @@
 import type { Failure } from '../known-bugs/outcome.ts';
+import { type Mutant, RAFT, STALE_READ } from './subjects.ts';
 
 export interface Judgement {
   readonly run: string;
@@ -22,4 +23,19 @@ export function judge(failure: Failure, symptom: RegExp, budget: number, control
   const valid = control();
   if (valid === true) return judgement;
   return { ...judgement, rejected: valid === false ? 'the control fails too' : 'the control has no verdict' };
+}
+
+/**
+ * HashiCorp Raft's `VerifyLeader` accepts the response to an earlier request, so a leader that resumes from a pause can serve a stale
+ * read. This renames such anomalies, unless the mutation itself causes stale reads.
+ */
+export function withoutLibraryBug(
+  failure: Failure,
+  { subject, symptom }: Pick<Mutant, 'subject' | 'symptom'>,
+): Failure {
+  if (subject.library?.to !== RAFT || symptom === STALE_READ) return failure;
+  const anomalies = failure.anomalies.map((anomaly) =>
+    anomaly.spansPause ? { ...anomaly, text: `after a pause, ${anomaly.text}` } : anomaly,
+  );
+  return { ...failure, anomalies };
 }

@@ -5,7 +5,7 @@ import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import { memoryOfDescendants } from '../as-user.ts';
 import type { Search } from '../known-bugs/outcome.ts';
 import { commandIn, linesIn, search } from '../known-bugs/search.ts';
-import { type Judgement, judge } from './judge.ts';
+import { type Judgement, judge, withoutLibraryBug } from './judge.ts';
 import { CACHE, prepare } from './prepare.ts';
 import type { Row } from './sets.ts';
 
@@ -48,7 +48,7 @@ export async function measure(
       const runControl = (): unknown => rerun(checkout, control, store, failure.run);
       judged.push(
         mutant
-          ? judge(failure, mutant.symptom, budget, runControl)
+          ? judge(withoutLibraryBug(failure, mutant), mutant.symptom, budget, runControl)
           : judge(failure, /^/, Infinity, () => true),
       );
     }

@@ -16,6 +16,8 @@ export interface ReportedAnomaly {
   readonly text: string;
   /** The kinds of the faults before it, and the names of the maintenance operations. */
   readonly faults: readonly string[];
+  /** Whether one of its reads was pending at a node when that node resumed from a pause. */
+  readonly spansPause?: boolean;
 }
 
 /** One general campaign. */

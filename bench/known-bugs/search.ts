@@ -138,7 +138,9 @@ export function failureOf(store: string, run: string, seconds: number): Failure 
   const { verdicts } = JSON.parse(readFileSync(join(folder, 'verdict.json'), 'utf8')) as {
     readonly verdicts: readonly Verdict[];
   };
-  const faults = jsonLines<Op>(join(folder, 'history.jsonl'))
+  const events = jsonLines<Op>(join(folder, 'history.jsonl'));
+  const paused = readsDuringPauses(events);
+  const faults = events
     .filter(({ type }) => type === 'invoke')
     .flatMap((op) => (op.process === 'nemesis' ? [op] : asFault(op)));
   const anomalies = verdicts.flatMap((verdict) =>
@@ -149,10 +151,32 @@ export function failureOf(store: string, run: string, seconds: number): Failure 
         ({ f, value }) => (value as { readonly operation?: string } | null)?.operation ?? f,
       );
       const evidence = withoutGuarantee({ message }).message;
-      return { text: `${kind}: ${evidence}`, faults: [...new Set(names)] };
+      return {
+        text: `${kind}: ${evidence}`,
+        faults: [...new Set(names)],
+        spansPause: ops.some((op) => paused.has(op)),
+      };
     }),
   );
   return { run, seconds, workload: workload!, nodes: nodes!, anomalies };
+}
+
+/** The indexes of the invocations and completions of the reads that were pending at a node when it resumed. */
+function readsDuringPauses(events: readonly Op[]): Set<number> {
+  const pending = new Map<Op['process'], Op>();
+  const indexes = new Set<number>();
+  for (const event of events) {
+    const { f, type, process, value, index } = event;
+    if (f === 'process/resume' && type === 'invoke') {
+      const { node } = value as { readonly node: string };
+      for (const read of pending.values()) if (read.node === node) indexes.add(read.index);
+    } else if (f === 'read' && type === 'invoke') pending.set(process, event);
+    else if (f === 'read') {
+      if (indexes.has(pending.get(process)?.index ?? -1)) indexes.add(index);
+      pending.delete(process);
+    }
+  }
+  return indexes;
 }
 
 /** The script of a native failure performs its restarts and its maintenance as operations of the client. */

@@ -17,7 +17,7 @@ export interface SeriesOptions {
 }
 
 /** The nodes that the latest fault keeps away. The first is usually the previous leader. */
-interface Absent extends Pick<Strike, 'leavesStaleLeader' | 'leavesSuspect'> {
+interface Absent extends Pick<Strike, 'leavesSuspect'> {
   readonly nodes: readonly NodeId[];
   readonly repair: Repair;
 }

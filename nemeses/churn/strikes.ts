@@ -14,8 +14,6 @@ export interface Strike {
   readonly needs?: Partial<SystemModel>;
   /** Its kinds of fault, besides cuts. */
   readonly uses?: readonly FaultKind[];
-  /** Set if the deposed leader may still respond to clients as a leader when it is released. */
-  readonly leavesStaleLeader?: true;
   /** Set if the previous leader must return and catch up before this strike, rather than just after it. */
   readonly needsAllNodes?: true;
   /** Set if the deposed leader may keep a wrong log, which clients see only once it leads again. */
@@ -61,7 +59,6 @@ export const STRIKES: Readonly<Record<string, Strike>> = {
   pause: {
     needs: DELAYS,
     uses: ['process/pause', 'process/resume'],
-    leavesStaleLeader: true,
     *inject(cluster, node) {
       cluster.depose(node);
       yield* cluster.send(node, 1, 'change');
@@ -78,7 +75,6 @@ export const STRIKES: Readonly<Record<string, Strike>> = {
   hang: {
     needs: DELAYS,
     uses: ['disk/slow', 'disk/heal'],
-    leavesStaleLeader: true,
     *inject(cluster, node) {
       yield { kind: 'disk/slow', node, fsync: cluster.time(2, 3) };
       yield* cluster.send(node, 1, 'change');
@@ -135,7 +131,6 @@ export const STRIKES: Readonly<Record<string, Strike>> = {
   clock: {
     needs: { ...DELAYS, clockError: MAX_CLOCK_STEP },
     uses: ['clock/step', 'clock/reset'],
-    leavesStaleLeader: true,
     *inject(cluster, node) {
       const heal = yield* isolateLeader(cluster, node, 'reset');
       yield { kind: 'clock/step', node, by: -Math.min(MAX_CLOCK_STEP, cluster.time(4, 16)) };

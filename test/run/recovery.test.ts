@@ -146,6 +146,13 @@ test.each(['time > 1.5', NO_WRITES])(
   },
 );
 
+test('a busy outage after a clock jump ends early without a verdict', async () => {
+  const script = { faults: [{ at: 1e9, kind: 'clock/step', node: 'n1', by: 1e9 }] } as const;
+  const { valid, counts } = await run('time > 1.5', { server: busy(1000), script, beyondModel: true });
+  expect(valid).toBe('unknown');
+  expect(counts.nanos).toBeLessThan(30e9);
+});
+
 test('a busy recovery whose log shows progress is no livelock', async () => {
   expect((await run('time > 1.5 && time < 7', { server: busy(7, 'rounds') })).valid).toBe(true);
 });

@@ -89,9 +89,7 @@ export class RecoveryCheck {
       // The report must wait until this event has been recorded.
       if (hasTriedAll && this.overloadIn(outage) !== undefined)
         this.world.after(0, () => this.fail({ kinds: [f] }, outage));
-      // An excused livelock is no violation, but further retries would take many CPU minutes.
-      else if (hasTriedAll && this.excuseFor(outage) !== undefined && this.loadIn(outage) !== undefined)
-        return 'stop';
+      else if (hasTriedAll && this.loadIn(outage) !== undefined) return this.giveUp(this.excuseFor(outage));
     }
     return undefined;
   }
@@ -215,6 +213,22 @@ export class RecoveryCheck {
     };
     this.conclude();
     this.report({ f: UNRECOVERED, node: nodes?.[0], value });
+  }
+
+  /** Ends a livelock that has an excuse. It is no violation, but further retries would take many CPU minutes. */
+  private giveUp(excuse: string | undefined): 'stop' | undefined {
+    if (excuse === undefined) return undefined;
+    const reason = `the servers stayed busy and failed every operation after healing. That is not reported as a livelock, because ${excuse}; to decide, repeat the run without that cause`;
+    this.verdict = {
+      checker: 'recovery',
+      property: 'liveness',
+      valid: 'unknown',
+      reason,
+      anomalies: [],
+      counts: {},
+      vacuous: [],
+    };
+    return 'stop';
   }
 
   /** A check that cannot be made is a blind spot only for a system that declares progress. */
