@@ -144,18 +144,22 @@ export class Operator implements MemberOperator {
     const { cluster, tasks, unwanted } = this;
     const { changes } = this.options;
     const departure = cluster.departures.get(node);
-    // Two empty nodes could form a majority with a stale member, so joins never overlap each other.
+    // Two empty nodes could form a majority with a stale member, so joins never overlap each other. A node with an
+    // unconfirmed removal still runs, and an empty node's vote could give it a majority of its old configuration.
     if (task === 'add')
       return (
         departure === 'left' &&
         !unwanted.has(node) &&
         !cluster.node(node).gone &&
+        ![...cluster.departures.values()].includes('leaving') &&
         ![...tasks.values()].includes('add')
       );
     const minMembers = minMembersOf(changes, cluster.nodes.length);
     const idle = cluster.members.filter(({ id }) => !tasks.has(id));
     if (task === 'confirm')
-      return departure === 'leaving' && !this.acknowledged.has(node) && idle.length > minMembers;
+      return (
+        departure === 'leaving' && !this.acknowledged.has(node) && idle.length > (changes.minMembers ?? 1)
+      );
     if (departure !== undefined || !unwanted.has(node)) return false;
     const certain = idle.filter(({ id }) => !cluster.departures.has(id));
     return certain.length > (this.removals.get(node)!.via ? (changes.minMembers ?? 1) : minMembers);

@@ -223,14 +223,14 @@ test.each([
   expect(asked).toEqual(pending);
 });
 
-test('a removal that only an isolated member acknowledged is confirmed before the node is erased', async () => {
+test('a removal that only an isolated member acknowledged is confirmed before any node is erased', async () => {
   const { cluster, operator, when, asked, vias } = await clusterOf();
   for (const node of ['n2', 'n3']) operator.want(node, false, { via: 'n1', keepsRunning: true });
   await when('members/unconfirmed', 'n3');
   expect(cluster.running('n2') && cluster.running('n3')).toBe(true);
   operator.wantAll();
   await operator.finish();
-  expect(asked).toEqual(['leave n2', 'leave n3', 'leave n2', 'join n2', 'leave n3', 'join n3']);
+  expect(asked).toEqual(['leave n2', 'leave n3', 'leave n2', 'leave n3', 'join n2', 'join n3']);
   expect(vias).toEqual(['n1', 'n1', 'n3', 'n2']);
 });
 
