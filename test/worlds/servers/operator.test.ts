@@ -231,7 +231,7 @@ test('a removal that only an isolated member acknowledged is confirmed before an
   operator.wantAll();
   await operator.finish();
   expect(asked).toEqual(['leave n2', 'leave n3', 'leave n2', 'leave n3', 'join n2', 'join n3']);
-  expect(vias).toEqual(['n1', 'n1', 'n3', 'n2']);
+  expect(vias).toEqual(['n1', 'n1', 'n3', 'n1']);
 });
 
 test('an isolated member that does not respond gets no further request', async () => {
