@@ -17,9 +17,3 @@ export function linksIn({ grudge, links }: LinkFields): readonly Link[] {
 export function withLinks(fault: LinkFields, links: readonly Link[]): LinkFields {
   return fault.grudge === undefined ? { ...fault, links } : { ...fault, grudge: grudgeOf(links) };
 }
-
-/** The set difference of two lists of links. */
-export function withoutLinks(links: readonly Link[], removed: readonly Link[]): Link[] {
-  const keys = new Set(removed.map(String));
-  return links.filter((link) => !keys.has(String(link)));
-}

@@ -1,8 +1,9 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS } from '../../histories/op.ts';
+import { withoutLinks } from '../../src/core/faults/grudge.ts';
 import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import { REPAIRS } from '../../src/core/faults/repair.ts';
-import { linksIn, withLinks, withoutLinks } from './fault-links.ts';
+import { linksIn, withLinks } from './fault-links.ts';
 
 /** One fault, from its injection to its repair. */
 export interface FaultSpan {

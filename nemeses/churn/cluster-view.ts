@@ -1,5 +1,5 @@
 import type { Fault, Grudge, Link, NodeId } from '../../src/core/faults/fault.ts';
-import { cutLinks, grudgeOf } from '../../src/core/faults/grudge.ts';
+import { cutLinks, grudgeOf, withoutLinks } from '../../src/core/faults/grudge.ts';
 import type { CutMode } from '../../src/core/faults/link.ts';
 import { logScale } from '../../src/core/world/log-scale.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
@@ -140,8 +140,7 @@ export class ClusterView {
     if (links.length > 0) yield { kind: 'network/cut', grudge, mode };
     return function* () {
       cuts.delete(links);
-      const kept = new Set([...cuts].flat().map(String));
-      const healed = links.filter((link) => !kept.has(String(link)));
+      const healed = withoutLinks(links, [...cuts].flat());
       if (healed.length > 0) yield { kind: 'network/heal', grudge: grudgeOf(healed) };
     };
   }

@@ -11,3 +11,9 @@ export function grudgeOf(links: readonly Link[]): Grudge {
   for (const [from, to] of links) senders.set(to, (senders.get(to) ?? new Set<NodeId>()).add(from));
   return Object.fromEntries([...senders].map(([to, blocked]) => [to, [...blocked]]));
 }
+
+/** The set difference of two lists of links. */
+export function withoutLinks(links: readonly Link[], removed: readonly Link[]): Link[] {
+  const keys = new Set(removed.map(String));
+  return links.filter((link) => !keys.has(String(link)));
+}

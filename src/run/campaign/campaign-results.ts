@@ -140,13 +140,19 @@ export class CampaignResults {
     return { ...chunk, spec: this.isOpenEnded ? this.sites.inform(spec) : spec };
   }
 
-  /** Stores and counts a failure that is not one of the campaign's runs. Returns the new findings. */
-  protected storeExtraFailure(report: RunReport, chunk: Chunk): Finding[] {
-    const found = { ...this.withCauses(report), isTrial: true, run: this.keep(report, chunk) } as const;
-    return this.storeFailedTrial({
-      ...found,
-      causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
+  /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */
+  protected storeExtraFailures(reports: readonly RunReport[], chunk: Chunk): Finding[] {
+    if (reports.length === 0) return [];
+    this.folder.ensureOwn();
+    const findings = reports.flatMap((report) => {
+      const found = { ...this.withCauses(report), isTrial: true, run: this.keep(report, chunk) } as const;
+      return this.addFailedTrial({
+        ...found,
+        causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
+      });
     });
+    this.writeRecord(false);
+    return findings;
   }
 
   protected storeReduction(id: string, reduction: Reduction): void {
@@ -176,7 +182,7 @@ export class CampaignResults {
       const run = this.keep(report, chunk);
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
       this.offer(lines.at(-1)!, report.whole);
-      for (const other of report.further ?? []) further.push(...this.storeExtraFailure(other, chunk));
+      further.push(...this.storeExtraFailures(report.further ?? [], chunk));
     }
     if (lines.length > 0) this.folder.append(lines);
     return [...lines.flatMap((line) => this.count(line)), ...further];

@@ -234,7 +234,7 @@ export class CampaignRun extends CampaignResults {
     await this.cells.get(cell)!.failover?.measure(async (spec) => {
       const chunk = { cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true, maxTime };
       const [report] = this.isStopped ? [] : await executor.perform(chunk);
-      if (report?.line.valid === false) this.announce(this.storeExtraFailure(report, chunk), listener);
+      if (report?.line.valid === false) this.announce(this.storeExtraFailures([report], chunk), listener);
       return report?.line.valid === 'crashed' ? undefined : report?.line;
     });
   }
