@@ -4,12 +4,16 @@ import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
 import { equalReplicas, MONITOR_PORT } from '../../../../src/systems/servers/nats/replicas.ts';
 
+/** Each test gets new addresses, because a fork in another thread can keep a closed socket open until its exec. */
+let subnet = 82;
+
 /** Checks fake servers that have so many messages at one sequence number. A server without a number is down. */
 async function compare(...counts: (number | undefined)[]): Promise<string | null> {
+  subnet++;
   const nodes = counts.map((_, i) => ({
     id: `n${i + 1}`,
     number: i + 1,
-    address: `127.0.82.${i + 1}`,
+    address: `127.0.${subnet}.${i + 1}`,
     data: '',
     home: '',
   }));

@@ -1,12 +1,16 @@
 // @module-tag slow
 import { createServer, type Server } from 'node:net';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { PrimaryLocator, SENTINEL_PORT } from '../../../../src/systems/servers/redis-sentinel/locator.ts';
 import { REDIS_PORT } from '../../../../src/systems/servers/shared/redis/connection.ts';
 
-/** An address of this test alone, so that the usual ports are free. */
-const ADDRESS = '127.13.7.1';
-const NODE = { id: 'n1', number: 1, address: ADDRESS, data: '/data', home: '/home' };
+/** Each test gets a new address, because a fork in another thread can keep a closed socket open until its exec. */
+const node = { id: 'n1', number: 1, address: '', data: '/data', home: '/home' };
+let tests = 0;
+
+beforeEach(() => {
+  node.address = `127.0.81.${++tests}`;
+});
 
 const servers: Server[] = [];
 
@@ -21,19 +25,19 @@ async function answering(port: number, ...words: string[]): Promise<void> {
     socket.on('data', () => socket.write(answer)).on('error', () => {}),
   );
   servers.push(server);
-  await new Promise<void>((listening) => server.listen(port, ADDRESS, listening));
+  await new Promise<void>((listening) => server.listen(port, node.address, listening));
 }
 
 test('a server that a sentinel still names, but that is a replica now, is not taken for the primary', async () => {
-  await answering(SENTINEL_PORT, ADDRESS, String(REDIS_PORT));
-  await answering(REDIS_PORT, 'slave', ADDRESS, String(REDIS_PORT), 'connected', '0');
-  await expect(new PrimaryLocator(false).locate(NODE)).rejects.toThrow('no primary is known');
+  await answering(SENTINEL_PORT, node.address, String(REDIS_PORT));
+  await answering(REDIS_PORT, 'slave', node.address, String(REDIS_PORT), 'connected', '0');
+  await expect(new PrimaryLocator(false).locate(node)).rejects.toThrow('no primary is known');
 });
 
 test('a server that says that it is the primary is taken for it', async () => {
-  await answering(SENTINEL_PORT, ADDRESS, String(REDIS_PORT));
+  await answering(SENTINEL_PORT, node.address, String(REDIS_PORT));
   await answering(REDIS_PORT, 'master', '0');
   const locator = new PrimaryLocator(false);
-  expect((await locator.locate(NODE)).status).toBe('ready');
+  expect((await locator.locate(node)).status).toBe('ready');
   locator.close();
 });
