@@ -3,6 +3,7 @@ import type { NodeId } from '../src/core/faults/fault.ts';
 import { minMembersOf } from '../src/core/world/member-rules.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
+import { Splits } from './membership-splits.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { episodic } from './shared/episodes.ts';
 import { isolate } from './shared/grudges.ts';
@@ -13,11 +14,11 @@ import { drawTargets, feasibleChoices, nodesForTarget } from './shared/targets.t
 const parameters = {
   kinds: {
     type: 'choices',
-    of: ['replace', 'rolling', 'shrink', 'isolated-leader'],
+    of: ['replace', 'rolling', 'shrink', 'isolated-leader', 'split'],
     default: ['replace'],
     about:
       'remove the targets and add them again; replace every node in turn; shrink to the fewest members and grow again; ' +
-      'isolate the leader and ask it to remove its peers',
+      'isolate the leader and ask it to remove its peers; partition the cluster just after it has shrunk or grown',
   },
   targets: {
     type: 'choices',
@@ -41,11 +42,11 @@ const parameters = {
 
 type Values = ParameterValues<typeof parameters>;
 
-const isolates = ({ kinds }: Values): boolean => kinds.includes('isolated-leader');
+const isolates = ({ kinds }: Values): boolean => kinds.includes('isolated-leader') || kinds.includes('split');
 
 /**
  * Removes nodes from a running cluster and adds them again, as operators do when they replace machines. No node fails, so every
- * model permits it unless it isolates the leader, but the system must support membership changes.
+ * model permits it unless it partitions the cluster, but the system must support membership changes.
  */
 export const membership = episodic({
   name: 'membership',
@@ -71,7 +72,9 @@ export const membership = episodic({
     const removed = feasible('removed', () => 0);
     // A single choice uses no random numbers.
     const pick = (choices: readonly string[]) => (choices.length === 1 ? choices[0]! : random.pick(choices));
+    const splits = new Splits(options);
     return {
+      observe: (event) => splits.observe(event),
       episode() {
         const drawn = pick(kinds);
         // Both sides of a partition must keep serving clients to show a split brain.
@@ -80,7 +83,8 @@ export const membership = episodic({
         const episode = new Episode(options, values, runsOn);
         if (kind === 'replace') return episode.replace(random.pick(targets));
         if (kind === 'rolling') return episode.rolling();
-        return kind === 'shrink' ? episode.shrink() : episode.isolatedLeader();
+        if (kind === 'split') return episode.split(splits);
+        return kind === 'shrink' ? episode.shrink() : episode.isolatedLeader(splits);
       },
     };
   },
@@ -118,17 +122,24 @@ class Episode {
   }
 
   *shrink(): Script {
-    const { nodes, random, memberRules = {} } = this.options;
-    const leaving = random
-      .shuffle(this.removable())
-      .slice(0, nodes.length - minMembersOf(memberRules, nodes.length));
+    const leaving = this.spare();
     yield* this.leave(leaving);
     yield* this.wait(1);
     yield* this.join(leaving);
   }
 
+  /** The quorums of two configurations can be disjoint only if these differ by at least two nodes. */
+  *split(splits: Splits): Script {
+    const leaving = this.spare().slice(0, 2);
+    if (leaving.length === 0) return yield* this.wait(1);
+    yield* this.leave(leaving);
+    yield* splits.afterRemoving(leaving);
+    yield* this.join(leaving);
+    yield* splits.afterAdding(leaving);
+  }
+
   /** Asks the leader before it notices the partition. It removes all its peers, or one peer while the majority removes another node. */
-  *isolatedLeader(): Script {
+  *isolatedLeader(splits: Splits): Script {
     const { nodes, primaries, random, memberRules = {} } = this.options;
     const leader = drawTargets('leader', nodes.length, this.aim, primaries(), random)[0]!;
     const peers = random.shuffle(this.aim.filter((node) => node !== leader));
@@ -137,6 +148,7 @@ class Episode {
     const grudge = isolate(nodes, leader);
     yield { kind: 'network/cut', grudge, mode: 'drop' };
     yield* this.leave(leaving, leader);
+    yield* splits.exercise([leader]);
     yield* this.wait(1 / 2);
     const successor = primaries().find((node) => node !== leader);
     const rivals = this.removable().filter((node) => node !== successor && !leaving.includes(node));
@@ -145,9 +157,16 @@ class Episode {
     const competing = competes ? random.shuffle(rivals).slice(0, 1) : [];
     yield* this.leave(competing, successor);
     yield* this.wait(1 / 2);
+    yield* splits.exercise([leader]);
     // This cancels the requests that the leader has rejected so far, before it could complete them.
     yield* this.join([...leaving, ...competing]);
     yield { kind: 'network/heal', grudge };
+  }
+
+  /** As many random nodes as may leave. */
+  private spare(): NodeId[] {
+    const { nodes, random, memberRules = {} } = this.options;
+    return random.shuffle(this.removable()).slice(0, nodes.length - minMembersOf(memberRules, nodes.length));
   }
 
   private removable(): readonly NodeId[] {

@@ -2,10 +2,10 @@ import type { FaultKind } from '../../src/core/faults/fault.ts';
 import { SECOND } from '../../src/core/world/nanos.ts';
 import type { Parameters } from '../../src/core/world/parameters.ts';
 import { BENIGN, combineModels, type SystemModel } from '../../src/core/world/system-model.ts';
+import { ClusterView } from '../shared/cluster-view.ts';
 import { episodic } from '../shared/episodes.ts';
 import { PACE } from '../shared/pace.ts';
 import { feasibleChoices } from '../shared/targets.ts';
-import { ClusterView } from './cluster-view.ts';
 import { Series } from './series.ts';
 import { STRIKES } from './strikes.ts';
 
@@ -13,7 +13,7 @@ const parameters = {
   kinds: {
     type: 'choices',
     of: Object.keys(STRIKES),
-    default: Object.keys(STRIKES).filter((kind) => kind !== 'clock'),
+    default: Object.keys(STRIKES).filter((kind) => kind !== 'clock' && kind !== 'maintenance'),
     about: 'how a leader is deposed',
   },
   early: {

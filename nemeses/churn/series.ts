@@ -1,10 +1,10 @@
 import type { NodeId } from '../../src/core/faults/fault.ts';
 import { cutLinks } from '../../src/core/faults/grudge.ts';
 import type { Nanos } from '../../src/core/world/nanos.ts';
+import { type ClusterView, MAX_REQUESTS, type Repair, repairBy, type Steps } from '../shared/cluster-view.ts';
 import { isolateGroup, split } from '../shared/grudges.ts';
 import { lasting } from '../shared/pace.ts';
 import type { Script } from '../shared/script.ts';
-import { type ClusterView, MAX_REQUESTS, type Repair, repairBy, type Steps } from './cluster-view.ts';
 import { isolateLeader, STRIKES, type Strike } from './strikes.ts';
 
 /** The parameters of the `churn` nemesis. */

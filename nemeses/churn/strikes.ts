@@ -4,9 +4,9 @@ import { cutLinks } from '../../src/core/faults/grudge.ts';
 import type { CutMode } from '../../src/core/faults/link.ts';
 import { MINUTE } from '../../src/core/world/nanos.ts';
 import type { SystemModel } from '../../src/core/world/system-model.ts';
+import { type ClusterView, MAX_REQUESTS, type Repair, repairBy, type Steps } from '../shared/cluster-view.ts';
 import { isolate, isolateGroup, oneWay, split } from '../shared/grudges.ts';
 import { minority } from '../shared/targets.ts';
-import { type ClusterView, MAX_REQUESTS, type Repair, repairBy, type Steps } from './cluster-view.ts';
 
 /** One way to depose a leader. */
 export interface Strike {
@@ -125,6 +125,22 @@ export const STRIKES: Readonly<Record<string, Strike>> = {
     *inject(cluster, leader) {
       const release = yield* holdCalls(cluster, leader, cluster.followersOf(leader), 'late-request');
       return repairBy(yield* isolateLeader(cluster, leader), release);
+    },
+  },
+  // The operation's first messages arrive, but not their responses. After a handover, the leader misses its successor's election.
+  maintenance: {
+    uses: ['maintenance/run'],
+    needsAllNodes: true,
+    *inject(cluster, node) {
+      const { random, options, delays } = cluster;
+      yield { wait: cluster.roundTrip };
+      yield* cluster.send(node, 1, 'read');
+      for (const operation of random.shuffle(options.operations ?? []).slice(0, 2))
+        yield { kind: 'maintenance/run', node, operation };
+      // A new connection takes one more round trip.
+      yield { wait: Math.ceil(random.pick([1.75, 4]) * delays.link) || random.int(cluster.roundTrip) };
+      cluster.depose(node);
+      return yield* cluster.cut(isolate(options.nodes, node), 'drop');
     },
   },
   // A lease that is measured by the wall clock now outlasts the next election.

@@ -12,7 +12,7 @@ const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 function drawnRemovals(changes: MemberRules, guarantee = 'linearizable') {
   return Array.from({ length: 100 }, (_, seed) => {
     const random = randomOf(seed);
-    const [spec] = drawMembership({ random, nodes: 5, failover: 1e9, changes });
+    const [spec] = drawMembership({ random, nodes: 5, failover: 1e9, changes, isAimed: seed % 2 === 0 });
     const episodes = membership.episodes({
       nodes,
       mayFail: nodes,
@@ -66,4 +66,35 @@ test('a cluster without a spare node gets no membership changes', () => {
   expect(
     drawMembership({ random: randomOf(1), nodes: 3, failover: 1e9, changes: { minMembers: 3 } }),
   ).toEqual([]);
+});
+
+test('a split separates a majority of the old members from a majority of the new, and writes on both sides', () => {
+  const writtenSides = Array.from({ length: 20 }, (_, seed) => {
+    let cutOff: string[] = [];
+    const joined: string[] = [];
+    const sides = new Set<boolean>();
+    const request = (node: string, _: number, wanted?: string) => {
+      const isOldMajority = cutOff.length === 2 && !joined.some((id) => cutOff.includes(id));
+      if (wanted === 'change' && joined.length === 2 && isOldMajority) sides.add(cutOff.includes(node));
+    };
+    const episodes = membership.episodes({
+      nodes,
+      mayFail: nodes,
+      mayLie: [],
+      primaries: () => ['n1'],
+      random: randomOf(seed),
+      model: BENIGN,
+      load: { request, suspend: () => () => {} },
+      parameters: readParameters(membership.parameters, { kinds: 'split' }, 'membership'),
+    });
+    for (const move of episodes.episode()) {
+      if (!('kind' in move)) continue;
+      if (move.kind === 'members/join') joined.push(move.node);
+      if (move.kind === 'network/cut') cutOff = nodes.filter((node) => move.grudge[node]!.length >= 3);
+      if (move.kind === 'network/heal') cutOff = [];
+    }
+    expect(cutOff).toEqual([]);
+    return sides.size;
+  });
+  expect(new Set(writtenSides)).toEqual(new Set([0, 2]));
 });

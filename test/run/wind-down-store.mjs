@@ -1,4 +1,5 @@
-// A set whose contents are modelled in this module. After two seconds, the first servers crash at every start, or stay unready.
+// A set whose contents are modelled in this module. After two seconds, the first servers crash at every start, stay unready,
+// or crash once and then reject writes.
 const SERVER = `
   const fs = require('node:fs');
   const { MARKER, FATE } = process.env;
@@ -6,7 +7,8 @@ const SERVER = `
   const isRestart = fs.existsSync(MARKER);
   fs.writeFileSync(MARKER, '');
   if (FATE === 'crash') isRestart ? crash() : setTimeout(crash, 2000);
-  require('node:http').createServer((_, response) => response.writeHead(isRestart && FATE ? 503 : 200).end()).listen(8080);`;
+  if (FATE === 'read-only' && !isRestart) setTimeout(crash, 2000);
+  require('node:http').createServer((_, response) => response.writeHead(isRestart && FATE === 'unready' ? 503 : 200).end()).listen(8080);`;
 const isUp = ({ address }) =>
   fetch(`http://${address}:8080/`).then(
     ({ ok }) => ok,
@@ -21,7 +23,12 @@ export const system = {
   serves: { set: ['add', 'read'] },
   parameters: {
     broken: { type: 'integer', default: 1, min: 0, max: 3, about: 'how many servers break' },
-    fate: { type: 'choice', of: ['crash', 'unready'], default: 'crash', about: 'how they break' },
+    fate: {
+      type: 'choice',
+      of: ['crash', 'unready', 'read-only'],
+      default: 'crash',
+      about: 'how they break',
+    },
     loses: { type: 'boolean', default: false, about: 'whether healing loses an element' },
   },
   deploy({ parameters: { broken, fate, loses } }) {
@@ -47,6 +54,8 @@ export const system = {
           },
           async invoke({ f, value }) {
             if (!(await isUp(node))) return { type: 'fail', error: 'down' };
+            if (f === 'add' && fate === 'read-only' && elements.length >= 15)
+              return { type: 'fail', error: 'read-only' };
             if (f === 'add') elements.push(value);
             return { type: 'ok', value: f === 'add' ? value : [...elements] };
           },

@@ -21,6 +21,15 @@ test('the healthy majority is not blamed for a crash loop', async () => {
   expect(outcome.endedBy).toMatchObject({ checker: 'crashes', hasFinalReads: true });
 });
 
+test('a repeated crash does not hide a failure to recover', async () => {
+  const { found } = await runServers(STORE, '', {
+    ...LONG,
+    rate: 20,
+    systemParameters: { broken: 3, fate: 'read-only' },
+  });
+  expect(found).toEqual(expect.arrayContaining(['crashed', 'never-recovered']));
+});
+
 test('crash loops of a majority stop the run, even during healing', async () => {
   const { outcome, found } = await runServers(STORE, '', {
     ...LONG,

@@ -229,12 +229,13 @@ export class CampaignRun extends CampaignResults {
     }
   }
 
-  /** The runs of the measurement are checked too, but only their violations count. */
+  /** The runs of the measurement are checked too, but `unknown` is no finding: they have too few operations to decide every check. */
   private async measureFailover({ cell, maxTime }: Chunk, executor: Executor, listener: CampaignListener) {
     await this.cells.get(cell)!.failover?.measure(async (spec) => {
       const chunk = { cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true, maxTime };
       const [report] = this.isStopped ? [] : await executor.perform(chunk);
-      if (report?.line.valid === false) this.announce(this.storeExtraFailures([report], chunk), listener);
+      if (report?.line.valid === false || report?.line.valid === 'crashed')
+        this.announce(this.storeExtraFailures([report], chunk), listener);
       return report?.line.valid === 'crashed' ? undefined : report?.line;
     });
   }

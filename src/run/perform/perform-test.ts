@@ -156,8 +156,8 @@ async function performHere(
       stuckWatch === undefined && recovery === undefined
         ? integrity.check
         : async (disconnect) => {
-            if (!windDown?.hasCrashLoop) await integrity.check?.();
-            if (windDown?.hasFailed) return;
+            if (windDown?.hasCrashLoop) return;
+            await integrity.check?.();
             await stuckWatch?.atEnd();
             if (recovery === undefined || stuckWatch?.hasFound) return;
             disconnect();

@@ -11,31 +11,36 @@ export interface MembershipDraw {
   readonly failover: Nanos;
   /** The deployment's `members`. */
   readonly changes: MemberRules;
+  /** Whether the nemesis makes its own partitions, at the steps of a change. */
+  readonly isAimed: boolean;
   /** The system's model. Default: one that permits partitions. */
   readonly model?: SystemModel | undefined;
 }
 
 /** Draws the membership changes of a run of 10 to 20 failover times. Returns no nemesis if the cluster cannot spare a node. */
-export function drawMembership({ random, nodes, failover, changes, model }: MembershipDraw): NemesisSpec[] {
+export function drawMembership({
+  random,
+  nodes,
+  failover,
+  changes,
+  model,
+  isAimed,
+}: MembershipDraw): NemesisSpec[] {
   const spare = nodes - minMembersOf(changes, nodes);
   if (spare < 1) return [];
-  const possible = [
-    'replace',
-    ...(nodes >= 3 ? ['rolling'] : []),
-    ...(spare >= 2 ? ['shrink'] : []),
-    ...(nodes >= 3 && model?.network !== 'reliable' ? ['isolated-leader'] : []),
-  ];
+  const routine = ['replace', ...(nodes >= 3 ? ['rolling'] : []), ...(spare >= 2 ? ['shrink'] : [])];
+  const partitions = isAimed && nodes >= 3 && model?.network !== 'reliable';
   // A run has only a few episodes, so it concentrates on two kinds.
-  const kinds = random.shuffle(possible).slice(0, 2);
+  const kinds = partitions ? ['split', 'isolated-leader'] : random.shuffle(routine).slice(0, 2);
   const failovers = (least: number, most: number) =>
     `${Math.ceil((failover * (least + random.float() * (most - least))) / MILLISECOND)}ms`;
   const parameters = {
     kinds: kinds.join('+'),
     removed: changes.keepsRunning === false ? 'stopped' : random.pick(['running', 'stopped+running']),
     overlap: changes.overlapping === true && random.chance(2 / 3),
-    interval: failovers(1, 2),
+    interval: partitions ? failovers(1 / 2, 1) : failovers(1, 2),
     // The majority needs time to elect a leader, and then to serve clients.
-    duration: kinds.includes('isolated-leader') ? failovers(2.5, 4) : failovers(1, 3),
+    duration: partitions ? failovers(2, 3) : failovers(1, 3),
   };
   return [{ name: 'membership', parameters }];
 }

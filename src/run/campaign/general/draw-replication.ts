@@ -16,20 +16,22 @@ import { drawMembership } from './draw-membership.ts';
 /** The ways to depose a leader that suit each other. A restart rebuilds a node's state from its log, which hides an earlier divergence. */
 const CHURN = {
   partitions: { kinds: ['isolate'], early: 0.75 },
-  delays: { kinds: ['pause', 'hang', 'hold', 'late', 'one-way', 'bridge', 'clock'], early: 0 },
+  delays: { kinds: ['pause', 'hang', 'hold', 'late', 'one-way', 'bridge', 'clock', 'maintenance'], early: 0 },
   crashes: { kinds: ['power-loss', 'vote', 'kill', 'hold'], early: 0 },
 };
 
 /** One series of leaders that lasts for the whole run. */
 export function leaderChurn(style: keyof typeof CHURN): NemesisDraw {
   return (setting) => {
-    const { model, timeLimit, random } = setting;
+    const { model, timeLimit, random, operations } = setting;
     const isPermitted = (parameters: PlainParameters) => ifPermitted(churn, model, parameters).length > 0;
     const slow = isPermitted({ kinds: ['isolate'] }) ? ['links', 'disks'] : ['none'];
-    const kinds = CHURN[style].kinds.filter(
+    const kinds = CHURN[style].kinds
+      .filter(
+        (kind) => isPermitted({ kinds: [kind], slow }) && (kind !== 'maintenance' || operations.length > 0),
+      )
       // After a jump of a clock, a failure to recover is only a blind spot.
-      (kind) => isPermitted({ kinds: [kind], slow }) && (kind !== 'clock' || random.chance(1 / 2)),
-    );
+      .filter((kind) => kind !== 'clock' || random.chance(1 / 2));
     const pace = {
       interval: failovers(setting, 1 / 8),
       duration: milliseconds((2 * timeLimit) / MILLISECOND),
@@ -90,11 +92,17 @@ export const mixedFaults = someOf(
 /** A lighter mix, beside a nemesis that needs a working cluster for much of the time. */
 export const sideFaults = someOf([partitions, 1 / 2], [kills, 1 / 4], [pauses, 1 / 4]);
 
-/** Membership changes, during other faults in most runs. */
-export const memberChanges: NemesisDraw = (setting) => {
-  const changes: NemesisDraw = (own) => drawMembership({ ...own, changes: own.members! });
-  return drawEach([changes, setting.random.chance(1 / 4) ? leaderChurn('partitions') : sideFaults], setting);
-};
+const changes =
+  (isAimed: boolean): NemesisDraw =>
+  (setting) =>
+    drawMembership({ ...setting, changes: setting.members!, isAimed });
+
+/** Routine membership changes, during independent faults. */
+export const memberChanges: NemesisDraw = (setting) =>
+  drawEach([changes(false), setting.random.chance(1 / 4) ? leaderChurn('partitions') : mixedFaults], setting);
+
+/** Membership changes with partitions at their steps. Further partitions would undo those. */
+export const memberSplits = someOf([changes(true), 1], [kills, 1 / 4]);
 
 /** Partial partitions let an update overtake the updates that it depends on. */
 const frequentPartitions: NemesisDraw = (setting) =>
@@ -108,8 +116,8 @@ const frequentPartitions: NemesisDraw = (setting) =>
     interval: failovers(setting, 1 / 4, 1),
   });
 
-/** Partitions for most of the run, so that both sides accept conflicting writes, usually with skewed clocks. */
-export const splitWrites = someOf([frequentPartitions, 1], [clockSkew, 3 / 4]);
+/** Partitions for most of the run, so that both sides accept conflicting writes, usually with skewed clocks. A restart tests that a node restores its versions. */
+export const splitWrites = someOf([frequentPartitions, 1], [clockSkew, 3 / 4], [kills, 1 / 2]);
 
 /** Nodes crash for good, after 20% to 60% of the run. */
 export const lostMinority: NemesisDraw = (setting) =>

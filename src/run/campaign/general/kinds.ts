@@ -21,6 +21,7 @@ import {
   longAbsence,
   lostMinority,
   memberChanges,
+  memberSplits,
   mixedFaults,
   sideFaults,
   splitWrites,
@@ -94,21 +95,24 @@ const CHURN = {
 
 const MIXED = { ...SPARSE, steadyShare: 2 / 3, largeShare: 0.4 } as const;
 
+/** Reconfiguration is usually the least tested part of a protocol. Three nodes can spare only one. */
+const MEMBERSHIP = {
+  ...SPARSE,
+  weightFactor: () => 1.5,
+  failovers: 20,
+  steadyShare: 1,
+  largeShare: 2 / 3,
+  applies: ({ cell }: Subject) => cell.memberRules !== undefined && cell.spec.workload !== COMPARE,
+} as const;
+
 /** The kinds that test a replication protocol. Together they have their own share of a campaign's time. */
 const REPLICATION: readonly Kind[] = [
   { name: 'churn by partitions', weight: 3, nemeses: [leaderChurn('partitions')], ...CHURN },
   { name: 'churn by delays', weight: 3, nemeses: [leaderChurn('delays')], ...CHURN },
   { name: 'churn by crashes', weight: 3, nemeses: [leaderChurn('crashes')], ...CHURN },
   { name: 'mixed faults', weight: 3, nemeses: [mixedFaults, maintenanceOf('few')], ...MIXED },
-  {
-    name: 'membership',
-    weight: 5,
-    nemeses: [memberChanges],
-    ...MIXED,
-    failovers: 20,
-    steadyShare: 1,
-    applies: ({ cell }) => cell.memberRules !== undefined && cell.spec.workload !== COMPARE,
-  },
+  { name: 'membership', weight: 2, nemeses: [memberChanges], ...MEMBERSHIP },
+  { name: 'membership splits', weight: 3, nemeses: [memberSplits], ...MEMBERSHIP, operations: [30, 60] },
   {
     name: 'split writes',
     weight: 4,

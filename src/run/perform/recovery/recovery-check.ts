@@ -178,13 +178,12 @@ export class RecoveryCheck {
   }
 
   private overloadIn(outage: Outage): number | undefined {
-    const { began } = outage;
-    const isDue = this.world.now() - began.time >= (this.declared?.within ?? 0);
-    return isDue && this.isRequired && this.excuseFor(outage) === undefined ? this.loadIn(outage) : undefined;
+    return this.isRequired && this.excuseFor(outage) === undefined ? this.loadIn(outage) : undefined;
   }
 
   private loadIn({ began }: Outage): number | undefined {
-    return this.meter.overload(began, this.reading(), this.lines.showLoop);
+    const isDue = this.world.now() - began.time >= (this.declared?.within ?? 0);
+    return isDue ? this.meter.overload(began, this.reading(), this.lines.showLoop) : undefined;
   }
 
   private fail({ kinds, nodes }: Shortfall, outage: Outage): void {

@@ -5,9 +5,9 @@ import { logScale } from '../../src/core/world/log-scale.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
 import type { NemesisOptions } from '../nemesis.ts';
-import { trackProcesses } from '../shared/processes.ts';
-import type { Move, Script } from '../shared/script.ts';
-import { majority } from '../shared/targets.ts';
+import { trackProcesses } from './processes.ts';
+import type { Move, Script } from './script.ts';
+import { majority } from './targets.ts';
 
 /** A script with a result. */
 export type Steps<T> = Generator<Move, T, Nanos>;
@@ -30,7 +30,7 @@ const ELECTION_TIMEOUT = 5;
 /** A system that reports no leaders gets operations this often during an election. */
 const PROBES_PER_FAILOVER = 3;
 
-/** The state of a cluster under the `churn` nemesis, and the steps from which its faults are built. */
+/** The state of a cluster under a nemesis that follows its leaders, and the steps from which such faults are built. */
 export class ClusterView {
   readonly options: NemesisOptions;
   readonly random: RandomStream;
@@ -166,7 +166,7 @@ export class ClusterView {
       yield { kind: 'network/shape', links, policy: { latency: { base, tail: Math.ceil(base / 4) } } };
   }
 
-  private *until(condition: () => boolean, timeout: Nanos): Script {
+  *until(condition: () => boolean, timeout: Nanos): Script {
     const step = Math.max(MILLISECOND, Math.ceil(this.failover / 500));
     for (let waited = 0; !condition() && waited < timeout; waited += step) yield { wait: step };
   }

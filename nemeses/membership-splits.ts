@@ -1,0 +1,88 @@
+import { MEMBER_JOINED, MEMBER_LEFT } from '../histories/member-events.ts';
+import type { Op } from '../histories/op.ts';
+import type { NodeId } from '../src/core/faults/fault.ts';
+import type { NemesisOptions } from './nemesis.ts';
+import { ClusterView } from './shared/cluster-view.ts';
+import { isolateGroup } from './shared/grudges.ts';
+import type { Script } from './shared/script.ts';
+import { minority } from './shared/targets.ts';
+
+/** How long to wait for a membership change, and for an election during a partition, in failover times. */
+const CHANGE_TIMEOUT = 4;
+const ELECTION_TIMEOUT = 2.5;
+
+/**
+ * Tests that the quorums before and after a membership change intersect (Ongaro and Ousterhout 2014, Figure 10). It partitions
+ * the cluster just after the change, and has clients write and read on both sides.
+ */
+export class Splits {
+  private readonly cluster: ClusterView;
+  private readonly removed = new Set<NodeId>();
+
+  constructor(options: NemesisOptions) {
+    this.cluster = new ClusterView(options);
+  }
+
+  observe({ f, node }: Op): void {
+    if (f === MEMBER_LEFT) this.removed.add(node!);
+    if (f === MEMBER_JOINED) this.removed.delete(node!);
+  }
+
+  /** Waits for these removals. Sometimes it then leaves the leader with only the removed nodes, which it must no longer count. */
+  *afterRemoving(nodes: readonly NodeId[]): Script {
+    const { cluster, removed } = this;
+    yield* cluster.until(() => nodes.every((node) => removed.has(node)), CHANGE_TIMEOUT * cluster.failover);
+    const member = this.leaderAmong(cluster.options.nodes.filter((node) => !nodes.includes(node)));
+    if (cluster.random.chance(1 / 4)) yield* this.split([member, ...nodes]);
+    else yield* this.exercise([member, ...nodes]);
+  }
+
+  /** Waits for these joins, and then cuts off either a new node as it starts, or a minority of old members with their leader. */
+  *afterAdding(nodes: readonly NodeId[]): Script {
+    const { cluster, removed } = this;
+    const { random, failover, options } = cluster;
+    const hasJoined = (node: NodeId) => !removed.has(node);
+    if (random.chance(1 / 3)) {
+      yield* cluster.until(() => nodes.some(hasJoined), CHANGE_TIMEOUT * failover);
+      return yield* this.split([nodes.find(hasJoined) ?? nodes[0]!]);
+    }
+    yield* cluster.until(() => nodes.every(hasJoined), CHANGE_TIMEOUT * failover);
+    yield { wait: cluster.time(1 / 4, 1) };
+    const old = options.nodes.filter((node) => !nodes.includes(node));
+    const group = new Set([this.leaderAmong(old), ...random.shuffle(old)]);
+    yield* this.split([...group].slice(0, minority(options.nodes.length)));
+  }
+
+  /** Has clients write and then read at these nodes and at all leaders. */
+  *exercise(nodes: readonly NodeId[]): Script {
+    const { cluster } = this;
+    for (const wanted of ['change', 'read'] as const) {
+      yield { wait: 4 * cluster.roundTrip };
+      for (const node of new Set([...nodes, ...cluster.options.primaries()]))
+        yield* cluster.send(node, 1, wanted);
+    }
+    yield { wait: 4 * cluster.roundTrip };
+  }
+
+  private *split(group: readonly NodeId[]): Script {
+    const { cluster } = this;
+    const { nodes, primaries } = cluster.options;
+    const others = nodes.filter((node) => !group.includes(node));
+    if (others.length === 0) return;
+    const leaders = primaries();
+    const heal = yield* cluster.cut(isolateGroup(group, nodes));
+    yield* this.exercise([this.leaderAmong(group)]);
+    yield* cluster.until(
+      () => primaries().some((node) => !leaders.includes(node)),
+      ELECTION_TIMEOUT * cluster.failover,
+    );
+    yield* this.exercise([this.leaderAmong(group), this.leaderAmong(others)]);
+    yield* heal();
+  }
+
+  /** A leader among these nodes, or else any of them. */
+  private leaderAmong(nodes: readonly NodeId[]): NodeId {
+    const { options, random } = this.cluster;
+    return options.primaries().find((node) => nodes.includes(node)) ?? random.pick(nodes);
+  }
+}
