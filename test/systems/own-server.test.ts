@@ -81,6 +81,11 @@ export const system = compatibleServer({
     const { text } = await inShell(folder, {}, 'test', './mine.mjs', '--nodes', '2', ...SHORT);
     // The two nodes do not replicate.
     expect(text).toContain('✗ stale-read');
+    const append = async (nodes: string) =>
+      (await inShell(folder, {}, 'test', './mine.mjs', '--workload', 'append', '--nodes', nodes, ...SHORT))
+        .text;
+    expect(await append('1')).toMatch(/✓ list-append[\s\S]*guarantees checked: linearizable /);
+    expect(await append('2')).toContain('incompatible-order');
     expect((await inShell(folder, {}, 'explain', './mine.mjs')).text).toContain(
       'momus test ./mine.mjs --runs 20',
     );

@@ -101,7 +101,7 @@ const MYSQL: Protocol = {
 };
 
 const REDIS: Protocol = {
-  serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'], compare: ['request'] },
+  serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'], append: ['txn'], compare: ['request'] },
   guarantees: { safety: ['linearizable'], liveness: [] },
   parameters: { wait: REDIS_PARAMETERS.wait },
   hasLogin: false,

@@ -11,6 +11,8 @@ const WAIT_TIMEOUT = 1_000;
 const COMPARE_AND_SET =
   "if (redis.call('get', KEYS[1]) or 'null') == ARGV[1] then redis.call('set', KEYS[1], ARGV[2]) return 1 else return 0 end";
 
+type ListStep = readonly [f: 'r' | 'append', key: unknown, element: unknown];
+
 /** Finds the server that stores a key. */
 export interface Locator {
   /** Returns an open connection to the server that stores `key`, according to `node`. */
@@ -31,7 +33,7 @@ export interface RedisClientOptions {
   readonly padding?: number;
 }
 
-/** A client for registers and a set. Each command is sent once, without retries, to the server that the locator finds. */
+/** A client for registers, a set and lists. Each command is sent once, without retries, to the server that the locator finds. */
 export class RedisClient extends ServerClient {
   private readonly locator: Locator;
   private readonly options: RedisClientOptions;
@@ -67,9 +69,33 @@ export class RedisClient extends ServerClient {
         const part = `set/${(value as number) % this.options.parts}`;
         return this.performWrite(part, attempt, (redis) => redis.sadd(part, String(value)));
       }
+      case 'txn':
+        return this.transact(value as readonly ListStep[], attempt);
       default:
         throw new Error(`Redis does not serve ${f}`);
     }
+  }
+
+  /** A single step is sent without `MULTI`, since a server may route or order plain commands differently. */
+  private async transact(steps: readonly ListStep[], attempt: Attempt): Promise<Completion> {
+    const commands = steps.map(([f, key, element]): [string, ...string[]] =>
+      f === 'r' ? ['LRANGE', `{list}/${key}`, '0', '-1'] : ['RPUSH', `{list}/${key}`, String(element)],
+    );
+    let replies: unknown[] = [];
+    const send = async (redis: Redis) => {
+      replies = commands.length === 1 ? [await redis.call(...commands[0]!)] : await multi(redis, commands);
+    };
+    if (steps.every(([f]) => f === 'r')) await this.withServer('{list}', send);
+    else {
+      const completion = await this.performWrite('{list}', attempt, send);
+      if (completion.type !== 'ok') return completion;
+    }
+    const value = steps.map(([f, key, element], i) => [
+      f,
+      key,
+      f === 'r' ? (replies[i] as string[]).map(Number) : element,
+    ]);
+    return { type: 'ok', value };
   }
 
   private async read(key: string): Promise<unknown> {
@@ -125,4 +151,15 @@ export class RedisClient extends ServerClient {
       throw error;
     }
   }
+}
+
+/** Runs commands in one transaction. They are sent only after `MULTI` has succeeded, since they would otherwise run one by one. */
+async function multi(redis: Redis, commands: readonly [string, ...string[]][]): Promise<unknown[]> {
+  await redis.call('MULTI');
+  await Promise.all(commands.map((command) => redis.call(...command)));
+  const replies = await redis.call('EXEC');
+  // Redis does not roll back, so the error of one command must not count as a definite failure.
+  if (!Array.isArray(replies) || replies.some((reply) => reply instanceof Error))
+    throw new Error(`EXEC returned ${String(replies)}`);
+  return replies;
 }
