@@ -15,6 +15,12 @@ import type { Script } from './shared/script.ts';
 import { feasibleChoices } from './shared/targets.ts';
 
 const parameters = {
+  kind: {
+    type: 'choice',
+    of: ['outages', 'lost-responses'],
+    default: 'outages',
+    about: 'whole outages, or single responses that are lost just before a reset',
+  },
   between: {
     type: 'choices',
     of: ['clients', 'nodes'],
@@ -28,6 +34,9 @@ const parameters = {
 
 /** The time between a lost response and the next outage, in which the caller can notice the loss and retry. */
 const RETRY_TIME = 300 * MILLISECOND;
+
+/** The time in which a server usually responds. */
+const RESPONSE_TIME = 100 * MILLISECOND;
 
 /**
  * Interrupts connections, as when a phone changes networks, a proxy restarts or a cable is pulled. An outage has three phases:
@@ -44,7 +53,10 @@ export const reconnect = episodic({
   parameters,
   permits: () => ({ ...BENIGN, network: 'fair-loss' }),
   uses: () => ['network/cut', 'network/reset', 'network/heal'],
-  episodes({ nodes, aim = nodes, clients = false, random, calls }, { between, duration, spread }) {
+  episodes(
+    { nodes, aim = nodes, clients = false, random, calls, load, hasEvents },
+    { kind, between, duration, spread },
+  ) {
     const available = between.filter((kind) => kind === 'nodes' || clients);
     if (available.length === 0 && between.length > 0)
       throw new UsageError('nemesis reconnect: between=clients: in this test, clients are ordinary nodes');
@@ -57,6 +69,10 @@ export const reconnect = episodic({
         const victims = someOf(aim, { nodes: endpoints, random });
         const others = targetsClients ? [CLIENTS] : nodes.filter((node) => !victims.includes(node));
         const links = [...cutLinks(oneWay(victims, others)), ...cutLinks(oneWay(others, victims))];
+        if (kind === 'lost-responses') {
+          if (targetsClients) load?.request(random.pick(victims), 1, 'change');
+          return yield* loseResponse(victims, others, hasEvents);
+        }
         const oneCall = calls && aimAtOneCall(calls, links, ['lost-response']);
         if (oneCall !== undefined) {
           yield { kind: 'network/reset', links, ...oneCall };
@@ -67,6 +83,28 @@ export const reconnect = episodic({
     };
   },
 });
+
+/** Lets a request take effect, and resets its connection early enough for the caller to retry before its timeout. */
+function* loseResponse(callees: readonly NodeId[], callers: readonly NodeId[], canAim = false): Script {
+  const links = cutLinks(oneWay(callees, callers));
+  if (canAim) {
+    yield {
+      kind: 'network/reset',
+      links,
+      on: 'call',
+      only: 'lost-response',
+      within: RESPONSE_TIME,
+      optional: true,
+    };
+    yield { wait: RESPONSE_TIME };
+    return;
+  }
+  const grudge = oneWay(callers, callees);
+  yield cut(grudge, 'drop');
+  yield { wait: RESPONSE_TIME };
+  yield { kind: 'network/reset', links };
+  yield { kind: 'network/heal', grudge };
+}
 
 function* outage(
   victims: readonly NodeId[],

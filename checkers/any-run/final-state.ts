@@ -1,3 +1,4 @@
+import { isClientProgramError } from '../../histories/client-program-errors.ts';
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS, OK, type Op } from '../../histories/op.ts';
 import { STUCK, UNRECOVERED } from '../../histories/stuck-events.ts';
@@ -99,6 +100,7 @@ function lastingOutage(history: History, failed: readonly number[]): Anomaly | u
   if (duration < MAX_OUTAGE) return undefined;
   const errors = new CommonErrors();
   for (const read of failed) errors.add(history, read);
+  if (isClientsFault(errors)) return undefined;
   const { reason, hadDiskErrors } = OutageExcuses.of(history);
   const { lastSuccess, acknowledgedWrites } = successesBefore(history, first);
   const isRejected = !errors.sorted.some(([error]) => NO_RESPONSE.test(error) || DATA_MISSING.test(error));
@@ -118,6 +120,13 @@ function lastingOutage(history: History, failed: readonly number[]): Anomaly | u
     message: `The system never recovered: the last operation succeeded at ${formatTime(lastSuccess)}, and then ${evidence}.${loss === undefined ? '' : ` ${loss}.`}`,
     ops,
   };
+}
+
+/** Whether most of these operations failed because a client program did. */
+function isClientsFault({ sorted }: CommonErrors): boolean {
+  return (
+    sorted.reduce((lead, [error, times]) => lead + (isClientProgramError(error) ? times : -times), 0) > 0
+  );
 }
 
 /** Counts the acknowledged elements of a queue that no operation returned. */
@@ -158,6 +167,7 @@ const MIN_OUTAGE = 1e9;
 
 /** Explains what the failed final reads imply: the data is lost, the system never recovered, or the run is inconclusive. */
 function conclusion(history: History, errors: CommonErrors, reads: readonly number[]): string {
+  if (isClientsFault(errors)) return 'Fix the client program, so that it responds to every operation';
   const first = reads[0]!;
   const { lastSuccess, acknowledgedWrites } = successesBefore(history, first);
   const loss = missingData(errors, acknowledgedWrites);

@@ -11,6 +11,7 @@ export const BLIND_SPOT_KINDS = {
   'unchecked-operations': { subject: null },
   'late-operations': { subject: null },
   'no-operations': { subject: null },
+  'client-exit': { subject: null },
   'failed-operations': { subject: null },
   'never-succeeded': { subject: 'operation' },
   'empty-reads': { subject: null },

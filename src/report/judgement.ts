@@ -13,6 +13,7 @@ import type { Style } from './style.ts';
 
 /** Checkers that are not listed if they pass without notes, as they do in most runs. */
 const QUIET_CHECKERS: ReadonlySet<string> = new Set([
+  'clients',
   'attempts',
   'crashes',
   'integrity',

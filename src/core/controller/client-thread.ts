@@ -16,6 +16,9 @@ interface Attempt {
   cancelTimeout: Cancel;
 }
 
+/** Receives the errors of `open` and `close`, which the history does not record. */
+export type ConnectionErrorListener = (method: 'open' | 'close', error: string) => void;
+
 export interface ClientThreadOptions {
   readonly thread: number;
   /** The total number of client threads. */
@@ -23,6 +26,7 @@ export interface ClientThreadOptions {
   readonly timeout: Nanos;
   /** Called with an error that a client threw. `surely` means that it is certainly a bug in the client. */
   readonly onMistake: (error: unknown, certainty?: { readonly surely: boolean }) => void;
+  readonly onConnectionError?: ConnectionErrorListener | undefined;
 }
 
 /**
@@ -35,11 +39,16 @@ export class ClientThread {
   private readonly concurrency: number;
   private readonly timeout: Nanos;
   private readonly onMistake: ClientThreadOptions['onMistake'];
+  private readonly onConnectionError: ConnectionErrorListener | undefined;
   private client: Client | null = null;
   private clientNode: NodeId | null = null;
   private attempt: Attempt | null = null;
 
-  constructor(world: World, { thread, concurrency, timeout, onMistake }: ClientThreadOptions) {
+  constructor(
+    world: World,
+    { thread, concurrency, timeout, onMistake, onConnectionError }: ClientThreadOptions,
+  ) {
+    this.onConnectionError = onConnectionError;
     this.onMistake = onMistake;
     this.world = world;
     this.process = thread;
@@ -70,6 +79,7 @@ export class ClientThread {
       () => this.send(attempt, client, operation),
       (error) => {
         this.onMistake(error);
+        this.onConnectionError?.('open', errorMessage(error));
         this.finishAttempt(attempt, NO_CONNECTION);
       },
     );
@@ -123,12 +133,11 @@ export class ClientThread {
     const { client } = this;
     this.client = null;
     this.clientNode = null;
-    // Ignore errors on close: the connection is no longer used.
     if (client !== null)
       settle(
         () => client.close(),
         () => {},
-        () => {},
+        (error) => this.onConnectionError?.('close', errorMessage(error)),
       );
   }
 }

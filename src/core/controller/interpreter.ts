@@ -2,9 +2,11 @@ import { HistoryBuilder } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import { thrownBy } from '../errors/thrown.ts';
+import { UsageError } from '../errors/usage-error.ts';
 import { faultOfOp, type NodeId } from '../faults/fault.ts';
 import type { Generator, GeneratorContext, Planned, Thread } from '../generator/generator.ts';
 import type { Completion } from '../world/client.ts';
+import { ClientProgramError } from '../world/client-program.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { RandomStream } from '../world/random.ts';
 import { type Cancel, isSimulated, type Observation, type World } from '../world/world.ts';
@@ -19,7 +21,7 @@ export const HEAL = 'heal';
 // biome-ignore lint/suspicious/noConfusingVoidType: most listeners return nothing
 export type EventListener = (event: Op) => void | 'stop';
 
-export interface InterpreterOptions {
+export interface InterpreterOptions extends Pick<ClientThreadOptions, 'onConnectionError'> {
   readonly world: World;
   /** Number of client threads, not counting the nemesis. */
   readonly concurrency: number;
@@ -66,16 +68,20 @@ export class Interpreter {
   /** Observations not yet recorded. They are held back during a fault, whose completion must directly follow its invocation. */
   private readonly observations: Observation[] = [];
 
-  constructor({ world, concurrency, timeout, random, onEvent }: InterpreterOptions) {
+  constructor({ world, concurrency, timeout, random, onEvent, onConnectionError }: InterpreterOptions) {
     this.world = world;
     this.random = random;
     this.onEvent = onEvent;
     const threadIds = Array.from({ length: concurrency }, (_, thread) => thread);
     const onMistake: ClientThreadOptions['onMistake'] = (error, { surely } = { surely: false }) => {
-      if (surely || mayBlameClient(world, error)) this.observations.push(clientCrash(error));
+      if (ClientProgramError.is(error))
+        this.update(() => {
+          throw new UsageError(error.message.split('\n'), { cause: error });
+        });
+      else if (surely || mayBlameClient(world, error)) this.observations.push(clientCrash(error));
     };
     this.clients = threadIds.map(
-      (thread) => new ClientThread(world, { thread, concurrency, timeout, onMistake }),
+      (thread) => new ClientThread(world, { thread, concurrency, timeout, onMistake, onConnectionError }),
     );
     this.threads = [...threadIds, 'nemesis'];
     this.free = this.threads;

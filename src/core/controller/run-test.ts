@@ -16,6 +16,7 @@ import { type Nanos, SECOND } from '../world/nanos.ts';
 import type { RandomStream } from '../world/random.ts';
 import type { TracedArtifacts, World } from '../world/world.ts';
 import { branching } from './branching.ts';
+import type { ConnectionErrorListener } from './client-thread.ts';
 import { type EventListener, HEAL, Interpreter } from './interpreter.ts';
 import type { Steerer } from './steering/steerer.ts';
 
@@ -58,6 +59,7 @@ export interface TestPlan {
   readonly random: RandomStream;
   /** Receives each event. If it returns `stop`, the run heals the world and skips the remaining phases. */
   readonly onEvent?: EventListener | undefined;
+  readonly onConnectionError?: ConnectionErrorListener | undefined;
   /** Replaces `generatorOf` for this plan. */
   readonly generator?: ((wake: () => void) => Generator) | undefined;
 }

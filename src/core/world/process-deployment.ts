@@ -1,6 +1,7 @@
 import type { NodeId } from '../faults/fault.ts';
 import type { LiePolicy } from '../faults/lie.ts';
 import type { Client } from './client.ts';
+import type { ProgramClientContext } from './client-program.ts';
 import type { LogAssertion } from './log-assertion.ts';
 import type { MemberRules } from './member-rules.ts';
 import type { Nanos } from './nanos.ts';
@@ -105,7 +106,7 @@ export interface ProcessDeployment {
    * started.
    */
   images?(): Readonly<Record<string, string>> | undefined;
-  /** Creates an unopened client, which runs in the controller's process. */
+  /** Creates an unopened client, which runs in the controller's process. For another language, use `programClient`. */
   newClient(context: ServerClientContext): Client;
   /** Absolute paths of additional log files. The output of the processes is always kept. */
   logs?(node: NodeLocation): readonly string[];
@@ -282,6 +283,8 @@ export interface Cluster {
 export interface ServerClientContext {
   readonly process: number;
   readonly nodes: readonly NodeLocation[];
+  /** For `programClient`. */
+  readonly programs?: ProgramClientContext['programs'];
   readonly random: RandomStream;
   /** The controller's operation timeout, in ns. The client needs no timeout of its own. */
   readonly timeout: Nanos;

@@ -34,6 +34,7 @@ import { isSimulated } from '../../core/world/world.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
 import { isPath } from '../user-files/user-module.ts';
 import { withCheckedGuarantees } from './checked-guarantees.ts';
+import { withClientProblems } from './client-problems.ts';
 import { evidence, finalOperations } from './evidence.ts';
 import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
 import { withoutShortTimeouts } from './short-timeouts.ts';
@@ -165,7 +166,7 @@ export function outcomeOf(
   );
   const isCutShort = endedBy !== undefined && !endedBy.hasFinalReads && !resolved.spec.failFast;
   const verdicts = withStrictVerdict(
-    withHints(allVerdicts, isCutShort ? [CUT_SHORT] : []).map((verdict) =>
+    withHints(withClientProblems(allVerdicts), isCutShort ? [CUT_SHORT] : []).map((verdict) =>
       withoutShortTimeouts(verdict, history, resolved.spec.timeout),
     ),
     resolved.spec,

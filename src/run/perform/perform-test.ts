@@ -19,6 +19,7 @@ import { performInWorker } from '../../worlds/hosts/worker-process/run-in-worker
 import { hasInternalsFlags } from '../../worlds/node/realm/internals.ts';
 import { isDryRun } from '../../worlds/remote/remote-run.ts';
 import { surveyedWorld } from '../crash-points/surveyed-world.ts';
+import { ClientProblems } from '../judging/client-problems.ts';
 import { checkersOf, type UnjudgedRun } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 import { sabotagedWorld } from '../mutate/sabotaged-world.ts';
@@ -149,8 +150,10 @@ async function performHere(
   const meter = FailoverMeter.of(spec, () => world.primaries());
   const cutoff =
     listeners.maxTime === undefined ? undefined : new EarlyCutoff(spec.timeLimit, listeners.maxTime);
+  const clients = new ClientProblems();
   const { history, artifacts } = await runTest({
     ...(attached ?? plan),
+    onConnectionError: clients.onConnectionError,
     timeLimitAfter: cutoff?.timeLimitAfter,
     afterFinale:
       stuckWatch === undefined && recovery === undefined
@@ -188,7 +191,12 @@ async function performHere(
     moments: coverage?.moments,
     images: artifacts.images,
     files: artifacts.files,
-    ledger: [...ledger.verdicts(history), ...integrity.verdicts(), ...(recovery?.verdicts() ?? [])],
+    ledger: [
+      ...ledger.verdicts(history),
+      ...integrity.verdicts(),
+      ...clients.verdicts(history),
+      ...(recovery?.verdicts() ?? []),
+    ],
     cluster: resolved.servers ? ledger.cluster.facts(world.nodes.length) : undefined,
     sabotaged: saboteur?.log,
     hints: findings?.hints,

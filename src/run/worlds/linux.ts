@@ -4,11 +4,12 @@ import { nodeProgramsDeployment } from '../../worlds/local/nodes/deployment.ts';
 import { linuxWorld } from '../../worlds/local/world.ts';
 import { nodeCommand } from '../perform/node-command.ts';
 import { isPath } from '../user-files/user-module.ts';
+import { withClientPrograms } from './with-client-programs.ts';
 import { withLineFiles } from './with-line-files.ts';
 import type { WorldMaker } from './world-factory.ts';
 
 /** Real servers on this machine. */
-export const servers: WorldMaker<'servers'> = (deployment, setting) => {
+export const servers: WorldMaker<'servers'> = withClientPrograms((deployment, setting) => {
   const { resolved, nodes, random, faults, folder = null, signal } = setting;
   const { spec, system } = resolved;
   const { clientNetwork, disk, capture } = spec.linux ?? LINUX_DEFAULTS;
@@ -26,7 +27,7 @@ export const servers: WorldMaker<'servers'> = (deployment, setting) => {
     plainDisks: disk === 'plain',
     timeout: spec.timeout,
   });
-};
+});
 
 /** Actors as real processes: one Node.js process per node. */
 export const programsAsProcesses: WorldMaker<'programs'> = (deployment, setting) => {

@@ -24,6 +24,11 @@ export { consumerGroupsIn, REDIS_READS, readFullStream } from '../../core/protoc
 export { onAbort } from '../../core/runtime/on-abort.ts';
 export { ALL_MONEY, FIRST_ACCOUNT } from '../../core/world/bank-accounts.ts';
 export type { Client, Completion, Invocation } from '../../core/world/client.ts';
+export {
+  type ClientCommand,
+  type ProgramClientOptions,
+  programClient,
+} from '../../core/world/client-program.ts';
 export type { LogAssertion } from '../../core/world/log-assertion.ts';
 export { logScale } from '../../core/world/log-scale.ts';
 export type { MemberRules } from '../../core/world/member-rules.ts';

@@ -2,12 +2,12 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
+import { lineReader } from '../../core/text/line-reader.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
 import { lastLines } from '../servers/crash-cause.ts';
 import { ProcessLog } from '../servers/process-log.ts';
 import type { ServerProcesses } from '../servers/server-processes.ts';
 import { type UnexpectedExit, unexpectedExit } from '../servers/unexpected-exit.ts';
-import { lineReader } from './line-reader.ts';
 import type { Watchdog } from './watchdog.ts';
 
 export interface NodeProcessOptions {

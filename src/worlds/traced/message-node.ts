@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { outside } from '../../core/determinism/thread-state.ts';
 import { StartError } from '../../core/errors/start-error.ts';
+import { lineReader } from '../../core/text/line-reader.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { SECOND } from '../../core/world/nanos.ts';
 import type { NodeLocation } from '../../core/world/process-deployment.ts';
@@ -12,7 +13,6 @@ import { unexpectedExit } from '../servers/unexpected-exit.ts';
 import { diagnosisIn } from '../servers/unsupported-features.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { NetworkStack } from '../sim/sockets/network-stack.ts';
-import { lineReader } from '../stdio/line-reader.ts';
 import { blindSpotReporters } from './blind-spot-reporters.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { environmentOf, portablePath } from './environment.ts';

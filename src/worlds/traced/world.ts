@@ -1,3 +1,4 @@
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import type { World } from '../../core/world/world.ts';
 import { commandsWith } from '../local/programs/required.ts';
@@ -11,9 +12,10 @@ import type { Scheduling } from './schedule/scheduling.ts';
 import type { TracedRun } from './snapshot/traced-run.ts';
 import { pinToCore } from './trace/core.ts';
 import { adoptOrphans } from './trace/subreaper.ts';
+import { TracedClients } from './traced-clients.ts';
 import { TracedServers } from './traced-servers.ts';
 
-export interface VirtualOptions extends Omit<ServersOptions, 'machine'> {
+export interface VirtualOptions extends Omit<ServersOptions, 'machine' | 'clientMachine'> {
   readonly scheduling?: Scheduling;
   /** Called once with the run's simulation, kernels and directory, which are needed to take a snapshot of the run. */
   readonly onTraced?: ((run: TracedRun) => void) | undefined;
@@ -43,6 +45,13 @@ export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOption
       const servers = new TracedServers(nodeOptions, kernelOptions, findCommand);
       kernels.push(servers.machine);
       return servers;
+    },
+    clientMachine(clientOptions) {
+      // Runs that resume an earlier snapshot must not find each other's files.
+      const own = join(mkdtempSync(join(folder, 'clients-')), 'files');
+      const clients = new TracedClients(clientOptions, { folder: own, ...scheduling }, findCommand);
+      kernels.push(clients.machine);
+      return clients;
     },
   });
   const run: TracedRun = { sim: sim!, kernels, folder, keepsFolder: false, unpinCpu };

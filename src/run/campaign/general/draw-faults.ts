@@ -1,6 +1,7 @@
 import { lag } from '../../../../nemeses/lag.ts';
 import { maintenance } from '../../../../nemeses/maintenance.ts';
 import type { Nemesis } from '../../../../nemeses/nemesis.ts';
+import { reconnect } from '../../../../nemeses/reconnect.ts';
 import { TARGETS } from '../../../../nemeses/shared/targets.ts';
 import { permittedSiteKinds, sites } from '../../../../nemeses/sites.ts';
 import { drawSwarm } from '../../../../nemeses/swarm-draw.ts';
@@ -36,6 +37,8 @@ export interface FaultSetting {
   /** How long the clients may be idle, in addition to `timeLimit`. */
   readonly idle: Nanos;
   readonly members: MemberChanges | undefined;
+  /** False for the built-in clients, which never repeat a request. */
+  readonly mayRetry: boolean;
 }
 
 /** Draws some of the nemeses of a run. Returns none if the system's model or the number of nodes rules them out. */
@@ -84,10 +87,14 @@ const SITE_KINDS = [
   ['eio', 'enospc', 'power-loss'],
 ];
 
-/** Draws nemeses whose faults overlap. One run in four also gets a milder nemesis, unless that would undo the faults of `churn` or disturb an idle cluster. */
+const LOST_RESPONSES = { kind: 'lost-responses', between: ['clients'], interval: '500ms' };
+
+/** Draws nemeses whose faults overlap. Some runs also lose responses or get a milder nemesis, unless that would undo the faults of `churn` or disturb an idle cluster. */
 export function drawNemeses(draws: readonly NemesisDraw[], setting: FaultSetting): NemesisSpec[] {
   const nemeses = drawEach(draws, setting);
   if (setting.idle > 0 || nemeses.some(({ name }) => name === 'churn')) return nemeses;
+  if (setting.mayRetry && setting.random.fork('responses').chance(1 / 3))
+    nemeses.push(...ifPermitted(reconnect, setting.model, LOST_RESPONSES));
   const extra = { ...setting, random: setting.random.fork('extra') };
   const name = extra.random.pick(['packet', 'reconnect', 'clock', 'pause']);
   if (!extra.random.chance(1 / 4) || nemeses.some((other) => other.name === name)) return nemeses;

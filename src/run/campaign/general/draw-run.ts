@@ -7,7 +7,9 @@ import { logScale } from '../../../core/world/log-scale.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import { type RandomStream, randomOf, type Seed } from '../../../core/world/random.ts';
+import { COMPARE } from '../../../core/world/server-api.ts';
 import { bootSeedOf } from '../../snapshots/boot.ts';
+import { isPath } from '../../user-files/user-module.ts';
 import { isCluster, isWeaklyConsistent, SMALLEST_CLUSTER, type Subject, slownessOf } from './cluster.ts';
 import { drawNemeses } from './draw-faults.ts';
 import { drawLoad } from './draw-load.ts';
@@ -129,6 +131,7 @@ function drawInput(
       failover,
       idle,
       members: deployment.members,
+      mayRetry: isPath(spec.system) && spec.workload !== COMPARE,
     }),
     beyondModel,
     nodes,

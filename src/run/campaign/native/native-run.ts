@@ -10,8 +10,10 @@ import type { ProcessDeployment } from '../../../core/world/process-deployment.t
 import { randomOf } from '../../../core/world/random.ts';
 import { REFERENCE } from '../../../core/world/server-api.ts';
 import type { IntegrityResult, Observation } from '../../../core/world/world.ts';
+import { localClientPrograms } from '../../../worlds/local/client-programs.ts';
 import { comparingDeployment } from '../../../worlds/servers/comparing-deployment.ts';
 import { checkIntegrity } from '../../../worlds/servers/integrity.ts';
+import { moduleDirectoryOf } from '../../worlds/with-client-programs.ts';
 import { checkRunaway, limitsFromNow } from './limits.ts';
 import { LoopbackCluster } from './loopback-cluster.ts';
 import type { Setup, Subject } from './subject.ts';
@@ -45,6 +47,7 @@ export class NativeRun {
   readonly exceededLimit = limitsFromNow();
   private readonly began = performance.now();
   private client: Client | undefined;
+  private killPrograms = () => {};
   /** Ends the current step. */
   private abandon: (error: string) => void = () => {};
 
@@ -87,6 +90,7 @@ export class NativeRun {
 
   async end(): Promise<void> {
     await Promise.resolve(this.client?.close()).catch(() => {});
+    this.killPrograms();
     await this.cluster.remove();
   }
 
@@ -96,7 +100,18 @@ export class NativeRun {
       return { type: 'ok', value: await checkIntegrity(deployment.integrity ?? {}, cluster) };
     if (this.client === undefined) {
       const timeout = TIMEOUTS.request * MILLISECOND;
-      this.client = deployment.newClient({ process: 0, nodes: cluster.nodes, random: randomOf(f), timeout });
+      const { programs, killAll } = localClientPrograms({
+        directory: moduleDirectoryOf(this.test),
+        requires: deployment.requires,
+      });
+      this.killPrograms = killAll;
+      this.client = deployment.newClient({
+        programs,
+        process: 0,
+        nodes: cluster.nodes,
+        random: randomOf(f),
+        timeout,
+      });
       await this.client.open(node);
     }
     return this.client.invoke({ f, value });

@@ -4,6 +4,7 @@ import { blindSpot, blindSpotVerdictFields } from '../../../../checkers/blind-sp
 import type { Verdict } from '../../../../checkers/checker.ts';
 import { list } from '../../../../checkers/history/describe.ts';
 import { groupBy } from '../../../../checkers/history/operations.ts';
+import { isClientProgramError } from '../../../../histories/client-program-errors.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { UNRECOVERED, type Unrecovered } from '../../../../histories/stuck-events.ts';
 import { HEAL } from '../../../core/controller/interpreter.ts';
@@ -166,6 +167,8 @@ export class RecoveryCheck {
   /** Why a correct system may fail operations now. */
   private excuseFor({ failures }: Outage): string | undefined {
     const { excuses, world, test } = this;
+    if (failures.filter(({ error }) => isClientProgramError(error)).length > failures.length / 2)
+      return 'the client program failed';
     if (excuses.hadDiskErrors) return 'a disk has failed or been full';
     if (test.spec.timeout < SECOND && failures.some(({ error }) => /time|deadline|abort/i.test(error!)))
       return 'clients time out in less than a second';

@@ -3,6 +3,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NodeLocation, ServerProcess } from '../../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
+import type { Launch } from '../../servers/client-programs/launch.ts';
 import type { CommandOptions } from '../../servers/server-processes.ts';
 import type { ChildCrash } from '../../servers/unexpected-exit.ts';
 import type { Simulation } from '../../sim/simulation.ts';
@@ -65,4 +66,16 @@ export interface NodeListener {
   onChildCrash(node: NodeId, crash: ChildCrash): void;
   /** Called when a fault has killed a program. */
   onKilled(node: NodeId): void;
+}
+
+/** Runs client programs on the clients' host. */
+export interface ClientMachine {
+  readonly launch: Launch;
+  close(): void;
+}
+
+export interface ClientMachineOptions
+  extends Pick<NodeServersOptions, 'sim' | 'network' | 'random' | 'date' | 'logs'> {
+  /** The real path of the programs' working directory. */
+  readonly directory: string;
 }

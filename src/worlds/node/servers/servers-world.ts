@@ -1,11 +1,13 @@
 import { dirname, join, resolve } from 'node:path';
 import type { Coverage } from '../../../core/coverage/coverage.ts';
+import { outside } from '../../../core/determinism/thread-state.ts';
 import { StartError, UnsupportedStartError } from '../../../core/errors/start-error.ts';
 import type { Aim } from '../../../core/faults/aim.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import { CLIENTS, isMaintenance, type MaintenanceFault, type NodeId } from '../../../core/faults/fault.ts';
 import { extendToNeighbour } from '../../../core/faults/other-links.ts';
 import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
+import { ClientProgramError } from '../../../core/world/client-program.ts';
 import type { Halt } from '../../../core/world/halt.ts';
 import type { HappeningListener } from '../../../core/world/happening.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
@@ -35,7 +37,13 @@ import { evaluateOn } from '../process/evaluate.ts';
 import { CONTROL, ControlNode } from './control-node.ts';
 import type { ControlTask, SimulationCalls } from './control-process/protocol.ts';
 import { LeaderTracker } from './leader-tracker.ts';
-import type { NodeListener, NodeServers, NodeServersOptions } from './node-servers.ts';
+import type {
+  ClientMachine,
+  ClientMachineOptions,
+  NodeListener,
+  NodeServers,
+  NodeServersOptions,
+} from './node-servers.ts';
 import { SimulatedServers } from './simulated-servers.ts';
 
 export interface ServersOptions
@@ -69,6 +77,8 @@ export interface ServersOptions
   readonly folder: string | null;
   /** Creates the servers of a node; default: `SimulatedServers`. */
   readonly machine?: ((options: NodeServersOptions) => NodeServers) | undefined;
+  /** Creates the machine of client programs, when the first one starts. Absent if programs cannot be traced. */
+  readonly clientMachine?: ((options: ClientMachineOptions) => ClientMachine) | undefined;
 }
 
 /** A node's directories on its simulated machine. These paths are unlikely to collide with mounted directories of the real disk. */
@@ -92,6 +102,7 @@ class ServersRun {
   private leaders: readonly NodeId[] = [];
   private tracker: LeaderTracker | undefined;
   private readonly tracedRoles = new Map<NodeId, boolean>();
+  private clientMachine: ClientMachine | undefined;
   private exits = 0;
   private serverListener: ServerListener | undefined;
   /** When the last exit was sent to the control process. */
@@ -203,6 +214,7 @@ class ServersRun {
       stop: async () => {
         const { counts } = await world.stop();
         for (const machine of this.machines.values()) machine.close();
+        this.clientMachine?.close();
         return { counts: { ...counts, exits: this.exits }, files: inputsOf(sim).hashes() };
       },
       run: (body) => world.run(() => Promise.race([this.untilExitsAreReported(body), control.failure])),
@@ -368,6 +380,23 @@ class ServersRun {
     };
   }
 
+  private openClientMachine(): ClientMachine {
+    const { sim } = this;
+    const { clientMachine, folder, module } = this.options;
+    if (clientMachine === undefined)
+      throw new ClientProgramError('cannot run in the sim world; use --world virtual');
+    return (this.clientMachine ??= outside(() =>
+      clientMachine({
+        sim,
+        network: this.controlHost.network,
+        random: sim.random.fork('client programs'),
+        date: DEFAULT_START_DATE,
+        logs: folder === null ? null : join(folder, 'logs', CLIENTS),
+        directory: dirname(module),
+      }),
+    ));
+  }
+
   /** Returns the functions of the simulation that the control process calls. */
   private simulationCalls(): Omit<SimulationCalls, 'ready'> {
     const { sim, control, diskFaults } = this;
@@ -391,6 +420,11 @@ class ServersRun {
         machine(node).perform(JSON.parse(command), JSON.parse(commandOptions), (ended) =>
           control.send(() => done(JSON.stringify(ended))),
         ),
+      launchClient: (program, onOutput, onExit) =>
+        this.openClientMachine().launch(JSON.parse(program), {
+          onOutput: (stream, text) => control.send(() => onOutput(stream, text)),
+          onExit: (code) => control.send(() => onExit(code)),
+        }),
       printed: (node, process) => machine(node).printed(process),
       diskExposure: (node) => JSON.stringify(diskFaults.of(node, machine(node).ioErrorAt)),
       leads: (nodes) => this.setLeaders(JSON.parse(nodes)),

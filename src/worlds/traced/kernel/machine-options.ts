@@ -65,6 +65,8 @@ export interface MachineOptions extends Scheduling {
   /** Called with the real path of each file that a process tries to execute, unless the machine's root is an image. */
   readonly onExecute?: (path: string) => void;
   readonly pace?: Pace;
+  /** Set if no fault strikes this machine, so that its calls are not fault sites. */
+  readonly hasNoSites?: boolean;
   /** Enables the fast path for files. It is always enabled if `root` is set. */
   readonly coversFiles?: boolean;
   /** Whether simulated programs share the machine's files. */

@@ -111,6 +111,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly onExecute: MachineOptions['onExecute'];
   private readonly open: ReadonlySet<NondeterminismSource>;
   private readonly pace: Pace;
+  private readonly hasNoSites: boolean;
   private readonly newNumber: () => number;
   readonly signalOthers: (to: number, signal: number) => boolean;
   private readonly virtualIds = new Map<number, number>();
@@ -128,6 +129,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.onExecute = options.onExecute;
     this.open = options.open ?? ALL_CLOSED;
     this.pace = options.pace ?? DEFAULT_PACE;
+    this.hasNoSites = options.hasNoSites ?? false;
     let lastId = 100;
     this.newNumber = options.newNumber ?? (() => ++lastId);
     this.signalOthers = options.signalOthers ?? (() => false);
@@ -182,7 +184,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   }
 
   get sites(): ProcessKernel['sites'] {
-    return this.sim.machines?.sites;
+    return this.hasNoSites ? undefined : this.sim.machines?.sites;
   }
 
   get now(): Nanos {

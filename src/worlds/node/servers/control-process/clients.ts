@@ -4,16 +4,21 @@ import type { Client } from '../../../../core/world/client.ts';
 import type { ProcessDeployment } from '../../../../core/world/process-deployment.ts';
 import { randomOf } from '../../../../core/world/random.ts';
 import { worded } from '../../../../core/world/semantics.ts';
+import { ClientPrograms } from '../../../servers/client-programs/client-programs.ts';
 import { clientFlagsOf } from './legacy-flags.ts';
-import type { ControlTask } from './protocol.ts';
+import type { ControlTask, SimulationCalls } from './protocol.ts';
 
 /** The clients of a run, keyed by the numbers that the simulation assigns. */
 export class Clients {
   private readonly deployment: ProcessDeployment;
   private readonly task: ControlTask;
+  private readonly programs: ClientPrograms;
   private readonly clients = new Map<number, Client>();
 
-  constructor(deployment: ProcessDeployment, task: ControlTask) {
+  constructor(deployment: ProcessDeployment, task: ControlTask, launch: SimulationCalls['launchClient']) {
+    this.programs = new ClientPrograms((program, { onOutput, onExit }) =>
+      launch(JSON.stringify(program), onOutput, onExit),
+    );
     this.deployment = deployment;
     this.task = task;
   }
@@ -26,6 +31,7 @@ export class Clients {
       nodes,
       timeout,
       random,
+      programs: this.programs,
       ...clientFlagsOf(this.task),
     });
     this.clients.set(number, client);

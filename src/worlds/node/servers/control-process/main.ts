@@ -56,7 +56,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     operatorFor(task.semantics, { cluster, changes: membership, report, sync: simulation.sync });
   const random = randomOf(`${task.seed}/maintenance`);
   const maintainer = new Maintainer({ cluster, deployment, report, random });
-  const clients = new Clients(deployment, task);
+  const clients = new Clients(deployment, task, simulation.launchClient);
   let stopPolling = () => {};
   return {
     bootstrap: (done) =>

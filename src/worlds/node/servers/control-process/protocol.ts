@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { NodeLocation } from '../../../../core/world/process-deployment.ts';
 import type { Semantics } from '../../../../core/world/semantics.ts';
+import type { LaunchedProgram, ProgramListener } from '../../../servers/client-programs/launch.ts';
 
 /** The configuration of the control process, as plain data. */
 export interface ControlTask {
@@ -61,6 +62,12 @@ export interface SimulationCalls {
   isGone(node: NodeId): boolean;
   /** Runs a command to completion. `options` is a JSON `CommandOptions`, and `ended` is a JSON `EndedCommand`. */
   run(node: NodeId, command: string, options: string, done: (ended: string) => void): void;
+  /** Starts a client program, given as a JSON `ProgramToLaunch`. */
+  launchClient(
+    program: string,
+    onOutput: ProgramListener['onOutput'],
+    onExit: ProgramListener['onExit'],
+  ): LaunchedProgram;
   /** Returns a server's output since its last start. */
   printed(node: NodeId, process: string): string;
   /** Returns the node's `DiskExposure` as JSON. */

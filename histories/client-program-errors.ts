@@ -1,0 +1,6 @@
+/** Begins the error of each operation that a client program failed to complete. Such an error says nothing about the servers. */
+export const CLIENT_PROGRAM = 'the client program';
+
+export function isClientProgramError(error: string | undefined): boolean {
+  return error?.startsWith(`${CLIENT_PROGRAM} `) ?? false;
+}
