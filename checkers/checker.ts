@@ -106,11 +106,15 @@ export interface Compared {
   readonly unit: string;
 }
 
-/** Facts about the servers of a run that its history lacks. Reports build a timeline from them. */
+/** Facts about the nodes of a run that its history lacks. Reports build a timeline from them. */
 export interface ClusterFacts {
   readonly nodes: number;
   /** The periods in which a node answered that it leads. */
   readonly leaders: readonly { readonly node: string; readonly begin: number; readonly end?: number }[];
+  /** The elections that nodes have logged. `term` includes its noun, as in `epoch 3`. */
+  readonly elections?:
+    | readonly { readonly node: string; readonly time: number; readonly term: string }[]
+    | undefined;
   /** If servers may be stuck: an excerpt of each node's output since its last start. */
   readonly logs?: Readonly<Record<string, readonly string[]>> | undefined;
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type Goal, goalVerdictFields } from '../blind-spot.ts';
-import type { Anomaly, NodeEvent, Verdict } from '../checker.ts';
+import type { Anomaly, ClusterFacts, NodeEvent, Verdict } from '../checker.ts';
 import { formatTime } from '../history/describe.ts';
 
 /** An assertion that spans nodes or restarts. */
@@ -40,11 +40,18 @@ const MAX_TEXT = 32;
 const HASH_LENGTH = 12;
 const MAX_LINE = 300;
 
+/** The claims of an assertion whose name has this prefix, such as `leader of term`, are elections. */
+export const ELECTION_PREFIX = 'leader of ';
+const MAX_ELECTIONS = 1_000;
+
 /**
  * Checks agreement, monotonicity and forbidden lines. The verdict is a pure function of the observations. They are not part of the
  * history, so they do not affect a fingerprint. Only the first violation of each assertion is reported, since later ones usually follow from it.
  */
 export class NodeAssertions {
+  firstViolation: Anomaly | undefined;
+  /** The first elections of the run, for timelines. */
+  readonly elections: NonNullable<ClusterFacts['elections']>[number][] = [];
   private readonly tracked = new Map<string, Tracked>();
   private readonly starts = new Map<string, number>();
   private readonly nodes: string[] = [];
@@ -62,10 +69,12 @@ export class NodeAssertions {
   observe(assertion: NodeAssertion, observed: Observed): void {
     const tracked = this.track(assertion);
     tracked.firstNode ??= observed.node;
+    this.noteElection(assertion, observed);
     if (tracked.violation !== undefined) return;
     if (assertion.form === 'agree') this.checkAgreement(tracked, observed);
     else if (assertion.form === 'increases') this.checkIncrease(tracked, observed, assertion);
     else tracked.violation = forbiddenLine(assertion.name, observed);
+    this.firstViolation ??= tracked.violation;
   }
 
   /** Records an unusable observation. It may hide a violation, so the verdict cannot be valid. */
@@ -74,7 +83,7 @@ export class NodeAssertions {
   }
 
   get hasViolation(): boolean {
-    return [...this.tracked.values()].some(({ violation }) => violation !== undefined);
+    return this.firstViolation !== undefined;
   }
 
   /** Returns one verdict, or none if there is nothing to report. */
@@ -104,6 +113,14 @@ export class NodeAssertions {
     const id = `${assertion.form} ${assertion.name}`;
     if (!this.tracked.has(id)) this.tracked.set(id, { assertion, previous: new Map(), compared: 0 });
     return this.tracked.get(id)!;
+  }
+
+  private noteElection({ form, name }: NodeAssertion, { node, time, key, value }: Observed): void {
+    const isClaim = form === 'agree' && key !== undefined && value === undefined;
+    if (!isClaim || !name.startsWith(ELECTION_PREFIX) || this.elections.length >= MAX_ELECTIONS) return;
+    const term = copyOf(`${name.slice(ELECTION_PREFIX.length)} ${abridged(key)}`);
+    if (this.elections.findLast((election) => election.node === node)?.term !== term)
+      this.elections.push({ node, time, term });
   }
 
   private checkAgreement(tracked: Tracked, observed: Observed): void {

@@ -46,11 +46,12 @@ type JudgedRecord = Judged & { readonly reason?: string | undefined };
 
 /** Formats the checkers' results: the violations with their counterexamples, then each verdict. `remark` follows the headline. */
 export function formatJudgement(judged: JudgedRecord, style: Style, remark?: string): string {
-  // Several checkers may report one outage, which needs only one timeline.
-  const outage = judged.findings.find(({ property, timeline }) => property === 'liveness' && timeline);
-  const explained = judged.findings.flatMap((finding) => {
-    const isRepeated =
-      finding.timeline !== undefined && finding.property === 'liveness' && finding !== outage;
+  // Several checkers may report one outage or one operation, which needs only one timeline.
+  const subjectOf = ({ property, timeline }: Finding) =>
+    timeline && (property === 'liveness' ? property : timeline.entries.at(-1)!.time);
+  const subjects = judged.findings.map(subjectOf);
+  const explained = judged.findings.flatMap((finding, i) => {
+    const isRepeated = finding.timeline !== undefined && subjects.indexOf(subjects[i]) < i;
     return explanation(
       isRepeated ? { ...finding, timeline: undefined, faults: [] } : finding,
       judged.output,

@@ -1,6 +1,6 @@
 import { worldName } from '../core/spec/auto-world.ts';
 import type { ResolvedSpec } from '../core/spec/resolve.ts';
-import { shortNemesis, shortWorkload } from '../core/spec/short-form.ts';
+import { shortNemesis, shortParameters, shortWorkload } from '../core/spec/short-form.ts';
 import { counted, grouped } from '../core/text/counts.ts';
 import { formatDuration } from '../core/world/nanos.ts';
 import { NEWEST_SEMANTICS } from '../core/world/semantics.ts';
@@ -13,13 +13,22 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
   const sabotage = spec.sabotage === undefined ? [] : [`sabotaged on purpose: ${spec.sabotage}`];
   const semantics =
     (spec.semantics ?? NEWEST_SEMANTICS) < NEWEST_SEMANTICS ? [`semantics ${spec.semantics}`] : [];
+  const parameters = shortParameters(resolved).map((parameter) => `param ${parameter}`);
   if (resolved.kind === 'function') {
-    const details = [spec.workload, `${worldName(spec)} world`, seeds, ...semantics, ...sabotage];
+    const details = [
+      spec.workload,
+      ...parameters,
+      `${worldName(spec)} world`,
+      seeds,
+      ...semantics,
+      ...sabotage,
+    ];
     return `${paint.bold(sanitizeName(spec.system))}\n${wrapBetween(details.map(sanitizeName), width)}`;
   }
   const bugs = spec.bugs.length === 0 ? '' : ` with ${spec.bugs.join(' and ')}`;
   const nemeses = resolved.nemeses.map(shortNemesis).join(', ');
   const details = [
+    ...parameters,
     `workload ${shortWorkload(resolved)}`,
     nemeses === '' ? 'no nemesis' : `nemesis ${nemeses}`,
     counted(spec.nodes, 'node'),

@@ -98,7 +98,12 @@ function faultInWords(f: string, value: unknown): [where: string, what: string] 
     case 'network/reset':
       return ['', `connections break: ${describeFault({ kind: f, value })}`];
     case 'network/heal':
-      return ['', 'the network is healed'];
+      return [
+        '',
+        fault.grudge === undefined
+          ? 'all partitions end'
+          : `a partition ends: ${describeFault({ kind: 'network/cut', value })}`,
+      ];
     default:
       return ['node' in fault ? fault.node : '', `${f} ${describeFault({ kind: f, value })}`];
   }

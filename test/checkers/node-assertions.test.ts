@@ -3,7 +3,12 @@ import { NodeAssertions } from '../../checkers/any-run/node-assertions.ts';
 import { unreachedIn } from '../../checkers/blind-spot.ts';
 import { LineReader } from '../../src/core/function-test/program-messages/line-reader.ts';
 import { LogMatcher } from '../../src/core/ledger/log-matcher.ts';
+import { resolveSpec, type SystemTest } from '../../src/core/spec/resolve.ts';
 import { type LogAssertion, problemWithAssertions } from '../../src/core/world/log-assertion.ts';
+import { registry } from '../../src/run/registry.ts';
+import { mongodbDeployment } from '../../src/systems/servers/mongodb/deployment.ts';
+import type { DeployOptions } from '../../src/systems/servers/toolkit.ts';
+import { zookeeperDeployment } from '../../src/systems/servers/zookeeper/deployment.ts';
 
 const APPLIED = { agree: 'applied', pattern: /(?<key>\d+)=(?<value>\w+)/g };
 const LEADER = { agree: 'leader of term', pattern: /leads (?<key>\d+)/ };
@@ -99,4 +104,29 @@ test.each([
   [{ increases: 'a', pattern: /(?<key>.)/ }, '(?<value>'],
 ])('the declaration %o is rejected', (assertion, why) => {
   expect(problemWithAssertions([APPLIED, LEADER, COMMIT, assertion])).toContain(why);
+});
+
+test.each([
+  [
+    'mongodb',
+    mongodbDeployment,
+    '"ctx":"ReplCoord-1","msg":"Election succeeded, assuming primary role","attr":{"term":16}}',
+    '"leader of term" 16,',
+    { topology: 'sharded' },
+  ],
+  [
+    'zookeeper',
+    zookeeperDeployment,
+    'Have quorum of supporters, sids: [[1, 2]]; starting up and setting last processed zxid: 0x1000000000',
+    '"leader of epoch" 0x10,',
+    { 'force-sync': false },
+  ],
+])('%s asserts one leader per term where it guarantees that', (system, deploy, line, claim, exception) => {
+  const assertionsWith = (systemParameters: Record<string, string | boolean>) => {
+    const test = resolveSpec({ system, systemParameters, seed: 1 }, registry) as SystemTest;
+    return deploy({ workload: test.spec.workload, parameters: test.systemParameters } as DeployOptions)
+      .assertions!;
+  };
+  expect(judge(assertionsWith({})[0]!, `n1 ${line}\n`, `n2 ${line}\n`)[0]).toContain(claim);
+  expect(assertionsWith(exception)).toEqual([]);
 });

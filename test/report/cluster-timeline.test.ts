@@ -9,16 +9,19 @@ import { setFull } from '../../checkers/sets/set-full.ts';
 import { historyOf } from '../../histories/builder.ts';
 import type { History } from '../../histories/history.ts';
 import type { OpEvent } from '../../histories/op.ts';
-import { STUCK } from '../../histories/stuck-events.ts';
+import { LIVELOCK, STUCK } from '../../histories/stuck-events.ts';
 import type { Outcome } from '../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { foldLog } from '../../src/core/text/fold-log.ts';
 import { formatJudgement } from '../../src/report/judgement.ts';
 import { lostWriteOf } from '../../src/report/lost-write.ts';
 import { summarizeVerdicts } from '../../src/report/record/judged.ts';
+import { timelineText } from '../../src/report/timeline-text.ts';
 import { Observations } from '../../src/report/trail/observations.ts';
 import { trailOf } from '../../src/report/trail/trail.ts';
 import { causesOf, mayExplain } from '../../src/run/campaign/findings/causes.ts';
+import { ClusterRecorder } from '../../src/run/perform/cluster-recorder.ts';
+import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
 import { ValuePattern } from '../../src/worlds/sim/trace/value-pattern.ts';
 
@@ -87,6 +90,12 @@ test('a loss shows the faults around its write, and ends at the first read that 
   await expectReport('loss', setFull().check(history, OPTIONS), history, { nodes: 3, leaders });
 });
 
+test('a value that returns before its loss shows the faults before its first miss', async () => {
+  const reads = [op(7, 'read', null, []), op(15, 'read', null, [3]), op(22, 'read', null, [])];
+  const history = merged(CHURN, op(4.5, 'add', 3), ...reads);
+  await expectReport('returned', setFull().check(history, OPTIONS), history, { nodes: 3, leaders });
+});
+
 test('a stuck node shows the first fault after its last success, and its folded log', async () => {
   const kills = Array.from({ length: 12 }, (_, i) => kill(2.66 + 3 * i));
   const history = merged(
@@ -143,6 +152,69 @@ test('partitions end with their first healed link, leaders with their power loss
     nodes: 3,
     leaders: [{ node: 'n1', begin: ns(0.5), end: ns(8) }],
   });
+});
+
+test('a stale read ends the timeline, and a pause or an exit ends a leadership', async () => {
+  const history = merged(
+    op(1, 'add', 3),
+    fault(2, 'process/pause', { node: 'n1' }),
+    fault(3, 'process/resume', { node: 'n1' }),
+    event(4, 'process/exit', { process: 'store', code: 1 }),
+    kill(5).map((step) => ({ ...step, time: ns(5) })),
+    fault(6, 'heal'),
+    op(7, 'read', null, []),
+    op(8, 'read', null, []),
+    op(9, 'read', null, [3]),
+  );
+  await expectReport('stale', setFull({ linearizable: true }).check(history, OPTIONS), history, {
+    nodes: 3,
+    leaders: [
+      { node: 'n1', begin: ns(0.5), end: ns(2.8) },
+      { node: 'n2', begin: ns(2.8), end: ns(4.5) },
+      { node: 'n3', begin: ns(4.5) },
+    ],
+  });
+});
+
+test('logged elections give leaders their terms, but not across a restart', async () => {
+  const checker = new NodeAssertions();
+  for (const [node, at, key] of [
+    ['n2', 1, '1'],
+    ['n2', 4, '2'],
+    ['n1', 7, '2'],
+  ] as const)
+    checker.observe({ form: 'agree', name: 'leader of term' }, { node, time: ns(at), key });
+  const history = merged(op(1.5, 'add', 1, 1, 'info'), op(2, 'add', 2, 2, 'info'), kill(5));
+  await expectReport('terms', checker.verdicts()[0]!, history, {
+    nodes: 3,
+    leaders: [
+      { node: 'n2', begin: ns(1.2), end: ns(3) },
+      { node: 'n2', begin: ns(6) },
+    ],
+    elections: checker.elections,
+  });
+});
+
+test('a cluster of actors has a timeline with its leaders', async () => {
+  const spec = { system: 'raft', bugs: ['stale-leader-read'], timeLimit: ns(8), seed: 6 };
+  const { outcome, history } = await runSpec(resolveSpec(spec, registry));
+  const verdict = outcome.verdicts.find(({ valid }) => valid === false)!;
+  await expectReport('actors', verdict, history, verdict.cluster!);
+});
+
+test('the text of a short run names the partition that a partial heal ends', () => {
+  const style = { paint: new Chalk({ level: 0 }), width: 100 };
+  expect(timelineText(merged(isolate(1, 'n1')), style)).toContain('a partition ends: n1 | n2 n3');
+});
+
+test('a livelock keeps the output since the last start', () => {
+  const recorder = new ClusterRecorder();
+  recorder.noteOutput('n2', 'before the restart\n');
+  recorder.noteStart('n2', 0);
+  recorder.noteOutput('n2', 'installing snapshot\n');
+  expect(recorder.livelockLogs).toBeUndefined();
+  recorder.onEvent(merged(event(1, LIVELOCK, {})).op(0));
+  expect(recorder.livelockLogs).toEqual({ 'n2/since-last-start.log': 'installing snapshot\n' });
 });
 
 test('only lines that are identical apart from timestamps count as repeats', () => {

@@ -31,8 +31,14 @@ test('a run uses the current code of its programs', async () => {
 test.each([
   ['promises', "always('it holds', false);"],
   ['crashes', "await host('api').start('crash.mjs');"],
+  ['assertions', "await host('api').run('disagree.mjs'); await record('next', 1, () => {});"],
 ])('with failFast, a run ends at the first violation that the checker %s reports', async (checker, act) => {
   const own = join(file, '../fail-fast.test.mjs');
+  writeFileSync(
+    join(file, '../disagree.mjs'),
+    `import { appendFileSync } from 'node:fs';
+for (const value of [1, 2]) appendFileSync(process.env.MOMUS_OUTPUT, JSON.stringify({ agree: 'a', key: 1, value }) + '\\n');`,
+  );
   writeFileSync(join(file, '../crash.mjs'), "setTimeout(() => { throw new Error('lost') }, 3000);");
   writeFileSync(
     own,

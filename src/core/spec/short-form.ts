@@ -42,17 +42,26 @@ export function testArguments(resolved: ResolvedSpec): string[] {
   return ['test', system, ...rest, '--seed', String(seed)].map(quoted);
 }
 
-function functionArguments({ spec, declared }: FunctionTest): string[] {
-  const overrides = Object.entries(spec.systemParameters).filter(
-    ([name, value]) => value !== declared.parameters?.[name],
+/** Formats the system parameters that differ from their defaults, each as `name=value`. */
+export function shortParameters(test: ResolvedSpec): string[] {
+  if (test.kind === 'function')
+    return Object.entries(test.spec.systemParameters)
+      .filter(([name, value]) => value !== test.declared.parameters?.[name])
+      .map(([name, value]) => `${name}=${value}`);
+  return Object.entries(nonDefault(test.system.parameters, test.systemParameters)).map(
+    ([name, value]) => `${name}=${formatPlain(value)}`,
   );
+}
+
+function functionArguments(test: FunctionTest): string[] {
+  const { spec, declared } = test;
   const { timeLimit = defaultTimeLimit(spec.world) } = declared;
   // Only an explicit `--world` turns tracing off. Without it, installed servers would replace their emulators.
   const defaultWorld = spec.traced === undefined ? declared.world : worldOfTest(declared);
   return [
     '-t',
     spec.workload,
-    ...overrides.flatMap(([name, value]) => ['--param', `${name}=${value}`]),
+    ...shortParameters(test).flatMap((parameter) => ['--param', parameter]),
     ...flagsFor(spec, {
       ...(sizesOf(spec) as RunSettings),
       ...(declared.accept && { accept: declared.accept }),
@@ -65,15 +74,14 @@ function functionArguments({ spec, declared }: FunctionTest): string[] {
 }
 
 function systemArguments(test: SystemTest): string[] {
-  const { spec, system, systemParameters, defaults, assumes } = test;
-  const parameters = Object.entries(nonDefault(system.parameters, systemParameters));
+  const { spec, system, defaults, assumes } = test;
   return [
     ...spec.bugs.flatMap((bug) => ['--bug', bug]),
     '--workload',
     shortWorkload(test),
     '--nemesis',
     shortNemeses(test),
-    ...parameters.flatMap(([name, value]) => ['--param', `${name}=${formatPlain(value)}`]),
+    ...shortParameters(test).flatMap((parameter) => ['--param', parameter]),
     ...flagsFor(spec, {
       ...defaults,
       model: assumes,

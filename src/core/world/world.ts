@@ -132,6 +132,8 @@ export interface World {
   observe?(listener: (observation: Observation) => void): void;
   /** Sets the listener for the servers' starts, output and roles. Absent if the nodes are not processes. */
   watchServers?(listener: ServerListener): void;
+  /** The simulated actors that lead. Unlike `primaries`, this does not crash an actor whose `leads` throws. */
+  leadingActors?(): readonly NodeId[];
   /** Lets time pass until the promise of `body` has settled. */
   run<T>(body: () => Promise<T>): Promise<T>;
 }

@@ -1,4 +1,3 @@
-import type { ClusterFacts } from '../../../checkers/checker.ts';
 import { exactSpansOf, type FaultSpan, hadEffect } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
@@ -6,8 +5,8 @@ import { NEMESIS } from '../../../histories/op.ts';
 import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { proofFault } from '../proof.ts';
-import type { Candidate } from './entry.ts';
-import { faultText } from './fault-text.ts';
+import { type Candidate, seconds } from './entry.ts';
+import { faultTexts } from './fault-text.ts';
 
 const SLOWDOWNS = ['network/shape', 'disk/slow'];
 
@@ -18,7 +17,7 @@ const EVENT_TEXTS: ReadonlyMap<string, string> = new Map([
   [MEMBER_JOINED, 'has joined the cluster'],
 ]);
 
-/** The faults that began by `end` and had an effect. Slowdowns that begin and end together share one entry. */
+/** The faults that began by `end` and had an effect. Slowdowns that begin together share one entry. */
 export function faultEntries(
   history: History,
   suspects: readonly FaultSpan[],
@@ -31,42 +30,32 @@ export function faultEntries(
   );
   const groups = new Map<unknown, FaultSpan[]>();
   for (const span of spans) {
-    const key = SLOWDOWNS.includes(span.kind) ? `${span.begin} ${Math.min(span.end, end + 1)}` : span;
+    const key = SLOWDOWNS.includes(span.kind) ? span.begin : span;
     groups.set(key, [...(groups.get(key) ?? []), span]);
   }
   return [...groups.values()].map((group) => {
     const first = group[0]!;
     const disks = group.length > 1 ? group.filter(({ kind }) => kind === 'disk/slow') : [];
-    const texts = group
-      .filter((span) => !disks.includes(span))
-      .map((span) => faultText(proofFault(span, history), nodes));
+    const faults = group.filter((span) => !disks.includes(span)).map((span) => proofFault(span, history));
+    const texts = faultTexts(faults, nodes);
     if (disks.length > 0)
       texts.push(`slow disk: ${[...new Set(disks.map(({ node }) => node))].sort().join(' ')}`);
     // A removal is retried even after the next join is requested. Separate events show when each completes.
     const isInstant = first.kind === 'members/leave' || findFaultDeclaration(first.kind)?.repair === null;
+    const ends = group.map((span) => proofFault(span, history).end ?? Number.POSITIVE_INFINITY);
+    const [firstEnd, lastEnd] = [Math.min(...ends), Math.max(...ends)];
+    const isRestart = findFaultDeclaration(first.kind)?.process === 'killed' && lastEnd === first.begin;
+    if (isRestart) texts[0] = texts[0]!.replace(':', ', restarted at once:');
+    const partly = firstEnd < lastEnd && firstEnd <= end ? ` (some only until ${seconds(firstEnd)})` : '';
     return {
       time: first.begin,
-      end: isInstant ? undefined : (proofFault(first, history).end ?? Number.POSITIVE_INFINITY),
+      end: isInstant || isRestart ? undefined : lastEnd,
+      ...(partly && { firstEnd }),
       kind: 'fault',
-      text: texts.join('; '),
+      text: texts.join('; ') + partly,
       isPinned: group.some((span) => suspects.includes(span)),
     };
   });
-}
-
-/** The leaderships that began by `last`. A kill or a power loss ends a leadership, although polling notices that later. */
-export function leaderEntries(history: History, leaders: ClusterFacts['leaders'], last: Nanos): Candidate[] {
-  const isDelayed = ({ from }: FaultSpan) =>
-    history.pair[from]! >= 0 && history.value(history.pair[from]!) === 'soon';
-  const kills = exactSpansOf(history).filter(
-    (span) => findFaultDeclaration(span.kind)?.process === 'killed' && !isDelayed(span),
-  );
-  return leaders
-    .filter(({ begin }) => begin <= last)
-    .map(({ node, begin, end = Number.POSITIVE_INFINITY }) => {
-      const kill = kills.find((span) => span.node === node && span.begin >= begin);
-      return { time: begin, end: Math.min(end, kill?.begin ?? end), kind: 'leader', text: `${node} leads` };
-    });
 }
 
 /** The exits and completed membership changes before `end`. */

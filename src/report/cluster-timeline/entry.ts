@@ -1,4 +1,4 @@
-import type { Nanos } from '../../core/world/nanos.ts';
+import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 
 /** One line of a timeline. Plain data. */
 export interface TimelineEntry {
@@ -14,6 +14,14 @@ export interface TimelineEntry {
 export interface Candidate extends Omit<TimelineEntry, 'until'> {
   /** The end of its duration, which may be infinite. Absent for an instant. */
   readonly end?: Nanos | undefined;
+  /** For several faults in one entry, when the first of them ended. */
+  readonly firstEnd?: Nanos | undefined;
   /** Whether it is shown however far it is from the evidence. */
   readonly isPinned?: boolean | undefined;
+  /** The node of a leadership. */
+  readonly node?: string | undefined;
+}
+
+export function seconds(time: Nanos): string {
+  return (time / SECOND).toFixed(3);
 }

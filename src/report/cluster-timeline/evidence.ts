@@ -1,10 +1,12 @@
 import type { Anomaly } from '../../../checkers/checker.ts';
 import { exactSpansOf, type FaultSpan, hadEffect } from '../../../checkers/history/fault-spans.ts';
+import { scalarsIn } from '../../../checkers/history/subjects.ts';
 import type { History } from '../../../histories/history.ts';
-import { NEMESIS, OK } from '../../../histories/op.ts';
+import { INFO, INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
+import { counted } from '../../core/text/counts.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { decisiveEvents } from '../decisive-events.ts';
-import { lostWriteOf } from '../lost-write.ts';
+import { type LostWrite, lostWriteOf } from '../lost-write.ts';
 import { type ProofRow, rowAround } from '../proof-row.ts';
 import { completionText, invocationText } from '../proof-table.ts';
 import { relevantFaults } from '../relevant-faults.ts';
@@ -40,8 +42,11 @@ export function evidenceOf(anomaly: Anomaly, history: History): Evidence {
     return { entries, focus: entries.map(({ time }) => time), suspects: [] };
   }
   if (isStuck(anomaly)) return ofStuckNode(anomaly, history);
-  const suspects = relevantFaults(anomaly, history, exactSpansOf(history)).spans.slice(0, MAX_SUSPECTS);
-  if (eventOf(anomaly, history) === undefined) return { ...ofOperations(anomaly, history), suspects };
+  // The last read of a stale element only shows that the element was not lost.
+  const decisive =
+    kind === 'stale' && anomaly.ops.length > 2 ? { ...anomaly, ops: anomaly.ops.slice(0, -1) } : anomaly;
+  const suspects = relevantFaults(decisive, history, exactSpansOf(history)).spans.slice(0, MAX_SUSPECTS);
+  if (eventOf(anomaly, history) === undefined) return { ...ofOperations(decisive, history), suspects };
   const time = violationTime(anomaly, history);
   const text = `${nodeOf(anomaly, history) ?? ''} ${kind}`.trim();
   return { entries: [entryAt(time, text)], focus: [time], suspects };
@@ -76,11 +81,74 @@ function ofOperations(anomaly: Anomaly, history: History): Omit<Evidence, 'suspe
   const all = rowsOf(anomaly.ops).map((row) => entryAt(timeOf(row), operationText(row, anomaly)));
   const entries = all.toSpliced(MAX_OPERATIONS / 2, Math.max(0, all.length - MAX_OPERATIONS));
   const focus = rowsOf(decisiveEvents(anomaly, history)).flatMap((row) => [row.start, timeOf(row)]);
-  const lost = lostWriteOf(anomaly, history);
-  if (!lost?.isCertain || lost.missed >= violationTime(anomaly, history)) return { entries, focus };
-  // An earlier read than that of the counterexample is the first evidence of the loss.
-  const earlier = entries.filter(({ time }) => time < lost.missed);
-  return { entries: [...earlier, entryAt(lost.missed, `a read misses ${lost.value}`)], focus };
+  const isStale = anomaly.kind === 'stale';
+  const lost = lostWriteOf(isStale ? { ...anomaly, kind: 'lost' } : anomaly, history);
+  if (!lost?.isCertain) return { entries, focus };
+  const { value, seen } = lost;
+  const misses = readsThatMiss(lost, history);
+  const firstMiss = misses[0]?.end;
+  const missAt = (time: Nanos) => {
+    const node = misses.find(({ end }) => end === time)?.node;
+    return entryAt(time, `a read${node === undefined ? '' : ` at ${node}`} misses ${value}`);
+  };
+  // An earlier read than that of the counterexample may be the first evidence.
+  const missed = isStale ? (firstMiss ?? lost.missed) : lost.missed;
+  const shown =
+    missed < violationTime(anomaly, history)
+      ? [...entries.filter(({ time }) => time < missed), missAt(missed)]
+      : entries;
+  const moments = [entries[0]!.time, ...focus.filter((time) => time <= missed)];
+  if (isStale) return { entries: shown, focus: [...moments, missed] };
+  if (seen === undefined || seen >= missed) return { entries: shown, focus: moments };
+  // A value that disappears and returns shows that replicas differed long before its final loss.
+  const hasReturned = firstMiss !== undefined && firstMiss < seen;
+  const lastSeen = entryAt(seen, `the last read that returns ${value} begins`);
+  return {
+    entries: [...(hasReturned ? [missAt(firstMiss)] : []), lastSeen, ...shown],
+    focus: [...moments, hasReturned ? firstMiss : seen],
+  };
+}
+
+/** The reads of a collection that began after a write was acknowledged and lack its value, in the order of their responses. */
+function readsThatMiss(
+  { operation, isUnacknowledged, key, value, missed }: LostWrite,
+  history: History,
+): ProofRow[] {
+  const reads: ProofRow[] = [];
+  if (operation === undefined || isUnacknowledged) return reads;
+  for (let i = 0; i < history.length && history.time[i]! <= missed; i++) {
+    if (history.type[i] !== OK || history.fName(i) !== 'read' || history.time[i]! <= operation.end) continue;
+    const read = rowAround(history, i);
+    const isRelevant = read.start > operation.end && read.key === key && Array.isArray(read.answered);
+    if (isRelevant && !scalarsIn(read.answered).includes(value)) reads.push(read);
+  }
+  return reads;
+}
+
+/** The updates of unknown outcome that each leader received by `last`. Such updates often leave logs in conflict. */
+export function indeterminateEntries(
+  history: History,
+  leaders: readonly Candidate[],
+  last: Nanos,
+): Candidate[] {
+  const rows: ProofRow[] = [];
+  for (let i = 0; i < history.length && history.time[i]! < last; i++) {
+    const isUpdate =
+      history.type[i] === INVOKE && history.process[i] !== NEMESIS && history.fName(i) !== 'read';
+    if (isUpdate && history.type[history.pair[i]!] === INFO) rows.push(rowAround(history, i));
+  }
+  return leaders.flatMap(({ node, time, end = time }) => {
+    const [first, ...others] = rows.filter(
+      (row) => row.node === node && row.start >= time && row.start < end,
+    );
+    if (first === undefined) return [];
+    const more = others.length === 0 ? '' : ` and ${counted(others.length, 'later update')}`;
+    return {
+      time: first.start,
+      kind: 'event',
+      text: `${invocationText(first)}${more} at ${node}: outcome unknown`,
+    };
+  });
 }
 
 /** An operation is listed at its response or, if its outcome is unknown, at its invocation. */

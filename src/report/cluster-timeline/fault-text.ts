@@ -1,6 +1,6 @@
 import { formatTime, list } from '../../../checkers/history/describe.ts';
-import type { Aim } from '../../core/faults/aim.ts';
-import type { FaultOf, UnsyncedFate } from '../../core/faults/fault.ts';
+import { type Aim, FAULT_EVENTS, type FaultEvent } from '../../core/faults/aim.ts';
+import type { FaultOf, Link, UnsyncedFate } from '../../core/faults/fault.ts';
 import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import { counted } from '../../core/text/counts.ts';
 import { describeDamagedFiles, describeFault } from '../fault-table.ts';
@@ -15,6 +15,8 @@ const FATES: Readonly<Record<UnsyncedFate, string>> = {
 
 /** The phrase for each field of a fault. An empty phrase is omitted. */
 const PHRASES: Readonly<Record<string, (value: never, kind: string) => string>> = {
+  on: (event: FaultEvent) => `aimed ${FAULT_EVENTS[event]}`,
+  nth: () => '',
   via: (node: string) => `via ${node}`,
   overlaps: (isSet: boolean) => (isSet ? 'may overlap other changes' : ''),
   keepsRunning: (isSet: boolean) => (isSet ? 'keeps running' : ''),
@@ -43,37 +45,54 @@ const LINK_EFFECTS = {
   bandwidth: 'limited bandwidth',
 } as const;
 
-/** Describes a fault in words. `nodes` is the size of the cluster, if it is known. */
-export function faultText(fault: ProofFault, nodes: number | undefined): string {
-  const { kind, value, place, damage } = fault;
+/** Describes simultaneous faults in words, merging link policies with the same effects. `nodes` is the size of the cluster, if it is known. */
+export function faultTexts(faults: readonly ProofFault[], nodes: number | undefined): string[] {
+  const shapes = faults.filter(
+    ({ kind, place, value }) =>
+      kind === 'network/shape' && (place === undefined || (value as Aim).only === undefined),
+  );
+  const linksByEffects = new Map<string, Link[]>();
+  for (const { value } of shapes) {
+    const { links, policy } = value as FaultOf<'network/shape'>;
+    const effects = Object.entries(LINK_EFFECTS).flatMap(([field, text]) =>
+      policy[field as keyof typeof LINK_EFFECTS] ? [text] : [],
+    );
+    const label = effects.length > 0 ? list(effects) : 'link policy';
+    linksByEffects.set(label, [...(linksByEffects.get(label) ?? []), ...links]);
+  }
+  return [
+    ...[...linksByEffects].map(([label, links]) => `${label}: ${linksText(links, nodes)}`),
+    ...faults.filter((fault) => !shapes.includes(fault)).map(faultText),
+  ];
+}
+
+function faultText(fault: ProofFault): string {
+  const { kind, value, damage } = fault;
   const declared = findFaultDeclaration(kind);
   if (declared === undefined) return `${kind}: ${describeFault(fault)}`;
-  if (kind === 'network/shape')
-    return place !== undefined && (value as Aim).only !== undefined
-      ? describeFault(fault)
-      : shapeText(value as FaultOf<typeof kind>, nodes);
+  if (kind === 'network/shape') return describeFault(fault);
   const fields = Object.entries(value ?? {}).filter(([, field]) => field !== undefined);
   const subject = describeFault({
     ...fault,
     value: Object.fromEntries(fields.filter(([name]) => !(name in PHRASES))),
   });
-  const phrases = fields.flatMap(([name, field]) => PHRASES[name]?.(field as never, kind) || []);
+  // The subject already names the call at which a fault struck.
+  const phrases = fields
+    .filter(([name]) => name !== 'on' || fault.place === undefined)
+    .flatMap(([name, field]) => PHRASES[name]?.(field as never, kind) || []);
   // The cluster may reject the request. A separate event shows that the node has left.
   const label = kind === 'members/leave' ? 'removal requested' : declared.label;
   const details = phrases.length === 0 ? '' : ` (${phrases.join(', ')})`;
   return `${label}: ${subject}${details}${damage === undefined ? '' : `; damaged ${describeDamagedFiles(damage)}`}`;
 }
 
-function shapeText({ links, policy }: FaultOf<'network/shape'>, nodes: number | undefined): string {
-  const effects = Object.entries(LINK_EFFECTS).flatMap(([field, text]) =>
-    policy[field as keyof typeof LINK_EFFECTS] ? [text] : [],
-  );
+function linksText(links: readonly Link[], nodes: number | undefined): string {
   const keys = new Set(links.map(String));
   const isAll = new Set(links.flat()).size === nodes && keys.size === nodes * (nodes - 1);
   const names = links.map(([from, to]) =>
     keys.has(String([to, from])) ? [from, to].sort().join(' - ') : `${from} → ${to}`,
   );
-  return `${effects.length > 0 ? list(effects) : 'link policy'}: ${isAll ? 'all links between nodes' : [...new Set(names)].sort().join(', ')}`;
+  return isAll ? 'all links between nodes' : [...new Set(names)].sort().join(', ');
 }
 
 function percent(share: number): string {

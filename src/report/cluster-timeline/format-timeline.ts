@@ -1,6 +1,6 @@
-import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { cut } from '../layout.ts';
 import type { Style } from '../style.ts';
+import { seconds } from './entry.ts';
 import type { Timeline } from './timeline.ts';
 
 /** Formats a timeline for a terminal, followed by the logs of stuck nodes. */
@@ -20,8 +20,4 @@ export function formatTimeline({ entries, logs }: Timeline, { paint, width }: St
   return [[paint.dim('timeline (s)'), ...rows], ...excerpts]
     .map((lines) => lines.map((line) => indent + line).join('\n'))
     .join('\n\n');
-}
-
-function seconds(time: Nanos): string {
-  return (time / SECOND).toFixed(3);
 }

@@ -1,14 +1,16 @@
+import { ELECTION_PREFIX } from '../../../checkers/any-run/node-assertions.ts';
 import type { Anomaly, ClusterFacts } from '../../../checkers/checker.ts';
 import type { History } from '../../../histories/history.ts';
 import { printable } from '../../../histories/text/printable.ts';
 import { counted } from '../../core/text/counts.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { cut } from '../layout.ts';
-import { eventEntries, faultEntries, leaderEntries } from './context.ts';
+import { eventEntries, faultEntries } from './context.ts';
 import type { Candidate, TimelineEntry } from './entry.ts';
-import { evidenceOf, isStuck, nodeOf } from './evidence.ts';
+import { evidenceOf, indeterminateEntries, isStuck, nodeOf } from './evidence.ts';
+import { leaderEntries } from './leaders.ts';
 
-/** The faults, leaders and evidence of a violation in a test of servers. Plain data. */
+/** The faults, leaders and evidence of a violation in a cluster. Plain data. */
 export interface Timeline {
   /** The entries in order of time. The last one completes the evidence. */
   readonly entries: readonly TimelineEntry[];
@@ -21,6 +23,7 @@ const MAX_ENTRIES = 15;
 const MAX_EARLIER = 6;
 /** Faults long after a node got stuck explain nothing, so its timeline is shorter. */
 const MAX_ENTRIES_IF_STUCK = 7;
+const MAX_GAP_LEADERS = 8;
 const MAX_LOGS = 3;
 const MAX_TEXT = 300;
 
@@ -37,14 +40,23 @@ export function timelineOf(
   const { entries: evidence, focus, suspects } = evidenceOf(anomaly, history);
   const end = evidence.at(-1)?.time;
   if (end === undefined) return undefined;
-  const leaders = leaderEntries(history, cluster?.leaders ?? [], end);
+  const leaders = cluster === undefined ? [] : leaderEntries(history, cluster, end);
+  const isObserved = (election: Candidate) =>
+    election.end === undefined &&
+    anomaly.subtype?.startsWith(ELECTION_PREFIX) &&
+    anomaly.observations?.some(({ node, time }) => node === election.node && time === election.time);
   const context = [
-    ...leaders,
     ...faultEntries(history, suspects, end, cluster?.nodes),
     ...eventEntries(history, end),
+    ...(anomaly.observations === undefined ? [] : indeterminateEntries(history, leaders, end)),
   ];
-  if (context.length === 0 && !stuck) return undefined;
-  const all = [...evidence.slice(0, -1), ...context, evidence.at(-1)!].sort((a, b) => a.time - b.time);
+  if (leaders.length + context.length === 0 && !stuck) return undefined;
+  const all = [
+    ...leaders.filter((entry) => !isObserved(entry)),
+    ...evidence.slice(0, -1),
+    ...context,
+    evidence.at(-1)!,
+  ].sort((a, b) => a.time - b.time);
   // A livelock already quotes the lines that its servers repeat.
   const quotesLog = anomaly.kind === 'livelock' && (anomaly.stack ?? []).length > 0;
   const shown = select(all, focus, stuck ? MAX_ENTRIES_IF_STUCK : MAX_ENTRIES);
@@ -57,8 +69,8 @@ export function timelineOf(
 /** Selects the pinned entries, and then those that are closest to a moment of the focus. */
 function select(all: readonly Candidate[], focus: readonly Nanos[], limit: number): Set<Candidate> {
   const begin = Math.min(...focus);
-  const distanceOf = ({ time, end = time }: Candidate) =>
-    Math.min(...focus.map((moment) => Math.max(0, time - moment, moment - end)));
+  const distanceOf = ({ time, end = time, firstEnd = end }: Candidate) =>
+    Math.min(...focus.map((moment) => Math.max(0, time - moment, moment - firstEnd)));
   const closest = all
     .filter(({ isPinned }) => !isPinned)
     .sort((a, b) => distanceOf(a) - distanceOf(b) || b.time - a.time);
@@ -82,13 +94,20 @@ function withGaps(all: readonly Candidate[], shown: ReadonlySet<Candidate>, last
       omitted.push(candidate);
       continue;
     }
-    if (omitted.length > 1)
-      entries.push({ time: omitted[0]!.time, kind: 'gap', text: counted(omitted.length, 'other event') });
+    if (omitted.length > 1) entries.push({ time: omitted[0]!.time, kind: 'gap', text: gapText(omitted) });
     else entries.push(...omitted.map(entryOf));
     entries.push(entryOf(candidate));
     omitted = [];
   }
   return entries;
+}
+
+function gapText(omitted: readonly Candidate[]): string {
+  const leaders = omitted.flatMap(({ node }) => node ?? []);
+  const count = counted(omitted.length, 'other event');
+  if (leaders.length === 0) return count;
+  const names = leaders.length > MAX_GAP_LEADERS ? ['...', ...leaders.slice(-MAX_GAP_LEADERS)] : leaders;
+  return printable(`${count}, with ${counted(leaders.length, 'new leader')}: ${names.join(' ')}`);
 }
 
 function logsOf(stuckNode: string | undefined, cluster: ClusterFacts | undefined): Timeline['logs'] {

@@ -3,7 +3,6 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { JudgedRun } from '../pool/run-task.ts';
 import { anomaliesShowing, type Failure } from '../shrink/same-failure.ts';
-import { performOne } from '../shrink/trial-runs.ts';
 
 /** How often a violation found in virtual time reproduced in real time. */
 export interface StagedRuns {
@@ -28,7 +27,14 @@ export async function stageRuns(
 ): Promise<StagedRuns> {
   let tally: StagedRuns = { runs: 0, shown: 0, others: 0, open: 0 };
   while (tally.runs < times) {
-    const result = await performOne(spec, pool);
+    const [result] = await pool.runInOneThread({
+      spec,
+      seeds: [spec.seed],
+      store: '',
+      keep: 'brought',
+      untilInvalid: false,
+      bringsLogs: true,
+    });
     if (result === undefined || result.state === 'stopped') break;
     // A fault that real processes do not support is rejected before the run starts, so every run would fail alike.
     if (result.state === 'crashed' && tally.runs === 0 && result.blame === 'user')

@@ -62,6 +62,8 @@ export interface UnjudgedRun {
   /** Verdicts on the assertions that the programs of a spec test reported. */
   readonly ledger?: readonly Verdict[] | undefined;
   readonly cluster?: Verdict['cluster'];
+  /** The servers' recent output, if the run ended in a livelock. */
+  readonly livelockLogs?: Readonly<Record<string, string>> | undefined;
   /** The effects of the sabotage, in a mutation test. */
   readonly sabotaged?: SabotageLog | undefined;
   /** The last output of the hosts of a function test. */

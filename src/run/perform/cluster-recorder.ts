@@ -15,6 +15,8 @@ export class ClusterRecorder {
   private readonly output = new Map<NodeId, string>();
   /** The logs at the time when a server was found stuck. A later restart must not replace them. */
   private stuckLogs: ClusterFacts['logs'];
+  /** Each node's output since its last start, by file name, if the run ended in a livelock. */
+  livelockLogs: Readonly<Record<string, string>> | undefined;
   private hasLastOperationFailed = false;
 
   noteStart(node: NodeId, time: Nanos): void {
@@ -39,15 +41,29 @@ export class ClusterRecorder {
     }
   }
 
+  noteLeaders(leaders: readonly NodeId[], time: Nanos): void {
+    for (const node of this.leading.keys()) this.noteRole(node, leaders.includes(node), time);
+    for (const node of leaders) this.noteRole(node, true, time);
+  }
+
   /** Receives each event of the history. */
   onEvent({ process, type, f }: Op): void {
     if (process !== 'nemesis') this.hasLastOperationFailed = type !== 'ok';
     else if (f === STUCK || f === UNRECOVERED || f === LIVELOCK) this.stuckLogs ??= this.foldedLogs();
+    if (f === LIVELOCK)
+      this.livelockLogs ??= Object.fromEntries(
+        [...this.output].map(([node, text]) => [`${node}/since-last-start.log`, text]),
+      );
   }
 
-  facts(nodes: number): ClusterFacts {
+  facts(nodes: number, elections: ClusterFacts['elections'] = []): ClusterFacts {
     const logs = this.stuckLogs ?? (this.hasLastOperationFailed ? this.foldedLogs() : undefined);
-    return { nodes, leaders: this.leaders, ...(logs && { logs }) };
+    return {
+      nodes,
+      leaders: this.leaders,
+      ...(elections.length > 0 && { elections }),
+      ...(logs && { logs }),
+    };
   }
 
   private foldedLogs(): ClusterFacts['logs'] {

@@ -132,7 +132,7 @@ async function performHere(
   const faultCounter = resolved.servers ? new FaultCounter() : undefined;
   // Also watch responses in a resumable run, because its snapshot may be resumed as a test with power failures.
   if (mayLosePower(resolved) || resumable !== undefined) world.watchResponses?.();
-  let failFast = failFastOf(resolved);
+  let failFast = failFastOf(resolved, ledger);
   const plan = planFor(resolved, world, random, coverage);
   const attached = resumable?.attach({
     plan,
@@ -141,7 +141,7 @@ async function performHere(
     isStopped: () => failFast.end !== undefined || windDown?.hasFailed === true,
     restartChecks(newTest, events) {
       if (recovery) recovery.test = newTest;
-      failFast = failFastOf(newTest);
+      failFast = failFastOf(newTest, ledger);
       for (const event of events) failFast.onEvent(event);
     },
   });
@@ -168,6 +168,8 @@ async function performHere(
           },
     onEvent(op) {
       ledger.onEvent(op);
+      if (!resolved.servers && baseWorld.leadingActors)
+        ledger.cluster.noteLeaders(baseWorld.leadingActors(), op.time);
       meter?.onEvent(op);
       integrity.onEvent(op);
       stuckWatch?.onEvent(op);
@@ -197,7 +199,8 @@ async function performHere(
       ...clients.verdicts(history),
       ...(recovery?.verdicts() ?? []),
     ],
-    cluster: resolved.servers ? ledger.cluster.facts(world.nodes.length) : undefined,
+    cluster: ledger.clusterFacts(world.nodes.length),
+    livelockLogs: ledger.cluster.livelockLogs,
     sabotaged: saboteur?.log,
     hints: findings?.hints,
     sites: findings?.sites,
@@ -208,8 +211,8 @@ async function performHere(
 }
 
 /** Creates the online checks that end a run early: all checkers with `failFast`, otherwise the check for crash loops, unless `WindDown` handles them. */
-function failFastOf(resolved: SystemTest): FailFast {
-  if (resolved.spec.failFast) return new FailFast(checkersOf(resolved));
+function failFastOf(resolved: SystemTest, ledger: ProgramLedger): FailFast {
+  if (resolved.spec.failFast) return new FailFast([...checkersOf(resolved), ledger.assertionCheck]);
   const endsLoops = resolved.servers && !windsDown(resolved) && !semanticsOf(resolved.spec).endlessCrashLoops;
   return new FailFast(endsLoops ? [{ name: 'crashes', online: watchCrashLoops }] : []);
 }
@@ -242,6 +245,7 @@ function resultOf({
   moments,
   ledger,
   cluster,
+  livelockLogs,
   sabotaged,
   hints,
   sites,
@@ -256,6 +260,7 @@ function resultOf({
     moments,
     ledger,
     cluster,
+    livelockLogs,
     sabotaged,
     hints,
     sites,

@@ -1,5 +1,5 @@
 import { promises } from '../../../checkers/any-run/promises.ts';
-import { DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
+import { type Checker, type ClusterFacts, DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runChecker } from '../../../checkers/compose.ts';
 import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import type { History } from '../../../histories/history.ts';
@@ -41,6 +41,16 @@ export class ProgramLedger {
   private readonly inboxes = new Map<NodeId, LineInbox>();
   private matcher: LogMatcher | undefined;
   private timer: NodeJS.Timeout | undefined;
+  /** The index of the first event after an assertion was violated. A run from a snapshot checks its earlier events again. */
+  private violatedAt: number | undefined;
+
+  /** Reports a violated assertion across nodes at the next event of the history. */
+  readonly assertionCheck: Pick<Checker, 'name' | 'online'> = {
+    name: 'assertions',
+    online: () => ({
+      observe: ({ index }) => (index === this.violatedAt ? this.ledger.assertions.firstViolation! : null),
+    }),
+  };
 
   /** The file to which the real processes of a node write their lines. */
   readonly lineFileOf = (node: NodeId): string => {
@@ -87,7 +97,12 @@ export class ProgramLedger {
   onEvent(event: Op): void {
     this.hasClock = true;
     this.cluster.onEvent(event);
+    if (this.ledger.assertions.hasViolation) this.violatedAt ??= event.index;
     if (event.process === 'nemesis') this.ledger.observe(event);
+  }
+
+  clusterFacts(nodes: number): ClusterFacts {
+    return this.cluster.facts(nodes, this.ledger.assertions.elections);
   }
 
   configure({ mayEnd = [], assertions = [] }: ProcessDeployment): void {

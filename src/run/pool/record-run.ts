@@ -1,6 +1,6 @@
 import { encodeHistory } from '../../../histories/encode.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
-import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
 import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import { LONG_STALL, type Stall } from '../../core/watchdog/hang.ts';
 import type { Seed } from '../../core/world/random.ts';
@@ -84,12 +84,10 @@ export async function recordRun(
     );
     const outcome = unconfirmed === undefined ? judgedOutcome : confirmedOutcome(judgedOutcome, unconfirmed);
     const { crash, isFromSnapshot } = performed;
-    // The logs are not worth the cost of repeating a livelock.
+    // Complete logs are not worth the cost of repeating a livelock.
+    const readLogs = (maxBytes?: number) => logs?.read(maxBytes) ?? performed.livelockLogs;
     const lacksLogs =
-      wantsLogs &&
-      logs === undefined &&
-      outcome.valid === false &&
-      !anomalyKinds(outcome).includes('livelock');
+      wantsLogs && logs === undefined && outcome.valid === false && performed.livelockLogs === undefined;
     if ((isFromSnapshot || lacksLogs) && outcome.valid !== true && !task.isTrial)
       return await recordRun(
         seed,
@@ -117,11 +115,11 @@ export async function recordRun(
       const attachments =
         outcome.valid === true && repeatable && !task.bringsHistory
           ? {}
-          : { history: encodeHistory(history), logs: logs?.read() };
+          : { history: encodeHistory(history), logs: readLogs() };
       const judged = summarizeFindings(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
       return { ...common, ...attachments, judged, run: undefined, notKept: undefined };
     }
-    if (!isMutant) recorder.finish(outcome, history, logs);
+    if (!isMutant) recorder.finish(outcome, history, readLogs);
     const judged = summarizeVerdicts(outcome.verdicts, history);
     return { ...common, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {

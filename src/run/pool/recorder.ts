@@ -2,10 +2,9 @@ import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { RunFolder } from '../../store/run-folder.ts';
+import type { Logs, RunFolder } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { describeError, isUserError } from '../perform/describe-error.ts';
-import type { ReturnedLogs } from './returned-logs.ts';
 import type { Keep } from './run-task.ts';
 
 /** A failure among several runs keeps this many bytes from the end of each log. */
@@ -52,7 +51,7 @@ export class Recorder {
     this.attempt(() => this.folder?.restart());
   }
 
-  finish(outcome: Outcome, history: History, logs?: ReturnedLogs): void {
+  finish(outcome: Outcome, history: History, readLogs?: (maxBytes: number) => Logs | undefined): void {
     // A live event may have preceded the header that identified its credential, so write the history again.
     if (outcome.redactedFingerprint !== undefined && this.folder !== undefined) {
       this.restart();
@@ -61,7 +60,7 @@ export class Recorder {
     this.attempt(() => {
       if (this.folder !== undefined) this.id = this.folder.finish(outcome);
       else if (outcome.valid !== true)
-        this.id = this.store.keep(outcome, history, { logs: logs?.read(MAX_LOG_BYTES) });
+        this.id = this.store.keep(outcome, history, { logs: readLogs?.(MAX_LOG_BYTES) });
     });
     const { spec, valid, fingerprint } = outcome;
     this.attempt(() => this.store.note([{ spec, valid, fingerprint, run: this.run }]));

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
-import { REPORT_FILE } from '../../store/run-folder.ts';
+import { type Logs, REPORT_FILE } from '../../store/run-folder.ts';
 import { DEFAULT_STORE, Store } from '../../store/store.ts';
 import { writePage } from '../page/write-page.ts';
 
@@ -18,11 +18,12 @@ export async function keepFailure(
   outcome: Outcome,
   history: History,
   replay?: string,
+  logs?: Logs,
 ): Promise<Partial<ReturnType<Store['place']>>> {
   const store = new Store(DEFAULT_STORE);
   try {
     store.prepare();
-    const run = store.keep(outcome, history, { replay });
+    const run = store.keep(outcome, history, { replay, logs });
     const { spec, valid, fingerprint } = outcome;
     store.note([{ spec, valid, fingerprint, run }]);
     const kind = [spec.system, ...spec.bugs, spec.workload, ...anomalyKinds(outcome)].join();

@@ -21,6 +21,7 @@ import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { recordOf } from '../../report/record/record.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
 import { runSpec } from '../../run/perform/run-spec.ts';
+import { ReturnedLogs } from '../../run/pool/returned-logs.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
 import { registryWith, withSystem } from '../../run/user-files/registry-with.ts';
 import type { UserSystem } from '../../run/user-files/system-file.ts';
@@ -56,7 +57,9 @@ function each(seeds: readonly Seed[]) {
       const title = `${name} (seed ${seed})`;
       test(title, { timeout: TIMEOUT }, async (context) => {
         const resolved = await resolve(spec, seed);
-        const { history, outcome } = await runSpec(resolved);
+        const logs = resolved.kind === 'system' && resolved.servers ? new ReturnedLogs() : undefined;
+        if (logs !== undefined) context.onTestFinished(() => logs.remove());
+        const { history, outcome } = await runSpec(resolved, { folder: logs?.folder });
         const verdicts = [...outcome.verdicts, ...all.add(seed, outcome.verdicts, resolved.spec)];
         const simulated = {
           history,
@@ -65,7 +68,7 @@ function each(seeds: readonly Seed[]) {
         // A system defined in the test file can be replayed only through that test.
         const isOwn = typeof spec !== 'string' && typeof spec.system !== 'string';
         const own = isOwn ? `npx vitest run -t ${quoted(escaped(title))}` : undefined;
-        if (simulated.outcome.valid !== true) await fail(simulated, resolved, own, context);
+        if (simulated.outcome.valid !== true) await fail(simulated, resolved, own, context, logs);
         for (const spot of runBlindSpots(verdicts))
           await annotateBlindSpot(context, escapeForOutput(blindSpotText(spot)));
         await more?.(simulated);
@@ -133,10 +136,11 @@ async function fail(
   resolved: ResolvedSpec,
   own: string | undefined,
   context: TestContext,
+  logs: ReturnedLogs | undefined,
 ): Promise<never> {
   const judged = summarizeVerdicts(outcome.verdicts, history);
   const replay = own ?? `npx momus ${testArguments(resolved).join(' ')}`;
-  const place = { momus: 'npx momus', replay, ...(await keepFailure(outcome, history, own)) };
+  const place = { momus: 'npx momus', replay, ...(await keepFailure(outcome, history, own, logs?.read())) };
   const record = recordOf(outcome, judged, place);
   await annotateReport(context, record);
   throw withoutStack(new Error(escapeForOutput(formatFullReport(record, STYLE))));

@@ -14,6 +14,7 @@ import { allOf } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { SimDeployment } from '../../core/world/system.ts';
 import type { Artifacts, Observation, TracedArtifacts, World } from '../../core/world/world.ts';
+import { leads } from './coverage/sim-coverage.ts';
 import { missedEvents, performAimed, performAtSite } from './faults/aimed-faults.ts';
 import { crashSitesOf } from './faults/crash-sites.ts';
 import { durabilityHints, watchResponses } from './faults/early-responses.ts';
@@ -111,6 +112,7 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
       machines()
         .filter((machine) => machine.leads())
         .map(({ id }) => id),
+    leadingActors: () => sim.nodes.filter(leads).map(({ id }) => id),
     async inject(fault: Fault & Aim, onStrike) {
       const support = can(fault.kind);
       if (support !== true) throw new Error(support);

@@ -24,11 +24,19 @@ test.each([
   );
 });
 
+test('a disagreement ends a fail-fast run', async () => {
+  const settings = { systemParameters: { flaw: 'diverges' }, failFast: true };
+  const { found, outcome } = await runServers(REPLICAS, 'kill:interval=1s', settings);
+  expect(found).toEqual(['disagreement']);
+  expect(outcome.endedBy?.checker).toBe('assertions');
+});
+
 test('a failure among several runs keeps its logs, and shows the timeline and log of a stuck node', async () => {
   const store = temporary('store');
   const flags =
     '--param flaw=stuck --nodes 1 --nemesis kill:interval=1s --seed 1 --runs 2 --bail --threads 1';
-  await momus('test', REPLICAS, ...flags.split(' '), '--store', store);
+  const tested = await momus('test', REPLICAS, ...flags.split(' '), '--store', store);
+  expect(tested.out).toContain('param flaw=stuck');
   expect(readFileSync(`${store}/runs/replicas-1/logs/n1/replica.log`, 'utf8')).toContain('applied 1 hash');
   const { out } = await momus('show', 'replicas-1', '--store', store);
   expect(out).toMatch(

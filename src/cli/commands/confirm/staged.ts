@@ -69,12 +69,12 @@ export function sentencesOf(
 
 /** Stores a real-time run as a new run, and returns its record. */
 function storeRun(
-  { outcome, history }: JudgedRun,
+  { outcome, history, logs }: JudgedRun,
   store: Store,
   { momus: momusCommand }: Terminal,
 ): RunRecord {
   store.prepare();
-  const id = store.keep(outcome, history!);
+  const id = store.keep(outcome, history!, { logs });
   const verdictSummary = summarizeVerdicts(outcome.verdicts, historyOf({ history: history! }));
   return recordOf(outcome, verdictSummary, { momus: momusCommand, ...store.place(id) });
 }

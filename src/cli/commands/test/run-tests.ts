@@ -233,7 +233,7 @@ function warnOfLateVerdict(resolved: ResolvedSpec, terminal: Terminal): void {
   const names = checkers.map(({ name }) => name).join(' and ');
   terminal.err(
     terminal.paintErr.yellow(
-      `--fail-fast has no effect: in workload ${workload.name}, ${names} can only check a whole run`,
+      `--fail-fast ${resolved.servers ? 'stops only for crashes and assertions' : 'has no effect'}: in workload ${workload.name}, ${names} can only check a whole run`,
     ),
   );
 }

@@ -1,5 +1,6 @@
 import { crashes, UNSEEN_CHILDREN } from '../../../../checkers/any-run/crashes.ts';
 import { failures } from '../../../../checkers/any-run/failures.ts';
+import type { NodeAssertions } from '../../../../checkers/any-run/node-assertions.ts';
 import { promises } from '../../../../checkers/any-run/promises.ts';
 import { repetition, tracingLimits } from '../../../../checkers/any-run/repetition.ts';
 import { serverErrorsIfAny } from '../../../../checkers/any-run/server-errors.ts';
@@ -61,8 +62,15 @@ interface RunRecord {
 }
 
 /** Creates the monitor that ends a run at its first violation if `failFast` is set. It omits `check`, which throws its own violations. */
-export function failFastOf({ failFast = false }: Pick<TestTask, 'failFast'>): FailFast {
-  return new FailFast(failFast ? [promises(), crashes()] : []);
+export function failFastOf(
+  { failFast = false }: Pick<TestTask, 'failFast'>,
+  assertions: NodeAssertions,
+): FailFast {
+  const acrossNodes = {
+    name: 'assertions',
+    online: () => ({ observe: () => assertions.firstViolation ?? null }),
+  };
+  return new FailFast(failFast ? [promises(), crashes(), acrossNodes] : []);
 }
 
 /** Judges the run of a function test. The result depends only on the history and the ledger. */

@@ -112,7 +112,7 @@ export class TestRun {
     this.outputs = outputs;
     this.random = random;
     this.coverage = coverageOf(task.steering);
-    this.failFast = failFastOf(task);
+    this.failFast = failFastOf(task, this.ledger.assertions);
     this.saboteur = task.sabotage && new Saboteur(task.sabotage, () => this.hosts.now());
     this.recording = new Recording(
       () => this.hosts.now(),

@@ -24,6 +24,8 @@ const MONGOD: ServerBinary = {
   version: ['mongod', '--version'],
 };
 
+const ELECTED = /"Election succeeded, assuming primary role","attr":\{"term":(?<key>\d+)/;
+
 export function mongodbDeployment({ workload, parameters }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   const { topology } = settings;
@@ -46,6 +48,11 @@ export function mongodbDeployment({ workload, parameters }: DeployOptions): Proc
     },
     maintenance: maintenanceOf(topology),
     integrity: integrityOf(topology),
+    // Each shard counts its own terms, and the line does not name its shard. Without a journal, a member may forget its vote.
+    assertions:
+      topology === 'sharded' || userSettings.some(([name]) => /nojournal|storageEngine/.test(name))
+        ? []
+        : [{ agree: 'leader of term', pattern: ELECTED, optional: true }],
     newClient: (context) => new MongoClient(context, settings, workload),
   };
 }

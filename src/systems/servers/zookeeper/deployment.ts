@@ -42,6 +42,9 @@ case $first in
 *) jars="$first/../conf:$first/../lib/*" ;;
 esac`;
 
+/** A leader logs this once a quorum has accepted its epoch, which is the upper half of the zxid. */
+const NEW_EPOCH = /starting up and setting last processed zxid: (?<key>0x[\da-f]+)0{8}\b/;
+
 const LOGGER_OPTIONS = {
   showDateTime: 'true',
   dateTimeFormat: 'yyyy-MM-dd HH:mm:ss.SSS',
@@ -56,6 +59,8 @@ export function zookeeperDeployment({
   const settings = parameters as Settings;
   const userSettings = Object.fromEntries(ownSettings(parameters).filter(([name]) => !isJvmOption(name)));
   const isDynamic = changesMembers === true || settings.reconfig;
+  const skipsSyncs =
+    !settings['force-sync'] || ownSettings(parameters).some(([name]) => /forceSync/.test(name));
   const isCompared = workload === 'compare';
   const jvmOptions = [
     // Skip ACLs, because reconfiguration otherwise requires an authenticated user.
@@ -89,6 +94,9 @@ export function zookeeperDeployment({
     members: zookeeperMembersWith(userSettings),
     ...(settings.reconfig && { maintenance: MAINTENANCE }),
     integrity: INTEGRITY,
+    // A node that is erased, or that does not sync, may forget the epoch that it has accepted.
+    assertions:
+      changesMembers || skipsSyncs ? [] : [{ agree: 'leader of epoch', pattern: NEW_EPOCH, optional: true }],
     ready: async (node) => (await modeOf(node)) !== null,
     leads: async (node) => (await modeOf(node)) === 'leader',
     wallClock: httpDate(({ address }) => `http://${address}:${ADMIN_PORT}/commands/ruok`),

@@ -104,6 +104,7 @@ export interface SpecResult {
   readonly sabotaged?: SabotageLog | undefined;
   readonly ledger?: readonly Verdict[] | undefined;
   readonly cluster?: Verdict['cluster'];
+  readonly livelockLogs?: Readonly<Record<string, string>> | undefined;
   readonly crash?: CrashReport | undefined;
   readonly hints?: readonly string[] | undefined;
   readonly sites?: SiteVisits | undefined;

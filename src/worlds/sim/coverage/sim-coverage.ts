@@ -65,8 +65,8 @@ export class SimCoverage {
   }
 }
 
-/** Whether the node believes that it is the leader. Exceptions are swallowed, so that coverage cannot change the run. */
-function leads({ process }: SimNode): boolean {
+/** Whether the node believes that it is the leader. Exceptions are swallowed, so that observing it cannot change the run. */
+export function leads({ process }: SimNode): boolean {
   try {
     return process?.program.leads?.() ?? false;
   } catch {
