@@ -1,6 +1,6 @@
 // Decides which responses allow their operation to have had no effect.
 
-import { isRecord, pathTo } from '../comparison/differences.ts';
+import { isRecord, isWithin, pathTo } from '../comparison/differences.ts';
 import { shapeOf } from '../comparison/generated-values.ts';
 import {
   isInterrupted,
@@ -25,7 +25,8 @@ export function abortedIn(outcome: TrialOutcome, references: readonly Reference[
   const isAborted = ({ label, isRead, route }: Participant): boolean => {
     const response = responses[label];
     // A successful GET states a fact, even if it has also written.
-    if (isSuccess(response)) return !isRead && !route.startsWith('GET ') && isRefusal(response!, references);
+    if (isSuccess(response))
+      return !isRead && !route.startsWith('GET ') && isRefusal(response!, label, references);
     if (isInterrupted(outcome)) return true;
     // A request that hangs has not been rejected.
     if (response?.error === NO_RESPONSE) return false;
@@ -36,39 +37,64 @@ export function abortedIn(outcome: TrialOutcome, references: readonly Reference[
 }
 
 /**
- * Whether a response with a successful status says something that no successful response of a serial run says: it has a new field, a new
- * message, another flag or another redirect. A lost write is acknowledged in the usual words, at most with other numbers.
+ * Whether a response with a successful status contradicts the successful responses of the serial runs: it has another message, flag or
+ * redirect, or new fields in place of the usual ones. A lost write is acknowledged in the usual words, even if it omits or adds some.
  */
-function isRefusal(response: Response, references: readonly Reference[]): boolean {
-  const successes = references
-    .flatMap(({ observations }) => observations.flatMap(({ responses }) => Object.values(responses)))
-    .filter(isSuccess);
+function isRefusal(response: Response, label: Label, references: readonly Reference[]): boolean {
+  const observations = references.flatMap((reference) => reference.observations);
+  const successes = observations.flatMap(({ responses }) => Object.values(responses)).filter(isSuccess);
   if (successes.length === 0) return false;
-  if (successes.every(({ status }) => status !== response.status)) return true;
-  const contentOf = ({ location, body }: Response) => scalarsIn({ location, body });
   const usual = successes.flatMap(contentOf);
-  const [fields, statements] = [
-    usual.map(({ field }) => field),
-    usual.map(({ field, text }) => `${field} ${text}`),
-  ].map((list) => new Set(list));
+  const statements = new Set(usual.map(statementOf));
+  const fields = new Set(usual.map(({ path, type }) => `${path} ${type}`));
+  const blanks = [...new Set(usual.filter(({ type }) => type === 'blank').map(({ path }) => path))];
   // A text that occurs elsewhere in a serial run is data, such as the name that the other operation has written.
-  const data = new Set(scalarsIn(references.map(({ observations }) => observations)).map(({ text }) => text));
-  return contentOf(response).some(
-    ({ field, text }) =>
-      !statements!.has(`${field} ${text}`) &&
-      !(field.endsWith(' string') && fields!.has(field) && data.has(text)),
+  const data = new Set(scalarsIn(observations).map(({ text }) => text));
+  const isUsualField = ({ path, type }: Scalar) => fields.has(`${path} ${type}`);
+  const content = contentOf(response).filter(({ type }) => type !== 'blank');
+  const news = content.filter(
+    (one) =>
+      !statements.has(statementOf(one)) &&
+      !(one.type === 'string' && isUsualField(one) && data.has(one.text)),
   );
+  if (news.some((one) => isUsualField(one) || blanks.some((blank) => isWithin(one.path, blank)))) return true;
+  if (news.length === 0 && successes.some(({ status }) => status === response.status)) return false;
+  const own = observations.map(({ responses }) => responses[label]!).filter(isSuccess);
+  return !acknowledges(content, own);
+}
+
+/** Whether a response repeats everything that the successes of its operation have in common, or a true flag such as `success`. */
+function acknowledges(content: readonly Scalar[], successes: readonly Response[]): boolean {
+  const [first = [], ...others] = successes.map(contentOf);
+  const [stated, ...usual] = [content, ...others].map((scalars) => new Set(scalars.map(statementOf)));
+  const common = first.filter(
+    (one) => one.type !== 'blank' && usual.every((set) => set.has(statementOf(one))),
+  );
+  const kept = common.filter((one) => stated!.has(statementOf(one)));
+  const isFlag = ({ path, text }: Scalar) => text === 'true' && /^body\.[^.]+$/.test(path);
+  return kept.some(isFlag) || (kept.length === common.length && kept.some(({ text }) => text !== '#'));
 }
 
 /** One scalar of a value. */
 interface Scalar {
-  /** Its path and its type. */
-  readonly field: string;
+  readonly path: string;
+  /** `blank` stands for null, an empty text and an empty list. */
+  readonly type: string;
   /** Its value, without numbers and generated words. */
   readonly text: string;
 }
 
+function statementOf({ path, type, text }: Scalar): string {
+  return `${path} ${type} ${text}`;
+}
+
+function contentOf({ location, body }: Response): Scalar[] {
+  return scalarsIn({ location, body });
+}
+
 function scalarsIn(value: unknown, path = ''): Scalar[] {
+  if (value === null || value === undefined || value === '' || (Array.isArray(value) && value.length === 0))
+    return [{ path, type: 'blank', text: '' }];
   if (Array.isArray(value)) return value.flatMap((element) => scalarsIn(element, `${path}[]`));
   if (isRecord(value))
     return Object.entries(value).flatMap(([key, field]) => scalarsIn(field, pathTo(path, shapeOf(key))));
@@ -76,5 +102,5 @@ function scalarsIn(value: unknown, path = ''): Scalar[] {
     typeof value === 'number'
       ? '#'
       : shapeOf(/^(\/|https?:)/.test(String(value)) ? String(value).replaceAll('/', ' ') : String(value));
-  return [{ field: `${path} ${value === null ? 'null' : typeof value}`, text }];
+  return [{ path, type: typeof value, text }];
 }

@@ -1,7 +1,7 @@
 // Compares a value of a trial with the templates of a serial run.
 
 import { type Difference, isRecord, maximumMatching, pathTo, without } from '../comparison/differences.ts';
-import { MAX_OFFSET } from './model.ts';
+import { likelyPartners } from './partners.ts';
 import type { Conditions } from './renaming.ts';
 import { type Filling, fill, Template } from './template.ts';
 
@@ -20,7 +20,7 @@ interface Pair extends Comparison {
   readonly partner: number;
 }
 
-/** Elements without a partner nearby are compared with all others that have none, unless that makes more pairs than this. */
+/** Elements without a likely partner are compared with all others that have none, unless that makes more pairs than this. */
 const MAX_DISTANT_PAIRS = 100_000;
 
 export function emptyComparison(): Comparison {
@@ -85,22 +85,17 @@ function compareMultisets(
     partner,
     ...compare(actual[i], expected[partner], path, rules),
   });
-  const candidates = actual.map((_, i) => {
-    const from = Math.max(0, i - MAX_OFFSET);
-    return expected.slice(from, i + MAX_OFFSET).map((_, k) => pairOf(i, from + k));
-  });
+  const likely = likelyPartners(actual, expected);
+  const candidates = likely.map((positions, i) => positions.map((j) => pairOf(i, j)));
   const equalPairs = () =>
     candidates.map((pairs) => pairs.filter(({ differences }) => differences.length === 0));
   const match = () => maximumMatching(equalPairs().map((pairs) => pairs.map(({ partner }) => partner)));
   let partners = match();
   const lonely = without([...actual.keys()], [...partners.values()]);
   const free = [...expected.keys()].filter((j) => !partners.has(j));
-  if (
-    Math.max(actual.length, expected.length) > MAX_OFFSET &&
-    lonely.length * free.length <= MAX_DISTANT_PAIRS
-  ) {
+  if (lonely.length > 0 && lonely.length * free.length <= MAX_DISTANT_PAIRS) {
     for (const i of lonely)
-      for (const j of free) if (j < i - MAX_OFFSET || j >= i + MAX_OFFSET) candidates[i]!.push(pairOf(i, j));
+      for (const j of free) if (!likely[i]!.includes(j)) candidates[i]!.push(pairOf(i, j));
     partners = match();
   }
   const matched = new Set(partners.values());

@@ -4,8 +4,10 @@
 import { type Difference, fieldsOf, isWithin } from '../comparison/differences.ts';
 import { generatedWordsIn, shapeOf } from '../comparison/generated-values.ts';
 import { abortedIn, RETRYABLE } from './aborts.ts';
+import { isClaim } from './claims.ts';
 import { compare, emptyComparison, merge } from './compare.ts';
 import { legacyMatchOf } from './legacy-match.ts';
+import { lenienciesOf } from './leniencies.ts';
 import type { Match, Mismatch, TrialDifference } from './mismatch.ts';
 import { type Model, modelsOf } from './model.ts';
 import {
@@ -30,6 +32,7 @@ interface Candidate extends Mismatch {
   readonly fields: ReadonlySet<string>;
   /** The tables and hosts with the harmless leftovers of an interruption. */
   readonly leftovers: readonly string[];
+  readonly claims: readonly string[];
   /** Descriptions of the properties of lists that were not compared. */
   readonly unchecked: ReadonlySet<string>;
 }
@@ -101,6 +104,7 @@ export function matchOf(
     accepted: [...accepted],
     harmless: isExplained ? [...harmlessTables(outcome, best.reference, temporary), ...best.leftovers] : [],
     ambiguous,
+    ...(isExplained && lenienciesOf(outcome, references, best)),
   };
 }
 
@@ -164,6 +168,7 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
   };
   const all = emptyComparison();
   const leftovers: string[] = [];
+  const claims: string[] = [];
   const differences: TrialDifference[] = [];
   const tables = new Set<string>();
   const isVisible = (path: string) => ![...tables].some((table) => isWithin(path, table));
@@ -192,6 +197,9 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
         omit(name);
         leftovers.push(name);
       }
+      // The host may have used its database in only one of the runs.
+      const isOmitted = ({ omitted = {} }: Observation) => Object.hasOwn(omitted, host);
+      if (isOmitted(own) !== isOmitted(other)) omit(name);
     }
     for (const table of Object.keys({ ...own.tables, ...other.tables })) {
       tables.add(table);
@@ -206,6 +214,7 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
     const comparison = compare(actual, expected, '', rules);
     for (const one of comparison.differences)
       if (isLeftover(one, outcome, i)) leftovers.push(one.path.slice(0, -2));
+      else if (i === 0 && isClaim(one, outcome)) claims.push(one.path.slice(0, -2));
       else differences.push({ ...one, isAfterRetry: i > 0, isVisible: isVisible(one.path) });
     merge(all, comparison);
     fieldsOf(actual, '', fields);
@@ -229,7 +238,17 @@ function compareWith({ reference, views }: Model, skipped: readonly Label[], set
       isVisible: isVisible(path),
     });
   }
-  return { order: reference.order, differences, reference, skipped, accepted, fields, leftovers, unchecked };
+  return {
+    order: reference.order,
+    differences,
+    reference,
+    skipped,
+    accepted,
+    fields,
+    leftovers,
+    claims,
+    unchecked,
+  };
 }
 
 /** Whether an interruption has only left something that does no harm. `i` is the number of the observation, counting from 0. */

@@ -14,6 +14,20 @@ export interface Mismatch {
   readonly differences: readonly TrialDifference[];
 }
 
+/** The notes of a pass for each assumption. A list of subjects follows. */
+export const LENIENCIES = {
+  rejection: 'allowed a concurrent request to be rejected without an effect',
+  refusal: 'took a 2xx or 3xx response for a rejection, because it contradicts those of the serial runs',
+  restart: 'allowed the loss of state that a restart of the idle service also loses',
+  claim: 'allowed an interruption to leave a row that no read shows and that the retry completes',
+  stored: 'compared the database of a host instead of the requests to it',
+  merged: 'compared only the last PUT or DELETE of a URL, and one request per idempotency key',
+  unordered: 'ignored the order of the requests to a host',
+  recovery: 'waited for the service to repair its state',
+} as const;
+
+export type Leniency = keyof typeof LENIENCIES;
+
 /** The result of comparing a trial with its serial runs. */
 export interface Match {
   /** One for each order that could explain the trial, nearest first. Empty if a serial run does explain it. */
@@ -29,4 +43,8 @@ export interface Match {
   readonly harmless: readonly string[];
   /** The tables of files that were not compared, because they have both lasting and temporary files. */
   readonly ambiguous?: readonly string[];
+  /** The further assumptions under which a serial run explains the trial, each with the route, host or table to which it applied. */
+  readonly leniencies?: readonly (readonly [Leniency, subject: string])[];
+  /** Descriptions of the effects that were not compared. */
+  readonly uncompared?: readonly string[];
 }

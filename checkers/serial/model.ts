@@ -2,8 +2,10 @@
 
 import { isRecord, pathTo } from '../comparison/differences.ts';
 import { ownIdsIn } from '../comparison/generated-values.ts';
-import { isSuccess, type Participant, type Reference } from './outcome.ts';
+import { isSuccess, type Observation, type Participant, type Reference } from './outcome.ts';
+import { likelyPartners } from './partners.ts';
 import { generalPath } from './paths.ts';
+import { requestCounters } from './request-counters.ts';
 import { type Evidence, patternOf, patternWithIds, type Samples, Template, withTimesOf } from './template.ts';
 import { isInDocument, type View, viewOf } from './view.ts';
 
@@ -20,9 +22,6 @@ export interface Models {
   readonly volatile: ReadonlySet<string>;
 }
 
-/** In a longer list, an element's partner is sought only this far from its own position. */
-export const MAX_OFFSET = 40;
-
 const ID_FIELD = /(?:(?:^|[._])(?:ids?|pk)|Ids?|IDs?)(?:\[\])?$/;
 
 export function modelsOf(
@@ -30,7 +29,7 @@ export function modelsOf(
   participants: readonly Participant[],
   known: ReadonlySet<string>,
 ): Models {
-  const volatile = new Set<string>();
+  const volatile = new Set(requestCounters(references, participants).map((path) => `value ${path}`));
   const viewsOf = new Map(
     references.map((one) => [one, one.observations.map((o) => viewOf(o, participants))]),
   );
@@ -41,11 +40,11 @@ export function modelsOf(
         (other) => other !== reference && scheduleOf(other) === scheduleOf(reference),
       );
       const hasOtherSeed = variants.map((variant) => variant.hasOtherSeed === true);
-      const isOnlyForTimes = variants.map((variant) => statusesOf(variant) !== statusesOf(reference));
+      const isOnlyForTimes = variants.map((variant) => hasOtherStatuses(variant, reference));
       const learner = new Learner(
         { now: reference.now!, known, hasOtherSeed, isOnlyForTimes },
         volatile,
-        reference,
+        withFixedKeys(reference, variants, participants),
         participants,
       );
       const views = viewsOf.get(reference)!.map((view, i) => {
@@ -61,13 +60,48 @@ function scheduleOf({ order, restarts, timing }: Reference): string {
   return JSON.stringify([order, restarts, timing]);
 }
 
-/** Runs with different statuses took different paths through the service, so their differences are not noise. */
-function statusesOf({ observations }: Reference): string {
-  return JSON.stringify(
-    observations.map(({ responses, reads }) =>
-      Object.values({ ...responses, ...reads }).map((one) => [one.status, isSuccess(one)]),
-    ),
-  );
+/** Runs with different statuses took different paths through the service, so their differences are not noise. They may make different reads. */
+function hasOtherStatuses(variant: Reference, { observations }: Reference): boolean {
+  return observations.some(({ responses, reads }, i) => {
+    const others = {
+      ...variant.observations[i]?.responses,
+      ...variant.observations[i]?.reads,
+    } as typeof reads;
+    return Object.entries({ ...responses, ...reads }).some(([name, own]) => {
+      const other = Object.hasOwn(others, name) ? others[name]! : own;
+      return other.status !== own.status || isSuccess(other) !== isSuccess(own);
+    });
+  });
+}
+
+/** Marks the keys that the service assigns itself, as from a block of a sequence: no request contains them, and no variant changes them. */
+function withFixedKeys(
+  { observations }: Reference,
+  variants: readonly Reference[],
+  participants: readonly Participant[],
+): Observation[] {
+  const sent = new Set(participants.flatMap(({ text }) => text.replace(/\/\/[^/]*/, '').match(/\d+/g) ?? []));
+  return observations.map((observation, i) => {
+    const tables = Object.entries(observation.tables).map(([table, changes]) => {
+      const isKey = (column: string) =>
+        ID_FIELD.test(column) &&
+        table
+          .split('.')
+          .at(-1)!
+          .startsWith(column.replace(/_?(id|pk)$/i, ''));
+      const key = Object.keys(isRecord(changes.added[0]) ? changes.added[0] : {}).find(isKey);
+      if (key === undefined || changes.idColumns?.length || variants.length === 0) return [table, changes];
+      const keysIn = (rows: readonly unknown[] = []) => rows.map((row) => String((row as View)[key])).sort();
+      const keys = keysIn(changes.added);
+      const isFixed =
+        !keys.some((id) => sent.has(id)) &&
+        variants.every(
+          (variant) => keysIn(variant.observations[i]?.tables[table]?.added).join() === keys.join(),
+        );
+      return [table, isFixed ? { ...changes, idColumns: [key] } : changes];
+    });
+    return { ...observation, tables: Object.fromEntries(tables) };
+  });
 }
 
 /** Stands for the value of a variant that lacks the enclosing field. */
@@ -88,7 +122,7 @@ class Learner {
   constructor(
     evidence: VariantEvidence,
     volatile: Set<string>,
-    { observations }: Reference,
+    observations: readonly Observation[],
     participants: readonly Participant[],
   ) {
     this.evidence = evidence;
@@ -199,12 +233,10 @@ function typeOf(value: unknown): string {
 function align(list: readonly unknown[], other: readonly unknown[]): unknown[] {
   const aligned: unknown[] = [];
   const taken = new Set<number>();
+  const likely = likelyPartners(list, other);
   const pairs = list.flatMap((element, i) => {
     if (i < other.length && distance(element, other[i]) === 0) return [{ i, j: i, cost: 0 }];
-    const from = Math.max(0, i - MAX_OFFSET);
-    return other
-      .slice(from, i + MAX_OFFSET)
-      .map((candidate, k) => ({ i, j: from + k, cost: distance(element, candidate) }));
+    return likely[i]!.map((j) => ({ i, j, cost: distance(element, other[j]) }));
   });
   for (const { i, j } of pairs.sort((a, b) => a.cost - b.cost || Math.abs(a.i - a.j) - Math.abs(b.i - b.j))) {
     if (i in aligned || taken.has(j)) continue;

@@ -51,6 +51,15 @@ export interface Observation {
   readonly tables: Readonly<Record<string, TableChanges>>;
   /** The requests that other hosts have accepted since the trial began, by host. */
   readonly requests: Readonly<Record<string, readonly unknown[]>>;
+  /**
+   * The hosts whose requests are left out.
+   * - `stored`: the host wrote to a database while it served one.
+   * - `unknown`: it has used a database in another way.
+   * - `subscribed`: they are published messages, and a service subscribes there.
+   */
+  readonly omitted?: Readonly<Record<string, 'stored' | 'unknown' | 'subscribed'>>;
+  /** The hosts at which a request has repeated or replaced an earlier one. */
+  readonly merged?: readonly string[];
   /** The time since the operations began, in ms. */
   readonly time?: number;
 }

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
-import { isWithin } from '../comparison/differences.ts';
+import { isRecord, isWithin } from '../comparison/differences.ts';
 import { escapeVerdict } from '../compose.ts';
 import { count } from '../history/describe.ts';
 import { conflictOf } from './conflicts.ts';
@@ -82,6 +82,7 @@ export function serialVerdict(
       ...(anomaly &&
         outcome.mode !== 'burst' && {
           accept: narrowestAccept(outcome, references, match, acceptedPaths),
+          nearest: [...new Set(match.mismatches[0]?.differences.map(({ path }) => generalPath(path)))],
           differing: [
             ...new Set(
               match.mismatches.flatMap(({ differences }) => differences.map(({ path }) => generalPath(path))),
@@ -172,6 +173,10 @@ export function isInState({ mismatches }: Match, { participants }: TrialOutcome)
   return !mismatches.some(({ differences }) => differences.every(isInResponse));
 }
 
+function isPublished(request: unknown): boolean {
+  return isRecord(request) && ('channel' in request || 'statement' in request);
+}
+
 /** Returns the violation of a trial, if it has one. */
 function anomalyOf(outcome: TrialOutcome, match: Match): Omit<Anomaly, 'ops'> | undefined {
   const { mismatches, unhandled } = match;
@@ -208,7 +213,9 @@ function anomalyOf(outcome: TrialOutcome, match: Match): Omit<Anomaly, 'ops'> | 
   const { responses, tables, requests } = outcome.observations[0]!;
   // One change of a directory passes through many states, so its files do not distinguish bugs.
   const stored = Object.keys(tables).filter((table) => !isFileTable(table));
-  const done = [...stored, ...Object.keys(requests).map((host) => `requests.${host}`)].sort();
+  // Published messages are not part of a finding's ID.
+  const receivers = Object.keys(requests).filter((host) => !requests[host]!.every(isPublished));
+  const done = [...stored, ...receivers.map((host) => `requests.${host}`)].sort();
   const isOnlyInFiles = mismatches.some(({ differences }) =>
     differences.every(({ path }) => isFileTable(path)),
   );

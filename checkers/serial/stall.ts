@@ -17,12 +17,17 @@ export function isServerFailure({ status = 0, error }: Response): boolean {
   return status >= 500 || error !== undefined;
 }
 
+/** Whether a response rejects a request because of a concurrent one, for which the service may have waited on purpose. */
+export function isConflict({ status }: Response): boolean {
+  return status === 409 || status === 423;
+}
+
 /**
- * Finds the first stall of a burst in which a request has failed. Overload is no stall, because the transactions that have a
+ * Finds the first stall of a burst, however the service reports the rollback. Overload is no stall, because the transactions that have a
  * connection still commit. Neither is a lock timeout, because the database then reports an error before the rollback.
  */
 export function stallOf({ calls, observations, usualDuration }: TrialOutcome): Stall | undefined {
-  if (usualDuration === undefined || !isServerFailure(observations[0]!.responses.A!)) return undefined;
+  if (usualDuration === undefined || isConflict(observations[0]!.responses.A!)) return undefined;
   const pools = new Map<string, { open: number; hasError: boolean; last: ObservedCall }>();
   for (const [end, call] of calls.entries()) {
     const { from, to, transaction, time, result } = call;

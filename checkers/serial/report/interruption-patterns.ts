@@ -93,7 +93,11 @@ export function diagnoseInterruption(
     };
   const kept = [...new Set(done.map(dataOf))].slice(0, 3);
   const explanation = `The ${kept.length > 1 ? 'writes' : 'write'} to ${kept.join(' and ')} took effect, but the ${kept.includes(missing.data) ? 'next ' : ''}write to ${missing.data} did not.`;
-  if (last.to === DISK && !isSqlite(last))
+  const isInFiles = last.to === DISK && !isSqlite(last);
+  // A rename cannot make several removals or renames atomic.
+  if (isInFiles && (/^(remove|rename) /.test(last.text) || fault.text.startsWith('remove ')))
+    return undefined;
+  if (isInFiles)
     return {
       name: 'non-atomic file write',
       explanation:

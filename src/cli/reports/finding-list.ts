@@ -57,21 +57,29 @@ const TRAIT_LABELS: Readonly<Record<Trait, string>> = {
   kinds: 'anomaly',
   frames: 'frame',
   errors: 'error',
+  differences: 'difference',
+  requests: 'request',
   tests: 'test',
 };
 
+/** Describes what a finding has shown beyond its entry in the known-findings file. */
+export function untriagedTraitsOf({ id, untriaged }: Finding): string[] {
+  return TRAITS.flatMap((name) =>
+    (untriaged?.[name] ?? []).map(
+      (value) => `${TRAIT_LABELS[name]} ${value}, which the entry ${id} does not list`,
+    ),
+  );
+}
+
 /** Returns the labelled facts that are printed below a finding's name and summary. */
 export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'pointersOf'>): Pointer[] {
-  const { id, status, reference, kinds, valid, resembles, fastest, untriaged } = finding;
+  const { status, reference, kinds, valid, resembles, fastest, untriaged } = finding;
   const fact = (isShown: unknown, name: string, text = ''): Pointer[] => (isShown ? [[name, text]] : []);
-  const untriagedNames = TRAITS.flatMap((name) =>
-    (untriaged?.[name] ?? []).map((value) => `${TRAIT_LABELS[name]} ${value}`),
-  );
   return [
     ...needsOf(finding),
     ...fact(valid === false && kinds.length > 1, 'also', kinds.slice(1).join(', ')),
     ...(untriaged === undefined ? traitFacts(finding) : []),
-    ...untriagedNames.map((text): Pointer => ['new', `${text}, which the entry ${id} does not list`]),
+    ...untriagedTraitsOf(finding).map((text): Pointer => ['new', text]),
     ...fact(
       resembles,
       'unsure',
@@ -84,10 +92,11 @@ export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'p
 }
 
 /** The traits that `--update-known` would record, except those that the finding's name shows. */
-function traitFacts({ traits: { frames = [], errors = [], tests = [] } }: Finding): Pointer[] {
+function traitFacts({ traits: { frames = [], errors = [], requests = [], tests = [] } }: Finding): Pointer[] {
   const lists = [
     ['frames', frames],
     ['errors', errors],
+    ['requests', requests],
     ['tests', tests.length > 1 ? tests : []],
   ] as const;
   return lists.flatMap(([name, values]) => values.map((value): Pointer => [TRAIT_LABELS[name], value]));

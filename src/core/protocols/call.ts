@@ -40,6 +40,10 @@ export interface Delivery {
   readonly content: unknown;
   /** Deliveries with the same key take effect once. */
   readonly idempotencyKey?: string | undefined;
+  /** Set if it replaces these fields of a resource, so that only the last such delivery lasts. Without `fields`, it deletes the resource. */
+  readonly replaces?: { readonly resource: string; readonly fields?: string } | undefined;
+  /** Set if the host only passes it on to its subscribers. */
+  readonly isPublished?: true | undefined;
 }
 
 /** The fields of a call that decide what it conflicts with, and its two hosts. */

@@ -134,6 +134,8 @@ export interface TestSurvey {
   readonly databases: readonly (DatabaseLogin | LegacyLogin)[];
   /** The calls of each operation, by its number. Only the planner needs them. */
   readonly calls?: Readonly<Record<number, readonly CallAccess[]>> | undefined;
+  /** Why no trial of this test would be meaningful. */
+  readonly obstacle?: string | undefined;
   /** Descriptions of the requests that cannot be sent again. */
   readonly skipped?: readonly string[] | undefined;
   /** Descriptions of the requests that Momus has not counted as operations of the test, with the reason. */

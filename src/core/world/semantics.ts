@@ -178,6 +178,11 @@ export interface Semantics {
    * only after the retries of the final reads.
    */
   readonly waitsAfterFailure: boolean;
+  /**
+   * A trial of `--interleave` records no published message, no order of PUTs, and no request to a host that has ever used a database.
+   * A burst records only a failure with a 5xx status, and a survey includes the operations inside a suite's own transaction.
+   */
+  readonly coarseTrials: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -259,6 +264,7 @@ export const NEWEST: Semantics = {
   skipsRecovery: false,
   sequentialMembers: false,
   waitsAfterFailure: false,
+  coarseTrials: false,
   wording: [],
 };
 
@@ -367,6 +373,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     skipsRecovery: true,
     sequentialMembers: true,
     waitsAfterFailure: true,
+    coarseTrials: true,
   }),
 ];
 

@@ -2,6 +2,7 @@ import { blindSpot, blindSpotsIn, blindSpotVerdictFields } from '../../../checke
 import type { BlindSpot, Verdict } from '../../../checkers/checker.ts';
 import { escapeVerdict } from '../../../checkers/compose.ts';
 import { list } from '../../../checkers/history/describe.ts';
+import { LENIENCIES, type Leniency } from '../../../checkers/serial/mismatch.ts';
 import { isSuccess } from '../../../checkers/serial/outcome.ts';
 import { SERIAL_CHECKER } from '../../../checkers/serial/serial.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
@@ -30,6 +31,7 @@ export function unsearchable(
 ): string | undefined {
   if (faultsBegan.length > 0)
     return 'the test calls faults(...), but interleaving needs a sequential test without faults';
+  if (survey!.obstacle !== undefined) return survey!.obstacle;
   if (scenarios.length > 0) return undefined;
   if (trial !== undefined) return 'the test no longer has the operations of this trial';
   if (survey!.skipped?.length)
@@ -59,6 +61,8 @@ export class Coverage {
   private readonly ignored = new Set<string>();
   private readonly accepted = new Set<string>();
   private readonly harmless = new Set<string>();
+  private readonly leniencies = new Map<Leniency, Set<string>>();
+  private readonly uncompared = new Set<string>();
   private readonly databases = new Set<string>();
   private readonly unread = new Set<string>();
   /** The routes whose effect nothing shows, and those that never succeeded. */
@@ -105,6 +109,9 @@ export class Coverage {
       for (const path of match.volatile) this.ignored.add(path);
       for (const path of match.accepted) this.accepted.add(path);
       for (const table of match.harmless) this.harmless.add(table);
+      for (const [name, subject] of match.leniencies ?? [])
+        this.leniencies.set(name, (this.leniencies.get(name) ?? new Set<string>()).add(subject));
+      for (const effect of match.uncompared ?? []) this.uncompared.add(effect);
       for (const table of match.ambiguous ?? [])
         this.unread.add(`${table}, whose names look like those of temporary files`);
     }
@@ -157,6 +164,7 @@ export class Coverage {
         : [
             `ignored differences in bookkeeping, such as expiring data and temporary files: ${some(this.harmless)}`,
           ]),
+      ...[...this.leniencies].map(([name, subjects]) => `${LENIENCIES[name]}: ${some(subjects)}`),
       ...[...this.accepted].map(
         (path) => `accepted differences in ${path}: ${spec.accept![`difference:${path}`]}`,
       ),
@@ -221,6 +229,7 @@ export class Coverage {
       ...[...this.unread].map((description) =>
         blindSpot('uncompared-state', `only the test's reads show ${description}`),
       ),
+      ...[...this.uncompared].map((effect) => blindSpot('uncompared-state', `did not compare ${effect}`)),
       ...this.ofTrials.values(),
     ].filter((spot) => spot !== false);
   }

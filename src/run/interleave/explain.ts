@@ -70,7 +70,12 @@ export async function explain(first: TrialRun, options: ExplainOptions): Promise
       const long = await compareWithSerialRuns(run, recovery, options);
       last = long !== undefined && statusesIn(long) === statusesIn(short) ? long : short;
     }
-    if (last.anomaly === undefined) break;
+    if (last.anomaly !== undefined) continue;
+    const leniencies = [
+      ...(last.match.leniencies ?? []),
+      ['recovery', outcome!.participants[0]!.route] as const,
+    ];
+    return { ...last, match: { ...last.match, leniencies } };
   }
   return last;
 }

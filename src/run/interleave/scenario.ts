@@ -1,6 +1,6 @@
 import { blindSpot, blindSpotsIn } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot } from '../../../checkers/checker.ts';
-import { conflictOf, signatureOf } from '../../../checkers/serial/conflicts.ts';
+import { signatureOf } from '../../../checkers/serial/conflicts.ts';
 import type { Match } from '../../../checkers/serial/mismatch.ts';
 import {
   isSuccess,
@@ -18,10 +18,10 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { modeOf, type TestSurvey, type Trial } from '../../core/world/interleaving.ts';
 import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
-import { symptomsOf } from '../campaign/findings/symptoms.ts';
 import { type Scenario, TURN } from './choose-scenarios.ts';
 import { disturbancesOf, interleavingsOf, type Step, type Steps } from './choose-steps.ts';
 import { type Explanation, explain, type TrialInputs } from './explain.ts';
+import { keysOf, symptomKeysOf } from './finding-keys.ts';
 import { withInputs } from './inputs.ts';
 import { namesOf } from './operation-names.ts';
 import { serialTrial, type TrialRun, type TrialRunner } from './trial-runner.ts';
@@ -288,10 +288,7 @@ export class ScenarioSearch {
   }
 
   private report(outcome: Outcome, inputs: TrialInputs, callKeys: readonly string[]): void {
-    const keys = [
-      symptomsOf(outcome)[0]?.key ?? outcome.verdicts.map(({ reason }) => reason).join(),
-      ...callKeys,
-    ];
+    const keys = [...symptomKeysOf(outcome), ...callKeys];
     if (!keys.some((key) => this.reported.has(key))) this.turn.findings.push({ keys, outcome, inputs });
     for (const key of keys) this.reported.add(key);
   }
@@ -307,13 +304,6 @@ function isEffective(outcome: TrialOutcome | undefined, label: Label): boolean {
     isSuccess(outcome?.observations[0]?.responses[label]) ||
     callsOf(outcome, label).some(({ effect }) => effect === 'write')
   );
-}
-
-/** Findings with the same conflicting calls are one bug, whichever operations show it. */
-function keysOf({ run, anomaly }: Explanation): string[] {
-  const { calls } = conflictOf(run.outcome!);
-  const subtype = [anomaly!.kind, anomaly!.subtype, anomaly!.conflict].join('\n');
-  return calls.length < 2 ? [subtype] : [subtype, [anomaly!.kind, ...calls].join('\n')];
 }
 
 function wrongPathsOf({ mismatches }: Match): string[] {

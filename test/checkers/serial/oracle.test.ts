@@ -145,6 +145,7 @@ describe('the state after two operations', () => {
           { idColumns: ['id'] },
         ),
     ],
+    ['a key that the service assigns may have gaps', () => rows([{ id: 51 }]), () => rows([{ id: 1 }])],
     [
       'an ETag follows its body',
       () => read([{ n: 1 }, { n: 2 }], { headers: { etag: 'a' } }),
@@ -153,6 +154,7 @@ describe('the state after two operations', () => {
   ])('%s', (_, trial, serial) => expect(explains(trial, serial)).toBe(true));
 
   test.each<[string, Run, Run]>([
+    ['a foreign key', () => rows([{ user_id: 2 }]), () => rows([{ user_id: 1 }])],
     ['fractions', () => read(14.285714285714286), () => read(28.571428571428573)],
     ['large integers', () => read('1000000000000000000'), () => read('2000000000000000000')],
     ['hashes of the state', () => read('6b86b273ff34fce19d6b804e'), () => read('d4735e3a265e16eee03f5971')],
@@ -222,6 +224,23 @@ describe('long lists', () => {
     expect(pair(children(25), children(-1)).anomaly?.kind).toBe('race');
   });
 
+  test('each serial run may have another order of many rows', () => {
+    const shuffled =
+      (offset: number, wrong = -1): Run =>
+      (c) => {
+        const step = c.random(0) === conditions(0).random(0) ? 7 + offset : 13;
+        return rows(
+          range(2_000)
+            .map((i) => (i * step) % 2_000)
+            .map((n) => ({ id: c.random(n + offset), a: n % 50, b: n === wrong ? -1 : Math.floor(n / 50) })),
+        );
+      };
+    expect(pair(shuffled(4), shuffled(0)).anomaly).toBeUndefined();
+    expect(pair(shuffled(4, 1_234), shuffled(0)).match.mismatches[0]!.differences).toMatchObject([
+      { path: 'db.t[].b' },
+    ]);
+  });
+
   test('rows with generated values may come in any order', () => {
     const numbered =
       (numbers: number[]): Run =>
@@ -277,6 +296,10 @@ describe('an operation without an effect', () => {
     ['an unhandled error', { status: 500 }, 'unhandled-conflict'],
     ['an acknowledgement', sold(4), 'race'],
     ['an acknowledgement with other numbers', sold(17), 'race'],
+    ['an acknowledgement without its data', ok({ status: 'sold', stock: null }), 'race'],
+    ['an acknowledgement with a warning', ok({ ...(sold(4).body as object), warning: 'slow' }), 'race'],
+    ['an acknowledgement with another status', { ...sold(4), status: 202 }, 'race'],
+    ['a refusal in other fields', ok({ reason: 'busy' }), undefined],
     ['a 403 that no serial order gives', { status: 403 }, 'race'],
     ['a 404 that no serial order gives', { status: 404 }, 'race'],
     ['a hang', { error: 'no response within 60 s' }, 'race'],
@@ -422,6 +445,7 @@ describe('a burst', () => {
 
   test('fails if its transactions wait for the timeout of their pool', () => {
     expect(kindOf('begin@0 begin@0 inside@0 rollback@5 commit@5', 500, 0.01)).toBe('race');
+    expect(kindOf('begin@0 begin@0 inside@0 rollback@5 commit@5', 200, 0.01)).toBe('race');
   });
 
   test.each([
@@ -433,4 +457,44 @@ describe('a burst', () => {
   ])('passes if the service %s', (_, script, status, usualSeconds) => {
     expect(kindOf(script, status, usualSeconds)).toBeUndefined();
   });
+});
+
+test('a field that counts all requests is ignored, but one that counts writes is not', () => {
+  const numbered =
+    (a: number, b: number, last: number): Run =>
+    () => ({ A: ok({ n: a }), B: ok({ n: b }), ...read({ n: last }) });
+  expect(judged('pair', numbered(2, 1, 3), { AB: numbered(1, 2, 3) }).match).toMatchObject({
+    mismatches: [],
+    volatile: ['POST /x.body.n', 'GET /x.body.n'],
+  });
+  expect(judged('pair', numbered(1, 1, 1), { AB: numbered(1, 2, 2) }).anomaly?.kind).toBe('race');
+});
+
+test('a run under another seed shows generated values although it makes other reads', () => {
+  const run =
+    (n: number): Run =>
+    (c) => ({
+      ...BOTH,
+      ...rows([{ salt: c.generator(n) }]),
+      ...(c.generator(1) === conditions(0).generator(1) && read(1)),
+    });
+  expect(judged('pair', run(2), { AB: run(1) }).anomaly).toBeUndefined();
+});
+
+test.each([
+  ['a lease that the retry completes', null, undefined, [['claim', 'db.t']]],
+  ['a finished row', 'done', 'half-done', undefined],
+])('an interruption leaves %s', (_, response, kind, leniencies) => {
+  const row = { key: 'k', at: conditions(0).time(0) };
+  const { outcome, references } = experiment(
+    'interruption',
+    () => ({ A: { status: 500 }, ...rows([{ ...row, response }]) }),
+    { '': () => ({}) },
+  );
+  const retried = <T extends Pick<Reference, 'observations'>>(run: T): T => ({
+    ...run,
+    observations: [...run.observations, observed({ A: ok(), ...rows([{ ...row, response: 'done' }]) })],
+  });
+  const { anomaly, match } = judgeTrial(retried(outcome), references.map(retried), []);
+  expect([anomaly?.kind, match.leniencies]).toEqual([kind, leniencies]);
 });

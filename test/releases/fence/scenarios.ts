@@ -42,6 +42,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   typescript: { command: './typescript.test.mjs --seed 1', fences: ['typescriptAsModules'] },
   executable: { command: `${PROGRAMS} executable`, fences: ['writableExecutables'], needs: 'self' },
   localhost: { command: `${PROGRAMS} localhost`, fences: ['ipv6Localhost'] },
+  indexing: { command: './indexing.test.mjs --seed 1 --interleave=1 --threads 1', fences: ['coarseTrials'] },
   reading: { command: `${PROGRAMS} reading`, fences: ['fixedListenTimeout'] },
   'import-meta': { command: `${PROGRAMS} meta`, fences: ['mixedTypeScript'] },
   clock: { command: './clock.test.mjs --seed 1', fences: ['pastEvents'] },

@@ -16,6 +16,7 @@ import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import { openRun } from '../../../store/recorded-run.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
+import { untriagedTraitsOf } from '../../reports/finding-list.ts';
 import { worstExitCode } from '../../reports/run-results.ts';
 
 /** A test with its results. */
@@ -107,7 +108,10 @@ export class TestFindings {
     const totals = `${counted(fresh, 'new finding')}, ${this.all.length - fresh} known`;
     return [
       fresh === 0 ? paint.green(`✓ ${totals}`) : paint.red(`✗ ${totals}`),
-      ...this.all.map((finding) => line(statusOf(finding), finding.id, this.nameOf(finding))),
+      ...this.all.flatMap((finding) => [
+        line(statusOf(finding), finding.id, this.nameOf(finding)),
+        ...untriagedTraitsOf(finding).map((text) => line('', ' '.repeat(finding.id.length), text)),
+      ]),
       ...this.unseen.map(({ id, finding, reason, link }) =>
         line('not seen', id, finding ?? reason ?? link ?? ''),
       ),

@@ -12,6 +12,7 @@ import { runCheckers, together } from '../../../../checkers/compose.ts';
 import { type EarlyEnd, FailFast } from '../../../../checkers/fail-fast.ts';
 import { withoutRequests } from '../../../../checkers/history/without-requests.ts';
 import { serialVerdict } from '../../../../checkers/serial/serial.ts';
+import { withTrigger } from '../../../../checkers/serial/trigger.ts';
 import { fingerprint } from '../../../../histories/fingerprint.ts';
 import type { History } from '../../../../histories/history.ts';
 import { countOperationsAndFaults } from '../../controller/activity.ts';
@@ -161,7 +162,7 @@ function judgeOriginal(
 function trialVerdicts(
   verdicts: readonly Verdict[],
   { history, callDetails }: Pick<RunRecord, 'history' | 'callDetails'>,
-  { accept }: TestSpec,
+  { accept, trial }: TestSpec,
 ): Verdict[] {
   const kept = verdicts.filter(
     ({ valid, checker, vacuous }) =>
@@ -170,7 +171,7 @@ function trialVerdicts(
       (vacuous.length > 0 && OF_TRACING.includes(checker)),
   );
   return kept.some(({ valid }) => valid === false)
-    ? kept
+    ? kept.map((verdict) => withTrigger(verdict, history, trial!.kind))
     : [...kept, serialVerdict(history, acceptedPaths(accept), callDetails)];
 }
 

@@ -57,7 +57,7 @@ export function isTooDeep(value: unknown, depth = 0): boolean {
   return depth > MAX_DEPTH || Object.values(value).some((field) => isTooDeep(field, depth + 1));
 }
 
-function jsonIn(text: string): unknown {
+export function jsonIn(text: string): unknown {
   try {
     // Integers beyond 2^53 become text, since they would otherwise be rounded.
     const exact = /\d{16}/.test(text)

@@ -104,6 +104,19 @@ class HttpDecoder implements Decoder {
     this.listener.onDelivery({
       content,
       idempotencyKey: key ?? (isIdempotent ? JSON.stringify(content) : undefined),
+      ...(isIdempotent &&
+        key === undefined && {
+          replaces: { resource: content.path, ...(method === 'PUT' && { fields: fieldsOf(content.body) }) },
+        }),
     });
   }
+}
+
+/** Many APIs use PUT for partial updates, which do not replace each other. */
+function fieldsOf(body: unknown): string {
+  return typeof body === 'object' && !Array.isArray(body)
+    ? Object.keys(body ?? {})
+        .sort()
+        .join()
+    : '';
 }

@@ -3,6 +3,7 @@ import type { DecoderListener } from '../protocol.ts';
 import { truncated } from '../sql/text.ts';
 import type { Transaction } from '../sql/transaction.ts';
 import { errorIn, listIn, type Message } from './messages.ts';
+import { Notifications } from './notifications.ts';
 
 /** A message of the client whose response is outstanding. A `query` and a `sync` end with ReadyForQuery. */
 export type Request =
@@ -23,6 +24,7 @@ export class Responses {
   /** The result so far of the first request. */
   private result: CallResult = {};
   private rows = 0;
+  private readonly notifications = new Notifications();
 
   constructor(listener: DecoderListener, transaction: Transaction) {
     this.listener = listener;
@@ -84,7 +86,9 @@ export class Responses {
   }
 
   private report(request: Request, result: CallResult): void {
-    if ('call' in request && request.call !== undefined) this.listener.onResult(request.call, result);
+    if (!('call' in request) || request.call === undefined) return;
+    this.listener.onResult(request.call, result);
+    for (const delivery of this.notifications.after(request.call, result)) this.listener.onDelivery(delivery);
   }
 
   private shift(): Request | undefined {

@@ -1,4 +1,5 @@
 import type { Login } from '../contents.ts';
+import { jsonIn } from '../http/content.ts';
 import type { Decoder, DecoderListener } from '../protocol.ts';
 import { type Command, callOf, databasesOfScript, isCall, transactionOf } from './commands.ts';
 import { ReplyQueue, resultOf, transactionResultOf } from './replies.ts';
@@ -93,8 +94,16 @@ export class RedisDecoder implements Decoder {
     const call = name === 'EXEC' ? transactionOf(calls, watched) : callOf(command);
     if (name === 'WATCH') for (const key of call.reads) watched.push(key);
     this.listener.onCall(call);
-    return (reply) =>
+    return (reply) => {
       this.listener.onResult(call, name === 'EXEC' ? transactionResultOf(reply) : resultOf(reply));
+      if (reply !== null && !(reply instanceof ErrorReply)) for (const one of calls) this.publish(one);
+    };
+  }
+
+  private publish({ name, args }: Command): void {
+    if (!/^S?PUBLISH$/.test(name) || args.length !== 2) return;
+    const [channel, message] = args.map(decoded);
+    this.listener.onDelivery({ content: { channel, message: jsonIn(message!) }, isPublished: true });
   }
 
   /** Applies a login or a change of the database at once, since clients do not wait for the reply. Returns a function that undoes it. */

@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import type { Anomaly } from '../../../../checkers/checker.ts';
 import { hadEffect } from '../../../../checkers/history/fault-spans.ts';
+import { SERIAL_CHECKER } from '../../../../checkers/serial/serial.ts';
+import { triggerIn } from '../../../../checkers/serial/trigger.ts';
 import type { History } from '../../../../histories/history.ts';
 import type { Outcome } from '../../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
@@ -38,6 +40,8 @@ export interface Cause {
   /** The distinct ways in which the symptom appeared. Default: just `kind` and `summary`. */
   readonly variants?: readonly Variant[] | undefined;
   readonly faults: readonly string[];
+  /** The disturbance of the trial in which a service crashed. */
+  readonly trigger?: string | undefined;
   /** The subset of `faults` that had no effect, such as kills of dead nodes. They are part of the ID, but are not shown. */
   readonly ineffective?: readonly string[] | undefined;
   /** The patterns of the files that lost unsynced changes, if they are part of the ID. */
@@ -75,7 +79,8 @@ export function causesOf(
     const faults = faultsBefore(locatingEvents(anomaly, history), history);
     const effective = faultsBefore(locatingEvents(anomaly, history), history, hadEffect);
     const ineffective = faults.filter((name) => !effective.includes(name));
-    const variants = variantsOf(symptom, shown, sourceLine);
+    const variants = variantsOf(symptom, shown, sourceLine).flatMap((variant) => inTrial(variant, outcome));
+    const trigger = triggerIn(outcome.verdicts)?.needs;
     const { kind, summary } = variants[0]!;
     const cause = {
       subject,
@@ -84,6 +89,7 @@ export function causesOf(
       summary,
       variants,
       faults,
+      ...(trigger && { trigger }),
       ...(ineffective.length > 0 && { ineffective }),
     };
     const weakness = weaknessOf(anomaly);
@@ -133,6 +139,14 @@ export function causesOf(
     };
   };
   return symptoms.map(causeOf);
+}
+
+/** Splits the variant of a trial by its differences, or by the requests during which a service crashed. */
+function inTrial(variant: Variant, { verdicts }: Outcome): Variant[] {
+  const paths = (verdicts.find(({ checker }) => checker === SERIAL_CHECKER)?.details?.nearest ??
+    []) as string[];
+  if (paths.length > 0) return paths.map((difference) => ({ ...variant, difference }));
+  return triggerIn(verdicts)?.routes.map((request) => ({ ...variant, request })) ?? [variant];
 }
 
 /** The first anomaly of each kind and top frame. */

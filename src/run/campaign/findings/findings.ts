@@ -238,7 +238,8 @@ export class Findings {
       variantsIn(cause).map((variant) => {
         // The kind of an unknown verdict is a sentence, whose wording may change.
         const kinds = fastest.valid === false ? variant.kind : undefined;
-        const traits = { kinds, frames: variant.frame, errors: variant.error, tests };
+        const { frame: frames, error: errors, difference: differences, request: requests } = variant;
+        const traits = { kinds, frames, errors, differences, requests, tests };
         return { symptom: cause.symptom, traits, variant, group, reduction };
       });
     const reduction = this.reductions.get(group.cause.id);
@@ -281,10 +282,11 @@ export class Findings {
       ...(isUnconfirmed && documented === undefined && { resembles: this.knownById.get(observed.id)!.id }),
       needs: [
         ...faults.filter((name) => !ineffective?.includes(name)),
+        ...(observed.trigger === undefined ? [] : [observed.trigger]),
         ...files.map(unsynced),
         ...(smallest?.settings ?? []),
       ],
-      isReduced: smallest !== undefined,
+      isReduced: smallest !== undefined || observed.trigger !== undefined,
       count: [...new Set(counted.map(({ group }) => group))].reduce((sum, { count }) => sum + count, 0),
       fastest,
       smallest: smallest?.run ?? fastest.run,
@@ -300,8 +302,8 @@ function variantsIn({ kind, summary, variants = [{ kind, summary }] }: Cause): r
 
 /** Runs with the same key form a group. A kind with spaces is a sentence, whose numbers vary from run to run. */
 function keyOf(cause: Cause, { system }: Tested): string {
-  const variants = variantsIn(cause).map(
-    ({ kind, frame, error }) => `${kind.includes(' ') ? normalized(kind) : kind} ${frame} ${error}`,
+  const variants = variantsIn(cause).map(({ kind, frame, error, difference, request }) =>
+    [kind.includes(' ') ? normalized(kind) : kind, frame, error, difference, request].join(),
   );
   return JSON.stringify([cause.id, cause.follows, system, variants.sort()]);
 }

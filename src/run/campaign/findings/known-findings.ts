@@ -32,6 +32,9 @@ const entrySchema = z.strictObject({
   kinds: listOf(z.string()),
   frames: listOf(z.string()),
   errors: listOf(z.string()),
+  /** For `--interleave`: the paths that differed from a serial run, and the routes during which a service crashed. */
+  differences: listOf(z.string()),
+  requests: listOf(z.string()),
   /** In the file, these paths are relative to the file. In memory, they are relative to the working directory. */
   tests: listOf(z.string()),
   /** The IDs of the finding's consequences, and of failures that have been reduced to it before. */
@@ -77,7 +80,7 @@ export function withKnownFindings(file: string, entries: readonly KnownFinding[]
   const list = document.get('findings') as YAMLSeq;
   list.flow = false;
   const nodes = new Map(list.items.filter((item) => isMap(item)).map((item) => [item.get('id'), item]));
-  for (const { kinds, frames, errors, tests, also, ...fields } of entries) {
+  for (const { kinds, frames, errors, differences, requests, tests, also, ...fields } of entries) {
     let node = nodes.get(fields.id);
     if (node === undefined) list.add((node = document.createNode(fields) as YAMLMap));
     const existing = entrySchema.parse(node.toJS(document));
@@ -86,13 +89,15 @@ export function withKnownFindings(file: string, entries: readonly KnownFinding[]
       kinds: kinds && described !== undefined ? [described, ...kinds] : kinds,
       frames,
       errors,
+      differences,
+      requests,
       tests: tests?.map((path) => pathFrom(dirname(file), path)),
       also,
     };
     for (const name of [...TRAITS, 'also'] as const) {
       const listed = existing[name] ?? [];
       const values = [...new Set([...listed, ...(added[name] ?? [])])];
-      const flow = name !== 'frames' && name !== 'errors';
+      const flow = name === 'kinds' || name === 'tests' || name === 'also';
       if (values.some((value) => !listed.includes(value)))
         node.set(name, document.createNode(values, { flow }));
     }

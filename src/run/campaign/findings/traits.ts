@@ -2,7 +2,7 @@ import { ANOMALY_KINDS } from '../../../../checkers/transactions/anomalies.ts';
 import { ISOLATION } from './symptoms.ts';
 
 /** The properties in which failures with the same finding ID can differ, as the fields of a known-findings entry name them. */
-export const TRAITS = ['kinds', 'frames', 'errors', 'tests'] as const;
+export const TRAITS = ['kinds', 'frames', 'errors', 'differences', 'requests', 'tests'] as const;
 
 export type Trait = (typeof TRAITS)[number];
 
@@ -20,6 +20,10 @@ export interface Variant {
   readonly frame?: string | undefined;
   /** The error that left the verdict unknown, without its numbers. */
   readonly error?: string | undefined;
+  /** A path at which a trial differs from the nearest serial run. */
+  readonly difference?: string | undefined;
+  /** A route of the trial in which a service crashed. */
+  readonly request?: string | undefined;
 }
 
 /** A variant with the symptom and the traits of the runs that showed it. */
@@ -36,7 +40,7 @@ export function traitsOf(sightings: readonly Sighting[]): Traits {
 
 /**
  * Returns the traits of each sighting that an entry does not cover. An entry that does not list a trait, as in a handwritten file or a
- * file of release 0.4.0, covers every test file. In each file it covers a single frame and error: if there are several, nobody can know
+ * file of release 0.4.0, covers every test file, difference and request. In each file it covers a single frame and error: if there are several, nobody can know
  * which of them was triaged.
  */
 export function untriaged<Seen extends Sighting>(
@@ -45,6 +49,7 @@ export function untriaged<Seen extends Sighting>(
 ): Seen[] {
   const isCovered = (name: Trait, value: string, { symptom, traits }: Sighting): boolean => {
     if (entry[name] !== undefined) return entry[name].includes(value);
+    if (name === 'differences' || name === 'requests') return true;
     if (name === 'kinds') return !isWorseThanDescribed(value, symptom, entry.finding);
     const inSameFile = sightings.filter((other) => other.traits.tests === traits.tests);
     return valuesOf(name, inSameFile).length === 1;

@@ -9,6 +9,7 @@ import { watchConnection } from './connection-watch.ts';
 import type { Databases } from './databases.ts';
 import { PendingCall } from './pending-call.ts';
 import { loadedProtocols } from './protocols.ts';
+import { Receivers } from './receivers.ts';
 
 /** A message that a host has accepted. */
 export interface HostDelivery extends Delivery {
@@ -27,6 +28,7 @@ export class CallWatch {
   /** Once it is set, it receives the databases and the disks that are found later. */
   databases: Databases | undefined;
   deliveries: HostDelivery[] = [];
+  readonly receivers = new Receivers();
   /** The databases that clients have logged in to, by their keys. */
   readonly logins = new Map<string, DatabaseLogin>();
   /** The hosts and the processes that have connected to a database. */
@@ -51,14 +53,17 @@ export class CallWatch {
   watch(client: StreamSocket, server: StreamSocket): void {
     const [from, to] = [client.host.name, server.host.name];
     const isOfSystem = () => !this.testConnections.has(client);
+    let isToDatabase = false;
     watchConnection(this.sim, client, server, {
       onCall: (call) => {
         if (!isOfSystem()) return;
         this.watchFiles(from);
+        this.receivers.onCall(call, isToDatabase);
         this.report(call);
       },
       onLogin: ({ name, contents }, login) => {
         if (contents === undefined) return undefined;
+        isToDatabase = true;
         const key = `${to} ${server.local.port} ${login.database}`;
         if (!this.logins.has(key))
           this.logins.set(key, { key, protocol: name, host: to, ...server.local, login });

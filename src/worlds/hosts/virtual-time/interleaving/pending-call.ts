@@ -51,6 +51,14 @@ export class PendingCall implements SurveyedCall {
     return this.parts.map(({ text }) => text).join('; ');
   }
 
+  get hasResult(): boolean {
+    return this.result !== undefined;
+  }
+
+  get transaction(): Call['transaction'] {
+    return this.parts.at(-1)!.transaction;
+  }
+
   get isHttp(): boolean {
     return this.source.isHttp;
   }

@@ -1,8 +1,14 @@
 // Performs the operations of one trial, and delays or interrupts their calls.
 
 import { signatureOf } from '../../../../../checkers/serial/conflicts.ts';
-import { DISK, type Label, NO_RESPONSE, type Response } from '../../../../../checkers/serial/outcome.ts';
-import { isServerFailure } from '../../../../../checkers/serial/stall.ts';
+import {
+  DISK,
+  isSuccess,
+  type Label,
+  NO_RESPONSE,
+  type Response,
+} from '../../../../../checkers/serial/outcome.ts';
+import { isConflict, isServerFailure } from '../../../../../checkers/serial/stall.ts';
 import type { Trial } from '../../../../core/world/interleaving.ts';
 import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
@@ -169,8 +175,12 @@ async function burst(schedule: Schedule): Promise<Results> {
   sender.timeout = TIMEOUT + 2 * BURST_SIZE * operations.A.duration;
   const together = sendingTogether(schedule);
   const results = await Promise.all(Array.from({ length: BURST_SIZE }, () => send(schedule, 'A', together)));
-  const hung = results.find(({ response }) => response.error === NO_RESPONSE);
-  return { A: hung ?? results.find(({ response }) => isServerFailure(response)) ?? results[0]! };
+  const failed = results.filter(({ response }) =>
+    schedule.sim.semantics.coarseTrials ? isServerFailure(response) : !isSuccess(response),
+  );
+  const severityOf = ({ response }: Result) =>
+    Number(response.error === NO_RESPONSE) + Number(isServerFailure(response)) - Number(isConflict(response));
+  return { A: failed.sort((a, b) => severityOf(b) - severityOf(a))[0] ?? results[0]! };
 }
 
 async function interrupted(schedule: Schedule): Promise<Results> {

@@ -1,4 +1,5 @@
 import { generatedWordsIn } from '../../../../../checkers/comparison/generated-values.ts';
+import { groupBy } from '../../../../../checkers/history/operations.ts';
 import {
   NO_RESPONSE,
   type Observation,
@@ -22,11 +23,14 @@ import { CallLog } from './call-log.ts';
 import { CallWatch, processOf } from './call-watch.ts';
 import { sleep } from './connection.ts';
 import { Databases } from './databases.ts';
+import { lastingDeliveries } from './lasting-deliveries.ts';
 import type { InterleaverHosts, Observer, TrialSetting } from './observer.ts';
 import type { PendingCall } from './pending-call.ts';
 import { timersOf } from './pending-timers.ts';
+import type { Omission } from './receivers.ts';
 import { type Result, SCHEDULES, SHIFT } from './schedules.ts';
 import { readState } from './state-reads.ts';
+import { HeldTransactions } from './suite/held-transactions.ts';
 import type { Survey } from './survey.ts';
 
 /** The further time for the lock of an interrupted operation to expire, if it blocks the retry. */
@@ -52,13 +56,17 @@ export class SystemObserver implements Observer {
   /** The hosts that have received a call from each other host, as `FROM TO`. */
   private readonly called = new Set<string>();
   private readonly limits = new Set<string>();
+  private readonly transactions = new HeldTransactions();
   private isPreparing = false;
 
   constructor(hosts: InterleaverHosts) {
     this.hosts = hosts;
     this.databases = new Databases(hosts);
     this.calls = new CallWatch(hosts.sim);
-    this.calls.onCall = (call) => this.onCall?.(call);
+    this.calls.onCall = (call) => {
+      if (!hosts.sim.semantics.coarseTrials) this.transactions.onCall(call);
+      this.onCall?.(call);
+    };
   }
 
   watch(client: StreamSocket, server: StreamSocket): void {
@@ -110,12 +118,13 @@ export class SystemObserver implements Observer {
     }: PendingCall): CallAccess => ({
       ...{ from, to, pattern, effect, reads, writes, locks },
     });
-    return {
+    const whole = {
       operations,
       databases: [...this.calls.logins.values()],
       calls: Object.fromEntries(operations.map(({ number }) => [number, callsOf(number).map(accessOf)])),
       skipped: survey.skipped,
     };
+    return this.transactions.excludeFrom(whole, callsOf);
   }
 
   responseOf(message: HttpMessage): Response {
@@ -159,6 +168,7 @@ export class SystemObserver implements Observer {
     for (const step of prerequisitesOf(operations.A, operations.B, all) ?? [])
       (await sender.send(step, sender.requestOf(step).request)).keep();
     calls.deliveries = [];
+    calls.receivers.beginTrial();
     const earlierTimers = this.timers();
     const now = hosts.date + Math.round(sim.now / MILLISECOND);
     const log = new CallLog(
@@ -190,7 +200,7 @@ export class SystemObserver implements Observer {
       await databases.begin(calls.logins.values());
       const tables = await databases.changes();
       const reads = await readState(setting, isLast);
-      return { responses, reads, tables, requests, time: Math.ceil(log.time / MILLISECOND) };
+      return { responses, reads, tables, ...requests, time: Math.ceil(log.time / MILLISECOND) };
     };
     const observations = [await observe(results, !hasRetry)];
     if (hasRetry) {
@@ -244,14 +254,17 @@ export class SystemObserver implements Observer {
     return Math.max(isTraced ? TRACED_TIMERS - waited : 0, Math.ceil(2 * longest), 0);
   }
 
-  /** The messages that other hosts have accepted. A host with a database is left out, since that shows their effect. So is a mock's callback. */
-  private requestsOf({ operations: { A, B }, all }: TrialSetting): Observation['requests'] {
+  /** The messages that other hosts have accepted, apart from a mock's callbacks and the messages whose effect other state shows. */
+  private requestsOf({
+    operations: { A, B },
+    all,
+  }: TrialSetting): Pick<Observation, 'requests' | 'omitted' | 'merged'> {
     const { calls, hosts, called } = this;
+    const { coarseTrials } = hosts.sim.semantics;
     const isTarget = (host: string) => [A, B].some((operation) => this.targetOf(operation) === host);
-    const byHost = new Map<string, unknown[]>();
-    const keys = new Set<string>();
     const ports = new Set(all.map(({ request }) => request?.port));
-    for (const { from, to, client, server, content, idempotencyKey, hasArrived } of calls.deliveries) {
+    const omitted = new Map<string, Omission>();
+    const compared = calls.deliveries.filter(({ from, to, client, server, isPublished, hasArrived }) => {
       // A suite may run the service and a mock on one host, or even in one process.
       const receiver = processOf(server);
       const isToOwnMock =
@@ -260,19 +273,26 @@ export class SystemObserver implements Observer {
         (receiver === processOf(client) || !calls.databaseClients.has(receiver));
       const isOwn = (A.isClient || B.isClient) && client.owner === hosts.tester.process;
       const isCallback = isTarget(to) && !isTarget(from) && called.has(`${to} ${from}`);
-      const key = `${to} ${idempotencyKey}`;
-      if (
-        isOwn ||
-        isCallback ||
-        (calls.databaseClients.has(to) && !isToOwnMock) ||
-        !hasArrived() ||
-        keys.has(key)
-      )
-        continue;
-      if (idempotencyKey !== undefined) keys.add(key);
-      if (!byHost.has(to)) byHost.set(to, []);
-      byHost.get(to)!.push(content);
-    }
-    return Object.fromEntries(byHost);
+      if (isOwn || isCallback || !hasArrived()) return false;
+      if (coarseTrials) return !isPublished && (isToOwnMock || !calls.databaseClients.has(to));
+      const omission = isPublished
+        ? calls.receivers.ofMessagesOn(to, hosts.tester.process)
+        : !isToOwnMock && calls.receivers.ofRequestsTo(to);
+      if (omission) omitted.set(to, omission);
+      return !omission;
+    });
+    const merged: string[] = [];
+    const requests = [...groupBy(compared, ({ to }) => to)].map(([host, sent]) => {
+      const lasting = lastingDeliveries(
+        coarseTrials ? sent.map((one) => ({ ...one, replaces: undefined })) : sent,
+      );
+      if (lasting.length < sent.length && !coarseTrials) merged.push(host);
+      return [host, lasting.map(({ content }) => content)];
+    });
+    return {
+      requests: Object.fromEntries(requests),
+      ...(omitted.size > 0 && { omitted: Object.fromEntries(omitted) }),
+      ...(merged.length > 0 && { merged }),
+    };
   }
 }
