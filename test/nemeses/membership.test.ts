@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { membership } from '../../nemeses/membership.ts';
+import type { Move } from '../../nemeses/shared/script.ts';
 import { type MemberRules, memberRulesOf } from '../../src/core/world/member-rules.ts';
 import { readParameters } from '../../src/core/world/parameters.ts';
 import { randomOf } from '../../src/core/world/random.ts';
@@ -64,7 +65,13 @@ test('the leader stays if the system requires that', () => {
 
 test('a cluster without a spare node gets no membership changes', () => {
   expect(
-    drawMembership({ random: randomOf(1), nodes: 3, failover: 1e9, changes: { minMembers: 3 } }),
+    drawMembership({
+      random: randomOf(1),
+      nodes: 3,
+      failover: 1e9,
+      changes: { minMembers: 3 },
+      isAimed: false,
+    }),
   ).toEqual([]);
 });
 
@@ -87,7 +94,7 @@ test('a split separates a majority of the old members from a majority of the new
       load: { request, suspend: () => () => {} },
       parameters: readParameters(membership.parameters, { kinds: 'split' }, 'membership'),
     });
-    for (const move of episodes.episode()) {
+    for (const move of episodes.episode() as Iterable<Move>) {
       if (!('kind' in move)) continue;
       if (move.kind === 'members/join') joined.push(move.node);
       if (move.kind === 'network/cut') cutOff = nodes.filter((node) => move.grudge[node]!.length >= 3);

@@ -8,12 +8,20 @@ const READ = { f: 'read', value: null };
 
 afterEach(() => void vi.restoreAllMocks());
 
+interface FakeProcess {
+  operations: object[];
+  isKilled: boolean;
+  print(text: string): void;
+  log(text: string): void;
+  exit(code: number): void;
+}
+
 /** Clients of fake processes, whose output the test writes. */
 function setUp(shared: boolean) {
-  const processes = [];
+  const processes: FakeProcess[] = [];
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
   const programs = new ClientPrograms((_, { onOutput, onExit }) => {
-    const fake = {
+    const fake: FakeProcess = {
       operations: [],
       isKilled: false,
       print: (text) => onOutput('stdout', text),
@@ -37,11 +45,11 @@ test.each([false, true])('a late response completes no other operation (shared: 
   void first.invoke(READ);
   await expect(first.close()).rejects.toThrow('never responded');
   const second = (await open()).invoke(READ);
-  processes[0].print('{"id":1,"type":"ok","value":"late"}\n');
-  processes.at(-1).print(`{${shared ? '"id":2,' : ''}"type":"ok","value":"own"}\n`);
+  processes[0]!.print('{"id":1,"type":"ok","value":"late"}\n');
+  processes.at(-1)!.print(`{${shared ? '"id":2,' : ''}"type":"ok","value":"own"}\n`);
   expect(await second).toEqual({ type: 'ok', value: 'own' });
   expect(processes.map(({ isKilled }) => isKilled)).toEqual(shared ? [false] : [true, false]);
-  expect(processes.at(-1).operations.at(-1)).toMatchObject({
+  expect(processes.at(-1)!.operations.at(-1)).toMatchObject({
     client: 1,
     key: null,
     closed: shared ? [0] : [],
@@ -52,7 +60,7 @@ test('a response may come in pieces, with a byte order mark, CRLF and unset fiel
   const { processes, open } = setUp(false);
   const result = (await open()).invoke(READ);
   for (const piece of ['\r\n\uFEFF{"type":"ok","id":null,', '"value":0,"error":"","node":null}\r', '\n'])
-    processes[0].print(piece);
+    processes[0]!.print(piece);
   expect(await result).toEqual({ type: 'ok', value: 0 });
 });
 
@@ -67,8 +75,8 @@ test.each([
 ])('the line %s is an error that quotes the last output', async (line, problem) => {
   const { processes, open } = setUp(true);
   const result = (await open()).invoke(READ);
-  processes[0].log('warning: \u0007\n');
-  processes[0].print(`${line}\n`);
+  processes[0]!.log('warning: \u0007\n');
+  processes[0]!.print(`${line}\n`);
   const { message } = await result.catch((error) => error);
   for (const part of [problem, line, 'warning']) expect(message).toContain(part);
   expect(message).not.toContain('\u0007');
@@ -78,9 +86,9 @@ test('an exit ends the sessions of busy and idle clients, and new clients get a 
   const { processes, open } = setUp(true);
   const idle = await open();
   const [, pending] = [idle.invoke(READ), (await open()).invoke(READ)];
-  processes[0].print('{"id":1,"type":"ok"}\n');
-  processes[0].log('panic: nil map\n');
-  processes[0].exit(2);
+  processes[0]!.print('{"id":1,"type":"ok"}\n');
+  processes[0]!.log('panic: nil map\n');
+  processes[0]!.exit(2);
   const info = { type: 'info', error: 'the client program exited with code 2: panic: nil map' };
   expect([await pending, await idle.invoke(READ)]).toEqual([info, info]);
   void (await open()).invoke(READ);
@@ -92,7 +100,7 @@ test('a program that keeps exiting is started once a second', async () => {
   for (let time = 0; time < 2_000; time += 10) {
     clock.mockReturnValue(time);
     void (await open()).invoke(READ);
-    processes.at(-1).exit(1);
+    processes.at(-1)!.exit(1);
   }
   expect(processes).toHaveLength(4);
 });
@@ -108,8 +116,8 @@ test('a shared process that is stuck is replaced', async () => {
 });
 
 test('a command in one string, and an unknown option, are rejected', () => {
-  expect(() => programClient('python3 driver.py')).toThrow('array of strings');
-  expect(() => programClient(['driver'], { share: true })).toThrow('unknown option "share"');
+  expect(() => programClient('python3 driver.py' as never)).toThrow('array of strings');
+  expect(() => programClient(['driver'], { share: true } as never)).toThrow('unknown option "share"');
 });
 
 test('in real time, a program runs in its directory, and its exit is noticed although a child has its pipes', async () => {

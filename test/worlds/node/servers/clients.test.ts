@@ -17,6 +17,7 @@ test.each([
   const clients = new Clients(
     { newClient: () => client } as never,
     { semantics: semanticsOf({ semantics }) } as never,
+    () => expect.unreachable(),
   );
   await clients.open(0, 0, 'n1');
   expect(await clients.invoke(0, '{}')).toEqual({ type: 'fail', error });
