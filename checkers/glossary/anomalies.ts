@@ -73,7 +73,7 @@ const NON_TRANSACTIONAL = {
   'writes-follow-reads': 'a write was seen without a write that its writer had read',
   // Sets, queues, counters, logs: Jepsen's vocabulary.
   lost: 'an acknowledged write was lost',
-  stale: 'an acknowledged element was missing for a while, though it was not lost',
+  stale: 'an acknowledged element was missing from a read, though another read still returned it',
   'malformed-result':
     'an operation returned a value of the wrong shape, although other results have the right shape',
   unexpected: 'a read returned an element that was never added',

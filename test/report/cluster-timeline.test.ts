@@ -275,3 +275,20 @@ test('the trail finds a short value in a binary record, but not in compressed da
   expect(new ValuePattern('3').find(compressed, true)).toBeUndefined();
   expect(new ValuePattern('3').find(`${'\0'.repeat(40)}set3\x9f\xe2`, true)).toEqual([43, 44]);
 });
+
+test('an aimed fault is listed when it struck, and a stalled thread ends no leadership', async () => {
+  const aimed = (at: number, f: string, value: object, outcome: string): OpEvent[] => [
+    { time: ns(at), process: 'nemesis', type: 'invoke', f, value },
+    { time: ns(at + 0.5), process: 'nemesis', type: 'info', f, value: outcome },
+  ];
+  const history = merged(
+    aimed(0.2, 'process/pause', { node: 'n1', site: 'fsync log' }, 'stalled'),
+    aimed(2, 'process/kill', { node: 'n2', on: 'response', within: ns(2) }, 'killed'),
+    op(2.3, 'add', 3),
+    op(5, 'read', null, []),
+  );
+  await expectReport('aimed', setFull().check(history, OPTIONS), history, {
+    nodes: 3,
+    leaders: leaders.slice(0, 1),
+  });
+});

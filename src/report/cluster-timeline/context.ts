@@ -6,6 +6,7 @@ import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { proofFault } from '../proof.ts';
 import { type Candidate, seconds } from './entry.ts';
+import { isStall, struckAt } from './fault-effect.ts';
 import { faultTexts } from './fault-text.ts';
 
 const SLOWDOWNS = ['network/shape', 'disk/slow'];
@@ -26,15 +27,16 @@ export function faultEntries(
 ): Candidate[] {
   const isVoid = (span: FaultSpan) => span.kind === 'network/cut' && span.end === span.begin;
   const spans = exactSpansOf(history).filter(
-    (span) => span.begin <= end && !isVoid(span) && hadEffect(span, history),
+    (span) => struckAt(span, history) <= end && !isVoid(span) && hadEffect(span, history),
   );
   const groups = new Map<unknown, FaultSpan[]>();
   for (const span of spans) {
     const key = SLOWDOWNS.includes(span.kind) ? span.begin : span;
     groups.set(key, [...(groups.get(key) ?? []), span]);
   }
-  return [...groups.values()].map((group) => {
+  const entries = [...groups.values()].map((group): Candidate => {
     const first = group[0]!;
+    const time = Math.min(...group.map((span) => struckAt(span, history)));
     const disks = group.length > 1 ? group.filter(({ kind }) => kind === 'disk/slow') : [];
     const faults = group.filter((span) => !disks.includes(span)).map((span) => proofFault(span, history));
     const texts = faultTexts(faults, nodes);
@@ -44,11 +46,12 @@ export function faultEntries(
     const isInstant = first.kind === 'members/leave' || findFaultDeclaration(first.kind)?.repair === null;
     const ends = group.map((span) => proofFault(span, history).end ?? Number.POSITIVE_INFINITY);
     const [firstEnd, lastEnd] = [Math.min(...ends), Math.max(...ends)];
-    const isRestart = findFaultDeclaration(first.kind)?.process === 'killed' && lastEnd === first.begin;
+    const isRestart = findFaultDeclaration(first.kind)?.process === 'killed' && lastEnd === time;
+    if (isStall(first, history)) texts[0] = `one thread ${texts[0]}`;
     if (isRestart) texts[0] = texts[0]!.replace(':', ', restarted at once:');
     const partly = firstEnd < lastEnd && firstEnd <= end ? ` (some only until ${seconds(firstEnd)})` : '';
     return {
-      time: first.begin,
+      time,
       end: isInstant || isRestart ? undefined : lastEnd,
       ...(partly && { firstEnd }),
       kind: 'fault',
@@ -56,6 +59,11 @@ export function faultEntries(
       isPinned: group.some((span) => suspects.includes(span)),
     };
   });
+  // Repeating a fault that is still in effect adds nothing.
+  return entries.filter(
+    ({ text, end, isPinned }, i) =>
+      isPinned || end === undefined || text !== entries[i - 1]?.text || end !== entries[i - 1]!.end,
+  );
 }
 
 /** The exits and completed membership changes before `end`. */

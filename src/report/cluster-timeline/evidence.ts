@@ -1,5 +1,5 @@
 import type { Anomaly } from '../../../checkers/checker.ts';
-import { exactSpansOf, type FaultSpan, hadEffect } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf, type FaultSpan, hadEffect, RESTARTS } from '../../../checkers/history/fault-spans.ts';
 import { scalarsIn } from '../../../checkers/history/subjects.ts';
 import type { History } from '../../../histories/history.ts';
 import { INFO, INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
@@ -39,7 +39,16 @@ export function evidenceOf(anomaly: Anomaly, history: History): Evidence {
   const { observations, kind } = anomaly;
   if (observations !== undefined) {
     const entries = observations.map(({ node, time, text }) => entryAt(time, `${node} ${text}`));
-    return { entries, focus: entries.map(({ time }) => time), suspects: [] };
+    // A node that contradicts an earlier observation has often forgotten something in a restart.
+    const [first, last] = [observations[0]!, observations.at(-1)!];
+    const restarts = exactSpansOf(history).filter(
+      (span) =>
+        RESTARTS.has(span.kind) &&
+        span.node === last.node &&
+        span.begin >= first.time &&
+        span.begin <= last.time,
+    );
+    return { entries, focus: entries.map(({ time }) => time), suspects: restarts.slice(0, 1) };
   }
   if (isStuck(anomaly)) return ofStuckNode(anomaly, history);
   // The last read of a stale element only shows that the element was not lost.
@@ -79,7 +88,11 @@ function ofOperations(anomaly: Anomaly, history: History): Omit<Evidence, 'suspe
     return [...new Map(rows.map((row) => [row.first, row])).values()].sort((a, b) => timeOf(a) - timeOf(b));
   };
   const all = rowsOf(anomaly.ops).map((row) => entryAt(timeOf(row), operationText(row, anomaly)));
-  const entries = all.toSpliced(MAX_OPERATIONS / 2, Math.max(0, all.length - MAX_OPERATIONS));
+  // The last updates decide the values that replicas end with.
+  const entries = all.toSpliced(
+    anomaly.kind === 'unconverged' ? 0 : MAX_OPERATIONS / 2,
+    Math.max(0, all.length - MAX_OPERATIONS),
+  );
   const focus = rowsOf(decisiveEvents(anomaly, history)).flatMap((row) => [row.start, timeOf(row)]);
   const isStale = anomaly.kind === 'stale';
   const lost = lostWriteOf(isStale ? { ...anomaly, kind: 'lost' } : anomaly, history);

@@ -17,6 +17,7 @@ const FATES: Readonly<Record<UnsyncedFate, string>> = {
 const PHRASES: Readonly<Record<string, (value: never, kind: string) => string>> = {
   on: (event: FaultEvent) => `aimed ${FAULT_EVENTS[event]}`,
   nth: () => '',
+  within: () => '',
   via: (node: string) => `via ${node}`,
   overlaps: (isSet: boolean) => (isSet ? 'may overlap other changes' : ''),
   keepsRunning: (isSet: boolean) => (isSet ? 'keeps running' : ''),

@@ -6,6 +6,7 @@ import { findFaultDeclaration } from '../../core/faults/kinds.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { healedAt } from '../decisive-events.ts';
 import { type Candidate, seconds } from './entry.ts';
+import { isStall, struckAt } from './fault-effect.ts';
 
 type Leadership = ClusterFacts['leaders'][number];
 
@@ -43,8 +44,9 @@ function endFinder(history: History): (leadership: Leadership) => Nanos {
   const isDelayed = ({ from }: FaultSpan) =>
     history.pair[from]! >= 0 && history.value(history.pair[from]!) === 'soon';
   const stops = exactSpansOf(history).flatMap((span) => {
-    const { node, begin: time, kind, end } = span;
-    if (kind === 'process/pause') return [{ node, time, noticedBy: end }];
+    const { node, kind, end } = span;
+    const time = struckAt(span, history);
+    if (kind === 'process/pause') return isStall(span, history) ? [] : [{ node, time, noticedBy: end }];
     const isKill = findFaultDeclaration(kind)?.process === 'killed' && !isDelayed(span);
     return isKill ? [{ node, time, noticedBy: Number.POSITIVE_INFINITY }] : [];
   });

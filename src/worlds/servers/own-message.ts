@@ -12,6 +12,7 @@ const ALARM = /\b(panic|fatal|critical|error|crash|internal|unrecoverable)\b/gi;
  * Those are the same for unrelated crashes.
  */
 export function ownMessageIn(log: string, message: string): string | undefined {
+  if (message === 'AssertionError') return pythonAssertionIn(log);
   const isAbort = ABORT.test(message);
   if (!isAbort && !isBanner(message)) return undefined;
   const lines = linesOf(log).filter((line) => line !== '');
@@ -22,6 +23,15 @@ export function ownMessageIn(log: string, message: string): string | undefined {
   const cause = crashCause(before.join('\n'));
   if (!cause?.fatal) return undefined;
   return isBanner(cause.message) ? belowBanner(before, cause.message) : cause.message;
+}
+
+/** Python's `assert` without a message shows its condition only in the traceback. */
+function pythonAssertionIn(log: string): string | undefined {
+  const lines = linesOf(log).map((line) => line.trim());
+  const statement = lines
+    .slice(0, lines.lastIndexOf('AssertionError'))
+    .findLast((line) => !/^[~^]*$/.test(line));
+  return statement?.startsWith('assert') ? `AssertionError: ${statement}` : undefined;
 }
 
 /** Whether a line has only words of alarm, decoration, and at most a product's name in capitals. */

@@ -13,6 +13,11 @@ test.each([
   [`${ASSERTION}\nFATAL: received SIGABRT`, ASSERTION, 'FATAL: received SIGABRT'],
   [`ERROR: a peer is down${report(6)}`, 'crashed by signal: 6', undefined],
   [`FATAL: wrong password${report(11)}`, 'crashed by signal: 11', undefined],
+  [
+    'Traceback (most recent call last):\n  File "a.py", line 1, in f\n    assert a > b\n           ^^^^^\nAssertionError',
+    'AssertionError: assert a > b',
+    'AssertionError',
+  ],
   ['FATAL: OOM\nshutting down', 'FATAL: OOM', undefined],
   ['STORE PANIC', 'STORE PANIC', undefined],
 ])('the crash in %j is named %j', (log, error, formerError) => {

@@ -171,6 +171,8 @@ export function mayExplain(reduced: Cause, cause: Cause): boolean {
     reduced.subject === cause.subject &&
     reduced.documented === undefined &&
     !cause.isApart &&
+    // Replicas that merely differ do not explain a loss.
+    (reduced.kind !== 'unconverged' || cause.kind === 'unconverged') &&
     keyAfter({ key: reduced.symptom }, true) === keyAfter({ key: cause.symptom }, true) &&
     needed.some(isDamage) &&
     needed.every((name) => present.includes(name)) &&
