@@ -19,8 +19,10 @@ export interface Export {
   readonly isValue: boolean;
   /** Its doc comment, as Markdown. */
   readonly comment: string;
-  /** Its declarations, with the doc comments of their members, then those of the unexported names that they use. */
+  /** Its declarations, with the doc comments of their members. */
   readonly declaration: string;
+  /** The declarations of the unexported names that it uses. */
+  readonly locals: readonly string[];
   /** The doc comments of an interface's members, by name. */
   readonly members: ReadonlyMap<string, string>;
   /** Absolute path of the declaration file. */
@@ -64,13 +66,13 @@ function describe(exported: TypeScriptSymbol, project: Project): Export {
   const { checker } = project;
   const symbol = exported.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
   const nodes = symbol.declarations.map((handle) => statementOf(handle.resolve(project)!));
+  const values = valuesOf(symbol, nodes[0]!, project);
   return {
     name: exported.name,
     isValue: (symbol.flags & SymbolFlags.Value) !== 0,
     comment: checker.getDocumentationCommentOfSymbol(symbol).trim(),
-    declaration: [...nodes.map((node) => node.getText()), ...localsUsedBy(nodes[0]!)]
-      .join('\n')
-      .replace(/^(export )?(declare )?|import\("[^"]+"\)\./gm, ''),
+    declaration: values ?? withoutModifiers(nodes.map((node) => node.getText()).join('\n')),
+    locals: values === undefined ? localsUsedBy(nodes[0]!).map(withoutModifiers) : [],
     members: new Map(
       (symbol.flags & SymbolFlags.Interface ? [...symbol.getMembers().values()] : []).map((member) => [
         member.name,
@@ -79,6 +81,19 @@ function describe(exported: TypeScriptSymbol, project: Project): Export {
     ),
     file: nodes[0]!.getSourceFile().fileName,
   };
+}
+
+function withoutModifiers(code: string): string {
+  return code.replace(/^(export )?(declare )?|import\("[^"]+"\)\./gm, '');
+}
+
+/** Spells out a union of strings that is derived from a table, as in `keyof typeof GUARANTEES`. */
+function valuesOf(symbol: TypeScriptSymbol, node: Node, { checker }: Project): string | undefined {
+  if (node.kind !== SyntaxKind.TypeAliasDeclaration || !/\btypeof\b/.test(node.getText())) return undefined;
+  const type = checker.getDeclaredTypeOfSymbol(symbol);
+  const members = type.isUnionType() ? type.getTypes() : [type];
+  if (!members.every((member) => member.isStringLiteralType())) return undefined;
+  return `type ${symbol.name} =${members.map(({ value }) => `\n    | '${value}'`).join('')};`;
 }
 
 /** A variable is shown with its `const`. */

@@ -31,6 +31,13 @@ const exported = exportsOf(entryPoints('.'));
 const undescribed = [...exported.keys()].filter((name) => PURPOSES[name] === undefined);
 if (undescribed.length > 0) throw new Error(`add ${undescribed.join(', ')} to PURPOSES`);
 
+/** The link to the entry of each declaration that is already on the page. */
+const links = new Map<string, string>();
+/** The unexported declarations that are already on the page. */
+const printedLocals = new Set<string>();
+/** How many entries have each anchor so far. */
+const anchors = new Map<string, number>();
+
 const contents = Object.entries(PURPOSES).map(([name, purpose]) => [
   `[\`${name}\`](#${name.replace('/', '')})`,
   purpose,
@@ -49,7 +56,7 @@ function sectionOf(entryPoint: string, exports: readonly Export[]): string[] {
   const tools = exports.find(({ name }) => name === 'TestTools')?.members;
   const groups = GROUPS.flatMap((group) => {
     const members = sorted.filter((one) => GROUPS.find(([, accepts]) => accepts(one)) === group);
-    const entries = members.flatMap((one) => entryOf(one, tools?.get(one.name) || one.comment));
+    const entries = members.flatMap((one) => entryOf(one, entryPoint, tools?.get(one.name) || one.comment));
     return members.length === 0
       ? []
       : [`### ${group[0]}`, members.map(({ name }) => `\`${name}\``).join(', '), ...entries];
@@ -57,11 +64,28 @@ function sectionOf(entryPoint: string, exports: readonly Export[]): string[] {
   return [`## ${entryPoint}`, `${PURPOSES[entryPoint]}.`, ...groups];
 }
 
-function entryOf({ name, declaration }: Export, comment: string): string[] {
-  const code = declaration
+/** An export of several entry points is printed under the first, and linked from the others. */
+function entryOf({ name, declaration, locals, file }: Export, entryPoint: string, comment: string): string[] {
+  const heading = `#### \`${name}\``;
+  const anchor = nextAnchor(name);
+  const key = `${file} ${name}`;
+  if (links.has(key)) return [heading, `See ${links.get(key)}.`];
+  links.set(key, `[\`${name}\` in \`${entryPoint}\`](#${anchor})`);
+  const newLocals = locals.filter((local) => !printedLocals.has(local));
+  for (const local of newLocals) printedLocals.add(local);
+  const code = [declaration, ...newLocals]
+    .join('\n')
     .replace(/^ *private .*\n/gm, '')
     .replace(/^( {4})+/gm, (indent) => indent.slice(indent.length / 2));
-  return [`#### \`${name}\``, ...(comment === '' ? [] : [asMarkdown(comment)]), `\`\`\`ts\n${code}\n\`\`\``];
+  return [heading, ...(comment === '' ? [] : [asMarkdown(comment)]), `\`\`\`ts\n${code}\n\`\`\``];
+}
+
+/** GitHub numbers the anchors of headings that repeat, ignoring case. */
+function nextAnchor(name: string): string {
+  const anchor = name.toLowerCase();
+  const earlier = anchors.get(anchor) ?? 0;
+  anchors.set(anchor, earlier + 1);
+  return earlier === 0 ? anchor : `${anchor}-${earlier}`;
 }
 
 /** Escapes `<` outside code spans, where Markdown would take it for HTML. */

@@ -23,6 +23,7 @@ export { type ResolvedSpec, resolveSpec } from './core/spec/resolve.ts';
 export type { SpecInput } from './core/spec/schema.ts';
 export type { TestSpec } from './core/spec/test-spec.ts';
 export type { Client, Completion, Invocation } from './core/world/client.ts';
+export type { LivenessGuarantee, LivenessProperty } from './core/world/liveness.ts';
 export type { Disk, NodeContext, NodeProgram, RequestId } from './core/world/node-program.ts';
 export type { Parameter, Parameters, ParameterValues } from './core/world/parameters.ts';
 export type {
@@ -30,6 +31,7 @@ export type {
   IntegrityCheck,
   MaintenanceOperation,
   MaintenanceStep,
+  MemberOperator,
   NodeLocation,
   NodeSite,
   PermittedEnd,

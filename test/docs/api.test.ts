@@ -30,3 +30,9 @@ test('the declarations that docs/api.md is made from cover what a program can im
     expect(documented(`momus${path.slice(1)}`)).toEqual(expect.arrayContaining(values));
   }
 });
+
+test('docs/api.md prints a shared type once, and spells out the values of a derived union', () => {
+  expect(textOf('docs/api.md').match(/^interface ProcessDeployment\b/gm)).toHaveLength(1);
+  const guarantee = EXPORTS.get('momus')!.find(({ name }) => name === 'Guarantee');
+  expect(guarantee?.declaration).toContain("| 'linearizable'");
+});
