@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { refusalTable, refusedArgumentTable } from './refusals.ts';
 import { withTables } from './table-places.ts';
 
-/** `npm run docs -- refusals`: writes the table of refused system calls in docs/platforms-and-limits.md from their handlers. */
+/** `npm run docs -- refusals`: writes the table of refused system calls in catalogue/system-calls.md from their handlers. */
 
-const PAGE = 'docs/platforms-and-limits.md';
+const PAGE = 'catalogue/system-calls.md';
 
 const tables = new Map([
   ['programs', refusalTable()],

@@ -11,12 +11,16 @@ interface Link {
   readonly to: string;
 }
 
-/** The README, the manual, the skill, and the pages beside benchmarks, generators and the bugs that were found. */
+/** The README, the manual, the skill, the design notes, and the pages beside benchmarks, generators and the bugs that were found. */
 const PAGES = [
-  ...['.', 'bench', 'catalogue', 'found', 'skills/momus'].flatMap((directory) =>
+  ...['.', 'bench', 'catalogue', 'found', 'found/servers', 'skills/momus'].flatMap((directory) =>
     readdirSync(join(ROOT, directory)).map((name) => join(directory, name)),
   ),
-  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => join('docs', name)),
+  ...['docs', 'checkers', 'nemeses', 'src'].flatMap((directory) =>
+    readdirSync(join(ROOT, directory), { recursive: true, encoding: 'utf8' }).map((name) =>
+      join(directory, name),
+    ),
+  ),
   ...readdirSync(join(ROOT, 'found')).map((name) => join('found', name, 'README.md')),
 ].filter((page) => page.endsWith('.md') && existsSync(join(ROOT, page)));
 

@@ -40,7 +40,7 @@ test.runIf(can)('a system call that Momus does not know is refused and named', (
   expect(refused).toEqual(['program mseal', 'program system call 1999']);
 });
 
-test('docs/platforms-and-limits.md lists what programs are refused as the handlers do it; npm run docs -- refusals writes it', () => {
-  const page = readFileSync(join(ROOT, 'docs/platforms-and-limits.md'), 'utf8');
+test('catalogue/system-calls.md lists what programs are refused as the handlers do it; npm run docs -- refusals writes it', () => {
+  const page = readFileSync(join(ROOT, 'catalogue/system-calls.md'), 'utf8');
   expect(tablesOn(page, 'refused to').get('programs')?.split('\n')).toEqual(refusalTable().split('\n'));
 });

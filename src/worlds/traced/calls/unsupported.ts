@@ -4,7 +4,7 @@ import { CALL_NAMES } from '../trace/calls.ts';
 import type { Handler } from './handler.ts';
 
 /**
- * The ways to reject a call, as listed in `docs/platforms-and-limits.md` (`npm run docs -- refusals`):
+ * The ways to reject a call, as listed in `catalogue/system-calls.md` (`npm run docs -- refusals`):
  *
  * - `missed`: some programs need the call, so the verdict mentions it;
  * - `unknown`: ENOSYS, as from an older kernel, so that programs use a fallback;

@@ -5,10 +5,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
-import { filesOf } from '../../../docs/page.ts';
+import { filesOf, textOf } from '../../../docs/page.ts';
 import { projectWith } from '../project-with.ts';
 
-const PROGRAMS = filesOf('docs/record-from-any-language.md');
+const PROGRAMS: Record<string, string> = {
+  ...filesOf('docs/record-from-any-language.md'),
+  'client.go': textOf('examples/record/client.go'),
+  'Client.java': textOf('examples/record/Client.java'),
+};
 
 /** For each client its language, what builds it, and what runs it. */
 const CLIENTS = [

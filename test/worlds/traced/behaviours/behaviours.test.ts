@@ -14,7 +14,7 @@ const unsupported = await whyNoVirtualTime();
 const folder = mkdtempSync(join(tmpdir(), 'momus-behaviours-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What the virtual world does otherwise, and says so: docs/platforms-and-limits.md has the list. */
+/** What the virtual world does otherwise, and says so: catalogue/system-calls.md has the list. */
 const REFUSED: Readonly<Record<string, string>> = {
   out_of_band: 'oob=EOPNOTSUPP poll=1 read=2 oob=EINVAL',
   // Linux returns the child here. POSIX allows EINTR, and stored runs of shell scripts depend on it.
