@@ -4,6 +4,7 @@ import { localExecutor, performChunk } from '../src/run/campaign/local-executor.
 import { CampaignRun } from '../src/run/campaign/run-campaign.ts';
 import { RunPool } from '../src/run/pool/run-pool.ts';
 import { registry } from '../src/run/registry.ts';
+import { Driver } from '../src/run/search/driver.ts';
 import { Store } from '../src/store/store.ts';
 
 /** Runs of a usual length: raft for 10 s under a swarm of faults. How many is written behind it. */
@@ -54,5 +55,5 @@ export async function warmUp(pool: RunPool, text: string): Promise<void> {
   const seeds = Array.from({ length: WARM_RUNS }, (_, i) => 1_000_000 + i);
   const chunk = { cell: 'warm', spec, seeds, untilInvalid: false };
   // One for each thread: one that is busy is given no second.
-  await Promise.all(Array.from({ length: pool.threads }, () => performChunk(chunk, pool)));
+  await Promise.all(Array.from({ length: pool.threads }, () => performChunk(chunk, new Driver(pool))));
 }

@@ -212,7 +212,7 @@ test('every file is imported or is an entry point', () => {
     .map(({ path }) => path)
     // The tests of the patterns start their services by name.
     .filter((path) => !/^bench\/patterns\/catalogue\/[\w-]+\/(service|provider)\.mjs$/.test(path))
-    .filter((path) => !/^bench\/interleave\/(published|long-test)\//.test(path))
+    .filter((path) => !/^bench\/interleave\/(published\/|long-test\/|log-trials)/.test(path))
     .filter((path) => !/^bench\/clusters\/.*\.mjs$/.test(path))
     .filter((path) => !used.has(path) && !doors.includes(path) && !path.endsWith('.test.mjs'));
   expect(dead).toEqual([]);

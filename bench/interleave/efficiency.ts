@@ -76,15 +76,58 @@ async function betterAuth(root: string): Promise<Cells> {
     ({ findings }) => watched.findings.find(({ title }) => findings.includes(title))?.seconds,
   );
   return [
-    [
-      'Better Auth: time until its four bugs are reported',
-      seconds(times.includes(undefined) ? undefined : Math.max(...(times as number[]))),
-    ],
+    ['Better Auth: time until its four bugs are reported', seconds(latest(times))],
     [
       'Better Auth: the complete plan',
       root === ROOT ? seconds(watched.plan) : `its default search takes ${seconds(watched.seconds)}`,
     ],
   ];
+}
+
+/** A service that starts slowly, with a duplicate `tree_id` in django-mptt and a lost PATCH in Django REST framework. */
+async function django(root: string): Promise<Cells> {
+  const bugs = [/^race: .*POST \/categories/, /^race: .*PATCH \/products/];
+  const timeOf = (announced: Watched['suspects']) =>
+    latest(bugs.map((bug) => announced.find(({ title }) => bug.test(title))?.seconds));
+  const { suspects, findings } = await watchSearch(['shop.test.mjs', '--interleave', ...ONE_WORKER], {
+    root,
+    cwd: join(ROOT, 'bench/interleave/django'),
+    until: (soFar) => timeOf(soFar.findings) !== undefined,
+  });
+  return [
+    ['Django: time until both bugs are announced', seconds(timeOf([...suspects, ...findings]))],
+    ['Django: time until both bugs are confirmed and stored', seconds(timeOf(findings))],
+  ];
+}
+
+/** The first operation of each kind that writes. This checkout, which is measured first, races them before its first interruption. */
+let writingOperations: number[] | undefined;
+
+async function breadth(root: string): Promise<Cells> {
+  const racesIn = ({ trials }: Watched) => trials.filter((trial) => trial.with === trial.operation);
+  const timeOf = (watched: Watched) =>
+    writingOperations &&
+    latest(
+      writingOperations.map(
+        (number) => racesIn(watched).find(({ operation }) => operation === number)?.seconds,
+      ),
+    );
+  const watched = await searchBetterAuth(root, ['--interleave', ...ONE_WORKER], (soFar) => {
+    if (soFar.trials.some((trial) => trial.with === undefined))
+      writingOperations ??= racesIn(soFar).map(({ operation }) => operation);
+    return timeOf(soFar) !== undefined;
+  });
+  const kinds = new Set(writingOperations).size;
+  return [
+    [
+      `Better Auth: time until its ${kinds} kinds of writing operation have been raced`,
+      seconds(timeOf(watched)),
+    ],
+  ];
+}
+
+function latest(times: readonly (number | undefined)[]): number | undefined {
+  return times.includes(undefined) ? undefined : Math.max(...(times as number[]));
 }
 
 async function workers(root: string): Promise<Cells> {
@@ -124,6 +167,8 @@ async function longTest(root: string): Promise<Cells> {
 export const MEASURES: ReadonlyMap<string, (root: string) => Promise<Cells>> = new Map([
   ...readdirSync(PUBLISHED).map((name) => [name, (root: string) => published(name, root)] as const),
   ['time-to-bugs', betterAuth],
+  ['django', django],
+  ['breadth', breadth],
   ['workers', workers],
   ['long-test', longTest],
 ]);

@@ -5,8 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
+import type { Trial } from '../../src/core/world/interleaving.ts';
 import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
-import { memoryOfDescendants, ofChildren, reapOrphans, statOf } from '../as-user.ts';
+import { memoryOfDescendants, ofChildren, ROOT, reapOrphans, statOf } from '../as-user.ts';
 
 /** How often the process tree is sampled, in ms. */
 const INTERVAL = 1_000;
@@ -25,6 +26,10 @@ export interface Announced {
 /** A search as seen from outside, so that any release can be measured. All CPU times are those of the process tree. */
 export interface Watched {
   readonly findings: Announced[];
+  /** The findings that it has announced before their confirmation. */
+  readonly suspects: Omit<Announced, 'verdict'>[];
+  /** The finished trials, without serial runs, each with the CPU time until its end. */
+  readonly trials: (Trial & { readonly seconds: number })[];
   /** The CPU time until the search announced the end of its plan. */
   plan: number | undefined;
   seconds: number;
@@ -52,12 +57,25 @@ export async function watchSearch(args: readonly string[], options: WatchOptions
   const store = mkdtempSync(join(tmpdir(), 'momus-interleave-'));
   const [before, began] = [ofChildren(), performance.now()];
   const flags = ['--seed', '1', '--no-report', '--store', store];
-  const child = spawn(process.execPath, [join(root, 'bin/momus.mjs'), 'test', ...args, ...flags], {
-    ...{ cwd, env: { ...process.env, ...variables, NO_COLOR: '1' } },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
+  const child = spawn(
+    process.execPath,
+    [
+      '--import',
+      join(ROOT, 'bench/interleave/log-trials.mjs'),
+      join(root, 'bin/momus.mjs'),
+      'test',
+      ...args,
+      ...flags,
+    ],
+    {
+      ...{ cwd, env: { ...process.env, ...variables, NO_COLOR: '1' } },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    },
+  );
   const watched: Watched = {
     findings: [],
+    suspects: [],
+    trials: [],
     plan: undefined,
     seconds: 0,
     elapsed: 0,
@@ -75,12 +93,18 @@ export async function watchSearch(args: readonly string[], options: WatchOptions
   createInterface(child.stderr).on('line', (line) => {
     const seconds = cpuTimeOf(String(child.pid));
     const [, title, run] = /note: found (.*) \(run (\S+)\)$/.exec(line) ?? [];
-    if (title !== undefined)
+    if (title !== undefined && !title.startsWith('unconfirmed'))
       watched.findings.push({
         title,
         verdict: readFileSync(join(store, 'runs', run!, 'verdict.json'), 'utf8'),
         seconds,
       });
+    const [, suspect] = /note: possible (.*) \(not confirmed yet\)$/.exec(line) ?? [];
+    if (suspect !== undefined) watched.suspects.push({ title: suspect, seconds });
+    const trial: Trial | undefined = line.startsWith('trial {')
+      ? JSON.parse(line.slice('trial '.length))
+      : undefined;
+    if (trial !== undefined && trial.kind !== 'serial') watched.trials.push({ ...trial, seconds });
     if (line.includes('note: completed the plan')) watched.plan = seconds;
     check();
   });

@@ -1,22 +1,23 @@
 // @module-tag slow
+
 import { expect, test } from 'vitest';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
-import { otherRuns, performExtraRunsWithin } from '../../src/run/pool/other-runs.ts';
 import { RunBudget } from '../../src/run/pool/run-budget.ts';
-import type { RunPool } from '../../src/run/pool/run-pool.ts';
 import type { SeedRuns } from '../../src/run/pool/run-task.ts';
+import { otherRuns, performExtraRunsWithin } from '../../src/run/regress/other-runs.ts';
+import type { Driver } from '../../src/run/search/driver.ts';
 
 /** The seeds that run within a minute on a fake clock, if each run costs so many ms. The pool stops after `stopsAfter` runs. */
 async function seedsWithin(cost: number, stopsAfter = Number.POSITIVE_INFINITY) {
   let done = 0;
   const run = async ({ seeds }: SeedRuns) =>
     seeds.flatMap((seed) => (done < stopsAfter && ++done > 0 ? [{ state: 'judged', seed }] : []));
-  const pool = { threads: 2, run } as unknown as RunPool;
+  const driver = { threads: 2, run } as unknown as Driver;
   const faults = [{ at: 1, kind: 'process/kill', node: 'n1' }] as const;
   const results = await performExtraRunsWithin(
     (runs) => otherRuns({ seed: 0 } as TestSpec, faults, runs),
     { most: 100, budget: new RunBudget(60_000, () => done * cost) },
-    pool,
+    driver,
     { store: '', keep: 'brought' },
     () => {},
   );

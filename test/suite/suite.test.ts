@@ -111,7 +111,7 @@ test.each([
   ['src/worlds/hosts/virtual-time/interleaving/trial-run.ts', 'test/run/interleave/interleave.test.ts'],
   ['src/worlds/servers/comparing-clients.ts', 'test/workloads/compare/own-server.test.ts'],
   ['src/worlds/traced/descriptors/epoll.ts', 'test/worlds/traced/behaviours/behaviours.test.ts'],
-  ['src/run/pool/other-runs.ts', 'test/cli/regress.test.ts'],
+  ['src/run/regress/other-runs.ts', 'test/cli/regress.test.ts'],
   ['test/run/native/kv-project.ts', 'test/run/native/gdb.test.ts'],
 ])('a change of %s ranks %s among the first', (changed, expected) => {
   expect(pathsOf(relevance.rank([changed])).slice(0, 8)).toContain(expected);

@@ -6,6 +6,7 @@ import { formatSeeds } from '../../core/spec/campaign/seed-plan.ts';
 import { plainSpec } from '../../core/spec/file/format.ts';
 import { withStrictMode } from '../../core/spec/resolve.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
+import { MILLISECOND, parseDuration } from '../../core/world/nanos.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { wrap } from '../../report/layout.ts';
@@ -37,10 +38,16 @@ import { poolFor } from '../flags/threads.ts';
 import { apiCoverageOf, apiCoverageReport } from '../reports/api-coverage.ts';
 import { formatCoarseDuration, liveView, progressLine, rateText } from '../reports/campaign-progress.ts';
 import { asExpected, campaignReport, cellName } from '../reports/campaign-report.ts';
-import { type Failure, writeFailurePages } from '../reports/failure-pages.ts';
+import {
+  type Failure,
+  type PageOptions,
+  REPLAY_OVERTIME,
+  writeFailurePages,
+} from '../reports/failure-pages.ts';
 import {
   type FindingReport,
   findingName,
+  isCertain,
   isFailing,
   MAX_FINDINGS,
   needsOf,
@@ -74,7 +81,8 @@ export async function campaign(
       draw: draw && ((seed: Seed) => withStrictMode(draw(seed))),
     };
   });
-  const planned = { ...declared, cells };
+  const budget = flags.budget === undefined ? {} : { time: parseDuration(flags.budget, '--budget') };
+  const planned = { ...declared, cells, stop: { ...declared.stop, ...budget } };
   const knownFindings = knownFindingsOf(flags, planned);
   const store = new Store(flags.store);
   store.prepare();
@@ -83,13 +91,17 @@ export async function campaign(
   if (!flags.json) terminal.out(`${wrap(intro(run, executor), terminal.width)}\n`);
   const ending = await runWithLiveView(run, executor, terminal).finally(() => executor.close());
   const isInterrupted = ending === 'interrupted';
-  if (flags.report && !isInterrupted)
-    await writeFailurePages(
+  const writePages = (options: PageOptions) =>
+    flags.report &&
+    writeFailurePages(
       unexpectedFailures(run),
       store,
-      { json: flags.json, isQuiet: true, most: MAX_FINDINGS },
+      { ...options, json: flags.json, most: MAX_FINDINGS },
       terminal,
     );
+  // A page needs a replay, for which the summary must not wait once the time is up.
+  const isOutOfTime = run.elapsed * MILLISECOND >= (planned.stop.time ?? Number.POSITIVE_INFINITY);
+  if (!isInterrupted && !isOutOfTime) await writePages({ isQuiet: true });
   const report = findingReport(run, store, terminal);
   if (flags.json) printJson(run, report, terminal);
   else
@@ -109,7 +121,14 @@ export async function campaign(
     const seconds = run.elapsed / 1e3;
     const unreached = unreachedInStrictMode(run);
     writeReports(
-      findingSuite(report, { name: planned.name, file: alertFile, seconds, isInterrupted, unreached }),
+      findingSuite(report, {
+        name: planned.name,
+        file: alertFile,
+        seconds,
+        isInterrupted,
+        unreached,
+        untested: untestedIn(run),
+      }),
       flags,
       terminal,
     );
@@ -118,6 +137,7 @@ export async function campaign(
     const added = updateKnownFindings(flags.updateKnown, report.findings);
     terminal.err(`added ${counted(added, 'finding')} to ${flags.updateKnown}`);
   }
+  if (!isInterrupted && isOutOfTime) await writePages({ replayTime: REPLAY_OVERTIME });
   return isInterrupted ? EXIT.interrupted : exitCode(run, flags.updateKnown !== undefined);
 }
 
@@ -143,7 +163,7 @@ async function readCampaign(file: string | undefined, flags: CampaignFlags): Pro
       throw new UsageError('--seeds: a campaign file sets its own seeds; edit seeds in the file instead');
     return readCampaignFile(file, registryWithAll);
   }
-  const report = (['junit', 'sarif'] as const).find((name) => flags[name] !== undefined);
+  const report = (['junit', 'sarif', 'budget'] as const).find((name) => flags[name] !== undefined);
   if (report !== undefined) throw new UsageError(`--${report} needs a campaign file or a server`);
   const seedsPerTest = readCount(flags.seeds ?? '5', '--seeds');
   return builtInCampaign(registry, { right: seedsPerTest, bug: SEEDS_PER_BUG });
@@ -230,7 +250,9 @@ function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Terminal
   if (strict > 0)
     lines.push(`  ${paint.yellow(`? unknown in strict mode: ${counted(strict, 'test')} with blind spots`)}`);
   if (neverRan > 0)
-    lines.push(`  ${paint.yellow(`${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`);
+    lines.push(
+      `  ${paint.yellow(`${untestedIn(run) > 0 && ending !== 'interrupted' ? '? unknown: ' : ''}${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`,
+    );
   return lines.join('\n');
 }
 
@@ -324,14 +346,23 @@ function exitCode(
   }
   const failing = tally.findings.all.filter(
     (finding) =>
-      finding.valid === 'crashed' || (!isUpdated && isFailing(finding, knownFindings !== undefined)),
+      finding.valid === 'crashed' ||
+      ((!isUpdated || finding.fastest.isUnconfirmed) && isFailing(finding, knownFindings !== undefined)),
   );
-  if (failing.some(({ valid, resembles }) => valid === false && resembles === undefined)) return EXIT.invalid;
+  if (failing.some(isCertain)) return EXIT.invalid;
   const crashes = failing.filter(({ valid }) => valid === 'crashed');
   if (crashes.length > 0) return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
-  return failing.length > 0 || tally.total.runs === 0 || unreachedInStrictMode({ cells, tally }) > 0
+  return failing.length > 0 ||
+    tally.total.runs === 0 ||
+    untestedIn({ cells, tally }) > 0 ||
+    unreachedInStrictMode({ cells, tally }) > 0
     ? EXIT.unknown
     : EXIT.valid;
+}
+
+/** Counts the tests of a campaign file that have no run. A general campaign only samples its tests. */
+function untestedIn({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
+  return [...cells].filter(([id, { draw }]) => draw === undefined && tally.cells.get(id)!.runs === 0).length;
 }
 
 /** Counts the strict tests that have an invariant or goal which no run reached, or a guarantee or capability which no run covered. */

@@ -10,16 +10,18 @@ import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
 import { columnAfter, sanitizeName, wrap } from '../../report/layout.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
+import { declaredCrashLimit } from '../../run/crash-points/search.ts';
 import { acrossRuns } from '../../run/judging/across-runs.ts';
 import { describeError, isUserError } from '../../run/perform/describe-error.ts';
-import { otherRuns, performExtraRuns } from '../../run/pool/other-runs.ts';
-import type { RunPool } from '../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
+import { otherRuns, performExtraRuns } from '../../run/regress/other-runs.ts';
 import { recheck } from '../../run/regress/recheck.ts';
 import { isCrashState, searchAgain } from '../../run/regress/saved-crash.ts';
+import { Driver } from '../../run/search/driver.ts';
 import { savedSpecs } from '../../run/stored-runs/saved-specs.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT } from '../exit-codes.ts';
+import { readBudget } from '../flags/budget.ts';
 import type { RegressFlags } from '../flags/flags.ts';
 import { poolFor } from '../flags/threads.ts';
 import {
@@ -32,6 +34,7 @@ import {
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
+import { type PrintAbove, progressOf, withProgress } from '../terminal/progress.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { extraRunsRequested } from './replay/confirm.ts';
 import { openSaved, type SavedTest } from './replay/open-spec.ts';
@@ -50,32 +53,46 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
   const pool = poolFor(specs, flags.threads);
   const column = columnAfter(opened.map(({ file }) => file));
   const style = { paint: new Chalk({ level: 0 }), width: terminal.width };
+  const driver = new Driver(pool, {
+    budget: flags.budget === undefined ? undefined : readBudget(flags.budget),
+  });
+  const planned = { runs: specs.length };
+  const perform = async (printAbove: PrintAbove = (print) => print()) => {
+    // All tests run concurrently. Each is printed as soon as it and all earlier tests have ended.
+    const running = opened.map((test) =>
+      'resolved' in test
+        ? runSavedTest(test, extraRunsRequested(flags.runs, test.resolved), driver, store, planned)
+        : undefined,
+    );
+    // A failed internal assertion rejects all of these promises, but only the first is awaited. Avoid unhandled rejections.
+    for (const test of running) test?.catch(() => {});
+    const printed: SuiteCase[] = [];
+    for (const [i, test] of opened.entries()) {
+      const suiteCase =
+        'mistake' in test
+          ? unrunnableCase(test.file, test.mistake)
+          : caseOf(test.file, (await running[i])!, wantedOf(test, expected), {
+              recordOf: recordFrom(test, store, terminal),
+              style,
+            });
+      printAbove(() =>
+        terminal.out(flags.json ? jsonOutput(suiteCase) : caseLine(suiteCase, column, terminal)),
+      );
+      printed.push(suiteCase);
+    }
+    return printed;
+  };
   const { result: cases, interrupted } = await interruptible(
     () => pool.stop(),
     terminal,
-    async () => {
-      // All tests run concurrently. Each is printed as soon as it and all earlier tests have ended.
-      const running = opened.map((test) =>
-        'resolved' in test
-          ? runSavedTest(test, extraRunsRequested(flags.runs, test.resolved), pool, store)
-          : undefined,
-      );
-      // A failed internal assertion rejects all of these promises, but only the first is awaited. Avoid unhandled rejections.
-      for (const test of running) test?.catch(() => {});
-      const printed: SuiteCase[] = [];
-      for (const [i, test] of opened.entries()) {
-        const suiteCase =
-          'mistake' in test
-            ? unrunnableCase(test.file, test.mistake)
-            : caseOf(test.file, (await running[i])!, wantedOf(test, expected), {
-                recordOf: recordFrom(test, store, terminal),
-                style,
-              });
-        terminal.out(flags.json ? jsonOutput(suiteCase) : caseLine(suiteCase, column, terminal));
-        printed.push(suiteCase);
-      }
-      return printed;
-    },
+    () =>
+      flags.json
+        ? perform()
+        : withProgress(
+            progressOf(driver, () => planned.runs),
+            terminal,
+            perform,
+          ),
   );
   await pool.close();
   const suite: Suite = { name: dir, cases };
@@ -103,22 +120,26 @@ function wantedOf({ past: { anomalies } }: SavedTest, expected: 'passes' | 'fail
 async function runSavedTest(
   { resolved, past }: SavedTest,
   runs: number,
-  pool: RunPool,
+  driver: Driver,
   store: Store,
+  planned: { runs: number },
 ): Promise<TriedTest> {
   const { spec } = resolved;
-  const search = { pool, store: store.folder, runs };
+  const search = { driver, store: store.folder, runs };
   if (isCrashState(spec)) return { result: await searchAgain(resolved, past.crashPoint, search) };
   const storage = { store: store.folder, keep: 'failures' } as const;
-  const savedSeed = { spec, seeds: [spec.seed] };
-  const [result] = await performExtraRuns([savedSeed], pool, storage);
+  // A saved failure describes one run. Any other spec stands for its whole test.
+  const crashLimit = past.anomalies.length === 0 ? declaredCrashLimit(resolved) : undefined;
+  const savedSeed = { spec, seeds: [spec.seed], crashLimit };
+  const [result] = await performExtraRuns([savedSeed], driver, storage);
   const passesNow = past.anomalies.length > 0 && result?.state === 'judged' && result.outcome.valid === true;
   if (!passesNow || !isSimulated(spec.world)) return { result: result && acrossRuns([result])[0] };
+  planned.runs += runs === 0 ? 0 : runs + 1;
   const { result: moved, doubt } = await recheck(resolved, past, search);
   if (moved !== undefined) return { result: moved, hasMoved: true };
   if (runs === 0) return { result: acrossRuns([result])[0], doubt };
   const all = acrossRuns(
-    await performExtraRuns([savedSeed, ...otherRuns(spec, past.faults, runs)], pool, storage),
+    await performExtraRuns([savedSeed, ...otherRuns(spec, past.faults, runs)], driver, storage),
   );
   // Ignore runs that the user stopped, since they have no verdict.
   const ended = all.filter(({ state }) => state !== 'stopped');
@@ -194,5 +215,5 @@ function worstExitCode(suite: Suite): number {
   if (countOf(suite, 'failed') > 0) return EXIT.invalid;
   if (countOf(suite, 'crashed') > 0) return EXIT.crash;
   if (countOf(suite, 'refused') > 0) return EXIT.usage;
-  return countOf(suite, 'unknown') > 0 ? EXIT.unknown : EXIT.valid;
+  return countOf(suite, 'unknown') + countOf(suite, 'stopped') > 0 ? EXIT.unknown : EXIT.valid;
 }

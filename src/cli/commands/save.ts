@@ -44,8 +44,10 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
     withStoreErrors(dir, () => writeFileSync(file, formatSpec(resolved.spec, { ...past, rate })));
   // Save the test before measuring its failure rate, because the user may kill the slow measurement.
   if (isNew) write(past.rate);
+  // Each extra run of a trial is a whole search, and its fix is judged by a complete plan instead of a rate.
+  const needsRate = resolved.spec.trial === undefined || (flags.runs ?? flags.budget) !== undefined;
   const measured =
-    isNew && extraRuns.most > 0 ? await measure(resolved, past, extraRuns, terminal) : undefined;
+    isNew && needsRate && extraRuns.most > 0 ? await measure(resolved, past, extraRuns, terminal) : undefined;
   const isStopped = measured?.interrupted === true;
   const usesMeasurement =
     measured !== undefined && (!isStopped || measured.rate.runs > (past.rate?.runs ?? 0));
@@ -61,7 +63,8 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   terminal.out(isNew ? `saved in ${file}` : `already saved in ${file}`);
   if (shrunk !== undefined)
     terminal.out(`  ${terminal.paint.dim('it is the test that momus shrink found for this run')}`);
-  if (isNew && past.anomalies.length > 0) terminal.out(`  ${terminal.paint.dim(rateText(rate))}`);
+  if (isNew && needsRate && past.anomalies.length > 0)
+    terminal.out(`  ${terminal.paint.dim(rateText(rate))}`);
   return code;
 }
 

@@ -37,7 +37,8 @@ export const FINDING_REPORTS = {
 export const CAMPAIGN = {
   '--seeds <n>': 'without a file: runs per system and workload (default: 5; for a server, no limit)',
   '--seed <n>': 'for a server: the first seed (default: 1)',
-  '--budget <time>': 'for a server: how long to run (default: 10m, or no limit with --seeds)',
+  '--budget <time>':
+    'how long to run (default: stop.time of a campaign file; for a server 10m, or no limit with --seeds)',
   '--workload <name>': { help: 'for a server: run only this workload; may be repeated', repeated: true },
   '--param <name=value>': { help: 'for a server: a parameter of every run; may be repeated', repeated: true },
   '--threads <n>': THREADS,
@@ -173,6 +174,7 @@ export const MCP = STORE;
 export type McpFlags = Typed<typeof MCP>;
 
 export const REGRESS = {
+  '--budget <time>': 'real time after which the runs stop; unfinished tests give exit code 2',
   '--fixed': 'expect every spec to pass (default)',
   '--known': 'expect every spec to fail, and list the specs that no longer do',
   '--runs <n>':

@@ -70,7 +70,7 @@ function whyTooOld({ resolved }: Cell): string | undefined {
 
 /** Throws a `UsageError` for a flag that applies only to the general campaign of a server. */
 export function rejectServerFlags(flags: CampaignFlags): void {
-  const flag = (['seed', 'budget', 'workload', 'param'] as const).find((name) => flags[name] !== undefined);
+  const flag = (['seed', 'workload', 'param'] as const).find((name) => flags[name] !== undefined);
   if (flag !== undefined)
     throw new UsageError(`--${flag}: applies only to a campaign for a server, as in momus campaign etcd`);
 }

@@ -31,9 +31,11 @@ export function knownFindingsOf(
   return [];
 }
 
-/** Adds findings to the file and returns how many were new or had untriaged traits. Crashed runs and documented weaknesses are not added. */
+/** Adds findings to the file and returns how many were new or had untriaged traits. Crashed runs, unconfirmed findings and documented weaknesses are not added. */
 export function updateKnownFindings(file: string, findings: readonly Finding[]): number {
-  const listed = findings.filter(({ status, valid }) => status !== 'documented' && valid !== 'crashed');
+  const listed = findings.filter(
+    ({ status, valid, fastest }) => status !== 'documented' && valid !== 'crashed' && !fastest.isUnconfirmed,
+  );
   const entries = listed.map((finding): KnownFinding => {
     const { id, subject, summary, traits, also } = finding;
     const parts = [

@@ -21,6 +21,7 @@ export const TEST = {
   '-t, --test <name>': 'in a test file, run only the tests whose name contains this text',
   ...settingFlags(),
   '--runs <n>': 'number of runs, with consecutive seeds (default: 1)',
+  '--budget <time>': 'real time after which the runs or searches stop, and report their results so far',
   '--bail': 'stop all runs at the first failure',
   '--explore': 'guided search: steer the faults of each run, and branch from rare states',
   '--mutate': 'rerun a passing test in sabotaged worlds, and report which sabotage it notices',

@@ -15,6 +15,9 @@ const MAX_PAGES = 5;
 /** Delay before an interactive user is notified that a page is being written, in ms. */
 const NOTICE_DELAY = 3_000;
 
+/** After a budget has ended, replays for pages may begin for this long, in ms. */
+export const REPLAY_OVERTIME = 15_000;
+
 /** A stored run and its kind of failure. */
 export interface Failure {
   readonly run: string;
@@ -29,6 +32,8 @@ export interface PageOptions {
   readonly isQuiet?: boolean | undefined;
   /** Maximum number of pages to write. */
   readonly most?: number | undefined;
+  /** After this many ms, only the pages that need no replay are written. */
+  readonly replayTime?: number | undefined;
 }
 
 /** Returns the stored runs that have a violation. */
@@ -53,10 +58,11 @@ function kindOf(outcome: Outcome): string {
 export async function writeFailurePages(
   failures: readonly Failure[],
   store: Store,
-  { json, isWhole, isQuiet, most = MAX_PAGES }: PageOptions,
+  { json, isWhole, isQuiet, most = MAX_PAGES, replayTime = Number.POSITIVE_INFINITY }: PageOptions,
   terminal: Terminal,
 ): Promise<void> {
   const { momus, paint, paintErr } = terminal;
+  const deadline = performance.now() + replayTime;
   const firstRunByKind = new Map([...failures].reverse().map(({ run, kind }) => [kind, run]));
   for (const run of [...firstRunByKind.values()].reverse().slice(0, most)) {
     const folder = store.folderOf(run);
@@ -66,7 +72,8 @@ export async function writeFailurePages(
         terminal.err(`${run} is being replayed to write its report (--no-report skips this)`);
     }, NOTICE_DELAY);
     const isTrailShown = isWhole === true && trailIn(folder) !== undefined;
-    const problem = await writePage({ file, momus, runs: [{ folder, follows: true }] });
+    const task = { file, momus, runs: [{ folder, follows: true }] } as const;
+    const problem = await writePage(task, performance.now() < deadline);
     clearTimeout(notice);
     const trail = json || isTrailShown || isQuiet ? undefined : trailIn(folder);
     if (trail !== undefined) terminal.out(`\n${trailText(trail, terminal)}\n`);

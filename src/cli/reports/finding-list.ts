@@ -25,8 +25,13 @@ export interface FindingReport {
 }
 
 /** Formats the name of a finding: `stale-read in raft with stale-leader-read`. */
-export function findingName({ subject, kinds, valid }: Finding, width: number): string {
-  return `${cut(`${valid === 'crashed' ? 'crash: ' : ''}${kinds[0]}`, width)} in ${sanitizeName(subject)}`;
+export function findingName({ subject, kinds, valid, fastest }: Finding, width: number): string {
+  return `${cut(`${valid === 'crashed' ? 'crash: ' : fastest.isUnconfirmed ? 'unconfirmed ' : ''}${kinds[0]}`, width)} in ${sanitizeName(subject)}`;
+}
+
+/** Whether a finding is a confirmed violation that resembles no known finding. */
+export function isCertain({ valid, resembles, fastest }: Finding): boolean {
+  return valid === false && resembles === undefined && !fastest.isUnconfirmed;
 }
 
 /** Whether a finding makes the campaign fail. Without a known-findings file, every finding does. */

@@ -14,6 +14,8 @@ export interface ReportedCampaign {
   readonly isInterrupted: boolean;
   /** The number of strict tests that have an invariant or goal which no run reached. */
   readonly unreached: number;
+  /** The number of tests of a campaign file that have no run. */
+  readonly untested?: number;
 }
 
 /**
@@ -22,16 +24,19 @@ export interface ReportedCampaign {
  */
 export function findingSuite(
   report: FindingReport,
-  { name, file, seconds, isInterrupted, unreached }: ReportedCampaign,
+  { name, file, seconds, isInterrupted, unreached, untested = 0 }: ReportedCampaign,
 ): Suite {
   const { findings, unseen, runs, hasKnown } = report;
   const defaults = { file, kind: '', explanation: '', seconds: 0 };
   const ending: Pick<SuiteCase, 'state' | 'found'> & Partial<SuiteCase> =
-    isInterrupted || unreached === 0
+    isInterrupted || unreached + untested === 0
       ? { state: isInterrupted ? 'stopped' : 'passed', found: counted(runs, 'run') }
       : {
           state: 'unknown',
-          found: `unknown in strict mode: ${counted(unreached, 'test')} with blind spots`,
+          found:
+            untested > 0
+              ? `${counted(untested, 'test')} never ran`
+              : `unknown in strict mode: ${counted(unreached, 'test')} with blind spots`,
           kind: 'unknown',
         };
   const caseOf = (finding: Finding): SuiteCase => {
@@ -41,7 +46,11 @@ export function findingSuite(
     const isAccepted = !isFailing(finding, hasKnown);
     return {
       ...defaults,
-      state: isAccepted ? 'known' : resembles ? 'unknown' : STATES[String(valid)]!,
+      state: isAccepted
+        ? 'known'
+        : resembles || finding.fastest.isUnconfirmed
+          ? 'unknown'
+          : STATES[String(valid)]!,
       found: `${hasKnown || status === 'documented' ? `${status}: ` : ''}${found}`,
       kind: valid === false ? kinds[0]! : String(valid),
       explanation: `${found}, ${count} of ${counted(runs, 'run')}${summary && `: ${summary}`}`,

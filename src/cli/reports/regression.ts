@@ -12,6 +12,7 @@ import { blindSpotFields } from '../../report/record/judged.ts';
 import type { RunRecord } from '../../report/record/record.ts';
 import type { Style } from '../../report/style.ts';
 import type { JudgedRun, RunResult } from '../../run/pool/run-task.ts';
+import { isUnconfirmed } from '../../run/snapshots/confirm.ts';
 import { confirmationOf, confirmationText } from './confirmation.ts';
 
 /** The expected result of a saved test: it passes, or it still fails with one of the anomaly kinds in `by`, if given. */
@@ -138,7 +139,7 @@ function caseOfRun(
       ...sourcePlacesOf(outcome.verdicts),
     };
   };
-  if (outcome.valid === 'unknown') {
+  if (outcome.valid === 'unknown' || isUnconfirmed(outcome)) {
     const found = `unknown: ${undecidedCheckers(outcome)}`;
     return { file, state: 'unknown', found, kind: 'unknown', ...explained(), seconds };
   }

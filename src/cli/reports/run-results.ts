@@ -5,6 +5,7 @@ import { type SiteVisits, trialsByKind } from '../../core/world/sites.ts';
 import { wrap } from '../../report/layout.ts';
 import { serversText } from '../../report/servers.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
+import { isUnconfirmed } from '../../run/snapshots/confirm.ts';
 import type { Store } from '../../store/store.ts';
 import { EXIT, exitCode } from '../exit-codes.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
@@ -85,7 +86,9 @@ export function warnOfLostRecords(results: readonly RunResult[], terminal: Termi
 /** Returns the exit code of the worst result, in the order: invalid, crash, usage error, unknown, valid. */
 export function worstExitCode(results: readonly RunResult[]): number {
   const valid = together(
-    results.flatMap((result) => (result.state === 'judged' ? [result.outcome.valid] : [])),
+    results.flatMap((result) =>
+      result.state === 'judged' ? [isUnconfirmed(result.outcome) ? 'unknown' : result.outcome.valid] : [],
+    ),
   );
   const crashes = results.filter((result) => result.state === 'crashed');
   if (valid === false || crashes.length === 0) return exitCode(valid);

@@ -1,4 +1,5 @@
 import { clearLine, cursorTo } from 'node:readline';
+import type { Driver } from '../../run/search/driver.ts';
 import type { Terminal } from './terminal.ts';
 import { formatRoughDuration } from './time-left.ts';
 
@@ -13,6 +14,23 @@ interface Progress {
   readonly total: number;
   readonly unit: string;
   readonly done: () => number;
+  /** When the work ends at the latest, on the clock of `performance.now()`. */
+  readonly deadline?: number;
+}
+
+/** The progress of a driver: its trials while it has searches, and otherwise its runs. */
+export function progressOf({ pool, trials, deadline }: Driver, plannedRuns: () => number): Progress {
+  const isSearching = () => trials.expected > trials.done;
+  return {
+    get total() {
+      return isSearching() ? trials.expected : Math.max(plannedRuns(), pool.runsDone);
+    },
+    get unit() {
+      return isSearching() ? 'trials' : 'runs';
+    },
+    done: () => (isSearching() ? trials.done : pool.runsDone),
+    deadline,
+  };
 }
 
 /** Shows progress while `body` runs: a bar on an interactive terminal, and otherwise a periodic line. */
@@ -42,20 +60,22 @@ function timeLeft(progress: Progress): () => string {
   return () => {
     const done = progress.done();
     if (done === 0 || done >= progress.total) return '';
-    return `, about ${formatRoughDuration(((performance.now() - began) / done) * (progress.total - done))} left`;
+    const now = performance.now();
+    const estimate = ((now - began) / done) * (progress.total - done);
+    return `, about ${formatRoughDuration(Math.min(estimate, Math.max(0, (progress.deadline ?? Infinity) - now)))} left`;
   };
 }
 
 async function showBar(progress: Progress): Promise<() => void> {
-  const { unit, done } = progress;
+  const { done } = progress;
   const left = timeLeft(progress);
   const { Presets, SingleBar } = await import('cli-progress');
-  const format = ` {bar} {value} of {total} ${unit} · {duration_formatted}{left}`;
+  const format = ' {bar} {value} of {total} {unit} · {duration_formatted}{left}';
   const bar = new SingleBar({ format, clearOnComplete: true, hideCursor: true }, Presets.shades_classic);
-  bar.start(progress.total, 0, { left: '' });
+  bar.start(progress.total, 0, { unit: progress.unit, left: '' });
   const timer = setInterval(() => {
     bar.setTotal(progress.total);
-    bar.update(done(), { left: left() });
+    bar.update(done(), { unit: progress.unit, left: left() });
   }, REDRAW_INTERVAL_MS);
   return () => {
     clearInterval(timer);
@@ -64,13 +84,13 @@ async function showBar(progress: Progress): Promise<() => void> {
 }
 
 function printLines(progress: Progress, terminal: Terminal): () => void {
-  const { unit, done } = progress;
+  const { done } = progress;
   const left = timeLeft(progress);
   let printed = 0;
   const timer = setInterval(() => {
     if (done() === printed) return;
     printed = done();
-    terminal.err(`${printed} of ${progress.total} ${unit}${left()}`);
+    terminal.err(`${printed} of ${progress.total} ${progress.unit}${left()}`);
   }, LINE_INTERVAL_MS);
   return () => clearInterval(timer);
 }

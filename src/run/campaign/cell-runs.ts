@@ -2,6 +2,7 @@ import type { Cell } from '../../core/spec/campaign/campaign.ts';
 import { positionOf, type SeedPlan, seedAt, seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
+import { declaredCrashLimit } from '../crash-points/search.ts';
 import { Trials } from '../explore/trials.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
 import { NATIVE } from './general/kinds.ts';
@@ -78,7 +79,10 @@ export class CellRuns {
   /** Begins at most `maxRuns` runs of a kind. */
   take(kind: string, maxRuns: number): Chunk {
     const { id, cell, trials, inform } = this;
-    const size = trials !== undefined || this.isGeneral ? 1 : Math.max(1, Math.min(maxRuns, this.chunkSize));
+    const crashLimit = declaredCrashLimit(cell.resolved);
+    const isSearch = (crashLimit ?? cell.resolved.spec.interleave) !== undefined;
+    const size =
+      trials !== undefined || this.isGeneral || isSearch ? 1 : Math.max(1, Math.min(maxRuns, this.chunkSize));
     const positions: number[] = [];
     while (positions.length < size && this.nextPosition(kind) < this.count) {
       positions.push(this.nextPosition(kind));
@@ -94,6 +98,7 @@ export class CellRuns {
       spec: inform((cell.draw?.(seeds[0]!) ?? cell.resolved).spec),
       seeds,
       untilInvalid: cell.cellFailures === this.failures + 1,
+      ...(crashLimit && { crashLimit }),
       ...(kind === NATIVE && { native: { parameters: cell.resolved.spec.systemParameters, seen: [] } }),
       // A short campaign never returns to a cell, and a run that fails is repeated from time zero.
       ...(this.isGeneral && { skipsSnapshots: 2 * this.failures >= this.runs }),

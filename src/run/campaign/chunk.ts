@@ -9,6 +9,7 @@ import type { Logs } from '../../store/run-folder.ts';
 import type { RunCoverage } from '../explore/run-coverage.ts';
 import type { FaultCounts } from '../perform/fault-counts.ts';
 import type { StoppedRun } from '../pool/run-task.ts';
+import type { Driver } from '../search/driver.ts';
 import type { Cause } from './findings/causes.ts';
 import type { NativeOptions, NativeSummary } from './native/protocol.ts';
 
@@ -28,6 +29,8 @@ export interface Chunk {
   readonly skipsSnapshots?: boolean | undefined;
   /** Set if the seed stands for a batch of native runs. */
   readonly native?: NativeOptions | undefined;
+  /** Set if each seed is a search of this many crash states. */
+  readonly crashLimit?: number | undefined;
   /** See `SeedRuns`. The workers of a queue have their own clocks, and ignore `deadline`. */
   readonly maxTime?: number | undefined;
   readonly deadline?: number | undefined;
@@ -64,6 +67,10 @@ export interface RunSummary extends Evidence {
   readonly causes?: readonly Cause[] | undefined;
   /** Set if the run is a trial of a reduction, and so does not count as a run of the campaign. */
   readonly isTrial?: true | undefined;
+  /** The number of trials, if the run stands for a search. */
+  readonly trials?: number | undefined;
+  /** Set if a search was stopped before it had confirmed this finding. */
+  readonly isUnconfirmed?: true | undefined;
   /** Set if the run crashed because it computed without progress. */
   readonly isHang?: true | undefined;
   /** Set if the run crashed because of a user error. */
@@ -76,6 +83,7 @@ export interface RunSummary extends Evidence {
 
 /** Whether `a` is cheaper to replay than `b`. Ties are broken by name, so that the result does not depend on completion order. */
 export function isSmaller(a: RunSummary, b: RunSummary): boolean {
+  if (a.isUnconfirmed !== b.isUnconfirmed) return !a.isUnconfirmed;
   if (a.events !== b.events) return a.events < b.events;
   return `${a.cell} ${a.seed} ${a.trial}` < `${b.cell} ${b.seed} ${b.trial}`;
 }
@@ -110,6 +118,8 @@ export interface Executor {
   perform(chunk: Chunk, onStopped?: (run: StoppedRun) => void): Promise<readonly RunReport[]>;
   /** The longest CPU time for which an active run has made no progress, in ms. Absent if the executor cannot know that. */
   longestStall?(): number;
+  /** The driver of the searches, if they run in this process. */
+  readonly driver?: Pick<Driver, 'trials' | 'deadline' | 'finishEarly'>;
   /** Stops all active chunks. */
   stop(): Promise<void>;
   close(): Promise<void>;

@@ -1,6 +1,7 @@
 import { counted } from '../../core/text/counts.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { StoppedRun } from '../pool/run-task.ts';
+import { Driver, isSearch } from '../search/driver.ts';
 import type { Chunk, Executor, RunReport } from './chunk.ts';
 import { reportsOf } from './run-report.ts';
 
@@ -9,36 +10,26 @@ const QUEUED_PER_THREAD = 1;
 
 /** Performs chunks on the worker threads of a pool. */
 export function localExecutor(pool: RunPool): Executor {
+  const driver = new Driver(pool);
   return {
+    driver,
     where: counted(pool.threads, 'core'),
     capacity: () => pool.threads * (1 + QUEUED_PER_THREAD),
-    perform: (chunk, onStopped) => performChunk(chunk, pool, onStopped),
+    perform: (chunk, onStopped) => performChunk(chunk, driver, onStopped),
     longestStall: () => pool.longestStall,
     stop: () => pool.stop(),
     close: () => pool.close(),
   };
 }
 
-/** Performs a chunk in one thread. */
+/** Performs a chunk in one thread, unless its seeds are searches. */
 export async function performChunk(
   chunk: Chunk,
-  pool: RunPool,
+  driver: Driver,
   onStopped?: (run: StoppedRun) => void,
 ): Promise<readonly RunReport[]> {
-  const { spec, seeds, untilInvalid, skipsSnapshots, native, maxTime, deadline } = chunk;
-  const runs = {
-    spec,
-    seeds,
-    untilInvalid,
-    skipsSnapshots,
-    native,
-    maxTime,
-    deadline,
-    store: '',
-    keep: 'brought',
-    bringsLogs: true,
-  } as const;
-  const results = await pool.runInOneThread(runs);
+  const runs = { ...chunk, store: '', keep: 'brought', bringsLogs: true } as const;
+  const results = await (isSearch(runs) ? driver.run(runs) : driver.pool.runInOneThread(runs));
   for (const result of results) if (result.state === 'stopped') onStopped?.(result);
   return reportsOf(chunk, results);
 }

@@ -5,7 +5,7 @@ import { MILLISECOND } from '../../core/world/nanos.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { isPast, type StoppedRun } from '../pool/run-task.ts';
 import { CampaignResults } from './campaign-results.ts';
-import type { Chunk, Executor } from './chunk.ts';
+import type { Chunk, Executor, RunSummary } from './chunk.ts';
 import { Announcer } from './findings/announcer.ts';
 import type { Finding } from './findings/findings.ts';
 import { FIRST_RUN_STALL, StoppedRuns } from './stopped-runs.ts';
@@ -32,8 +32,8 @@ export class CampaignRun extends CampaignResults {
   readonly stopped = new StoppedRuns();
   private readonly announcer = new Announcer(this.tally.findings);
   private readonly activeChunks = new Set<Chunk>();
-  /** Whether a run has hung while no run had finished. */
-  private hasFirstRunHung = false;
+  /** Whether the time limit applies although no run has finished: a run hangs, or a search has made a trial. */
+  private mayStopFirstRun = false;
   private isStopped = false;
   private ending: Ending | undefined;
   /** The error that ended the campaign early. Later results are dropped, since they may be wrong for the same reason. */
@@ -45,6 +45,8 @@ export class CampaignRun extends CampaignResults {
    */
   async perform(executor: Executor, listener: CampaignListener = {}): Promise<Ending> {
     let timer: NodeJS.Timeout | undefined;
+    const { time = Number.POSITIVE_INFINITY } = this.campaign.stop;
+    if (executor.driver) executor.driver.deadline = performance.now() + time / MILLISECOND - this.elapsed;
     try {
       await new Promise<void>((resolve, reject) => {
         let active = 0;
@@ -67,8 +69,8 @@ export class CampaignRun extends CampaignResults {
         };
         if (this.campaign.stop.time !== undefined)
           timer = setInterval(() => {
-            this.hasFirstRunHung ||=
-              this.tally.total.runs === 0 && (executor.longestStall?.() ?? 0) >= FIRST_RUN_STALL;
+            this.mayStopFirstRun ||=
+              (executor.driver?.trials.done ?? 0) > 0 || (executor.longestStall?.() ?? 0) >= FIRST_RUN_STALL;
             if (this.isOverdue) dispatch();
           }, TIME_CHECK_INTERVAL);
         dispatch();
@@ -119,7 +121,7 @@ export class CampaignRun extends CampaignResults {
   /** Whether the time limit has passed. The first run may exceed it unless it hangs, since a campaign without a run would pass. */
   private get isOverdue(): boolean {
     const { time = Number.POSITIVE_INFINITY } = this.campaign.stop;
-    return this.elapsed * MILLISECOND >= time && (this.tally.total.runs > 0 || this.hasFirstRunHung);
+    return this.elapsed * MILLISECOND >= time && (this.tally.total.runs > 0 || this.mayStopFirstRun);
   }
 
   /** Whether the campaign may go on after its time limit, because only a reduction can decide whether a failure is known. */
@@ -146,7 +148,7 @@ export class CampaignRun extends CampaignResults {
       const stall = executor.longestStall?.() ?? 0;
       if (stall > 0 && stall < LONG_STALL) return undefined;
       this.isStopped = true;
-      return executor.stop();
+      return executor.driver?.finishEarly() ?? executor.stop();
     }
     const { runs } = this.tally.total;
     // With a fixed set of runs, reductions wait until the end, so that they do not depend on the order in which runs finish.
@@ -216,7 +218,7 @@ export class CampaignRun extends CampaignResults {
       const finished = await executor.perform(chunk, (run) => stopped.push(run));
       for (const report of finished) this.stopped.noteFinished(report);
       const reports = [
-        ...finished,
+        ...finished.filter(({ line }) => this.counts(line)),
         ...stopped.flatMap((run) => this.stopped.add(chunk, run, this.isOverdue)),
       ];
       if (this.failure !== undefined) return;
@@ -227,6 +229,13 @@ export class CampaignRun extends CampaignResults {
       this.activeChunks.delete(planned);
       this.scheduler.release(planned);
     }
+  }
+
+  /** A stopped search counts if it has a finding, or is all that its test gets. After an interruption, a resumed campaign can finish it. */
+  private counts({ cell, trials, valid, isUnconfirmed }: RunSummary): boolean {
+    if (!this.isStopped || trials === undefined) return true;
+    if (this.ending === 'interrupted') return valid === false && !isUnconfirmed;
+    return valid === false || this.tally.cells.get(cell)!.runs === 0;
   }
 
   /** The runs of the measurement are checked too, but `unknown` is no finding: they have too few operations to decide every check. */

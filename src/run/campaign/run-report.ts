@@ -6,6 +6,7 @@ import { evidenceOf } from '../../core/spec/blind-spots.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { faultCountsIn } from '../perform/fault-counts.ts';
 import type { JudgedRun, RunResult } from '../pool/run-task.ts';
+import { isUnconfirmed } from '../snapshots/confirm.ts';
 import type { Chunk, RunReport, RunSummary } from './chunk.ts';
 import { violationsOf } from './findings/symptoms.ts';
 
@@ -36,7 +37,7 @@ export function crashLine({ cell, trial }: Origin, seed: RunSummary['seed'], err
 
 function judgedReport(
   { cell, trial }: Origin,
-  { seed, outcome, history, logs, took, seen, sites, further, native }: JudgedRun,
+  { seed, outcome, history, logs, took, seen, sites, further, native, trials }: JudgedRun,
 ): RunReport {
   const { valid, fingerprint, counts } = outcome;
   const evidence = evidenceOf(outcome.verdicts);
@@ -55,6 +56,8 @@ function judgedReport(
     ...(counts.failover && { failover: counts.failover }),
     ...(valid === true ? {} : { kinds: failureKinds(outcome) }),
     ...evidence,
+    ...(trials && { trials }),
+    ...(isUnconfirmed(outcome) && { isUnconfirmed: true }),
     ...(struck && { struck }),
     ...(commands && { commands }),
     ...(native && { native }),

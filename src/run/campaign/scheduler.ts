@@ -123,12 +123,12 @@ export class Scheduler {
     const events = summary.events + EVENTS_PER_MS * nativeTime;
     const factor = isRepeat && native?.failure === undefined ? REPEAT_COST : 1;
     if (native?.unavailable !== undefined) this.pairOf(cell, seed).group = 'other';
-    // A general campaign is charged per event, and a campaign file per run. A run that has crashed reports no events.
+    // A general campaign is charged per event, and a campaign file per run or trial. A run that has crashed reports no events.
     if (cell.isGeneral && events > 0) {
       this.charge(cell, seed, 'events', factor * events, EVENTS_PER_MS * this.timeOf(summary, duration));
       this.measured.runs++;
       this.measured.events += events;
-    } else this.charge(cell, seed, 'averageRuns', factor);
+    } else this.charge(cell, seed, 'averageRuns', factor * (summary.trials ?? 1));
     return stored;
   }
 

@@ -1,9 +1,9 @@
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashPoint, CrashReport } from '../../core/world/crash-points.ts';
+import type { DeclaredTest } from '../../core/world/function-tests.ts';
 import { FILE_SYSTEMS } from '../../worlds/node/machine/drawn-disk.ts';
 import { LookAhead, type SearchTask } from '../search/look-ahead.ts';
-import { SNAPSHOT_CHECKER } from '../snapshots/confirm.ts';
 import { doubtAbout, type Focus, inFocus, withinLimits } from './focus.ts';
 import {
   type CrashState,
@@ -20,26 +20,36 @@ import {
 /** The default limit on the number of crash states that a search tries. */
 export const DEFAULT_STATE_LIMIT = 1_000;
 
+/** The number of crash states that a test's option `crashPoints` requests. The option does not apply to a spec of another mode. */
+export function declaredCrashLimit({
+  spec,
+  declared,
+}: {
+  readonly spec: TestSpec;
+  readonly declared?: DeclaredTest;
+}): number | undefined {
+  if (spec.crash || spec.interleave || spec.trial) return undefined;
+  return declared?.crashPoints === true ? DEFAULT_STATE_LIMIT : declared?.crashPoints;
+}
+
 /** A run of the search. */
 export interface CrashTrial {
   readonly outcome: Outcome;
   readonly crash?: CrashReport | undefined;
-  readonly isFromSnapshot?: boolean | undefined;
 }
 
 export interface SearchOptions<T extends CrashTrial> {
   /** Performs and judges a run. Resolves to undefined if the run has no verdict, which ends the search. */
   perform(spec: TestSpec): Promise<T | undefined>;
-  /** Repeats from time zero a run that continued from a snapshot. Called before the search reports that run. */
-  confirm?(spec: TestSpec, trial: T): Promise<T | undefined>;
+  isStopped?(): boolean;
   readonly limit: number;
   readonly focus?: Focus | undefined;
   /** Whether the file system is normally chosen by the seed. If so, the search tries each file system, unless the spec names one. */
   readonly drawsFileSystem: boolean;
   /** The number of concurrent runs. It does not change the result. */
   readonly parallel?: number | undefined;
-  /** Called with the number of states that the search is going to try. */
-  onPlan?(states: number): void;
+  /** Called with the numbers of tried and of chosen states. */
+  onProgress?(tried: number, chosen: number): void;
 }
 
 /**
@@ -62,6 +72,7 @@ export interface SearchResult<T extends CrashTrial> {
   readonly sites: { readonly reached: number; readonly crashed: number };
   /** Whether the survey was truncated because the test has too many steps. */
   readonly isCut: boolean;
+  readonly isStopped?: boolean | undefined;
   /** The run to store and show: the first that is invalid or has no verdict, or else the first undecided run. */
   readonly failure?:
     | { readonly spec: TestSpec; readonly trial?: T | undefined; readonly point?: CrashPoint }
@@ -111,6 +122,8 @@ class Search<T extends CrashTrial> {
   private failedSurvey: SearchResult<T>['failure'];
   private passed: T | undefined;
   private isTruncated = false;
+  private isStopped = false;
+  private chosenStates = 0;
 
   constructor(options: SearchOptions<T>) {
     this.options = options;
@@ -118,14 +131,14 @@ class Search<T extends CrashTrial> {
   }
 
   async run(spec: TestSpec): Promise<SearchResult<T>> {
-    const { limit, focus, onPlan } = this.options;
+    const { limit, focus } = this.options;
     const all = mergedPoints(await this.surveys(spec));
     // If the unmodified test already fails, try only its own `losePower()` calls, to identify the failing disk state.
     const candidates =
       this.failedSurvey === undefined ? all : all.filter(({ point }) => 'powerLoss' in point.address);
     const focused = focus === undefined ? [] : inFocus(candidates, focus);
     const chosen = this.failure === undefined ? withinLimits(candidates, focused, limit) : [];
-    onPlan?.(countStates(chosen));
+    this.chosenStates = countStates(chosen);
     for (const [i, planned] of chosen.entries()) this.positions.set(planned, i);
     await this.tryAll([...mostPromising(chosen), ...chosen]);
     await this.lookAhead.drain();
@@ -145,6 +158,7 @@ class Search<T extends CrashTrial> {
       results,
       limit,
       isCut,
+      isStopped: this.isStopped,
       failure,
       doubt,
       passed,
@@ -200,6 +214,7 @@ class Search<T extends CrashTrial> {
         if (result === undefined) return;
         isInterrupted = result === 'interrupted' && point.round > 0;
         this.results.set(state.key, result);
+        this.options.onProgress?.(this.results.size, this.chosenStates);
       }
       if (states.every(({ key }) => this.results.get(key) === 'recovered')) {
         const kind = `${round}/${this.callsOf.get(states[0]!.key)!}` as const;
@@ -219,16 +234,13 @@ class Search<T extends CrashTrial> {
     const ahead = following.filter(
       ({ state: { key } }) => this.results.get(key) !== 'recovered' && !keys.has(key) && keys.add(key),
     );
-    let trial = await this.lookAhead.take(
+    const trial = await this.lookAhead.take(
       this.runOf(task),
       ahead.map((other) => this.runOf(other)),
     );
-    let result = this.classify(task, trial, skips);
-    const isReported = result === 'failed' || (result === 'undecided' && this.undecided === undefined);
-    if (isReported && trial?.isFromSnapshot && this.options.confirm !== undefined) {
-      trial = await this.options.confirm(spec, trial);
-      result = this.classify(task, trial, skips);
-    }
+    this.isStopped = trial === undefined && this.options.isStopped?.() === true;
+    if (this.isStopped) return undefined;
+    const result = this.classify(task, trial, skips);
     if (result === 'failed') {
       this.failure = { spec, trial, point };
       return undefined;
@@ -249,8 +261,6 @@ class Search<T extends CrashTrial> {
     const { valid, verdicts } = trial.outcome;
     const { wasInterrupted, hitCall, restartFailed } = trial.crash;
     const failed = verdicts.filter((verdict) => verdict.valid === false).map(({ checker }) => checker);
-    if (valid === 'unknown' && verdicts.some(({ checker }) => checker === SNAPSHOT_CHECKER))
-      return 'undecided';
     if (wasInterrupted) {
       if (failed.some((checker) => !['failures', 'crashes', 'ledger'].includes(checker))) return 'failed';
       return !hitCall || skips ? 'interrupted' : 'uncaught';

@@ -65,13 +65,23 @@ export function verdictOf(search: SearchResult<CrashTrial>, history?: History): 
 }
 
 /** The reasons why a search that found nothing has not checked every state. */
-function gapsOf({ points, sites, states, results, limit, isCut }: SearchResult<CrashTrial>): string[] {
+function gapsOf({
+  points,
+  sites,
+  states,
+  results,
+  limit,
+  isCut,
+  isStopped,
+}: SearchResult<CrashTrial>): string[] {
   const { recovered, interrupted, premature } = results;
   const untried = states - recovered - interrupted - premature;
   const bounded = points.filter(({ isBounded }) => isBounded).length;
   const statesWere = (n: number) => `${counted(n, 'crash state')} ${n === 1 ? 'was' : 'were'}`;
   return [
+    isStopped === true && `${statesWere(untried)} not tried: the search was stopped; raise its budget`,
     untried > 0 &&
+      !isStopped &&
       `${statesWere(untried)} not tried: the limit is ${grouped(limit)}, which covers ${grouped(sites.crashed)} of ${counted(sites.reached, 'site')}; raise it, or shorten the test`,
     interrupted > 0 &&
       `${statesWere(interrupted)} not checked: the crash interrupted an operation, and the test ended there; catch the error, or use record(...)`,

@@ -10,6 +10,8 @@ import { locate, routeIn } from './operation-names.ts';
 export interface Scenario extends Pick<Trial, 'operation' | 'with'> {
   /** Whether it belongs to the plan. The other scenarios repeat one that does, or have no conflict. */
   readonly isPlanned: boolean;
+  /** Whether it races one kind of writing operation with itself. Each such scenario has one trial before any other work. */
+  readonly isInFirstRound?: boolean;
   /** The first operations of the same kinds, which show how long their background work takes. */
   readonly probes: readonly number[];
   /** The kinds of the calls that no earlier operation makes. */
@@ -53,7 +55,7 @@ export function scenariosOf(survey: TestSurvey, count: number): Scenario[] {
     const [twice, alone] = [scenarioOf(a, a, isFirst), { ...scenarioOf(a, undefined, isFirst), newCalls }];
     if (isFirst)
       planned.push(
-        [a.isRead ? RANK.reads : RANK.twice, twice],
+        [a.isRead ? RANK.reads : RANK.twice, { ...twice, isInFirstRound: !a.isRead || a.hasWritten }],
         [a.isRead ? RANK.reads : hasRoom ? RANK.twice : RANK.interruption, alone],
       );
     else others.push(twice, alone);
@@ -70,7 +72,10 @@ export function scenariosOf(survey: TestSurvey, count: number): Scenario[] {
     const conflict = isOpen ? conflictBetween(a, b) : undefined;
     if (conflict !== undefined) tries.set(pairKind, MAX_TRIES);
     if (conflict !== undefined && isNew(windows, conflict.key))
-      planned.push([conflict.rank, scenarioOf(a, b, true)]);
+      planned.push([
+        conflict.rank,
+        { ...scenarioOf(a, b, true), isInFirstRound: a.hasWritten && a.kind === b.kind },
+      ]);
     else if (a.isWrite) others.push(scenarioOf(a, b, false));
   }
   planned.sort(([rankA, a], [rankB, b]) => rankA - rankB || a.operation - b.operation);

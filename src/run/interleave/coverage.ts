@@ -46,6 +46,8 @@ export function unsearchable(
 export class Coverage {
   /** The number of trials that ran. It counts against the limit. */
   trials = 0;
+  /** Whether a budget or the user has ended the search. */
+  isStopped = false;
   /** The number of trials that did not reach their operations or their call. */
   private missed = 0;
   private readonly survey: TestSurvey;
@@ -171,7 +173,9 @@ export class Coverage {
     ];
     const reason =
       trials === 0
-        ? 'no operation could be interleaved or interrupted'
+        ? this.isStopped
+          ? 'the search was stopped before its first trial'
+          : 'no operation could be interleaved or interrupted'
         : spec.trial !== undefined && !this.isPlanComplete
           ? 'the bug of this trial may have moved, and the search for it did not finish; search again with momus test --interleave'
           : undefined;
@@ -211,7 +215,9 @@ export class Coverage {
       untried.length > 0 &&
         blindSpot(
           'untried-interleavings',
-          `the limit of ${counted(limit, 'trial')} left out ${untried.join(' and ')} of the plan; raise it with --interleave=${4 * limit} or the test option`,
+          this.isStopped
+            ? `the search was stopped before ${untried.join(' and ')} of the plan; raise its budget`
+            : `the limit of ${counted(limit, 'trial')} left out ${untried.join(' and ')} of the plan; raise it with --interleave=${4 * limit} or the test option`,
         ),
       failing.length > 0 &&
         blindSpot(

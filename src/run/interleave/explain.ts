@@ -39,6 +39,8 @@ export interface ExplainOptions {
   readonly runner: TrialRunner;
   readonly acceptedPaths: readonly string[];
   readonly recoveryTime: Nanos;
+  /** Whether to skip the expensive experiments. A violation is then only a suspicion. */
+  readonly isQuick?: boolean;
   /** Receives each further run under the test's seed. */
   onRun?(run: TrialRun): void;
   /** Whether a violation has been reported before, so that no more experiments are needed. */
@@ -51,7 +53,7 @@ type Variation = Pick<Trial, 'variant' | 'restarts'> & { readonly hasOtherSeed?:
 /** Returns undefined if too few serial runs have finished. `first` must have an outcome. */
 export async function explain(first: TrialRun, options: ExplainOptions): Promise<Explanation | undefined> {
   const short = await compareWithSerialRuns(first, undefined, options);
-  if (short === undefined || isDecided(short, options)) return short;
+  if (short === undefined || options.isQuick || isDecided(short, options)) return short;
   const { trial, outcome } = first;
   if (!isInterrupted(outcome!) && !isInState(short.match, outcome!)) return short;
   const waits = isInterrupted(outcome!) ? [FIRST_WAIT, options.recoveryTime] : [FIRST_WAIT];
@@ -93,6 +95,7 @@ async function compareWithSerialRuns(
   let explanation: Explanation | undefined;
   let hasVariant = false;
   for (const variation of variationsFor(outcome)) {
+    if (variation.hasOtherSeed && options.isQuick) return explanation;
     if (variation.hasOtherSeed && !mayNeedOtherSeed(explanation!.match)) continue;
     const [orders, before] = [[...mainOrders], references.length];
     for (const order of orders) {

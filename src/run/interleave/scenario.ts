@@ -13,6 +13,7 @@ import {
 import { generalPath } from '../../../checkers/serial/paths.ts';
 import { lastValueOf, SERIAL_CHECKER } from '../../../checkers/serial/serial.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
+import type { TestResult } from '../../core/function-test/run/task.ts';
 import { acceptedPaths } from '../../core/spec/accept.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
@@ -37,6 +38,7 @@ export interface Finding {
   readonly keys: readonly string[];
   /** The verdict of the trial from a snapshot. Its spec replays the trial. */
   readonly outcome: Outcome;
+  readonly result: TestResult;
   readonly inputs: TrialInputs;
 }
 
@@ -54,6 +56,8 @@ export interface Turn {
   /** Whether a constraint has caught a race, so that the next trials may well show one. */
   isClose: boolean;
   readonly findings: Finding[];
+  /** A trial that the cheap experiments do not explain. The scenario's next turn only examines it further. */
+  suspect?: Finding;
   /** The comparisons of the trials that passed. */
   readonly matches: Match[];
   /** The blind spots of its runs. */
@@ -82,7 +86,9 @@ export class ScenarioSearch {
   private promising: ReadonlySet<Step | undefined> = new Set();
   private settle: Nanos = 0;
   private serial: TrialOutcome | undefined;
-  private turn!: Turn;
+  /** The latest turn, which may be unfinished. */
+  turn!: Turn;
+  private suspect: TrialRun | undefined;
   /** The keys of the scenario's findings, and the paths in which they differ from serial runs. */
   private readonly reported = new Set<string>();
   private readonly wrongPaths = new Set<string>();
@@ -105,6 +111,7 @@ export class ScenarioSearch {
       ...lists,
     };
     this.turn = turn;
+    const isQuick = this.remaining === undefined && this.scenario.isInFirstRound === true;
     if (this.remaining === undefined) {
       const steps = await this.chooseSteps();
       this.promising = new Set(steps.planned.slice(0, steps.promising));
@@ -118,14 +125,23 @@ export class ScenarioSearch {
     const { planned, others } = this.remaining;
     const steps = planned.length > 0 ? planned : others;
     const isPromising = this.promising.has(steps[0]);
+    const { suspect } = this;
+    this.suspect = undefined;
+    // After a race, the other delays most likely show the same bug.
+    const postponeRest = () => others.unshift(...planned.splice(0));
+    if (suspect !== undefined && (await this.examine(suspect, false))) postponeRest();
     // The less promising trials wait until the other scenarios have had their turn.
-    while (steps.length > 0 && turn.performed < TURN && this.promising.has(steps[0]) === isPromising) {
+    while (
+      !suspect &&
+      steps.length > 0 &&
+      turn.performed < TURN &&
+      this.promising.has(steps[0]) === isPromising
+    ) {
       turn.performed++;
-      const hasRaced = await this.perform(steps.shift()!);
-      if (!hasRaced || steps !== planned || this.scenario.with === undefined) continue;
-      // The other delays most likely show the same bug.
-      others.unshift(...planned.splice(0));
-      break;
+      const trial = { ...this.trialOf(this.scenario, this.settle), ...steps.shift()! };
+      const hasRaced = await this.examine(await this.context.runner.run(trial), isQuick);
+      if (hasRaced && steps === planned && this.scenario.with !== undefined) postponeRest();
+      if (isQuick && turn.performed > turn.missed) break;
     }
     return Object.assign(turn, {
       planned: planned.length,
@@ -200,11 +216,10 @@ export class ScenarioSearch {
     return this.hasPassed(run) ? run.outcome : undefined;
   }
 
-  /** Performs a trial. Returns true if it has shown a new race. */
-  private async perform(step: Step): Promise<boolean> {
+  /** Compares a trial with serial runs. Returns true if it has shown a new race. */
+  private async examine(run: TrialRun, isQuick: boolean): Promise<boolean> {
     const { turn } = this;
     const { spec, runner, recoveryTime } = this.context;
-    const run = await runner.run({ ...this.trialOf(this.scenario, this.settle), ...step });
     if (!this.hasPassed(run)) return false;
     const { trial } = run;
     turn.unread.push(...run.outcome!.unread);
@@ -219,6 +234,7 @@ export class ScenarioSearch {
     }
     const explanation = await explain(run, {
       ...{ runner, recoveryTime, acceptedPaths: acceptedPaths(spec.accept) },
+      isQuick,
       onRun: (other) => this.hasPassed(other),
       isReported: (one) => this.isReported(one),
     });
@@ -236,7 +252,17 @@ export class ScenarioSearch {
       references: explanation.references,
       trial: explanation.run.trial,
     };
-    this.report(this.judge(trial, explanation.run, inputs), inputs, keysOf(explanation));
+    const finding = findingOf(
+      this.judge(trial, explanation.run, inputs),
+      explanation.run,
+      inputs,
+      keysOf(explanation),
+    );
+    if (isQuick) {
+      [this.suspect, turn.suspect] = [run, finding];
+      return false;
+    }
+    this.report(finding);
     // A constraint has caught this race. With another delay the operation may get past it.
     if (explanation.anomaly.kind === 'unhandled-conflict') {
       this.promising = new Set(this.remaining!.planned);
@@ -275,7 +301,7 @@ export class ScenarioSearch {
       return true;
     }
     const isUnavailable = outcome.valid !== false && run.result.history.fCode(UNAVAILABLE_EVENT) >= 0;
-    if (!isUnavailable) this.report(outcome, inputs, []);
+    if (!isUnavailable) this.report(findingOf(outcome, run, inputs, []));
     else if (run.trial.kind !== 'serial') this.turn.missed++;
     if (lastValueOf(run.result.history, UNAVAILABLE_EVENT) === SUITE_WENT_ON)
       this.turn.blindSpots.push(blindSpot('unrepeatable-operations', SUITE_WENT_ON));
@@ -287,11 +313,19 @@ export class ScenarioSearch {
     return judgeFunctionTest({ ...spec, trial }, withInputs(result!, inputs));
   }
 
-  private report(outcome: Outcome, inputs: TrialInputs, callKeys: readonly string[]): void {
-    const keys = [...symptomKeysOf(outcome), ...callKeys];
-    if (!keys.some((key) => this.reported.has(key))) this.turn.findings.push({ keys, outcome, inputs });
-    for (const key of keys) this.reported.add(key);
+  private report(finding: Finding): void {
+    if (!finding.keys.some((key) => this.reported.has(key))) this.turn.findings.push(finding);
+    for (const key of finding.keys) this.reported.add(key);
   }
+}
+
+function findingOf(
+  outcome: Outcome,
+  run: TrialRun,
+  inputs: TrialInputs,
+  callKeys: readonly string[],
+): Finding {
+  return { keys: [...symptomKeysOf(outcome), ...callKeys], outcome, result: run.result!, inputs };
 }
 
 function callsOf(outcome: TrialOutcome | undefined, label: Label): ObservedCall[] {

@@ -1,15 +1,17 @@
 import type { Verdict } from '../../../checkers/checker.ts';
-import { together } from '../../../checkers/compose.ts';
 import { SERIAL_CHECKER, trialReportIn } from '../../../checkers/serial/serial.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
-import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { DEFAULT_RECOVERY_TIME } from '../../core/world/interleaving.ts';
+import { DEFAULT_RECOVERY_TIME, DEFAULT_TRIALS } from '../../core/world/interleaving.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { LookAhead } from '../search/look-ahead.ts';
-import { type Scenario, scenariosLike, scenariosOf } from './choose-scenarios.ts';
+import type { SearchHost } from '../search/search.ts';
+import { isUnconfirmed } from '../snapshots/confirm.ts';
+import { Agenda, isMinor } from './agenda.ts';
+import { scenariosLike, scenariosOf } from './choose-scenarios.ts';
 import { Coverage, unsearchable } from './coverage.ts';
 import { type Finding, ScenarioSearch, type Turn } from './scenario.ts';
 import { type PerformRun, TrialRunner } from './trial-runner.ts';
@@ -17,21 +19,24 @@ import { type PerformRun, TrialRunner } from './trial-runner.ts';
 /** The search for the bug of a stored trial may exceed its limit by this factor, since only a complete plan shows a fix. */
 const RECHECK_FACTOR = 10;
 
-/** Beyond the plan, at least this many scenarios take turns, so that the workers have something to do. */
-const MIN_QUEUED = 8;
-
 /** The number of turns per worker that may run ahead of the search. Turns differ much in length. */
 const REACH = 6;
 
-export interface InterleaveOptions {
+const NO_SUCCESS =
+  'nothing was interleaved, because no request of the test succeeded; its output may show why';
+
+export interface InterleaveOptions
+  extends Pick<SearchHost, 'parallel' | 'isStopped' | 'isLate' | 'onProgress' | 'announce'> {
   readonly perform: PerformRun;
-  /** The number of scenarios that run at once. It does not change the result. */
-  readonly parallel?: number | undefined;
   readonly recoveryTime?: Nanos | undefined;
-  /** Called once for each distinct finding, as soon as it is certain. */
+  /** Whether the limit applies only beyond the plan. */
+  readonly completesPlan: boolean;
+  /** Called once for each distinct finding. A stopped search also passes the trials that it has not examined fully. */
   onFinding(finding: Finding): Promise<void>;
-  /** Called after some more trials, with the evidence so far. */
-  onTrials?(count: number, coverage: Pick<Coverage, 'verdict' | 'expectedTrials'>): void;
+  /** Called for a trial of the first round whose data looks wrong. */
+  onSuspect(finding: Finding): void;
+  /** Called if the undisturbed run did not pass. */
+  onFailedTest(result: TestResult, outcome: Outcome): Promise<void>;
 }
 
 export interface InterleaveResult {
@@ -67,7 +72,15 @@ export async function searchInterleavings(
   const survey = undisturbed.survey!;
   const limit = spec.interleave! * (trial === undefined ? 1 : RECHECK_FACTOR);
   const scenarios = trial === undefined ? scenariosOf(survey, limit) : scenariosLike(trial, survey);
-  const problem = unsearchable(undisturbed, scenarios, trial);
+  const { operations } = survey;
+  // A passing test may consist of rejected requests that write, such as failed logins.
+  const isBroken =
+    operations.length > 0 &&
+    !operations.some(({ hasSucceeded }) => hasSucceeded) &&
+    (outcome.valid !== true || scenarios.length === 0);
+  const problem = isBroken ? NO_SUCCESS : unsearchable(undisturbed, scenarios, trial);
+  if (isBroken && outcome.valid !== true) options.announce(NO_SUCCESS);
+  if (outcome.valid !== true) await options.onFailedTest(undisturbed, outcome);
   // A failing test of a suite says nothing about its other tests.
   const mayGoOn = outcome.valid === true || (survey.commands === 'with requests' && trial === undefined);
   if (!mayGoOn || problem !== undefined) {
@@ -75,7 +88,6 @@ export async function searchInterleavings(
     const verdict = { checker: SERIAL_CHECKER, anomalies: [], counts: {}, vacuous: [], reason };
     return { undisturbed, outcome, verdict: { ...verdict, valid: 'unknown' } };
   }
-  const { parallel = 1 } = options;
   const runner = new TrialRunner(survey, options.perform);
   const context = {
     spec: test,
@@ -85,62 +97,63 @@ export async function searchInterleavings(
     recoveryTime: options.recoveryTime ?? DEFAULT_RECOVERY_TIME,
   };
   const coverage = new Coverage(survey, scenarios, { spec, verdicts: outcome.verdicts });
-  const lookAhead = new LookAhead<Turn>(parallel, parallel === 1 ? 1 : REACH * parallel);
-  const reported = new Set<string>();
-  const tasks = scenarios.map((scenario, i) => {
-    const search = new ScenarioSearch(scenario, context);
-    return { id: String(i), snapshot: scenario.operation, scenario, perform: () => search.takeTurn() };
-  });
-  const plan = tasks.filter(({ scenario }) => scenario.isPlanned);
-  const unplanned = tasks.filter(({ scenario }) => !scenario.isPlanned);
-  const others: typeof tasks = [];
-  try {
-    while (coverage.trials < limit) {
-      // Beyond the plan, further trials of its scenarios alternate with new scenarios.
-      if (plan.length === 0) others.push(...unplanned.splice(0, Math.max(1, MIN_QUEUED - others.length)));
-      const task = plan.shift() ?? others.shift();
-      if (task === undefined) break;
-      const turn = await lookAhead.take(task, [...plan, ...others]);
-      coverage.add(task.scenario, turn);
-      options.onTrials?.(turn.performed, coverage);
-      // The numbers of an old trial select many scenarios, and their plans are enough.
-      const goesOn = turn.others > 0 && (trial === undefined || trial.names !== undefined);
-      // Every kind of operation has a turn before any has its second.
-      const firstPair = plan.findIndex(({ scenario }) => isPair(scenario));
-      const precedesPairs = turn.isPromising && !isPair(task.scenario) && firstPair >= 0;
-      if (turn.planned > 0) plan.splice(turn.isClose ? 0 : precedesPairs ? firstPair : plan.length, 0, task);
-      else if (goesOn) others.push(task);
-      for (const finding of turn.findings) {
-        if (!finding.keys.some((key) => reported.has(key))) await options.onFinding(finding);
-        for (const key of finding.keys) reported.add(key);
-      }
-      if (
-        trial !== undefined &&
-        (reported.size > 0 || (plan.length === 0 && coverage.trials >= spec.interleave!))
-      )
-        break;
-    }
-  } finally {
-    await lookAhead.drain();
-  }
+  const searches = scenarios.map((scenario) => new ScenarioSearch(scenario, context));
+  await takeTurns(searches, coverage, { ...options, spec, limit });
   return { undisturbed, outcome, verdict: coverage.verdict() };
 }
 
-function isPair({ operation, with: other = operation }: Scenario): boolean {
-  return other !== operation;
-}
-
-/** Returns the outcome of a search without findings, whose undisturbed run has passed. */
-export function outcomeOfSearch({ outcome, verdict }: InterleaveResult, spec: TestSpec): Outcome {
-  const verdicts = withStrictVerdict([...outcome.verdicts, verdict], spec);
-  return { ...outcome, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
+/** Gives the scenarios their turns, and passes on their findings: wrong data after the first round, and the others after the plan. */
+async function takeTurns(
+  searches: readonly ScenarioSearch[],
+  coverage: Coverage,
+  {
+    spec: { trial, interleave },
+    limit,
+    parallel,
+    ...options
+  }: InterleaveOptions & { readonly spec: TestSpec; readonly limit: number },
+): Promise<void> {
+  // The numbers of an old trial select many scenarios, and their plans are enough.
+  const agenda = new Agenda(searches, trial === undefined || trial.names !== undefined);
+  const lookAhead = new LookAhead<Turn>(parallel, parallel === 1 ? 1 : REACH * parallel);
+  const isAtLimit = () =>
+    (coverage.trials >= limit && !(options.completesPlan && agenda.hasPlan)) ||
+    (trial !== undefined && (agenda.hasFound || (!agenda.hasPlan && coverage.trials >= interleave!)));
+  try {
+    while (!options.isStopped()) {
+      const { hasPlan } = agenda;
+      const work = agenda.next(options.isLate(), isAtLimit());
+      if (work === undefined) return;
+      if ('finding' in work) {
+        await options.onFinding(work.finding);
+        continue;
+      }
+      const turn = await lookAhead.take(work.task, work.following);
+      if (turn.suspect && !isMinor(turn.suspect)) options.onSuspect(turn.suspect);
+      agenda.add(work.task, turn);
+      coverage.add(work.task.scenario, turn);
+      options.onProgress(
+        coverage.trials,
+        Math.max(coverage.expectedTrials, coverage.trials + agenda.planned),
+      );
+      if (hasPlan && !agenda.hasPlan && coverage.expectedTrials > DEFAULT_TRIALS)
+        options.announce('completed the plan; the further trials are less likely to find a bug');
+    }
+  } catch (error) {
+    if (error instanceof InvariantError || !options.isStopped()) throw error;
+  } finally {
+    await lookAhead.drain();
+    coverage.isStopped = options.isStopped();
+    for (const finding of agenda.remainingFindings(coverage.isStopped)) await options.onFinding(finding);
+  }
 }
 
 /**
  * Orders findings: wrong states that clients can see, other failures such as crashes, differences in the responses alone, differences
- * in a database alone, unhandled errors, and undecided runs.
+ * in a database alone, unhandled errors, undecided runs, and unconfirmed findings.
  */
 export function rankOf({ valid, verdicts }: Pick<Outcome, 'valid' | 'verdicts'>): number {
+  if (isUnconfirmed({ verdicts })) return 6;
   const serial = verdicts.find(({ checker, valid }) => checker === SERIAL_CHECKER && valid === false);
   if (serial === undefined) return valid === false ? 1 : 5;
   if (serial.anomalies[0]!.kind === 'unhandled-conflict') return 4;
@@ -159,5 +172,5 @@ export function titleOf(
   // The subtype is part of a finding's ID, and calls any two requests of one route "twice".
   const { title } = trialReportIn(verdicts) ?? {};
   const subtype = title === undefined ? first.subtype : first.subtype?.replace(/^.* twice/, () => title);
-  return `${first.kind}: ${subtype ?? first.error ?? first.message}${isSpecific && first.conflict ? `, on ${first.conflict}` : ''}`;
+  return `${isUnconfirmed({ verdicts }) ? 'unconfirmed ' : ''}${first.kind}: ${subtype ?? first.error ?? first.message}${isSpecific && first.conflict ? `, on ${first.conflict}` : ''}`;
 }

@@ -9,8 +9,9 @@ import { storedTrial } from './shown-trial.ts';
 const THREAD = new URL('./page-thread.js', import.meta.url);
 
 /** Writes a page, which takes about as long as the run did. Returns the reason on failure, and undefined on success. */
-export async function writePage(task: PageTask): Promise<string | undefined> {
+export async function writePage(task: PageTask, mayReplay = true): Promise<string | undefined> {
   if (await writeTrialPage(task).catch(() => false)) return undefined;
+  if (!mayReplay) return 'no time was left to replay it';
   const isComplete = (messages: readonly PageMessage[]) => messages.length > 0;
   const loan = lendProcesses();
   const threadTask: PageThreadTask = { ...task, loan: loan.name };

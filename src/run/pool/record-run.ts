@@ -1,5 +1,6 @@
 import { encodeHistory } from '../../../histories/encode.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
+import type { TestResult } from '../../core/function-test/run/task.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import { LONG_STALL, type Stall } from '../../core/watchdog/hang.ts';
@@ -28,16 +29,9 @@ import {
   timeLeftOf,
 } from './run-task.ts';
 
-/**
- * Performs and judges one run, and stores it according to `task.keep`. An exception becomes a `crashed` result.
- * `unconfirmed` is the outcome of an earlier attempt, usually from a snapshot, which this run must reproduce from time zero.
- */
-export async function recordRun(
-  seed: Seed,
-  task: RunTask,
-  store: Store,
-  unconfirmed?: Outcome,
-): Promise<RunResult> {
+/** Performs and judges one run, and stores it according to `task.keep`. An exception becomes a `crashed` result. */
+export async function recordRun(seed: Seed, task: RunTask, store: Store): Promise<RunResult> {
+  const { unconfirmed } = task;
   // Real-time runs cannot be replayed, so they are always stored.
   const repeatable = isSimulated(task.spec.world);
   // A sabotaged run is never stored, because its failure is not a bug in the system.
@@ -91,9 +85,8 @@ export async function recordRun(
     if ((isFromSnapshot || lacksLogs) && outcome.valid !== true && !task.isTrial)
       return await recordRun(
         seed,
-        { ...task, spec: { ...task.spec, ...(timeLimit && { timeLimit }) } },
+        { ...task, spec: { ...task.spec, ...(timeLimit && { timeLimit }) }, unconfirmed: outcome },
         store,
-        outcome,
       );
     const took = performance.now() - began;
     // Discard the coverage of a failing run, because branches from it would only repeat the failure.
@@ -115,7 +108,11 @@ export async function recordRun(
       const attachments =
         outcome.valid === true && repeatable && !task.bringsHistory
           ? {}
-          : { history: encodeHistory(history), logs: readLogs() };
+          : {
+              history: encodeHistory(history),
+              thrown: (performed as Partial<TestResult>).thrown,
+              logs: readLogs(),
+            };
       const judged = summarizeFindings(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
       return { ...common, ...attachments, judged, run: undefined, notKept: undefined };
     }

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -23,6 +24,7 @@ import {
   type CrashedRun,
   HEARTBEAT,
   isBroken,
+  isInvalid,
   isPast,
   JUDGING,
   newSharedCounters,
@@ -34,7 +36,6 @@ import {
   STALLED,
   STOP,
   THREAD_NUMBER,
-  TRIALS_SPARED,
   WORKER_ID,
 } from './run-task.ts';
 import { Semaphore } from './semaphore.ts';
@@ -83,11 +84,13 @@ export class RunPool {
   private readonly worker: URL;
   private readonly usesOwnWorkers: boolean;
   private piscina: Piscina<RunTask, Uint8Array[]> | undefined;
-  private readonly localSlots: Semaphore;
+  /** Limits the runs that this thread drives in child processes. */
+  readonly localSlots: Semaphore;
   private readonly activeTasks = new Set<RunTask['signs']>();
   private finished = 0;
-  private spared = 0;
-  private stopping = false;
+  private readonly stopper = new AbortController();
+  /** Aborts when the pool is stopped. */
+  readonly signal: AbortSignal = this.stopper.signal;
   private stopsAtFailure = false;
   private invariantError: InvariantError | undefined;
 
@@ -104,6 +107,7 @@ export class RunPool {
     this.worker = worker;
     this.usesOwnWorkers = usesOwnWorkers;
     this.localSlots = new Semaphore(threads);
+    setMaxListeners(0, this.signal);
   }
 
   /** Number of finished runs. */
@@ -111,14 +115,6 @@ export class RunPool {
     let done = this.finished;
     for (const signs of this.activeTasks) done += Atomics.load(signs, RUNS_DONE);
     return done;
-  }
-
-  /** The number of trials by which the searches of interleavings stay below their limits, as far as they know. */
-  get trialsSpared(): number {
-    return [...this.activeTasks].reduce(
-      (sum, signs) => sum + Atomics.load(signs, TRIALS_SPARED),
-      this.spared,
-    );
   }
 
   /** The longest CPU time for which an active run has made no progress, in ms. */
@@ -164,7 +160,7 @@ export class RunPool {
   }
 
   private requestStop(): void {
-    this.stopping = true;
+    this.stopper.abort();
     for (const signs of this.activeTasks) Atomics.store(signs, STOP, 1);
   }
 
@@ -194,7 +190,7 @@ export class RunPool {
   }
 
   private async attempt(runs: SeedRuns, apart = false): Promise<RunResult[]> {
-    if (this.stopping) return [];
+    if (this.signal.aborted) return [];
     const signs = newSharedCounters();
     this.activeTasks.add(signs);
     const watch = this.watch(signs);
@@ -205,15 +201,15 @@ export class RunPool {
       const results = serialized.map((bytes): RunResult => deserialize(bytes));
       const broken = results.find(isBroken);
       if (broken !== undefined) this.invariantError ??= new InvariantError(broken.error);
-      if (broken !== undefined || (this.stopsAtFailure && results.some(isInvalid))) this.requestStop();
-      if (isCutShort(results, runs) && !this.stopping && !isPast(runs.deadline))
+      // A search decides for itself whether its runs fail the test.
+      const isFailure = !runs.isTrial && runs.unconfirmed === undefined && results.some(isInvalid);
+      if (broken !== undefined || (this.stopsAtFailure && isFailure)) this.requestStop();
+      if (isCutShort(results, runs) && !this.signal.aborted && !isPast(runs.deadline))
         throw new Error(`${results.length} results were returned for ${counted(runs.seeds.length, 'run')}`);
-      // A search of interleavings has one result, but has counted each trial.
-      this.finished += Math.max(results.length, Atomics.load(signs, RUNS_DONE));
-      this.spared += Atomics.load(signs, TRIALS_SPARED);
+      this.finished += results.length;
       return results;
     } catch (error) {
-      if (this.stopping) return terminated(runs, signs, watch.stall);
+      if (this.signal.aborted) return terminated(runs, signs, watch.stall);
       if (runs.seeds.length === 1) {
         const wasJudging = Atomics.load(signs, JUDGING) !== 0;
         if (wasJudging && !apart) return this.attempt(runs, true);
@@ -321,10 +317,6 @@ function causeOfDeath(
 function isCutShort(results: readonly RunResult[], { seeds, untilInvalid }: SeedRuns): boolean {
   if (results.length === seeds.length) return false;
   return !(untilInvalid && isInvalid(results.at(-1)));
-}
-
-function isInvalid(result: RunResult | undefined): boolean {
-  return result?.state === 'judged' && result.outcome.valid === false;
 }
 
 function chunksOf<T>(items: readonly T[], size: number): T[][] {

@@ -3,15 +3,16 @@ import { threadId } from 'node:worker_threads';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { THREAD } from '../../core/determinism/thread-state.ts';
 import { limitOptimizer } from '../../core/runtime/optimizer.ts';
+import { isFunctionTest } from '../../core/spec/test-spec.ts';
 import { currentThreadId } from '../../core/watchdog/cpu-time.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import { Store } from '../../store/store.ts';
-import { isInterleaveSearch } from '../interleave/search.ts';
 import { showProgramOutput } from '../perform/program-output.ts';
 import { recordRun } from './record-run.ts';
-import { recordSearch } from './record-search.ts';
 import {
   HEARTBEAT,
   isBroken,
+  isInvalid,
   isPast,
   isStopped,
   JUDGING,
@@ -32,19 +33,19 @@ export async function runSeeds(task: RunTask): Promise<Uint8Array[]> {
   const store = new Store(task.store);
   const results: Uint8Array[] = [];
   if (task.isShortBatch) limitOptimizer();
-  showProgramOutput();
+  // A simulated function test prints in its own process, and this thread may belong to a test runner.
+  if (!isFunctionTest(task.spec) || !isSimulated(task.spec.world)) showProgramOutput();
   const stopHeartbeat = startHeartbeat(signs);
   try {
     for (const seed of task.seeds) {
       if (isStopped(signs) || isPast(task.deadline)) break;
       Atomics.add(signs, HEARTBEAT, 1);
-      const isSearch = isInterleaveSearch(task.spec) && !task.isTrial;
       const record = task.native ? (await import('./record-native.ts')).recordNative : recordRun;
-      const result = await (isSearch ? recordSearch : record)(seed, task, store);
+      const result = await record(seed, task, store);
       results.push(serialized(result));
       Atomics.add(signs, RUNS_DONE, 1);
       if (isBroken(result)) break;
-      if (untilInvalid && result.state === 'judged' && result.outcome.valid === false) break;
+      if (untilInvalid && isInvalid(result)) break;
     }
   } finally {
     stopHeartbeat();

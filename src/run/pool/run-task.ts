@@ -1,5 +1,6 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import { isAssertionReport } from '../../core/faults/invariant.ts';
+import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { Outcome, ProgramOutput } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Stall } from '../../core/watchdog/hang.ts';
@@ -48,8 +49,8 @@ export interface SeedRuns {
   readonly bringsHistory?: boolean | undefined;
   /** With `keep: 'brought'`, whether a returned history comes with the servers' logs. */
   readonly bringsLogs?: boolean | undefined;
-  /** Set for an interactive search of interleavings. Its trials then count as finished runs. */
-  readonly search?: { readonly parallel: number; readonly announces: boolean } | undefined;
+  /** The outcome of an earlier attempt, usually from a snapshot, which the run must reproduce from time zero. */
+  readonly unconfirmed?: Outcome | undefined;
   readonly trialInputs?: TrialInputs | undefined;
   /** Set if each seed stands for a batch of native runs. It needs `keep: 'brought'`. */
   readonly native?: NativeOptions | undefined;
@@ -91,11 +92,9 @@ export const THREAD_NUMBER = 5;
 export const WORKER_ID = 6;
 /** The CPU time for which the current run has made no progress, in ms; 0 while it makes progress. */
 export const STALLED = 7;
-/** The number of trials by which a search of interleavings expects to stay below its limit. */
-export const TRIALS_SPARED = 8;
 
 export function newSharedCounters(): Int32Array<SharedArrayBuffer> {
-  return new Int32Array(new SharedArrayBuffer(9 * Int32Array.BYTES_PER_ELEMENT));
+  return new Int32Array(new SharedArrayBuffer(8 * Int32Array.BYTES_PER_ELEMENT));
 }
 
 /** Whether the pool has requested a stop. */
@@ -126,9 +125,12 @@ export interface JudgedRun {
   readonly fate?: MutantFate | undefined;
   /** The result for a search of crash points. */
   readonly crash?: CrashReport | undefined;
-  /** For a search of interleavings: its other findings, and the verdict that states what it has covered. */
+  /** For a search: its other findings, the verdict that states what it has covered, and its number of trials. */
   readonly further?: readonly RunResult[] | undefined;
   readonly searched?: Verdict | undefined;
+  readonly trials?: number | undefined;
+  /** The error of a function test, for a test runner. Only with `keep: 'brought'`. */
+  readonly thrown?: ThrownInside | undefined;
   readonly native?: NativeSummary | undefined;
   /** Whether it continued from a snapshot. */
   readonly isFromSnapshot?: boolean | undefined;
@@ -138,6 +140,10 @@ export interface JudgedRun {
   readonly run: string | undefined;
   /** Why storing the run failed, if it did. */
   readonly notKept: string | undefined;
+}
+
+export function isInvalid(result: RunResult | undefined): boolean {
+  return result?.state === 'judged' && result.outcome.valid === false;
 }
 
 /** Lists results together with the further findings of their searches. */

@@ -1,4 +1,5 @@
 // A spec names positions by times and counters, which any change of the test or the program shifts. So its pass alone proves nothing.
+
 import { type PastFailure, type Positions, runsForSignificance } from '../../core/spec/past-failure.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
@@ -6,6 +7,7 @@ import { DEFAULT_TRIALS } from '../../core/world/interleaving.ts';
 import { seedsFrom } from '../../core/world/random.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
+import type { Driver } from '../search/driver.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { lastBranchOf, positionsIn } from '../stored-runs/positions.ts';
 import { findRecordedFaults, findScriptedFaults } from './moved-faults.ts';
@@ -21,7 +23,7 @@ export interface Recheck {
 }
 
 interface RecheckOptions {
-  readonly pool: RunPool;
+  readonly driver: Driver;
   /** The store's directory. */
   readonly store: string;
   /** The number of runs under other seeds that the caller makes. */
@@ -38,7 +40,7 @@ export async function recheck(
   // Each run of a trial under another seed searches for its bug.
   if (spec.trial !== undefined) return options.runs > 0 ? {} : searchForTrial(spec, options);
   if (isCrashState(spec)) return { result: await searchAgain(resolved, past.crashPoint, options) };
-  const probes = new Probes(options.pool, options.store);
+  const probes = new Probes(options.driver.pool, options.store);
   const faultDoubt = await (spec.script === undefined ? findRecordedFaults : findScriptedFaults)(
     spec,
     past,
@@ -50,9 +52,9 @@ export async function recheck(
   return { doubt: `${faultDoubt}; search again with momus test, and replace or delete this regression` };
 }
 
-async function searchForTrial(spec: TestSpec, { pool, store }: RecheckOptions): Promise<Recheck> {
+async function searchForTrial(spec: TestSpec, { driver, store }: RecheckOptions): Promise<Recheck> {
   const search = { spec: { ...spec, interleave: DEFAULT_TRIALS }, seeds: [spec.seed] };
-  const [result] = await pool.run({ ...search, store, keep: 'failures', untilInvalid: false });
+  const [result] = await driver.run({ ...search, store, keep: 'failures', untilInvalid: false });
   return result?.state === 'judged' && result.outcome.valid === true ? {} : { result };
 }
 

@@ -3,10 +3,9 @@ import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashPoint } from '../../core/world/crash-points.ts';
 import { actionOf } from '../crash-points/focus.ts';
-import { searchInPool } from '../crash-points/in-pool.ts';
 import { DEFAULT_STATE_LIMIT } from '../crash-points/search.ts';
-import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
+import type { Driver } from '../search/driver.ts';
 import type { Probes } from './probes.ts';
 
 /** The scripted fault with which a search of crash points has crashed a host. */
@@ -49,14 +48,15 @@ export async function crashPointOf(spec: TestSpec, probes: Probes): Promise<Save
 }
 
 /** Searches the crash points again, because any change of the program renumbers its steps and disk states. */
-export function searchAgain(
+export async function searchAgain(
   resolved: ResolvedSpec,
   saved: SavedCrashPoint | undefined,
-  { pool, store }: { readonly pool: RunPool; readonly store: string },
+  { driver, store }: { readonly driver: Driver; readonly store: string },
 ): Promise<RunResult> {
   const { spec } = resolved;
   const declared = resolved.kind === 'function' ? resolved.declared.crashPoints : undefined;
-  const limit = Math.max(DEFAULT_STATE_LIMIT, typeof declared === 'number' ? declared : 0);
+  const crashLimit = Math.max(DEFAULT_STATE_LIMIT, typeof declared === 'number' ? declared : 0);
   const focus = saved ?? { host: spec.crash?.host ?? scriptedCrashOf(spec)?.node };
-  return searchInPool({ ...resolved, spec: withoutCrash(spec) }, { pool, store, limit, focus });
+  const search = { spec: withoutCrash(spec), seeds: [spec.seed], crashLimit, focus };
+  return (await driver.run({ ...search, store, keep: 'failures', untilInvalid: false }))[0]!;
 }

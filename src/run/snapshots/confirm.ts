@@ -7,6 +7,20 @@ type Judged = Pick<Outcome, 'valid' | 'verdicts' | 'fingerprint'>;
 /** The checker name for the verdict that reports a mismatch between a run from a snapshot and its repetition from time zero. */
 export const SNAPSHOT_CHECKER = 'snapshot';
 
+/** Marks a finding whose search was stopped before it had confirmed the finding. */
+export const UNCONFIRMED: Verdict = {
+  checker: 'confirmation',
+  valid: 'unknown',
+  anomalies: [],
+  counts: {},
+  vacuous: [],
+  reason: 'this finding is unconfirmed, because the search was stopped; replay it, or raise the budget',
+};
+
+export function isUnconfirmed({ verdicts }: Pick<Outcome, 'verdicts'>): boolean {
+  return verdicts.some(({ checker }) => checker === UNCONFIRMED.checker);
+}
+
 const ADVICE =
   'Either the run is not deterministic, or the snapshot was restored incorrectly. Run the seed with --verify-determinism, and repeat the test with MOMUS_SNAPSHOTS=off';
 

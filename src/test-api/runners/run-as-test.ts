@@ -3,12 +3,13 @@ import { Chalk } from 'chalk';
 import { together } from '../../../checkers/compose.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
+import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { TestResult, TestTask } from '../../core/function-test/run/task.ts';
 import { TestRun } from '../../core/function-test/run/test-run.ts';
 import type { LoadedTest } from '../../core/function-test/test-file/declared-tests.ts';
 import { runBlindSpots } from '../../core/spec/blind-spots.ts';
-import type { ProgramOutput } from '../../core/spec/outcome.ts';
+import type { Outcome, ProgramOutput } from '../../core/spec/outcome.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import { defaultTracing, functionTestSpec } from '../../core/spec/resolve-function-test.ts';
 import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
@@ -23,7 +24,9 @@ import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
 import { serversText } from '../../report/servers.ts';
+import { declaredCrashLimit } from '../../run/crash-points/search.ts';
 import { performRedacted } from '../../run/secrets/redacted-run.ts';
+import { confirmedOutcome } from '../../run/snapshots/confirm.ts';
 import { runWithSnapshots } from '../../run/snapshots/function-tests/run-function-test.ts';
 import { startupUseOf } from '../../run/snapshots/use.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
@@ -31,9 +34,8 @@ import { StartedPrograms } from '../../worlds/hosts/installed-programs/started-p
 import { isRealWorld, providerFor, type RealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { RealHosts } from '../../worlds/hosts/real-time/real-hosts.ts';
 import { declaredInWorker } from '../../worlds/hosts/worker-process/run-in-worker.ts';
-import { performInterleaved } from './interleaved-test.ts';
-import { performAsDeclared } from './perform-as-declared.ts';
 import { requestedWorld } from './real-time-test.ts';
+import type { PerformedTest } from './searched-test.ts';
 
 /** The interface between a run and its test runner. */
 export interface RunnerContext {
@@ -88,32 +90,34 @@ export async function runAsTest(
     ...(test.fewSuccesses && { fewSuccesses: true }),
   });
   const performWithSecrets = async (one: TestSpec, maySnapshot: boolean): Promise<TestResult> => {
-    const { script, crash } = one;
-    const inWorker = { ...task, world, traced, date, timeLimit, script, crash, slowStart };
+    const inWorker = { ...task, world, traced, date, timeLimit, fileSystem, slowStart };
     const use = maySnapshot ? startupUseOf(one, test.seeds.at(-1)) : undefined;
     const result =
       here !== undefined && isRealWorld(world)
         ? await runHere(here, { ...task, timeLimit }, world, signal)
-        : await runWithSnapshots(
-            { ...inWorker, fileSystem: one.fileSystem ?? fileSystem },
-            { signal },
-            timeZone,
-            use,
-          );
+        : await runWithSnapshots(inWorker, { signal }, timeZone, use);
     if (result.mistake !== undefined) throw new UsageError(result.mistake);
     return result;
   };
-  const perform = (one: TestSpec, maySnapshot: boolean) =>
-    performRedacted(one, {}, (restored) => performWithSecrets(restored, maySnapshot));
-  if (spec.interleave !== undefined && isRealWorld(world))
-    throw new UsageError(`interleaving needs virtual time, which the ${world} world does not have`);
+  const performOnce = async (unconfirmed?: Outcome): Promise<PerformedTest> => {
+    const performed: TestResult & { readonly isFromSnapshot?: boolean } = await performRedacted(
+      spec,
+      {},
+      (restored) => performWithSecrets(restored, unconfirmed === undefined),
+    );
+    const outcome = judgeFunctionTest(spec, performed);
+    if (performed.isFromSnapshot && outcome.valid !== true) return performOnce(outcome);
+    return {
+      performed,
+      outcome: unconfirmed ? confirmedOutcome(outcome, unconfirmed) : outcome,
+      further: [],
+    };
+  };
+  const crashLimit = declaredCrashLimit({ spec, declared: test });
   const performing =
-    spec.interleave === undefined
-      ? performAsDeclared(spec, test, perform).then((run) => ({ ...run, further: [] }))
-      : performInterleaved(
-          { kind: 'function', spec, declared: test, file: { file: task.file, tests: [test] } },
-          signal,
-        );
+    (spec.interleave ?? crashLimit) === undefined
+      ? performOnce()
+      : (await import('./searched-test.ts')).performSearch(spec, crashLimit, signal);
   const {
     performed,
     outcome: judged,
@@ -125,7 +129,7 @@ export async function runAsTest(
   });
   // A test in this process has printed its output already.
   if (here === undefined || !isRealWorld(world)) showPrinted(task.test, performed.printed);
-  showServers(performed);
+  showServers(judged);
   const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec)];
   const outcome = { ...judged, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
   if (outcome.valid === true) {
@@ -170,7 +174,7 @@ function showPrinted(test: string, printed: ProgramOutput | undefined): void {
 const shownServers = new Set<string>();
 
 /** Prints which servers ran, once for all tests. */
-function showServers({ servers }: TestResult): void {
+function showServers({ servers }: Outcome): void {
   const text = serversText([servers]);
   if (text === undefined || shownServers.has(text)) return;
   shownServers.add(text);

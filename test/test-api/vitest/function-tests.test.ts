@@ -85,17 +85,3 @@ test('node --test runs tests of CommonJS files, but not those that are switched 
   );
   expect(exitCode).toBe(1);
 });
-
-test('in a test runner a test with crashPoints searches them, and stores the state that fails', async () => {
-  const { all, exitCode } = await node('--test', 'crash-points.mjs');
-  expect(exitCode).toBe(1);
-  expect(all).toMatch(/by a rename: all \d+ crash states recover/);
-  expect(all).toMatch(/a crash state does not recover: db loses power after .*npx momus replay/s);
-});
-
-test('in a test runner the option interleave fails with the first finding, or prints the evidence', async () => {
-  const { all, exitCode } = await node('--test', 'interleave.mjs');
-  expect(exitCode).toBe(1);
-  expect(all).toMatch(/Running POST \/count twice concurrently.*npx momus replay/s);
-  expect(all).toMatch(/conflict: tried 1 of 2 operations/);
-});

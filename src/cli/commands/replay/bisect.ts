@@ -6,6 +6,7 @@ import { RunPool } from '../../../run/pool/run-pool.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import { recheck } from '../../../run/regress/recheck.ts';
 import { isCrashState } from '../../../run/regress/saved-crash.ts';
+import { Driver } from '../../../run/search/driver.ts';
 import { pastFailureOf } from '../../../run/stored-runs/past-failure-of.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -33,7 +34,11 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
     const mayHaveMoved = result?.state === 'judged' && (result.outcome.valid === true || isCrashState(spec));
     if (!mayHaveMoved || !isSimulated(spec.world)) return verdictOf(run, result, terminal);
     const failure = recorded === undefined ? past : await pastFailureOf(recorded);
-    const moved = await recheck(resolved, failure, { pool, store: store.folder, runs: 0 });
+    const moved = await recheck(resolved, failure, {
+      driver: new Driver(pool),
+      store: store.folder,
+      runs: 0,
+    });
     if (moved.doubt === undefined) return verdictOf(run, moved.result ?? result, terminal);
     terminal.out(`? ${run}: skipped: ${moved.doubt}`);
     return SKIP;

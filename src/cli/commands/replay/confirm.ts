@@ -2,9 +2,10 @@ import { type PastFailure, runsToConfirm } from '../../../core/spec/past-failure
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
 import { wrap } from '../../../report/layout.ts';
-import { otherRuns, performExtraRunsWithin } from '../../../run/pool/other-runs.ts';
 import { RunBudget } from '../../../run/pool/run-budget.ts';
 import type { RunResult, SeedRuns } from '../../../run/pool/run-task.ts';
+import { otherRuns, performExtraRunsWithin } from '../../../run/regress/other-runs.ts';
+import { Driver } from '../../../run/search/driver.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readBudget } from '../../flags/budget.ts';
@@ -20,7 +21,7 @@ import { blindSpotList, formatManyRuns } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import { worstExitCode } from '../../reports/run-results.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
-import { withProgress } from '../../terminal/progress.ts';
+import { progressOf, withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Returns the number of extra runs that `--runs` requests, which may be 0. */
@@ -57,20 +58,26 @@ export async function performConfirmationRuns(
   terminal: Terminal,
 ): Promise<{ readonly results: RunResult[]; readonly planned: number; readonly interrupted: boolean }> {
   const pool = poolOf(undefined);
-  const progress = { total: most, unit: 'runs', done: () => pool.runsDone };
+  const driver = new Driver(pool);
+  let planned = most;
   const limit = { most, budget: time === undefined ? undefined : new RunBudget(time) };
   const onPlan = (runs: number) => {
-    progress.total = runs;
+    planned = runs;
   };
   const perform = () =>
-    performExtraRunsWithin((runs) => otherRuns(spec, faults, runs), limit, pool, storage, onPlan);
+    performExtraRunsWithin((runs) => otherRuns(spec, faults, runs), limit, driver, storage, onPlan);
   const { result, interrupted } = await interruptible(
     () => pool.stop(),
     terminal,
-    () => withProgress(progress, terminal, perform),
+    () =>
+      withProgress(
+        progressOf(driver, () => planned),
+        terminal,
+        perform,
+      ),
   );
   await pool.close();
-  return { results: result, planned: progress.total, interrupted };
+  return { results: result, planned, interrupted };
 }
 
 /** Result of running a changed program under other seeds. */

@@ -4,6 +4,7 @@ import { formatRunVerdicts } from '../../../report/judged-run.ts';
 import { wrap } from '../../../report/layout.ts';
 import { recordOf } from '../../../report/record/record.ts';
 import { recheck } from '../../../run/regress/recheck.ts';
+import { Driver } from '../../../run/search/driver.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { poolOf } from '../../flags/threads.ts';
@@ -32,7 +33,7 @@ export async function findMovedFailure(
   const searched = await interruptible(
     () => pool.stop(),
     terminal,
-    () => recheck(resolved, past, { pool, store: store.folder, runs }),
+    () => recheck(resolved, past, { driver: new Driver(pool), store: store.folder, runs }),
   ).finally(() => pool.close());
   const unknown = (reason: string, code: number): MovedFailure => ({
     text: wrap(paint.yellow(`? unknown: ${reason}`), width),

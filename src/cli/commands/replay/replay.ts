@@ -15,6 +15,7 @@ import { fingerprintOf } from '../../../run/judging/judge.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import { performTest } from '../../../run/perform/perform-test.ts';
 import { isCrashState } from '../../../run/regress/saved-crash.ts';
+import { isUnconfirmed } from '../../../run/snapshots/confirm.ts';
 import { compareRuns } from '../../../run/stored-runs/compare-runs.ts';
 import { pastFailureOf } from '../../../run/stored-runs/past-failure-of.ts';
 import { isFile } from '../../../store/plain-file.ts';
@@ -44,6 +45,8 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   checkDebuggerFlags(flags);
   const store = new Store(flags.store);
   const recorded = isFile(run) ? undefined : openRun(store.find(run));
+  // An unconfirmed trial lacks some of its serial runs, so its history cannot be compared.
+  if (recorded !== undefined && isUnconfirmed(recorded)) return replay(recorded.specFile, flags, terminal);
   const { resolved, past } = await openSaved(recorded?.specFile ?? run);
   if (!isSimulated(resolved.spec.world)) {
     if (flags.report !== undefined) return showRecorded(recorded, flags.report, terminal);

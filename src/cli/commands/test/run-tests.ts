@@ -1,17 +1,21 @@
-import { totalmem } from 'node:os';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { printNotice } from '../../../core/runtime/notice.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { canBeExplored } from '../../../core/spec/test-spec.ts';
+import { inQuotes } from '../../../core/text/in-quotes.ts';
+import { DEFAULT_TRIALS } from '../../../core/world/interleaving.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import { explore } from '../../../run/explore/explore.ts';
 import { acrossRuns } from '../../../run/judging/across-runs.ts';
 import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import { threadsForShortBatch } from '../../../run/pool/short-batch.ts';
+import { Driver, isSearch } from '../../../run/search/driver.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
+import { readBudget } from '../../flags/budget.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
-import { failuresOf, writeFailurePages } from '../../reports/failure-pages.ts';
+import { failuresOf, REPLAY_OVERTIME, writeFailurePages } from '../../reports/failure-pages.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import {
   endOfStopped,
@@ -23,12 +27,12 @@ import {
 } from '../../reports/run-results.ts';
 import { writeSearchPage } from '../../reports/search-page.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
-import { type PrintAbove, withProgress } from '../../terminal/progress.ts';
+import { type PrintAbove, progressOf, withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 import type { CiFlags } from './ci-reports.ts';
-import { crashLimitOf, searchSeeds } from './crash-points.ts';
-import type { FinishedTest } from './test-suite.ts';
+import { crashLimitOf } from './crash-points.ts';
+import { type FinishedTest, isUntested } from './test-suite.ts';
 import { verifyDeterminism } from './verify-determinism.ts';
 import { virtualSearch } from './virtual-search.ts';
 
@@ -36,10 +40,8 @@ export type RunFlags = Pick<
   TestFlags,
   'bail' | 'explore' | 'crashPoints' | 'threads' | 'store' | 'json' | 'verifyDeterminism' | 'report'
 > &
+  Partial<Pick<TestFlags, 'budget' | 'interleave'>> &
   CiFlags;
-
-/** The memory that a worker of a search of interleavings may need for its own snapshots of the system, in bytes. */
-const WORKER_MEMORY = 2 * 2 ** 30;
 
 /** Prints the results as text. Not used with `--json`. */
 export interface Reporter {
@@ -70,8 +72,12 @@ export async function runTests(
       terminal,
     );
 
-  // A crash-point search does not stop the pool at a failure, because not every failing run in it is a failure of the test.
-  if (flags.bail && crashLimits.every((limit) => limit === undefined)) pool.stopAtFailure();
+  const driver = new Driver(pool, {
+    budget: flags.budget === undefined ? undefined : readBudget(flags.budget),
+    bails: flags.bail,
+    usesAllThreads: flags.threads !== undefined,
+    announce: flags.json ? undefined : printNotice,
+  });
   const store = new Store(flags.store);
   store.prepare();
   const reporter = flags.json ? undefined : textReporter;
@@ -83,34 +89,24 @@ export async function runTests(
     untilInvalid: false,
   } as const;
   const tasks = flags.threads === undefined ? threadsForShortBatch(tests, pool.threads) : undefined;
-  const search = {
-    parallel: Math.max(
-      1,
-      Math.floor(
-        Math.min(pool.threads, flags.threads === undefined ? totalmem() / WORKER_MEMORY : pool.threads) /
-          total,
-      ),
-    ),
-    announces: !flags.json,
-  };
-  const trials = tests.reduce(
-    (sum, { resolved, seeds }) => sum + seeds.length * (resolved.spec.interleave ?? 0),
-    0,
-  );
-  let crashStates = 0;
-  const onPlan = (states: number) => void (crashStates += states);
+  const runs = tests.map(({ resolved: { spec }, seeds }, i) => ({
+    ...commonOptions,
+    spec,
+    seeds,
+    isShortBatch: tasks !== undefined,
+    crashLimit: crashLimits[i],
+    // A budget replaces the default limit.
+    completesPlan:
+      flags.budget !== undefined &&
+      spec.interleave === DEFAULT_TRIALS &&
+      flags.interleave !== String(DEFAULT_TRIALS),
+  }));
   const perform = async (printAbove: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
-    const running = tests.map(({ resolved, seeds }, i) => {
-      const limit = crashLimits[i];
-      if (limit !== undefined)
-        return searchSeeds({ resolved, seeds }, { pool, store: store.folder, limit, onPlan }, flags.bail);
-      return flags.explore
+    const running = tests.map(({ resolved, seeds }, i) =>
+      flags.explore
         ? explore(resolved, { pool, runs: seeds.length, ...commonOptions })
-        : pool.run(
-            { spec: resolved.spec, seeds, ...commonOptions, isShortBatch: tasks !== undefined, search },
-            tasks,
-          );
-    });
+        : driver.run(runs[i]!, tasks),
+    );
     // A failed internal assertion rejects all of these promises, but only the first is awaited. Avoid unhandled rejections.
     for (const test of running) test.catch(() => {});
     const finished: FinishedTest[] = [];
@@ -129,20 +125,17 @@ export async function runTests(
     }
     return finished;
   };
-  const progress = {
-    get total() {
-      return Math.max(trials > 0 ? trials - pool.trialsSpared : total + crashStates, pool.runsDone);
-    },
-    unit: trials > 0 ? 'trials' : 'runs',
-    done: () => pool.runsDone,
-  };
   const { result: finished, interrupted } = await interruptible(
-    () => pool.stop(),
+    () => driver.finishEarly(),
     terminal,
     () =>
-      total === 1 && crashLimits[0] === undefined && trials === 0
+      total === 1 && !isSearch(runs[0]!)
         ? perform()
-        : withProgress(progress, terminal, perform),
+        : withProgress(
+            progressOf(driver, () => total),
+            terminal,
+            perform,
+          ),
   );
   await pool.close();
 
@@ -151,19 +144,14 @@ export async function runTests(
   warnOfLostRecords(results, terminal);
   // Record failure rates only for plain batches. Searches and --bail are biased towards failures.
   for (const [i, test] of finished.entries())
-    if (
-      test.seeds.length > 1 &&
-      !flags.explore &&
-      !flags.bail &&
-      crashLimits[i] === undefined &&
-      trials === 0
-    )
+    if (test.seeds.length > 1 && !flags.explore && !flags.bail && !isSearch(runs[i]!))
       noteRates(test.results, store);
   onResults?.(results);
+  if (driver.isCutShort && !interrupted) terminal.err(`the budget of ${flags.budget} has ended`);
   if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
   const compared = (await ci?.add(finished, store)) ?? finished;
   reporter?.onEnd(compared, store);
-  if (flags.report && !interrupted) {
+  if (flags.report) {
     // New findings get their pages first.
     const [known, fresh] = [true, false].map((wanted) =>
       results.filter((result) => (compared[0]?.isKnown?.(result) ?? false) === wanted),
@@ -171,7 +159,11 @@ export async function runTests(
     await writeFailurePages(
       failuresOf([...fresh!, ...known!]),
       store,
-      { ...flags, isWhole: total === 1 },
+      {
+        ...flags,
+        isWhole: total === 1,
+        replayTime: interrupted ? 0 : driver.isCutShort ? REPLAY_OVERTIME : undefined,
+      },
       terminal,
     );
     await writeSearchPage(
@@ -192,9 +184,12 @@ export async function runTests(
   // Print the JSON last, because its records name the pages that were just written.
   if (flags.json)
     for (const test of finished) printJson(withFurther(test.results), test.descriptions, terminal);
-  return (
-    ci?.finish(finished, interrupted, terminal) ?? (interrupted ? EXIT.interrupted : worstExitCode(results))
-  );
+  const code =
+    ci?.finish(finished, interrupted, terminal) ?? (interrupted ? EXIT.interrupted : worstExitCode(results));
+  const untested = code === EXIT.valid ? finished.filter(isUntested) : [];
+  for (const { resolved } of untested)
+    terminal.err(terminal.paintErr.yellow(`? unknown: ${inQuotes(resolved.spec.workload)} was not tested`));
+  return untested.length > 0 ? EXIT.unknown : code;
 }
 
 function wantsCiReports({ known, updateKnown, junit, sarif }: CiFlags): boolean {

@@ -16,7 +16,7 @@ import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import { openRun } from '../../../store/recorded-run.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { untriagedTraitsOf } from '../../reports/finding-list.ts';
+import { isCertain, untriagedTraitsOf } from '../../reports/finding-list.ts';
 import { worstExitCode } from '../../reports/run-results.ts';
 
 /** A test with its results. */
@@ -81,11 +81,12 @@ export class TestFindings {
     return findings?.every((finding) => finding !== undefined && this.isAccepted(finding)) ?? false;
   }
 
-  /** The exit code without the accepted findings. With `isUpdated`, all findings are accepted. A run without a verdict never is. */
+  /** The exit code without the accepted findings. With `isUpdated`, all confirmed findings are accepted. A run without a verdict never is. */
   exitCode(results: readonly RunResult[], isUpdated: boolean): number {
-    const failing = isUpdated ? [] : this.all.filter((finding) => !this.isAccepted(finding));
-    if (failing.some(({ valid, resembles }) => valid === false && resembles === undefined))
-      return EXIT.invalid;
+    const failing = this.all.filter(
+      (finding) => !this.isAccepted(finding) && (!isUpdated || finding.fastest.isUnconfirmed),
+    );
+    if (failing.some(isCertain)) return EXIT.invalid;
     const others = worstExitCode(results.filter((result) => !this.causes.has(result)));
     return others === EXIT.valid && failing.length > 0 ? EXIT.unknown : others;
   }

@@ -26,6 +26,8 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
     throw new UsageError(
       `--interleave cannot be combined with --${otherMode.replace(/[A-Z]/, (c) => `-${c.toLowerCase()}`)}`,
     );
+  if (flags.budget !== undefined && (flags.mutate || flags.verifyDeterminism))
+    throw new UsageError('--budget cannot be combined with --mutate or --verify-determinism');
   rejectModesWithoutReports(flags);
   const fromFlags = readSpecFlags(settingsOf(system, flags), flagOf);
   const file = flags.spec === undefined ? undefined : readSpecFile(flags.spec);

@@ -10,6 +10,7 @@ import type { Finding } from '../../../run/campaign/findings/findings.ts';
 import { pathFrom } from '../../../run/campaign/findings/known-findings.ts';
 import { type JudgedRun, type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import { isPath } from '../../../run/user-files/user-module.ts';
+import { isCertain } from '../../reports/finding-list.ts';
 import type { RunDescriptions } from '../../reports/many-runs.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 import type { TestFindings } from './test-findings.ts';
@@ -22,6 +23,15 @@ export interface FinishedTest extends ChosenTest {
   readonly descriptions: RunDescriptions;
   /** Whether a run shows only findings that the known-findings file lists. */
   readonly isKnown?: (result: RunResult) => boolean;
+}
+
+/** Whether the budget ended before a test's first verdict, or its search made no trial. A known finding does not excuse that. */
+export function isUntested({ results }: FinishedTest): boolean {
+  return results.every(
+    (one) =>
+      one.state === 'stopped' ||
+      (one.state === 'judged' && one.searched?.valid === 'unknown' && one.trials === 0),
+  );
 }
 
 /** Converts the results of `momus test` for JUnit, SARIF and GitHub: a case for each finding, and for each test without one. */
@@ -75,7 +85,7 @@ function testCase(test: FinishedTest, isInterrupted: boolean): SuiteCase {
       look,
     };
   }
-  if (isInterrupted) return { ...common, state: 'stopped', found: 'stopped' };
+  if (isInterrupted || judged.length === 0) return { ...common, state: 'stopped', found: 'stopped' };
   const spots = new BlindSpots<null>();
   for (const { outcome } of judged) spots.add(evidenceOf(outcome.verdicts), null);
   return {
@@ -88,7 +98,7 @@ function testCase(test: FinishedTest, isInterrupted: boolean): SuiteCase {
 }
 
 function findingCase(finding: Finding, test: FinishedTest, findings: TestFindings): SuiteCase {
-  const { id, valid, kinds, status, resembles, reference } = finding;
+  const { id, valid, kinds, status, reference } = finding;
   const result = findings.runOf(finding) as JudgedRun;
   const record = test.descriptions.record(result);
   const isAccepted = findings.isAccepted(finding);
@@ -97,7 +107,7 @@ function findingCase(finding: Finding, test: FinishedTest, findings: TestFinding
     file: fileOf(test),
     ...sourcePlacesOf(result.outcome.verdicts),
     name: `${name} (${id})`,
-    state: isAccepted ? 'known' : valid === false && resembles === undefined ? 'failed' : 'unknown',
+    state: isAccepted ? 'known' : isCertain(finding) ? 'failed' : 'unknown',
     found: findings.hasKnown ? `${status}: ${name}` : name,
     kind: valid === false ? kinds[0]! : 'unknown',
     explanation: formatRunVerdicts(record, PLAIN),

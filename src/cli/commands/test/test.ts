@@ -19,12 +19,16 @@ import { readTest } from './test-input.ts';
 /** Limit on `--runs`, because all results stay in memory until the last run has ended. Campaigns have no such limit. */
 const MAX_RUNS = 1_000_000;
 
+/** The default of `--runs` for an exploration with a budget. */
+const MAX_EXPLORED = 100_000;
+
 /** `momus test`: runs a test once or under many seeds, and reports. Returns the exit code. */
 export async function test(
   system: string | undefined,
   flags: TestFlags,
   terminal: Terminal,
 ): Promise<number> {
+  if (flags.explore && flags.budget !== undefined) flags = { runs: String(MAX_EXPLORED), ...flags };
   // Pass these through the environment, which the runs' threads and processes inherit.
   if (flags.production) process.env.MOMUS_PRODUCTION = 'yes';
   if (flags.dryRun) process.env.MOMUS_DRY_RUN = 'yes';

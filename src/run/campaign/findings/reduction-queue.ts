@@ -5,6 +5,7 @@ import { isSimulated } from '../../../core/world/world.ts';
 import { isFile } from '../../../store/plain-file.ts';
 import { SPEC_FILE } from '../../../store/run-folder.ts';
 import type { Store } from '../../../store/store.ts';
+import { declaredCrashLimit } from '../../crash-points/search.ts';
 import { resolveStoredSpec } from '../../stored-runs/resolve-stored-spec.ts';
 import { type Executor, isSmaller, type RunReport, type RunSummary, type WholeRun } from '../chunk.ts';
 import type { Cause } from './causes.ts';
@@ -68,6 +69,7 @@ export class ReductionQueue {
     // Skip real-time runs, which do not replay, and crash points and trials, which a script cannot express.
     const { world, crash, interleave, trial } = test.spec;
     if (!isSimulated(world) || (crash ?? interleave ?? trial) !== undefined || line.run === undefined) return;
+    if (line.trial === undefined && declaredCrashLimit(test) !== undefined) return;
     // A native failure has been shrunk already.
     if (line.native?.failure !== undefined) return;
     for (const cause of line.causes ?? []) {

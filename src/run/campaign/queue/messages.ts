@@ -20,7 +20,7 @@ export type ChunkAnswer =
   /** The worker rejected the chunk. The reason is shown to the campaign's user. */
   | { readonly refused: string };
 
-export type ReportLine = Omit<RunReport, 'whole'> & { readonly hasWhole: boolean };
+export type ReportLine = Omit<RunReport, 'whole' | 'further'> & { readonly hasWhole: boolean };
 
 /** Size limits that no legitimate message reaches. */
 const MAX_SEEDS = 1_000;
@@ -77,6 +77,7 @@ const chunkSchema = z.object({
   native: z
     .object({ parameters: wholeSpec.shape.systemParameters, seen: z.array(seenFailure).readonly() })
     .optional(),
+  crashLimit: z.int().min(1).optional(),
   maxTime: amount.optional(),
   trial: z.int().min(1).optional(),
 });
@@ -104,6 +105,10 @@ const lineSchema = z.object({
   excused: z.array(text).readonly().optional(),
   guarantees: z.record(text, z.boolean()).optional(),
   struck: z.record(text, amount).optional(),
+  trials: amount.optional(),
+  isUnconfirmed: z.literal(true).optional(),
+  /** Marks a further finding of the preceding search. */
+  isTrial: z.literal(true).optional(),
   isHang: z.literal(true).optional(),
   native: z
     .object({
@@ -202,9 +207,11 @@ export function readAnswer(data: unknown, chunk: Chunk): ChunkAnswer {
   const answer = parsed.data;
   if ('refused' in answer) return answer;
   const pendingSeeds = new Set<Seed>(chunk.seeds);
-  for (const { line } of answer.reports) {
+  for (const [i, { line }] of answer.reports.entries()) {
     const wasRequested =
-      line.cell === chunk.cell && line.trial === chunk.trial && pendingSeeds.delete(line.seed);
+      line.cell === chunk.cell &&
+      line.trial === chunk.trial &&
+      (line.isTrial ? answer.reports[i - 1]?.line.seed === line.seed : pendingSeeds.delete(line.seed));
     if (!wasRequested) throw invalidResponse(`a run that was not requested, seed ${line.seed}`);
   }
   return answer;
@@ -219,9 +226,9 @@ export function readWhole(data: unknown, line: RunSummary, chunk: Chunk): WholeR
   const requestedSpec = JSON.parse(JSON.stringify({ ...chunk.spec, seed: line.seed }));
   // Ignore the fields that a run changes: it records what it found on its machine, and drops `schedule` if it traced nothing.
   const machineFields = { traced: undefined, schedule: undefined, images: undefined, variables: undefined };
-  // A native failure has a script with its own settings, and a run that was cut short has a lower time limit.
+  // The finding of a native run or a search has its own settings, and a run that was cut short has a lower time limit.
   const identityOf = (spec: TestSpec) =>
-    chunk.native === undefined
+    (chunk.native ?? chunk.crashLimit ?? chunk.spec.interleave) === undefined
       ? { ...spec, ...machineFields, ...(chunk.maxTime !== undefined && { timeLimit: undefined }) }
       : [spec.system, spec.workload, spec.world, spec.systemParameters?.version];
   if (!isDeepStrictEqual(identityOf(outcome.spec ?? {}), identityOf(requestedSpec)))

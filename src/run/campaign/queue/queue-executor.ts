@@ -148,7 +148,9 @@ class QueueExecutor implements Executor {
     for (const { line, took, sites, hasWhole } of lines) {
       const whole = hasWhole ? await fetchWhole(this.server.redis, line, chunk) : undefined;
       if (hasWhole && whole === undefined) return undefined;
-      reports.push({ line, took, sites, whole });
+      const report = { line, took, sites, whole };
+      const search = line.isTrial && reports.pop()!;
+      reports.push(search ? { ...search, further: [...(search.further ?? []), report] } : report);
     }
     for (const { line, hasWhole } of lines) if (hasWhole) await deleteWhole(this.server.redis, line);
     return reports;

@@ -3,6 +3,7 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { InvariantError } from '../../../core/faults/invariant.ts';
 import { StoreError } from '../../../store/store-error.ts';
 import type { RunPool } from '../../pool/run-pool.ts';
+import { Driver } from '../../search/driver.ts';
 import { buildId } from '../build.ts';
 import type { Chunk } from '../chunk.ts';
 import { performChunk } from '../local-executor.ts';
@@ -56,6 +57,7 @@ export async function serveQueue(
         'install the same one on both machines',
     );
   }
+  const driver = new Driver(pool);
   let chunks = 0;
   let fail = (_: StoreError | InvariantError) => {};
   const failed = new Promise<StoreError | InvariantError>((resolve) => {
@@ -74,13 +76,17 @@ export async function serveQueue(
       log(refused);
       return { refused: `worker ${presence.id} ${refused}` };
     }
-    const reports = await performChunk(chunk, pool).catch((error) => {
+    const results = await performChunk(chunk, driver).catch((error) => {
       if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
       // Stop taking jobs, because the next chunk would fail too.
       void worker.pause(true);
       fail(error);
       throw error instanceof InvariantError ? error : new Error(`${REQUEUE_PREFIX}${error.problem}`);
     });
+    const reports = results.flatMap(({ further = [], ...report }) => [
+      report,
+      ...further.map((one) => ({ ...one, line: { ...one.line, isTrial: true as const } })),
+    ]);
     if (reports.length === 0) throw new Error(`${REQUEUE_PREFIX}this worker was stopped`);
     for (const { line, whole } of reports)
       if (whole !== undefined) await storeWhole(server.redis, line, whole);

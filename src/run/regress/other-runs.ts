@@ -2,9 +2,9 @@ import type { ScriptedFault } from '../../core/spec/script.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { DEFAULT_TRIALS } from '../../core/world/interleaving.ts';
 import { type Seed, seedsFrom } from '../../core/world/random.ts';
-import type { RunBudget } from './run-budget.ts';
-import type { RunPool } from './run-pool.ts';
-import type { RunResult, SeedRuns } from './run-task.ts';
+import type { RunBudget } from '../pool/run-budget.ts';
+import type { RunResult, SeedRuns } from '../pool/run-task.ts';
+import type { Driver } from '../search/driver.ts';
 
 /** A test with the seeds of its runs. */
 export type SeededTest = Pick<SeedRuns, 'spec' | 'seeds'>;
@@ -37,12 +37,12 @@ export function otherRuns(
 /** Runs the tests concurrently. Returns fewer results if the pool is stopped. */
 export async function performExtraRuns(
   tests: readonly SeededTest[],
-  pool: RunPool,
+  driver: Driver,
   storage: Pick<SeedRuns, 'store' | 'keep'>,
 ): Promise<RunResult[]> {
   const results = tests
     .filter(({ seeds }) => seeds.length > 0)
-    .map((test) => pool.run({ ...test, ...storage, untilInvalid: false }));
+    .map((test) => driver.run({ ...test, ...storage, untilInvalid: false }));
   return (await Promise.all(results)).flat();
 }
 
@@ -63,20 +63,20 @@ const MIN_RUNS = 2;
 export async function performExtraRunsWithin(
   testsFor: (runs: number) => readonly SeededTest[],
   { most, budget }: RunLimit,
-  pool: RunPool,
+  driver: Driver,
   storage: Pick<SeedRuns, 'store' | 'keep'>,
   onPlan: (runs: number) => void,
 ): Promise<RunResult[]> {
-  if (budget === undefined) return performExtraRuns(testsFor(most), pool, storage);
+  if (budget === undefined) return performExtraRuns(testsFor(most), driver, storage);
   const results: RunResult[][] = [];
   let done = 0;
   for (let planned = most; done < planned; ) {
-    const next = Math.min(planned, Math.max(MIN_RUNS, done === 0 ? pool.threads : 4 * done));
+    const next = Math.min(planned, Math.max(MIN_RUNS, done === 0 ? driver.threads : 4 * done));
     await Promise.all(
       testsFor(next).map(async ({ spec, seeds }, i) => {
         const testResults = (results[i] ??= []);
         testResults.push(
-          ...(await performExtraRuns([{ spec, seeds: seeds.slice(testResults.length) }], pool, storage)),
+          ...(await performExtraRuns([{ spec, seeds: seeds.slice(testResults.length) }], driver, storage)),
         );
       }),
     );

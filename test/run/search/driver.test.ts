@@ -1,0 +1,158 @@
+// @module-tag slow
+
+import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, test } from 'vitest';
+import { worstExitCode } from '../../../src/cli/reports/run-results.ts';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { titleOf } from '../../../src/run/interleave/search.ts';
+import { RunPool } from '../../../src/run/pool/run-pool.ts';
+import type { JudgedRun } from '../../../src/run/pool/run-task.ts';
+import { Driver } from '../../../src/run/search/driver.ts';
+import { registryWith } from '../../../src/run/user-files/registry-with.ts';
+import { openRun } from '../../../src/store/recorded-run.ts';
+import { Store } from '../../../src/store/store.ts';
+import { momus } from '../../cli/momus.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+import { ROOT } from '../../source-files.ts';
+
+const temporary = temporaryFolder();
+
+/** Copies the project, and returns a function that resolves paths in the copy. */
+function project(name: string): (...path: string[]) => string {
+  const at = (...path: string[]) => join(temporary(name), ...path);
+  cpSync(join(import.meta.dirname, 'project'), at(), { recursive: true });
+  cpSync(join(ROOT, 'test/run/interleave/project/counter.mjs'), at('counter.mjs'));
+  mkdirSync(at('node_modules'));
+  symlinkSync(ROOT, at('node_modules/momus'));
+  return at;
+}
+
+test.for([
+  {
+    file: 'crash-points.mjs',
+    tests: ['in place', 'by a rename'],
+    finding: /a crash state does not recover: db loses power after .*npx momus replay/s,
+    pass: /by a rename: all \d+ crash states recover/,
+  },
+  {
+    file: 'interleave.mjs',
+    tests: ['racy', 'conflict'],
+    finding: /Running POST \/count twice concurrently.*npx momus replay/s,
+    pass: /conflict: tried 1 of 2 operations/,
+  },
+])(
+  'the search of $file has the same findings and exit code at every entry point',
+  async ({ file, tests, finding, pass }) => {
+    const at = project(file.replace('.mjs', ''));
+    const failuresIn = (store: string) =>
+      readdirSync(at(store, 'runs')).map((run) => {
+        const { valid, record } = openRun(at(store, 'runs', run));
+        return { run, valid, fingerprint: record?.fingerprint };
+      });
+    const env = { NO_COLOR: '1', VITEST: undefined, VITEST_POOL_ID: undefined, VITEST_WORKER_ID: undefined };
+    const runner = await execa(process.execPath, ['--test', file], {
+      cwd: at(),
+      env,
+      reject: false,
+      all: true,
+    });
+    expect(runner.all).toMatch(finding);
+    expect(runner.all).toMatch(pass);
+    const failures = failuresIn('.momus');
+    expect([runner.exitCode, failures]).toMatchObject([
+      1,
+      [{ valid: false, fingerprint: expect.any(String) }],
+    ]);
+
+    writeFileSync(at('campaign.yaml'), `systems: [${at(file)}]\nseeds: 1\n`);
+    mkdirSync(at('specs'));
+    for (const [i, name] of tests.entries())
+      writeFileSync(at('specs', `${i}.yaml`), `system: ../${file}\nworkload: ${name}\nseed: 1\n`);
+    for (const [command, input] of Object.entries({
+      test: file,
+      campaign: 'campaign.yaml',
+      regress: 'specs',
+    })) {
+      const { code, out } = await momus(command, at(input), '--threads', '1', '--store', at(command));
+      expect([command, code, failuresIn(command)], out).toEqual([command, 1, failures]);
+    }
+  },
+);
+
+describe('a stopped search', () => {
+  /** Searches a test, and ends its budget before the next run once it has made a trial. */
+  async function stoppedAfterTrial(file: string, workload: string, crashLimit?: number) {
+    const at = project(workload);
+    const input = { system: at(file), workload, seed: 1, ...(!crashLimit && { interleave: 100 }) };
+    const { spec } = resolveSpec(input, await registryWith(input));
+    new Store(at('store')).prepare();
+    const driver = new Driver(new RunPool({ threads: 1 }));
+    const { localSlots } = driver.pool;
+    const run = localSlots.run.bind(localSlots);
+    localSlots.run = (work) => {
+      if (driver.trials.done > 0) void driver.finishEarly();
+      return run(work);
+    };
+    const runs = {
+      spec,
+      seeds: [1],
+      crashLimit,
+      store: at('store'),
+      keep: 'failures',
+      untilInvalid: false,
+    } as const;
+    return { store: runs.store, result: (await driver.run(runs))[0] as JudgedRun };
+  }
+
+  test('marks and stores an unconfirmed finding, which neither passes nor fails', async () => {
+    const { store, result } = await stoppedAfterTrial('interleave.mjs', 'racy');
+    expect([titleOf(result.outcome), worstExitCode([result])]).toEqual([
+      'unconfirmed race: POST /count twice',
+      2,
+    ]);
+    const { code, out, err } = await momus('replay', result.run!, '--store', store);
+    expect([code, out], err).toEqual([1, expect.not.stringContaining('not the same run')]);
+  });
+
+  test('names the crash states that it has not tried', async () => {
+    const { result } = await stoppedAfterTrial('crash-points.mjs', 'by a rename', 100);
+    expect(result.searched!.vacuous.join()).toMatch(/crash states? w\w+ not tried: the search was stopped/);
+  });
+
+  test('does not pass before its first trial', async () => {
+    const at = project('early');
+    const { code, err } = await momus(
+      'test',
+      at('interleave.mjs'),
+      '--budget',
+      '1ms',
+      '--store',
+      at('store'),
+    );
+    expect([code, err]).toEqual([2, expect.stringContaining('"racy" was not tested')]);
+  });
+});
+
+test('a suite without a successful request is not searched, and a known finding does not excuse that', async () => {
+  const at = project('rejected');
+  const flags = ['--update-known', at('known.yaml'), '--store', at('store')];
+  const { code, out, err } = await momus('test', at('rejected.mjs'), ...flags);
+  expect([code, err]).toEqual([2, expect.stringContaining('DATABASE_URL is not set')]);
+  expect(out).not.toContain('tried');
+});
+
+test('a campaign file with a test that never ran does not pass', async () => {
+  const at = project('unfinished');
+  writeFileSync(at('campaign.yaml'), 'systems: [abd, raft]\ntimeLimit: 2s\nseeds: 1\nstop: { runs: 1 }\n');
+  const { code, out } = await momus(
+    'campaign',
+    at('campaign.yaml'),
+    '--threads',
+    '1',
+    '--store',
+    at('store'),
+  );
+  expect([code, out]).toEqual([2, expect.stringMatching(/\? unknown: \d+ of \d+ tests never ran/)]);
+});
