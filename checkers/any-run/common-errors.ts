@@ -27,3 +27,8 @@ export class CommonErrors {
     return `most often the error was "${first?.[0]}"${rest.join('')}`;
   }
 }
+
+/** Reads the most frequent error from a message that includes the result of `describe`. */
+export function commonestErrorIn(message: string): string | undefined {
+  return /most often the error was "(.*?)"(?:[.,]|$)/.exec(message)?.[1];
+}

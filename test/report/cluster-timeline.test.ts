@@ -9,7 +9,7 @@ import { setFull } from '../../checkers/sets/set-full.ts';
 import { historyOf } from '../../histories/builder.ts';
 import type { History } from '../../histories/history.ts';
 import type { OpEvent } from '../../histories/op.ts';
-import { LIVELOCK, STUCK } from '../../histories/stuck-events.ts';
+import { LIVELOCK, STUCK, UNRECOVERED } from '../../histories/stuck-events.ts';
 import type { Outcome } from '../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { foldLog } from '../../src/core/text/fold-log.ts';
@@ -291,4 +291,18 @@ test('an aimed fault is listed when it struck, and a stalled thread ends no lead
     nodes: 3,
     leaders: leaders.slice(0, 1),
   });
+});
+
+test('a failure to recover keeps its error, so that a known finding covers no other', () => {
+  const etcd = resolveSpec({ system: 'etcd', seed: 1 }, registry);
+  const outage = {
+    operations: ['add'],
+    attempts: 9,
+    waited: ns(120),
+    error: 'transfer 7 in progress',
+    lines: [],
+  };
+  const history = merged(event(130, UNRECOVERED, outage));
+  const outcome = { spec: etcd.spec, verdicts: stuckPrograms(history) } as unknown as Outcome;
+  expect(causesOf(etcd, outcome, history)[0]!.variants).toMatchObject([{ error: 'transfer # in progress' }]);
 });

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
+import { commonestErrorIn } from '../../../../checkers/any-run/common-errors.ts';
 import type { Anomaly } from '../../../../checkers/checker.ts';
 import { hadEffect } from '../../../../checkers/history/fault-spans.ts';
 import { SERIAL_CHECKER } from '../../../../checkers/serial/serial.ts';
@@ -155,8 +156,16 @@ function variantsOf(symptom: Symptom, anomalies: readonly Anomaly[], sourceLine:
   for (const anomaly of anomalies) {
     const { kind, stack = [] } = anomaly;
     const frame = kind === 'crashed' ? topFrame(stack, sourceLine) : undefined;
+    // Different bugs leave a system stuck with different errors.
+    const error = kind === 'never-recovered' ? commonestErrorIn(anomaly.message) : undefined;
     const key = `${kind} ${frame}`;
-    if (!variants.has(key)) variants.set(key, { kind, ...summaryOf(symptom, anomaly), frame });
+    if (!variants.has(key))
+      variants.set(key, {
+        kind,
+        ...summaryOf(symptom, anomaly),
+        frame,
+        ...(error && { error: normalized(error) }),
+      });
   }
   return [...variants.values()];
 }

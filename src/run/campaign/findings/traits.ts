@@ -18,7 +18,7 @@ export interface Variant {
   readonly isQuoted?: true | undefined;
   /** The innermost function of a crash. */
   readonly frame?: string | undefined;
-  /** The error that left the verdict unknown, without its numbers. */
+  /** The error that left the verdict unknown or the system stuck, without its numbers. */
   readonly error?: string | undefined;
   /** A path at which a trial differs from the nearest serial run. */
   readonly difference?: string | undefined;
@@ -50,6 +50,8 @@ export function untriaged<Seen extends Sighting>(
   const isCovered = (name: Trait, value: string, { symptom, traits }: Sighting): boolean => {
     if (entry[name] !== undefined) return entry[name].includes(value);
     if (name === 'differences' || name === 'requests') return true;
+    // Earlier releases recorded errors only for unknown verdicts.
+    if (name === 'errors' && traits.kinds !== undefined) return true;
     if (name === 'kinds') return !isWorseThanDescribed(value, symptom, entry.finding);
     const inSameFile = sightings.filter((other) => other.traits.tests === traits.tests);
     return valuesOf(name, inSameFile).length === 1;
