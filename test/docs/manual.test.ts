@@ -79,6 +79,12 @@ test('the manual shows the files of `momus init` as they are written', () => {
   );
 });
 
+test('the cluster tutorial shows the whole module of `momus init server`', () => {
+  const prose = textOf('docs/test-a-cluster.md').replace(/^```[\s\S]*?^```$/gm, '');
+  const excerpts = prose.match(/(?<=^ {4}).+/gm);
+  expect(excerpts).toEqual(textOf('examples/server/kv.mjs').match(/.+/g));
+});
+
 /** The scripts that no later command reaches, directly or through other files, before they are replaced. */
 function unusedIn(blocks: readonly Block[]): Block[] {
   const files = new Map<string, Block>();

@@ -10,9 +10,9 @@ const { installed } = projects();
 
 testPage(README, () => join(installed().directory, 'node_modules/momus'));
 
-test('these examples include a campaign of etcd, whose finding is saved and fails as a regression', () => {
+test('these examples include a partition of etcd, whose violation is replayed, saved and fails as a regression', () => {
   const commands = blocksIn(textOf(README)).flatMap(commandsOf);
   expect(commands.flatMap(({ line, shown }) => [line, ...shown]).join('\n')).toMatch(
-    /momus campaign etcd.*^✗ (\S+) in etcd.*momus save (\S+).*momus regress.*^✗ \S+\2\.yaml +\1/ms,
+    /momus test etcd.*^✗ (\S+) - violated.*timeline.*partition:.*momus replay.*momus save (\S+).*momus regress.*^✗ \S+\2\.yaml +\1/ms,
   );
 });

@@ -56,7 +56,7 @@ test('a test in real time has a search in virtual time', () => {
 test.runIf(canTrace && existsSync('/usr/bin/python3'))(
   'a client that returns the wrong shape is shown the right one',
   async () => {
-    const example = (name: string) => readFileSync(join(ROOT, 'examples/server', name), 'utf8');
+    const example = (name: string) => readFileSync(join(ROOT, 'test/systems/primary-copy', name), 'utf8');
     const wrong = example('kv.mjs').replace('value: result', 'value: { result }');
     const folder = projectWith([], { 'kv.py': example('kv.py'), 'kv.mjs': wrong });
     const { text } = await inShell(folder, {}, 'test', './kv.mjs', '--nodes', '1', ...SHORT);
@@ -91,3 +91,12 @@ export const system = compatibleServer({
     );
   },
 );
+
+test('the example of the workload compare finds the command that its server does not log', async () => {
+  const flags = '--workload compare:commands=. --nemesis none --time-limit 100ms --seed 1 --no-report'.split(
+    ' ',
+  );
+  const example = join(ROOT, 'examples/compare/counters.mjs');
+  const { text } = await inShell(projectWith([], {}), {}, 'test', example, ...flags);
+  expect(text).toContain('✗ changed-by-restart');
+});

@@ -7,7 +7,10 @@ import type { Terminal } from '../terminal/terminal.ts';
 export function doctorCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('doctor'), DOCTOR)
     .description('Check what this machine supports in the linux world, and fix what is missing')
-    .argument('[systems...]', 'check only these real servers')
+    .argument(
+      '[systems...]',
+      'check only these real servers; for a server module, also list what it could declare',
+    )
     .action(async (systems: readonly string[], flags: DoctorFlags) => {
       if (flags.clean) {
         const { cleanUp } = await import('../commands/doctor/clean.ts');

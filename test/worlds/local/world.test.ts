@@ -29,8 +29,8 @@ const hasEtcd = findProgram('etcd') !== null;
 const folder = mkdtempSync(join(tmpdir(), 'momus-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** The example of docs/add-a-server.md. */
-const EXAMPLE = join(ROOT, 'examples/server/kv.mjs');
+/** A store whose followers serve stale reads without any fault. */
+const EXAMPLE = join(ROOT, 'test/systems/primary-copy/kv.mjs');
 
 /** What a run has on this machine. */
 function traces(lease: Pick<Lease, 'id'>): string[] {
@@ -90,7 +90,7 @@ async function startMomus() {
 
 describe.skipIf(unsupported !== undefined)(`the linux world (${why})`, () => {
   test(
-    'the example of the documentation is found to be wrong, and nothing of the run is left',
+    'a store with stale followers is found to be wrong, and nothing of the run is left',
     REAL,
     async () => {
       const { outcome } = await realRun(EXAMPLE, 'none');

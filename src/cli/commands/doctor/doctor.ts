@@ -1,6 +1,7 @@
 import { requirementsOf } from '../../../core/spec/requirements.ts';
 import type { NpmPackage, ServerBinary } from '../../../core/world/process-deployment.ts';
 import { table } from '../../../report/layout.ts';
+import { isPath } from '../../../run/user-files/user-module.ts';
 import { imageSupport } from '../../../worlds/compose/images/support.ts';
 import { SERVERS } from '../../../worlds/hosts/installed-programs/servers.ts';
 import { deadRuns, describeLeftovers } from '../../../worlds/local/dead-runs.ts';
@@ -28,12 +29,19 @@ import { jsonOutput } from '../../terminal/json-output.ts';
 import { becomeRoot } from '../../terminal/need-root.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { builtInSystems, namedSystems } from './named-systems.ts';
+import { type Undeclared, undeclaredIn } from './undeclared.ts';
 
 /** A system with the status of its required programs and npm packages. */
 interface Server {
   readonly system: string;
   readonly binaries: readonly FoundBinary[];
   readonly npm: readonly FoundPackage[];
+}
+
+/** A user's server module. */
+interface Module {
+  readonly module: string;
+  readonly undeclared: readonly Undeclared[];
 }
 
 /** `momus doctor`: reports what this machine supports. Returns 0 if it supports everything requested, else 1. */
@@ -81,8 +89,9 @@ export async function doctor(
     servers.every(({ binaries }) => binaries.every(({ trouble }) => trouble === null)) &&
     absent.length === 0 &&
     !servers.some(({ npm }) => npm.some(isTooOld));
+  const modules = await examineModules(names);
   if (flags.json) {
-    terminal.out(jsonOutput({ ok, machine, servers, dead: deadLeases }));
+    terminal.out(jsonOutput({ ok, machine, servers, modules, dead: deadLeases }));
     return ok ? EXIT.valid : EXIT.invalid;
   }
   const { paint } = terminal;
@@ -98,13 +107,8 @@ export async function doctor(
       '  ',
     ),
   );
-  terminal.out(`\n${paint.bold('Servers')}`);
-  terminal.out(
-    table(
-      servers.flatMap((server) => serverRows(server, mark)),
-      '  ',
-    ),
-  );
+  const rows = servers.flatMap((server) => serverRows(server, mark));
+  if (rows.length > 0) terminal.out(`\n${paint.bold('Servers')}\n${table(rows, '  ')}`);
   const packagesToInstall = missingPackages(servers);
   if (packagesToInstall.length > 0)
     terminal.out(
@@ -114,6 +118,7 @@ export async function doctor(
     terminal.out(`\n  ${conda} installs what Debian does not package; then add DIR/bin to the PATH`);
   if (absent.length > 0)
     terminal.out(`\n  ${npmInstall(absent)} installs ${absent.map(({ name }) => name).join(', ')}`);
+  for (const module of modules) printModule(module, terminal);
   if (deadLeases.length > 0) {
     terminal.out(`\n${paint.bold('Left behind by runs whose controller was killed')}`);
     for (const lease of deadLeases)
@@ -121,6 +126,26 @@ export async function doctor(
     terminal.out(`  ${terminal.momus} doctor --clean removes it`);
   }
   return ok ? EXIT.valid : EXIT.invalid;
+}
+
+async function examineModules(names: readonly string[]): Promise<Module[]> {
+  const modules: Module[] = [];
+  for (const module of new Set(names.filter(isPath))) {
+    const undeclared = await undeclaredIn(module);
+    if (undeclared !== undefined) modules.push({ module, undeclared });
+  }
+  return modules;
+}
+
+function printModule({ module, undeclared }: Module, { out, paint }: Terminal): void {
+  out(`\n${paint.bold(`The campaign of ${module}`)}`);
+  if (undeclared.length === 0) {
+    out('  The module declares everything that the campaign can use.');
+    return;
+  }
+  const rows = undeclared.map(({ declare, tests }) => [declare, tests]);
+  out(table([['if you declare', 'it also tests'].map((title) => paint.dim(title)), ...rows], '  '));
+  out('\n  Declare only what the server supports. See docs/test-a-cluster.md and docs/add-a-server.md.');
 }
 
 /** The requirements of the named systems, or of all. A name may also be that of a database which only `host.start` runs. */

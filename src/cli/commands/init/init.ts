@@ -20,7 +20,7 @@ import { type Project, readProject } from './read-project.ts';
 const STARTERS = {
   service: { run: 'shop.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
   library: { run: 'notes.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
-  server: { run: 'kv.mjs', with: '--nemesis partition --seed 1', page: 'docs/add-a-server.md' },
+  server: { run: 'kv.mjs', with: '--workload set --seeds 1', page: 'docs/test-a-cluster.md' },
   algorithm: {
     run: 'register.mjs',
     with: '--nemesis partition --seed 1',
@@ -85,8 +85,9 @@ function initExample(kind: string, dir: string, terminal: Terminal): number {
   mkdirSync(dir, { recursive: true });
   for (const file of files) copyFileSync(join(examples, file), join(dir, file));
   const testPath = quoted(`./${relative('', join(dir, run))}`);
-  out(`wrote ${files.map((file) => join(dir, file)).join(' and ')}\n`);
-  out(`  ${paint.bold(`${momus} test ${testPath} ${flags}`.trimEnd())}`);
+  out(`wrote ${new Intl.ListFormat('en-GB').format(files.map((file) => join(dir, file)))}\n`);
+  const command = kind === 'server' ? 'campaign' : 'test';
+  out(`  ${paint.bold(`${momus} ${command} ${testPath} ${flags}`.trimEnd())}`);
   out(`\nfinds a bug. Then replace the example with your own ${kind}: ${fileURLToPath(new URL(page, ROOT))}`);
   return EXIT.valid;
 }

@@ -269,7 +269,7 @@ function isTransactional({ cell }: Subject): boolean {
 }
 
 /** Whether the workload notices most lost writes. */
-function showsLosses({ cell }: Subject): boolean {
+export function showsLosses({ cell }: Subject): boolean {
   return !operationsOf(cell).some(({ hidesLosses }) => hidesLosses);
 }
 

@@ -1,0 +1,149 @@
+import { claimsConvergence } from '../../../../workloads/guarantees/checkers-for.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { Registry } from '../../../core/spec/registry.ts';
+import { resolveSpec } from '../../../core/spec/resolve.ts';
+import { worldsOf } from '../../../core/world/system.ts';
+import {
+  deployed,
+  isCluster,
+  isWeaklyConsistent,
+  type Subject,
+} from '../../../run/campaign/general/cluster.ts';
+import { showsLosses } from '../../../run/campaign/general/kinds.ts';
+import { registryWith } from '../../../run/user-files/registry-with.ts';
+
+/** A declaration that a server module lacks, and what the general campaign would test with it. */
+export interface Undeclared {
+  readonly declare: string;
+  readonly tests: string;
+}
+
+interface Capability extends Undeclared {
+  readonly isDeclared: (subject: Subject) => boolean;
+  /** Default: it suits every server. */
+  readonly suits?: (subject: Subject) => boolean;
+}
+
+const isReplicated = ({ deployment }: Subject) => isCluster(deployment.nodes.max);
+const hasQuorums = (subject: Subject) => isReplicated(subject) && !isWeaklyConsistent(subject.cell);
+const hasEntries = (field: object = {}) => Object.keys(field).length > 0;
+
+/** The most valuable capabilities come first. */
+const CAPABILITIES: readonly Capability[] = [
+  {
+    declare: "worlds: ['virtual']",
+    tests: 'anything: the campaign runs only in virtual time',
+    isDeclared: ({ cell }) => worldsOf(cell.system).includes('virtual'),
+  },
+  { declare: 'nodes.max: 3', tests: 'replication and failover', isDeclared: isReplicated },
+  {
+    declare: "assumes.network: 'fair-loss'",
+    tests: 'partitions and lost messages',
+    isDeclared: ({ cell }) => cell.spec.model.network !== 'reliable',
+  },
+  {
+    declare: "assumes.nodes: 'crash-recovery'",
+    tests: 'restarts after kills and power losses',
+    isDeclared: ({ cell }) => cell.spec.model.nodes !== 'crash-stop',
+  },
+  {
+    declare: "assumes.timing: 'asynchronous'",
+    tests: 'unbounded delays and clock skew',
+    isDeclared: ({ cell }) => cell.spec.model.timing === 'asynchronous',
+  },
+  {
+    declare: 'serves.set',
+    tests: 'lost writes that a later write would hide',
+    isDeclared: showsLosses,
+  },
+  {
+    declare: "safety: ['eventual']",
+    tests: 'that the replicas converge',
+    suits: (subject) => isReplicated(subject) && isWeaklyConsistent(subject.cell),
+    isDeclared: ({ cell }) => claimsConvergence(cell.workloadOptions),
+  },
+  {
+    declare: 'leads',
+    tests: 'faults aimed at the leader',
+    suits: hasQuorums,
+    isDeclared: ({ deployment }) => deployment.leads !== undefined,
+  },
+  {
+    declare: 'assertions',
+    tests: 'divergence of replicas that no client sees',
+    suits: isReplicated,
+    isDeclared: ({ deployment }) => hasEntries(deployment.assertions),
+  },
+  {
+    declare: 'members',
+    tests: 'removing and adding nodes during faults',
+    suits: isReplicated,
+    isDeclared: ({ cell }) => cell.memberRules !== undefined,
+  },
+  {
+    declare: "liveness: ['majority-progress']",
+    tests: 'progress while a minority stays down',
+    suits: isReplicated,
+    isDeclared: ({ cell }) => cell.liveness.some(({ property }) => property === 'majority-progress'),
+  },
+  {
+    declare: 'nodes.max: 5',
+    tests: 'minorities of two nodes',
+    suits: isReplicated,
+    isDeclared: ({ deployment }) => deployment.nodes.max >= 5,
+  },
+  {
+    declare: 'tunables',
+    tests: 'rare code paths, with settings such as a small snapshot interval',
+    isDeclared: ({ cell }) => hasEntries(cell.system.tunables),
+  },
+  {
+    declare: 'maintenance',
+    tests: 'snapshots, compaction and other routine operations during faults',
+    isDeclared: ({ deployment }) => hasEntries(deployment.maintenance),
+  },
+  {
+    declare: 'integrity',
+    tests: "stored data, with the server's own checks",
+    isDeclared: ({ deployment }) => hasEntries(deployment.integrity),
+  },
+  {
+    declare: 'checksummedFiles',
+    tests: 'corrupt files on a minority of the nodes',
+    suits: isReplicated,
+    isDeclared: ({ cell }) => cell.system.checksummedFiles !== undefined,
+  },
+  {
+    declare: 'api, serves.compare',
+    tests: 'the whole API, by comparing replicas and restarts',
+    isDeclared: ({ cell }) => cell.spec.workload === 'compare',
+  },
+];
+
+/** Lists the capabilities that no workload or variant of a module declares. Returns undefined if the module has no servers. */
+export async function undeclaredIn(module: string): Promise<Undeclared[] | undefined> {
+  const subjects = await subjectsOf(module);
+  if (subjects.length === 0) return undefined;
+  return CAPABILITIES.filter(
+    ({ suits = () => true, isDeclared }) => subjects.some(suits) && !subjects.some(isDeclared),
+  ).map(({ declare, tests }) => ({ declare, tests }));
+}
+
+async function subjectsOf(module: string): Promise<Subject[]> {
+  const registry: Registry = await registryWith({ system: module });
+  const system = registry.systems[module]!;
+  const world = worldsOf(system).includes('virtual') ? 'virtual' : worldsOf(system)[0];
+  return [{}, ...(system.variants ?? [])].flatMap((systemParameters) =>
+    Object.keys(system.serves).flatMap((workload) => {
+      try {
+        const input = { system: module, workload, systemParameters, world, nemeses: [], seed: 1 } as const;
+        const cell = resolveSpec(input, registry);
+        return cell.servers ? [deployed(cell)] : [];
+      } catch (error) {
+        // A variant may lack a workload, and a module may need parameters that only a test supplies.
+        if (error instanceof UsageError) return [];
+        throw error;
+      }
+    }),
+  );
+}
