@@ -86,7 +86,7 @@ async function showBar(progress: Progress): Promise<() => void> {
 function printLines(progress: Progress, terminal: Terminal): () => void {
   const { done } = progress;
   const left = timeLeft(progress);
-  let printed = 0;
+  let printed: number | undefined;
   const timer = setInterval(() => {
     if (done() === printed) return;
     printed = done();

@@ -103,7 +103,10 @@ export class Driver {
       // A search that was stopped too early for a verdict is a stopped run.
       if (host.isStopped() && end?.verdict.valid !== true) end = undefined;
     } catch (error) {
-      if (error instanceof InvariantError) throw error;
+      if (error instanceof InvariantError) {
+        await this.pool.stop();
+        throw error;
+      }
       if (!this.pool.signal.aborted)
         findings.push({ ...stopped, state: 'crashed', error: describeError(error), blame: blameOf(error) });
     }
