@@ -136,6 +136,8 @@ function typeOf(ops: readonly Operation[]): Subject['type'] | undefined {
   return update && (update.f === 'add' ? 'set' : update.f === 'append' ? 'list' : 'register');
 }
 
+export const ONE_REPLICA = 'all final reads came from one node, so no replicas were compared';
+
 function whyVacuous(
   healing: Healing,
   counts: { keys: number; keysRead: number },
@@ -148,7 +150,7 @@ function whyVacuous(
   const out: string[] = [];
   if (counts.keysRead < counts.keys)
     out.push(`${counts.keys - counts.keysRead} of ${counts.keys} keys had no final read`);
-  if (answered === 1) out.push('all final reads came from one node, so no replicas were compared');
+  if (answered === 1) out.push(ONE_REPLICA);
   if (silent.length > 0) out.push(`no final read succeeded on ${list(silent)}`);
   return out;
 }

@@ -137,7 +137,7 @@ export function invocationText(
 }
 
 /** A short description of an operation's result. */
-export function completionText({ outcome, asked: value, answered, error }: ProofRow): string {
+export function completionText({ f, outcome, asked: value, answered, error }: ProofRow): string {
   const why = error === undefined ? '' : `: ${error}`;
   switch (outcome) {
     case 'invoke':
@@ -147,6 +147,7 @@ export function completionText({ outcome, asked: value, answered, error }: Proof
     case 'info':
       return `unknown${why}`;
     case 'ok':
+      if (answered === null && ['write', 'add', 'cas', 'enqueue'].includes(f)) return 'ok';
       // A write just echoes its value, and a transaction's results already appear in the operation column.
       return isPresent(value) && (isTransaction(value) || plain(value) === plain(answered))
         ? 'ok'

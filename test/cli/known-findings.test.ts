@@ -189,7 +189,7 @@ createServer((_, response) => response.end(String(Date.now() - started))).listen
   const { code, out } = await campaign(directory, '1');
   expect([code, out]).toEqual([
     1,
-    expect.stringMatching(/crashed in store[\s\S]*compact[\s\S]*while another failure was being reduced/),
+    expect.stringMatching(/crashed in store[\s\S]*compact[\s\S]*in an extra run/),
   ]);
   const { tally } = new WatchedCampaign(join(directory, '.momus'), 'nightly').poll();
   expect(tally.findings.all.map(({ kinds }) => kinds[0])).toContain('crashed');

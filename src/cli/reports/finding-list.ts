@@ -90,7 +90,7 @@ export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'p
       'unsure',
       `may be the known finding ${resembles}, but no reduction has confirmed that`,
     ),
-    ...fact(fastest.isTrial, 'seen', 'while another failure was being reduced'),
+    ...fact(fastest.isTrial, 'seen', 'in an extra run: a trial of a search or of a reduction, or a probe'),
     ...fact(reference !== undefined, status === 'known' ? 'reason' : 'source', reference),
     ...pointersOf(finding),
   ];

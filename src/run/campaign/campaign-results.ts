@@ -1,3 +1,4 @@
+import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
 import type { Campaign, Cell } from '../../core/spec/campaign/campaign.ts';
 import { cellId, plainCell } from '../../core/spec/campaign/cell-id.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
@@ -176,7 +177,9 @@ export class CampaignResults {
     const lines: IndexLine[] = [];
     const further: Finding[] = [];
     for (const report of reports) {
-      const line = this.note(this.withCauses(report), report.took);
+      const summary = this.withCauses(report);
+      const isSingle = this.isGeneral && chunk.spec.nodes === 1;
+      const line = this.note(isSingle ? withoutReplicaDoubt(summary) : summary, report.took);
       if (line === undefined) continue;
       if (report.sites !== undefined) this.sites.add(chunk.spec, report.sites, at);
       const run = this.keep(report, chunk);
@@ -257,4 +260,11 @@ export class CampaignResults {
       cells: Object.fromEntries(cells),
     });
   }
+}
+
+/** A general campaign tests durability on single nodes on purpose, and compares replicas in its other runs. */
+function withoutReplicaDoubt(line: RunSummary): RunSummary {
+  const { doubts = [], ...rest } = line;
+  const others = doubts.filter((doubt) => doubt !== ONE_REPLICA);
+  return others.length === doubts.length ? line : { ...rest, ...(others.length > 0 && { doubts: others }) };
 }
