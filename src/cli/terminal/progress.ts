@@ -23,7 +23,7 @@ export function progressOf({ pool, trials, deadline }: Driver, plannedRuns: () =
   const isSearching = () => trials.expected > trials.done;
   return {
     get total() {
-      return isSearching() ? trials.expected : Math.max(plannedRuns(), pool.runsDone);
+      return isSearching() ? trials.expected : Math.max(plannedRuns(), pool.runsDone + 1);
     },
     get unit() {
       return isSearching() ? 'trials' : 'runs';
