@@ -4,3 +4,10 @@ export const CLIENT_PROGRAM = 'the client program';
 export function isClientProgramError(error: string | undefined): boolean {
   return error?.startsWith(`${CLIENT_PROGRAM} `) ?? false;
 }
+
+/** The error of the operations that were open when Momus restarted their client program. */
+export const CLIENT_RESTARTED = 'client-restarted';
+
+export function isCausedByClientProgram(error: string | undefined): boolean {
+  return error === CLIENT_RESTARTED || isClientProgramError(error);
+}

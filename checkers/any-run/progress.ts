@@ -1,3 +1,4 @@
+import { isCausedByClientProgram } from '../../histories/client-program-errors.ts';
 import type { History } from '../../histories/history.ts';
 import { FAIL, INVOKE, type Nanos, NEMESIS, OK, type Op } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
@@ -116,6 +117,8 @@ function attemptsAfter(history: History, healIndex: number): Attempt[] {
   for (let begin = healIndex + 1; begin < history.length; begin++) {
     if (history.type[begin] !== INVOKE || history.process[begin] === NEMESIS) continue;
     if (nodesOf(history, begin).some((node) => killedNodes.has(node))) continue;
+    const end = history.pair[begin]!;
+    if (end >= 0 && isCausedByClientProgram(history.error(end))) continue;
     attempts.push({ begin, outcome: outcomeOf(history, begin) });
   }
   return attempts;

@@ -1,7 +1,7 @@
 import { CommonErrors } from '../../../checkers/any-run/common-errors.ts';
 import { blindSpot, blindSpotVerdictFields } from '../../../checkers/blind-spot.ts';
 import type { Verdict } from '../../../checkers/checker.ts';
-import { isClientProgramError } from '../../../histories/client-program-errors.ts';
+import { CLIENT_RESTARTED, isClientProgramError } from '../../../histories/client-program-errors.ts';
 import type { History } from '../../../histories/history.ts';
 import { NEMESIS, OK } from '../../../histories/op.ts';
 import type { ConnectionErrorListener } from '../../core/controller/client-thread.ts';
@@ -34,7 +34,7 @@ export class ClientProblems {
         exits.add(history, history.pair[i]!);
         failed++;
       } else
-        hasResponse ||= history.type[i] === OK || ![undefined, 'timeout', 'client-restarted'].includes(error);
+        hasResponse ||= history.type[i] === OK || ![undefined, 'timeout', CLIENT_RESTARTED].includes(error);
     }
     const [commonest] = [...this.openErrors].sort(([, a], [, b]) => b - a);
     const notes = [

@@ -74,6 +74,14 @@ test('a refusal on account of the data is an answer, a refusal to serve is none'
     expect(judge(cut(0), heal(50), refused(error, 200)).valid, error).toBe(false);
 });
 
+test('the server is not blamed for the failure of a client program, and the pass is vacuous', () => {
+  for (const error of ['the client program exited with code 1', 'client-restarted']) {
+    const verdict = judge(cut(0), heal(50), read(200, { outcome: 'info', error }));
+    expect(verdict.valid, error).toBe(true);
+    expect(verdict.vacuous[0]).toContain('recovery was not checked');
+  }
+});
+
 test('to yield is an answer as long as somebody has his way', () => {
   const held = Array.from({ length: 25 }, (_, i) => refused('held', 200 + 10 * i));
   expect(judge(cut(0), heal(50), ...held).blamed).toEqual(['no-progress: 1 read, 1 read']);

@@ -1,4 +1,4 @@
-import { CLIENT_PROGRAM } from '../../../../histories/client-program-errors.ts';
+import { CLIENT_PROGRAM, CLIENT_RESTARTED } from '../../../../histories/client-program-errors.ts';
 import type { Client, Completion, Invocation } from '../../../core/world/client.ts';
 import {
   type ClientProgram,
@@ -77,7 +77,7 @@ export class ClientPrograms {
     const service = `${node.id} ${f}`;
     const since = failingSince?.get(service) ?? now;
     failingSince?.set(service, since);
-    if (now - since > MAX_FAILING_MS) driver.end('client-restarted');
+    if (now - since > MAX_FAILING_MS) driver.end(CLIENT_RESTARTED);
     // The session has ended with its process. `info` makes the history continue with a new process number.
     if (driver.ending !== undefined) return { type: 'info', error: driver.ending };
     const completion = await driver.perform({
