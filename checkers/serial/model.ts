@@ -83,12 +83,7 @@ function withFixedKeys(
   const sent = new Set(participants.flatMap(({ text }) => text.replace(/\/\/[^/]*/, '').match(/\d+/g) ?? []));
   return observations.map((observation, i) => {
     const tables = Object.entries(observation.tables).map(([table, changes]) => {
-      const isKey = (column: string) =>
-        ID_FIELD.test(column) &&
-        table
-          .split('.')
-          .at(-1)!
-          .startsWith(column.replace(/_?(id|pk)$/i, ''));
+      const isKey = (column: string) => isKeyOf(table, column);
       const key = Object.keys(isRecord(changes.added[0]) ? changes.added[0] : {}).find(isKey);
       if (key === undefined || changes.idColumns?.length || variants.length === 0) return [table, changes];
       const keysIn = (rows: readonly unknown[] = []) => rows.map((row) => String((row as View)[key])).sort();
@@ -102,6 +97,13 @@ function withFixedKeys(
     });
     return { ...observation, tables: Object.fromEntries(tables) };
   });
+}
+
+/** Whether a column is named like the table's own key: `id`, or `order_id` in `orders`. */
+function isKeyOf(table: string, column: string): boolean {
+  const noun = column.replace(/_?(id|pk)$/i, '');
+  const name = table.split('.').at(-1);
+  return ID_FIELD.test(column) && (noun === '' || name === noun || name === `${noun}s`);
 }
 
 /** Stands for the value of a variant that lacks the enclosing field. */

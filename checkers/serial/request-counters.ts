@@ -5,6 +5,9 @@ import { generalPath } from './paths.ts';
 /** A test without reads cannot show that these headers count requests. */
 const REQUEST_ID = /^headers\..*(request|correlation|trace)-?id$/;
 
+/** Data can increase by coincidence, as two amounts and their total do. */
+const MAY_COUNT = /^headers\.(?!etag)|(req(uest)?|correlation|trace)_?(id|no|number)$/i;
+
 /**
  * Returns the paths of the fields that number a service's requests. In every serial run, such a field increases with each response of any
  * route, including reads. It therefore describes no state.
@@ -33,7 +36,7 @@ export function requestCounters(
       run.every(({ numbers }, i) => numbers.get(path)! > (run[i - 1]?.numbers.get(path) ?? -1)),
     );
   return [...(runs[0]?.[0]?.numbers.keys() ?? [])]
-    .filter((path) => REQUEST_ID.test(path) || (isDecidable && path !== 'status' && increases(path)))
+    .filter((path) => REQUEST_ID.test(path) || (isDecidable && MAY_COUNT.test(path) && increases(path)))
     .flatMap((path) => routes.map((route) => `${route}.${path}`));
 }
 

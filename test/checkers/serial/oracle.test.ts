@@ -459,15 +459,15 @@ describe('a burst', () => {
   });
 });
 
-test('a field that counts all requests is ignored, but one that counts writes is not', () => {
+test('a field that counts all requests is ignored, but data that increases is not', () => {
   const numbered =
-    (a: number, b: number, last: number): Run =>
-    () => ({ A: ok({ n: a }), B: ok({ n: b }), ...read({ n: last }) });
-  expect(judged('pair', numbered(2, 1, 3), { AB: numbered(1, 2, 3) }).match).toMatchObject({
-    mismatches: [],
-    volatile: ['POST /x.body.n', 'GET /x.body.n'],
-  });
-  expect(judged('pair', numbered(1, 1, 1), { AB: numbered(1, 2, 2) }).anomaly?.kind).toBe('race');
+    (name: string, [a, b, last]: number[]): Run =>
+    () => ({ A: ok({ [name]: a }), B: ok({ [name]: b }), ...read({ [name]: last }) });
+  const kindOf = (name: string, trial: number[], serial: number[]) =>
+    judged('pair', numbered(name, trial), { AB: numbered(name, serial) }).anomaly?.kind;
+  expect(kindOf('requestId', [2, 1, 3], [1, 2, 3])).toBeUndefined();
+  expect(kindOf('requestId', [1, 1, 1], [1, 2, 2])).toBe('race');
+  expect(kindOf('amount', [1, 2, 2], [1, 2, 3])).toBe('race');
 });
 
 test('a run under another seed shows generated values although it makes other reads', () => {
