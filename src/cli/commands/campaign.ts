@@ -251,7 +251,7 @@ function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Terminal
     lines.push(`  ${paint.yellow(`? unknown in strict mode: ${counted(strict, 'test')} with blind spots`)}`);
   if (neverRan > 0)
     lines.push(
-      `  ${paint.yellow(`${untestedIn(run) > 0 && ending !== 'interrupted' ? '? unknown: ' : ''}${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`,
+      `  ${paint.yellow(`${untestedIn(run) > 0 && ending !== 'interrupted' ? '? unknown in strict mode: ' : ''}${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`,
     );
   return lines.join('\n');
 }
@@ -360,9 +360,12 @@ function exitCode(
     : EXIT.valid;
 }
 
-/** Counts the tests of a campaign file that have no run. A general campaign only samples its tests. */
+/** Counts the strict tests of a campaign file that have no run. Any other campaign may only sample its tests. */
 function untestedIn({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
-  return [...cells].filter(([id, { draw }]) => draw === undefined && tally.cells.get(id)!.runs === 0).length;
+  return [...cells].filter(
+    ([id, { draw, resolved }]) =>
+      resolved.spec.strict && draw === undefined && tally.cells.get(id)!.runs === 0,
+  ).length;
 }
 
 /** Counts the strict tests that have an invariant or goal which no run reached, or a guarantee or capability which no run covered. */

@@ -14,7 +14,7 @@ export interface ReportedCampaign {
   readonly isInterrupted: boolean;
   /** The number of strict tests that have an invariant or goal which no run reached. */
   readonly unreached: number;
-  /** The number of tests of a campaign file that have no run. */
+  /** The number of strict tests of a campaign file that have no run. */
   readonly untested?: number;
 }
 
