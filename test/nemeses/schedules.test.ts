@@ -82,8 +82,17 @@ test('every fault is repaired within one and a half of its duration, or within w
   fc.assert(
     fc.property(anySetting, ({ name, seed, given }) => {
       if (SEQUENCES.includes(name)) return;
-      const { duration, spread } = valuesOf(nemeses[name]!, given) as { duration: Nanos; spread: number };
-      const alone = spread === 1 ? 1.5 * duration : spread * duration;
+      const { kind, kinds, duration, spread } = valuesOf(nemeses[name]!, given) as {
+        kind?: string;
+        kinds?: string[];
+        duration: Nanos;
+        spread: number;
+      };
+      // These kinds wait for operations and elections.
+      if (name === 'membership' && kinds!.some((one) => ['split', 'isolated-leader'].includes(one))) return;
+      const drawn = spread === 1 ? 1.5 * duration : spread * duration;
+      // Losing one response takes a fixed time.
+      const alone = kind === 'lost-responses' ? SECOND / 10 : drawn;
       // Two disk faults may overlap, which adds at most a second.
       const longest = name === 'disk' ? alone + Math.min(alone, SECOND) : alone;
       const ailments = new Ailments();
