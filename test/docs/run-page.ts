@@ -7,10 +7,12 @@
 //   `<!-- real time -->`, which compares only the exit code.
 //
 // MOMUS_UPDATE_DOCS=1 rewrites outdated output from the real run, and replaces a line `OUTPUT` with the whole output.
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../source-files.ts';
+import { nightlyUnless } from '../suite/tags.ts';
 import { NEEDS } from './needs.ts';
 import {
   type Block,
@@ -39,12 +41,21 @@ export function testPages({ needRoot }: { readonly needRoot: boolean }): void {
   }
 }
 
+/** Other tests run the commands of these pages on each commit. */
+const NIGHTLY_PAGES = [
+  'skills/momus/SKILL.md',
+  'docs/guided-search.md',
+  'docs/invariants-and-models.md',
+  'docs/write-an-algorithm.md',
+  'docs/ci-and-campaigns.md',
+];
+
 /** Declares the test of a page. `momus` returns the directory of the package that the examples use. */
 export function testPage(page: string, momus: () => string = () => ROOT): void {
   const blocks = blocksIn(textOf(page));
   const needs = [...new Set(blocks.flatMap(needsOf))];
   const name = needs.length === 0 ? page : `${page} (needs ${needs.join(', ')})`;
-  test(name, { timeout: TIMEOUT }, async ({ skip }) => {
+  test(name, { timeout: TIMEOUT, ...nightlyUnless(!NIGHTLY_PAGES.includes(page)) }, async ({ skip }) => {
     const packages = needs.flatMap((need) => /^npm:(.*)/.exec(need)?.[1] ?? []);
     expect(await mismatchesOf(page, blocks.filter(canRun), new Project(packages, momus()))).toBe('');
     skip(!blocks.every(canRun), 'this machine cannot run all examples of the page');

@@ -87,7 +87,7 @@ export function reportedIn(folder: string): string[] {
  * two ways to run a test: in a worker, and in its own process.
  */
 export function runsOnCommit(world: keyof typeof PLACES, runner: keyof typeof RUNNERS): boolean {
-  return runner === 'momus' || world === 'default' || world === 'running';
+  return runner === 'momus' || (world === 'default' && runner === 'vitest') || world === 'running';
 }
 
 /** Runs the tests of a world under a runner, and expects every violation in the verdicts. */

@@ -7,7 +7,7 @@ import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { EFFORT } from '../../effort.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
-import { otherMachineUnless } from '../../suite/tags.ts';
+import { IS_GATE, nightlyUnless, otherMachineUnless } from '../../suite/tags.ts';
 import { project } from '../../worlds/node/project.ts';
 import { canBuild } from '../../worlds/traced/behaviours/build.ts';
 import { FlippedBuild } from './flipped-build.ts';
@@ -55,7 +55,7 @@ function isPinned({ directory }: FenceRun, scenario: Scenario): boolean {
 
 /**
  * The fields that are flipped. Where the stored history applies, its replay already notices a deleted legacy branch, and a flip only
- * shows that the run depends on the field. Each commit checks that for the fields of the newest version, and the nightly tier for all.
+ * shows that the run depends on the field. The gate checks that for the fields of the newest version, and the nightly tier for all.
  */
 function fieldsToFlip(scenario: Scenario, oldest: FenceRun): Scenario['fences'] {
   if (EFFORT > 1 || !canRun(scenario) || !isPinned(oldest, scenario)) return scenario.fences;
@@ -127,8 +127,9 @@ export function describeFence(
         });
       }
 
+      const flipOptions = nightlyUnless(IS_GATE || !canRun(scenario) || !isPinned(runs[0]!, scenario));
       for (const field of fieldsToFlip(scenario, runs[0]!))
-        test(`the oldest run does not replay if ${field} is flipped`, () => {
+        test(`the oldest run does not replay if ${field} is flipped`, flipOptions, () => {
           const flipped = replay(scenario, runs[0]!, 'run/spec.yaml', { [field]: NEWEST[field] });
           expect(flipped.fingerprint).not.toBe(unflipped(scenario, runs[0]!).fingerprint);
         });

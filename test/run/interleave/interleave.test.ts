@@ -151,7 +151,10 @@ describe('a service that keeps a counter in a file', () => {
     expect(text).toMatch(/counter\.py:15\s+file\.write_text/);
   });
 
-  test('a campaign reports the findings of the test option, and accepts them once they are known', async () => {
+  // On each commit, test/run/search and test/releases cover both halves.
+  test('a campaign reports the findings of the test option, and accepts them once they are known', {
+    tags: ['nightly'],
+  }, async () => {
     const [campaign, known] = [temporary('campaign.yaml'), temporary('known.yaml')];
     writeFileSync(campaign, `seeds: 1\ninclude:\n  - { system: ${counterTests}, workload: declared }\n`);
     const first = await momus('campaign', campaign, '--threads', '1', '--update-known', known, ...store());

@@ -21,8 +21,8 @@ const CASES: readonly (readonly [title: string, name: string, parameters: PlainP
   ['patroni', 'postgres', { replication: 'async' }],
 ];
 
-/** Each commit tests one server of each kind: Go, C with threads, and C with processes. The nightly tier tests all. */
-const ON_COMMIT = ['etcd', 'redis-sentinel', 'postgres'];
+/** Each commit tests one server with threads and one with processes. The nightly tier tests all. */
+const ON_COMMIT = ['etcd', 'postgres'];
 
 /** The number of nodes to try, if the system allows it. */
 const NODES = EFFORT > 1 ? 3 : 2;
