@@ -72,8 +72,9 @@ export async function findRecordedFaults(
   const groups = new Map<string, { readonly fault: ScriptedFault; readonly saved: SavedCall[] }>();
   for (const [i, fault] of faults.filter(isAimedAtCall).entries()) {
     const saved = calls?.[i];
-    // In a workload, a nemesis strikes at whichever call comes next, so its faults have no position to find again.
-    if (saved === null || (fault.optional && !isFunctionTest(spec))) continue;
+    // In a workload, a fault that strikes whichever call comes next has no position to find again.
+    const isAtNextCall = fault.optional && fault.nth === undefined;
+    if (saved === null || (isAtNextCall && !isFunctionTest(spec))) continue;
     const key = JSON.stringify([fault.kind, fault.only, targetOf(fault)]);
     if (!groups.has(key)) groups.set(key, { fault, saved: [] });
     if (saved !== undefined) groups.get(key)!.saved.push(saved);

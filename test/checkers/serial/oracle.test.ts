@@ -465,6 +465,12 @@ test('a field that counts all requests is ignored, but data that increases is no
     () => ({ A: ok({ [name]: a }), B: ok({ [name]: b }), ...read({ [name]: last }) });
   const kindOf = (name: string, trial: number[], serial: number[]) =>
     judged('pair', numbered(name, trial), { AB: numbered(name, serial) }).anomaly?.kind;
+  expect(
+    judged('pair', numbered('requestId', [2, 1, 3]), { AB: numbered('requestId', [1, 2, 3]) }).match,
+  ).toMatchObject({
+    mismatches: [],
+    volatile: ['POST /x.body.requestId', 'GET /x.body.requestId'],
+  });
   expect(kindOf('requestId', [2, 1, 3], [1, 2, 3])).toBeUndefined();
   expect(kindOf('requestId', [1, 1, 1], [1, 2, 2])).toBe('race');
   expect(kindOf('amount', [1, 2, 2], [1, 2, 3])).toBe('race');
