@@ -9,6 +9,8 @@ export interface DecoderListener {
   /** Called before the first call to each database, or earlier. */
   onLogin(login: Login): void;
   onDelivery(delivery: Delivery): void;
+  /** The client has sent code whose effects neither the deliveries nor the contents show. `effect` is a noun phrase. */
+  onHiddenEffect?(effect: string): void;
   /** The rest of the connection cannot be decoded. `reason` is a clause, as in `it uses TLS`. Nothing else is reported afterwards. */
   onOpaque(reason: string): void;
 }

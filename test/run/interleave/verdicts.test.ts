@@ -44,6 +44,12 @@ describe.runIf([TRACING, REDIS, POSTGRES].every(({ isMet }) => isMet()))('a sear
       expect(await search(service, flags)).toContain(verdict);
     });
 
+  test('reports the messages of triggers and scripts as blind spots', async () => {
+    const text = await search('hidden-messages', '--interleave=1');
+    expect(text).toContain('the notifications that functions and triggers send on db');
+    expect(text).toContain('the messages that scripts publish on cache');
+  });
+
   test('reports a new difference of a known race, unless its entry lists none', async () => {
     const known = temporary('known-hides/known.yaml');
     expect(await search('known-hides', '--interleave=1 --update-known known.yaml')).toContain(

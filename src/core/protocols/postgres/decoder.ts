@@ -13,6 +13,7 @@ import {
   SSL_REQUEST,
   takeMessage,
 } from './messages.ts';
+import { definesNotification } from './notifications.ts';
 import { parametersIn } from './parameters.ts';
 import { Responses } from './responses.ts';
 import { queryOf } from './statements.ts';
@@ -121,13 +122,13 @@ export class PostgresDecoder implements Decoder {
 
   private request({ type, fields }: Message): void {
     const { statements, portals, responses } = this;
-    if (type === 'Q') this.run('query', queryOf(fields.string()));
+    if (type === 'Q') this.run('query', this.parse(fields.string()));
     else if (type === 'F') this.run('query', FUNCTION_CALL);
     else if (type === 'S') responses.expect({ kind: 'sync' });
     else if (type === 'c' || type === 'f') responses.isCopying = false;
     else if (type === 'P')
       statements.set(fields.string(), {
-        query: queryOf(fields.string()),
+        query: this.parse(fields.string()),
         types: listIn(fields, () => fields.bigEndian(4)),
       });
     else if (type === 'B') {
@@ -143,6 +144,12 @@ export class PostgresDecoder implements Decoder {
       else if (isStatement) responses.expect({ kind: 'describe', statement: statements.get(name) });
     } else if (type === 'p' && this.expectsPassword && this.login !== undefined)
       this.login = { ...this.login, password: fields.string() };
+  }
+
+  private parse(sql: string): Query {
+    if (definesNotification(sql))
+      this.listener.onHiddenEffect?.('the notifications that functions and triggers send');
+    return queryOf(sql);
   }
 
   private run(kind: 'query' | 'execute', query: Query, parameters?: readonly unknown[]): void {

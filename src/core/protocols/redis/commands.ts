@@ -47,14 +47,19 @@ export function isCall({ name, args }: Command): boolean {
   return !NOT_CALLS.has(name) && !(CHANNEL.test(name) && args[0] === '__sentinel__:hello');
 }
 
+/** The source of the script that a command runs or loads. Empty for other commands. */
+function scriptOf({ name, args }: Command): string {
+  if (/^EVAL(_RO)?$/.test(name)) return args[0] ?? '';
+  return /^(SCRIPT|FUNCTION)$/.test(name) ? (args.at(-1) ?? '') : '';
+}
+
+export function hasPublishingScript(command: Command): boolean {
+  return /['"]s?publish['"]/i.test(scriptOf(command));
+}
+
 /** The databases that a script in this command may select. */
-export function databasesOfScript({ name, args }: Command): string[] {
-  const source = /^EVAL(_RO)?$/.test(name)
-    ? args[0]
-    : /^(SCRIPT|FUNCTION)$/.test(name)
-      ? args.at(-1)
-      : undefined;
-  const numbers = new Set([...(source ?? '').matchAll(SELECT_IN_SCRIPT)].map(([, number]) => number));
+export function databasesOfScript(command: Command): string[] {
+  const numbers = new Set([...scriptOf(command).matchAll(SELECT_IN_SCRIPT)].map(([, number]) => number));
   return numbers.has(undefined) ? DEFAULT_DATABASES : ([...numbers] as string[]);
 }
 

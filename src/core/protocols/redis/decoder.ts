@@ -1,7 +1,14 @@
 import type { Login } from '../contents.ts';
 import { jsonIn } from '../http/content.ts';
 import type { Decoder, DecoderListener } from '../protocol.ts';
-import { type Command, callOf, databasesOfScript, isCall, transactionOf } from './commands.ts';
+import {
+  type Command,
+  callOf,
+  databasesOfScript,
+  hasPublishingScript,
+  isCall,
+  transactionOf,
+} from './commands.ts';
 import { ReplyQueue, resultOf, transactionResultOf } from './replies.ts';
 import { ErrorReply, type Reply, RespError, RespParser } from './resp.ts';
 import { decoded } from './text.ts';
@@ -88,6 +95,7 @@ export class RedisDecoder implements Decoder {
       undo = isCall(one) ? void this.logIn(this.databasesOf(one)) : this.configure(one);
       // Any connection may later run the script by its hash or name.
       this.logIn(databasesOfScript(one));
+      if (hasPublishingScript(one)) this.listener.onHiddenEffect?.('the messages that scripts publish');
     }
     const calls = executed.filter(isCall);
     if (calls.length === 0) return undo && ((reply) => reply instanceof ErrorReply && undo());

@@ -33,7 +33,7 @@ export class CallWatch {
   readonly logins = new Map<string, DatabaseLogin>();
   /** The hosts and the processes that have connected to a database. */
   readonly databaseClients = new Set<string | object | null>();
-  /** Descriptions of the traffic that cannot be decoded. */
+  /** Descriptions of the traffic that cannot be decoded, and of the effects that traffic does not show. */
   readonly opaque = new Set<string>();
   /** The state of the watched disks, by host. */
   readonly disks = new Map<string, Contents>();
@@ -75,6 +75,7 @@ export class CallWatch {
       onDelivery: (delivery, hasArrived) => {
         if (isOfSystem()) this.deliveries.push({ ...delivery, from, to, client, server, hasArrived });
       },
+      onHiddenEffect: (effect) => this.sim.semantics.coarseTrials || this.opaque.add(`${effect} on ${to}`),
       onOpaque: (reason) =>
         isOfSystem() && this.opaque.add(`the data that ${from} sends to ${to}, because ${reason}`),
     });

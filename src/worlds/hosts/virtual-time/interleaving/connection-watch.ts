@@ -29,6 +29,7 @@ export interface ConnectionListener {
   onLogin(protocol: Protocol, login: Login): Promise<void> | undefined;
   /** `hasArrived` returns false while the server has not received the whole message. */
   onDelivery(delivery: Delivery, hasArrived: () => boolean): void;
+  onHiddenEffect(effect: string): void;
   /** Called before each call that cannot be decoded. */
   onOpaque(reason: string): void;
 }
@@ -74,6 +75,7 @@ export function watchConnection(
       const end = written;
       listener.onDelivery(delivery, () => received >= end);
     },
+    onHiddenEffect: (effect) => listener.onHiddenEffect(effect),
     onOpaque: (reason) => void (opaque = reason),
   });
   client.addTap({
