@@ -9,6 +9,10 @@ interface Subject {
   readonly node?: string;
 }
 
+/** Momus restarts every server, so its author has declared no operation of this name. */
+const NO_RESTART =
+  'no graceful restart completed: each node was killed meanwhile or did not start again; run more seeds';
+
 /**
  * Returns the coverage goals that each maintenance operation succeeds. Faults make many operations fail, so a miss in a single
  * run is not reported. `retries` adds the goal that a retry succeeds.
@@ -33,7 +37,10 @@ export function maintenanceGoals(history: History, retries: boolean): Goal[] {
   const name = 'unreached:maintenance';
   const goals = [...succeeded].map(([operation, isReached]) => ({
     name,
-    text: `the maintenance operation "${operation}" never succeeded; its errors are in the history`,
+    text:
+      operation === 'restart'
+        ? NO_RESTART
+        : `the maintenance operation "${operation}" never succeeded; its errors are in the history`,
     isReached,
   }));
   const text = 'no maintenance operation succeeded after a disk error, so no retry was tested';

@@ -26,6 +26,12 @@ test('an operation that always fails, or never finds a running node, is a blind 
   ]);
 });
 
+test('a restart that never completes is not called an operation of the server', () => {
+  expect(blindSpots(['n1 maintenance/failed restart'])).toEqual([
+    expect.stringContaining('no graceful restart completed'),
+  ]);
+});
+
 test('retries count only if an operation fails on a failing disk, and then succeeds on the same node', () => {
   const untested = [expect.stringContaining('no retry was tested')];
   expect(blindSpots([], true)).toEqual(untested);
