@@ -79,11 +79,16 @@ for (const [workload, { applies, cells }] of Object.entries(GUARANTEE_TABLE)) {
       const [correct, weaker] = EXCEPTIONS[`${workload} ${guarantee}`] ?? STORES[guarantee]!;
 
       test(`a store that keeps ${guarantee} passes`, async () => {
+        let checked = 0;
         for (const seed of seeds(2)) {
-          const { problems, evidence } = await run(correct, seed);
+          const { problems, evidence, verdicts } = await run(correct, seed);
           expect(problems, `seed ${seed}`).toEqual([]);
-          expect(evidence.guarantees).toEqual({ [guarantee]: true });
+          // The search for an order of transfers may use up its budget, which the result must say.
+          const isChecked = workload !== 'bank' || !verdicts.some(({ details }) => details?.isUndecided);
+          expect(evidence.guarantees).toEqual({ [guarantee]: isChecked });
+          checked += Number(isChecked);
         }
+        expect(checked).toBeGreaterThan(0);
       });
 
       test(`a store that is one step weaker than ${guarantee} fails`, async () => {
