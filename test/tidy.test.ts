@@ -130,6 +130,15 @@ test('no layer imports a higher layer, including type imports', () => {
   expect(upward).toEqual([]);
 });
 
+test('the pool imports no search', () => {
+  const searches = ['search', 'crash-points', 'interleave', 'explore', 'campaign'].map(
+    (name) => `src/run/${name}`,
+  );
+  const targets = sourceFiles('src/run/pool').flatMap(({ imports }) => imports.map(({ target }) => target));
+  expect(targets).toContain('src/run/perform/perform-test.ts');
+  expect(targets.filter((target) => isIn(target, ...searches))).toEqual([]);
+});
+
 test('every directory of src is a layer', () => {
   const directories = readdirSync(join(ROOT, 'src'), { withFileTypes: true }).filter((entry) =>
     entry.isDirectory(),

@@ -3,7 +3,7 @@ import { errorMessage } from '../../src/core/controller/settle.ts';
 import { type ResolvedSpec, resolveSpec } from '../../src/core/spec/resolve.ts';
 import { NO_STEERING } from '../../src/core/world/steering.ts';
 import { table } from '../../src/report/layout.ts';
-import { unpacked } from '../../src/run/explore/run-coverage.ts';
+import { unpacked } from '../../src/run/judging/run-coverage.ts';
 import { RunPool } from '../../src/run/pool/run-pool.ts';
 import { registryWith } from '../../src/run/user-files/registry-with.ts';
 import { BUGS, CORRECT, type Test } from './bugs.ts';

@@ -4,7 +4,6 @@ import { endlessSeeds } from '../../src/core/world/random.ts';
 import { Trials } from '../../src/run/explore/trials.ts';
 import type { RunPool } from '../../src/run/pool/run-pool.ts';
 import type { JudgedRun } from '../../src/run/pool/run-task.ts';
-import { performOne } from '../../src/run/shrink/trial-runs.ts';
 import { cpuTime } from '../measuring.ts';
 
 /** How runs are chosen: one seed after another, or by the search. */
@@ -34,9 +33,9 @@ export class Start {
     const before = cpuTime();
     const run = this.runs++;
     const spec = this.trials?.test(run) ?? { ...this.spec, seed: Number(this.spec.seed) + run };
-    const result = await performOne(spec, pool);
-    if (result?.state !== 'judged')
-      throw new Error(`seed ${spec.seed}: ${result?.state === 'crashed' ? result.error : 'stopped'}`);
+    const result = await pool.runOne(spec);
+    if (result.state !== 'judged')
+      throw new Error(`seed ${spec.seed}: ${result.state === 'crashed' ? result.error : 'stopped'}`);
     this.trials?.note(run, result.seen);
     this.isFound ||= result.outcome.valid === false;
     this.seconds += cpuTime() - before;

@@ -39,9 +39,9 @@ test.each([
 ])('a branch is repeated without fail-fast if another anomaly ended it: %j', async (kinds, fails) => {
   const performed: TestSpec[] = [];
   const pool = {
-    async runInOneThread(runs: { readonly spec: TestSpec }) {
-      const verdicts = verdictsWith(kinds[performed.push(runs.spec) - 1]!);
-      return [{ state: 'judged', outcome: { verdicts }, history: encodeHistory(history) }];
+    async runOne(spec: TestSpec) {
+      const verdicts = verdictsWith(kinds[performed.push(spec) - 1]!);
+      return { state: 'judged', outcome: { verdicts }, history: encodeHistory(history) };
     },
   };
   const branches = new Branches(trialSpecOf(run, violation), violation, pool as unknown as RunPool);

@@ -90,7 +90,9 @@ export class CellRuns {
     }
     if (trials !== undefined) {
       const spec = trials.test(positions[0]!);
-      return { cell: id, spec, seeds: [spec.seed], untilInvalid: false, trial: positions[0]! + 1 };
+      // A test's own crash points are searched in the runs that are not steered.
+      const search = crashLimit !== undefined && spec.steering === undefined && { crashLimit };
+      return { cell: id, spec, seeds: [spec.seed], untilInvalid: false, trial: positions[0]! + 1, ...search };
     }
     const seeds = positions.map((position) => seedAt(cell.seeds, position)!);
     return {

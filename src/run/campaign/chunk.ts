@@ -6,7 +6,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Logs } from '../../store/run-folder.ts';
-import type { RunCoverage } from '../explore/run-coverage.ts';
+import type { RunCoverage } from '../judging/run-coverage.ts';
 import type { FaultCounts } from '../perform/fault-counts.ts';
 import type { StoppedRun } from '../pool/run-task.ts';
 import type { Driver } from '../search/driver.ts';

@@ -1,7 +1,7 @@
 import { counted } from '../../core/text/counts.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { StoppedRun } from '../pool/run-task.ts';
-import { Driver, isSearch } from '../search/driver.ts';
+import { Driver } from '../search/driver.ts';
 import type { Chunk, Executor, RunReport } from './chunk.ts';
 import { reportsOf } from './run-report.ts';
 
@@ -29,7 +29,7 @@ export async function performChunk(
   onStopped?: (run: StoppedRun) => void,
 ): Promise<readonly RunReport[]> {
   const runs = { ...chunk, store: '', keep: 'brought', bringsLogs: true } as const;
-  const results = await (isSearch(runs) ? driver.run(runs) : driver.pool.runInOneThread(runs));
+  const results = await driver.run(runs, 'one thread');
   for (const result of results) if (result.state === 'stopped') onStopped?.(result);
   return reportsOf(chunk, results);
 }

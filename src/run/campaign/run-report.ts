@@ -5,7 +5,8 @@ import { reasonCodeOf } from '../../../checkers/compose.ts';
 import { evidenceOf } from '../../core/spec/blind-spots.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { faultCountsIn } from '../perform/fault-counts.ts';
-import type { JudgedRun, RunResult } from '../pool/run-task.ts';
+import type { JudgedRun } from '../pool/run-task.ts';
+import type { SearchResult } from '../search/search.ts';
 import { isUnconfirmed } from '../snapshots/confirm.ts';
 import type { Chunk, RunReport, RunSummary } from './chunk.ts';
 import { violationsOf } from './findings/symptoms.ts';
@@ -17,7 +18,7 @@ type Origin = Pick<Chunk, 'cell' | 'trial'>;
  * Converts run results to reports, skipping stopped runs. Throws a `StoreError` if a run crashed on a disk error, which says
  * nothing about the system under test.
  */
-export function reportsOf(chunk: Origin, results: readonly RunResult[]): RunReport[] {
+export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunReport[] {
   return results.flatMap((result) => {
     if (result.state === 'stopped') return [];
     if (result.state === 'judged') return [judgedReport(chunk, result)];
@@ -37,7 +38,7 @@ export function crashLine({ cell, trial }: Origin, seed: RunSummary['seed'], err
 
 function judgedReport(
   { cell, trial }: Origin,
-  { seed, outcome, history, logs, took, seen, sites, further, native, trials }: JudgedRun,
+  { seed, outcome, history, logs, took, seen, sites, further, native, trials }: JudgedRun & SearchResult,
 ): RunReport {
   const { valid, fingerprint, counts } = outcome;
   const evidence = evidenceOf(outcome.verdicts);

@@ -27,15 +27,8 @@ export async function stageRuns(
 ): Promise<StagedRuns> {
   let tally: StagedRuns = { runs: 0, shown: 0, others: 0, open: 0 };
   while (tally.runs < times) {
-    const [result] = await pool.runInOneThread({
-      spec,
-      seeds: [spec.seed],
-      store: '',
-      keep: 'brought',
-      untilInvalid: false,
-      bringsLogs: true,
-    });
-    if (result === undefined || result.state === 'stopped') break;
+    const result = await pool.runOne(spec, { bringsLogs: true });
+    if (result.state === 'stopped') break;
     // A fault that real processes do not support is rejected before the run starts, so every run would fail alike.
     if (result.state === 'crashed' && tally.runs === 0 && result.blame === 'user')
       throw new UsageError(result.error.split('\n'));

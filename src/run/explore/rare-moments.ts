@@ -1,7 +1,7 @@
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { isRare } from '../../core/world/sites.ts';
-import { isGoal, packed, type RunCoverage, unpacked } from './run-coverage.ts';
+import { isGoal, packed, type RunCoverage, unpacked } from '../judging/run-coverage.ts';
 import { canBranchAt, type SteeredSpec } from './tactics.ts';
 
 /** Maximum number of features tracked, not counting goals. This bounds the memory of an endless campaign. */

@@ -1,7 +1,7 @@
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { randomOf, type Seed } from '../../core/world/random.ts';
+import type { RunCoverage } from '../judging/run-coverage.ts';
 import { Explorer } from './explorer.ts';
-import type { RunCoverage } from './run-coverage.ts';
 import type { ExploredTest } from './tactics.ts';
 
 /**

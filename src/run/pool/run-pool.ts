@@ -7,7 +7,7 @@ import type { Piscina } from 'piscina';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { printNotice } from '../../core/runtime/notice.ts';
-import { isFunctionTest } from '../../core/spec/test-spec.ts';
+import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
 import {
   describeBusy,
@@ -58,6 +58,9 @@ const GRACE = 2_000;
 /** The grace period for runs that must also stop and remove real servers, in ms. */
 export const REAL_GRACE = 20_000;
 
+/** Performs a spec with its own seed. By default the run is not stored, and returns its history if it does not pass. */
+export type RunOne = (spec: TestSpec, options?: Partial<SeedRuns>) => Promise<RunResult>;
+
 export interface RunPoolOptions {
   /** Number of worker threads. Default: the number of cores. */
   readonly threads?: number;
@@ -74,7 +77,7 @@ export interface RunPoolOptions {
 /**
  * A pool of worker threads that perform runs. A run that throws, hangs or runs out of memory does not affect other runs.
  *
- * A failed internal assertion stops all runs, and `run`, `runInOneThread` and `close` reject with its `InvariantError`, so
+ * A failed internal assertion stops all runs, and all calls reject with its `InvariantError`, so
  * that a search cannot mistake it for a result.
  */
 export class RunPool {
@@ -84,8 +87,7 @@ export class RunPool {
   private readonly worker: URL;
   private readonly usesOwnWorkers: boolean;
   private piscina: Piscina<RunTask, Uint8Array[]> | undefined;
-  /** Limits the runs that this thread drives in child processes. */
-  readonly localSlots: Semaphore;
+  private readonly slots: Semaphore;
   private readonly activeTasks = new Set<RunTask['signs']>();
   private finished = 0;
   private readonly stopper = new AbortController();
@@ -106,7 +108,7 @@ export class RunPool {
     this.grace = grace;
     this.worker = worker;
     this.usesOwnWorkers = usesOwnWorkers;
-    this.localSlots = new Semaphore(threads);
+    this.slots = new Semaphore(threads);
     setMaxListeners(0, this.signal);
   }
 
@@ -182,7 +184,28 @@ export class RunPool {
    * Performs runs in one thread. If the thread dies, each seed is retried as a separate task to isolate the cause. If a
    * run's thread dies during judging, the run is retried with its checkers in a separate thread.
    */
-  async runInOneThread(runs: SeedRuns): Promise<RunResult[]> {
+  runInOneThread(runs: SeedRuns): Promise<RunResult[]> {
+    return this.slots.run(() => this.runInSlot(runs));
+  }
+
+  readonly runOne: RunOne = (spec, options) => this.withWorker((run) => run(spec, options));
+
+  /** Reserves the core of one worker while `work` runs. Its own runs must use `run`, which does not wait again. */
+  withWorker<T>(work: (run: RunOne) => Promise<T>): Promise<T> {
+    const run: RunOne = async (spec, options) => {
+      const [result] = await this.runInSlot({
+        store: '',
+        keep: 'brought',
+        ...options,
+        spec,
+        seeds: [spec.seed],
+      });
+      return result ?? { state: 'stopped', seed: spec.seed, run: undefined };
+    };
+    return this.slots.run(() => work(run));
+  }
+
+  private async runInSlot(runs: SeedRuns): Promise<RunResult[]> {
     const results = await this.attempt(runs);
     if (this.invariantError === undefined) return results;
     await this.stop();
@@ -244,7 +267,7 @@ export class RunPool {
       this.usesOwnWorkers || (isFunctionTest(task.spec) && isSimulated(task.spec.world));
     if (!runsInChildProcess || this.threads > MAX_LOCAL_RUNS) return this.workers().run(task, { signal });
     const { runSeeds } = (await import(this.worker.href)) as typeof import('./run-seeds.ts');
-    return this.localSlots.run(() => runSeeds(task));
+    return runSeeds(task);
   }
 
   /** Watches a task, and aborts it if it hangs. Time spent waiting for a free thread does not count. */

@@ -40,8 +40,7 @@ export async function runSeeds(task: RunTask): Promise<Uint8Array[]> {
     for (const seed of task.seeds) {
       if (isStopped(signs) || isPast(task.deadline)) break;
       Atomics.add(signs, HEARTBEAT, 1);
-      const record = task.native ? (await import('./record-native.ts')).recordNative : recordRun;
-      const result = await record(seed, task, store);
+      const result = await recordRun(seed, task, store);
       results.push(serialized(result));
       Atomics.add(signs, RUNS_DONE, 1);
       if (isBroken(result)) break;

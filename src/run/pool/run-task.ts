@@ -9,12 +9,11 @@ import type { Seed } from '../../core/world/random.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Judged } from '../../report/record/judged.ts';
 import type { Logs } from '../../store/run-folder.ts';
-import type { NativeOptions, NativeSummary } from '../campaign/native/protocol.ts';
-import type { RunCoverage } from '../explore/run-coverage.ts';
-import type { TrialInputs } from '../interleave/explain.ts';
+import type { RunCoverage } from '../judging/run-coverage.ts';
 import type { MutantFate } from '../mutate/fate.ts';
 import type { Survey } from '../mutate/survey.ts';
 import type { Blame } from '../perform/describe-error.ts';
+import type { PerformListeners } from '../perform/perform-test.ts';
 
 /**
  * Which runs are stored.
@@ -35,7 +34,7 @@ export interface SeedRuns {
   readonly store: string;
   readonly keep: Keep;
   /** Whether to skip the remaining seeds after the first violation. */
-  readonly untilInvalid: boolean;
+  readonly untilInvalid?: boolean | undefined;
   /** Whether the process ends after these runs, before V8 has finished optimizing. This changes V8's flags for all threads. */
   readonly isShortBatch?: boolean | undefined;
   /**
@@ -51,9 +50,7 @@ export interface SeedRuns {
   readonly bringsLogs?: boolean | undefined;
   /** The outcome of an earlier attempt, usually from a snapshot, which the run must reproduce from time zero. */
   readonly unconfirmed?: Outcome | undefined;
-  readonly trialInputs?: TrialInputs | undefined;
-  /** Set if each seed stands for a batch of native runs. It needs `keep: 'brought'`. */
-  readonly native?: NativeOptions | undefined;
+  readonly trialInputs?: PerformListeners['trialInputs'];
   /** The real time that a run of servers in virtual time should not exceed, in ms. It ends its workload early instead. */
   readonly maxTime?: number | undefined;
   /** The time by which such a run should be over, in ms since 1970. No run begins after it. */
@@ -131,7 +128,6 @@ export interface JudgedRun {
   readonly trials?: number | undefined;
   /** The error of a function test, for a test runner. Only with `keep: 'brought'`. */
   readonly thrown?: ThrownInside | undefined;
-  readonly native?: NativeSummary | undefined;
   /** Whether it continued from a snapshot. */
   readonly isFromSnapshot?: boolean | undefined;
   /** The real duration, in ms. */

@@ -42,7 +42,7 @@ export async function performExtraRuns(
 ): Promise<RunResult[]> {
   const results = tests
     .filter(({ seeds }) => seeds.length > 0)
-    .map((test) => driver.run({ ...test, ...storage, untilInvalid: false }));
+    .map((test) => driver.run({ ...test, ...storage }));
   return (await Promise.all(results)).flat();
 }
 

@@ -44,16 +44,7 @@ export class Probes {
     return this.perform(spec, 'failures');
   }
 
-  async perform(spec: TestSpec, keep: Keep = 'brought'): Promise<RunResult> {
-    const [result] = await this.pool.runInOneThread({
-      spec,
-      seeds: [spec.seed],
-      store: this.store,
-      keep,
-      untilInvalid: false,
-      skipsSnapshots: true,
-      bringsHistory: true,
-    });
-    return result ?? { state: 'stopped', seed: spec.seed, run: undefined };
+  perform(spec: TestSpec, keep: Keep = 'brought'): Promise<RunResult> {
+    return this.pool.runOne(spec, { store: this.store, keep, skipsSnapshots: true, bringsHistory: true });
   }
 }

@@ -54,7 +54,7 @@ export async function recheck(
 
 async function searchForTrial(spec: TestSpec, { driver, store }: RecheckOptions): Promise<Recheck> {
   const search = { spec: { ...spec, interleave: DEFAULT_TRIALS }, seeds: [spec.seed] };
-  const [result] = await driver.run({ ...search, store, keep: 'failures', untilInvalid: false });
+  const [result] = await driver.run({ ...search, store, keep: 'failures' });
   return result?.state === 'judged' && result.outcome.valid === true ? {} : { result };
 }
 

@@ -58,5 +58,5 @@ export async function searchAgain(
   const crashLimit = Math.max(DEFAULT_STATE_LIMIT, typeof declared === 'number' ? declared : 0);
   const focus = saved ?? { host: spec.crash?.host ?? scriptedCrashOf(spec)?.node };
   const search = { spec: withoutCrash(spec), seeds: [spec.seed], crashLimit, focus };
-  return (await driver.run({ ...search, store, keep: 'failures', untilInvalid: false }))[0]!;
+  return (await driver.run({ ...search, store, keep: 'failures' }))[0]!;
 }

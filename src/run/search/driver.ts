@@ -3,17 +3,21 @@ import { InvariantError } from '../../core/faults/invariant.ts';
 import { resolveSpec } from '../../core/spec/resolve.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import type { Seed } from '../../core/world/random.ts';
+import { Store } from '../../store/store.ts';
+import type { NativeOptions } from '../campaign/native/protocol.ts';
+import type { NativeSearch } from '../campaign/native/search.ts';
 import { findCrash } from '../crash-points/find-crash.ts';
 import type { Focus } from '../crash-points/focus.ts';
+import { explore } from '../explore/explore.ts';
 import { findRaces } from '../interleave/find-races.ts';
 import { isInterleaveSearch, rankOf } from '../interleave/search.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
 import type { RunPool } from '../pool/run-pool.ts';
-import { isInvalid, type RunResult, type SeedRuns } from '../pool/run-task.ts';
+import { isInvalid, isPast, type RunResult, type SeedRuns, timeLeftOf } from '../pool/run-task.ts';
 import { Semaphore } from '../pool/semaphore.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { keepUnconfirmed, withVerdict } from './results.ts';
-import type { SearchEnd, SearchHost } from './search.ts';
+import type { SearchEnd, SearchHost, SearchResult } from './search.ts';
 
 /** The memory that a worker may need for its own snapshots of the system, in bytes. */
 const WORKER_MEMORY = 2 * 2 ** 30;
@@ -23,6 +27,10 @@ const LATE_SHARE = 3 / 4;
 
 /** The seeds of a test. Each is a search if there is a `crashLimit`, or if the spec has `interleave`. */
 export interface TestRuns extends SeedRuns {
+  /** Whether the runs are an exploration, which takes only their number from `seeds`. */
+  readonly explores?: boolean | undefined;
+  /** Set if the only seed stands for a batch of native runs. It needs `keep: 'brought'`. */
+  readonly native?: NativeOptions | undefined;
   readonly crashLimit?: number | undefined;
   readonly focus?: Focus | undefined;
   /** Whether a search of interleavings may exceed its limit to complete its plan. */
@@ -51,6 +59,7 @@ export class Driver {
   private readonly options: DriverOptions;
   private readonly slots: Semaphore;
   private unfinished = 0;
+  private native: NativeSearch | undefined;
 
   constructor(pool: RunPool, options: DriverOptions = {}) {
     const { budget, bails } = options;
@@ -73,8 +82,11 @@ export class Driver {
   }
 
   /** Like `RunPool.run`. The result of a search is its most important finding with the others as `further`, or else its pass. */
-  async run(runs: TestRuns, tasks?: number): Promise<RunResult[]> {
-    if (!isSearch(runs)) return this.pool.run(runs, tasks);
+  async run(runs: TestRuns, tasks?: number | 'one thread'): Promise<SearchResult[]> {
+    if (runs.explores) return this.explore(runs);
+    if (runs.native) return this.searchNatively(runs, runs.native);
+    if (!isSearch(runs))
+      return tasks === 'one thread' ? this.pool.runInOneThread(runs) : this.pool.run(runs, tasks);
     const limit = runs.spec.interleave ?? 0;
     const search = (seed: Seed) => {
       this.unfinished++;
@@ -85,6 +97,38 @@ export class Driver {
     const results: RunResult[] = [];
     for (const seed of runs.seeds) if (!isInvalid(results.at(-1))) results.push(await search(seed));
     return results;
+  }
+
+  private async explore({ spec, seeds, store, keep }: TestRuns): Promise<RunResult[]> {
+    return explore(resolveSpec(spec, await registryWith(spec)), seeds.length, async (trial) => {
+      const result = await this.pool.runOne(trial, { store, keep });
+      // The seed alone does not reproduce a steered run that has crashed.
+      const needsSpec = result.state === 'crashed' && trial.steering !== undefined && keep === 'failures';
+      return needsSpec ? { ...result, run: new Store(store).keepSpec(trial) } : result;
+    });
+  }
+
+  /** A batch keeps its worker until its failure is confirmed, so that the confirmation does not wait behind other runs. */
+  private searchNatively(runs: TestRuns, options: NativeOptions): Promise<SearchResult[]> {
+    const { pool } = this;
+    return pool.withWorker(async (run) => {
+      const { NativeSearch } = await import('../campaign/native/search.ts');
+      if (pool.signal.aborted || isPast(runs.deadline)) return [];
+      this.native ??= new NativeSearch(pool.signal);
+      const spec = { ...runs.spec, seed: runs.seeds[0]! };
+      const batch = this.native.perform({ ...options, spec }, timeLeftOf(runs), (one, more) =>
+        run(one, { ...runs, ...more }),
+      );
+      return [await batch.catch((error) => this.crashOf(spec.seed, error))];
+    });
+  }
+
+  /** Converts the error of a search to its result. A failed internal assertion stops all runs instead. */
+  private async crashOf(seed: Seed, error: unknown): Promise<RunResult> {
+    if (!(error instanceof InvariantError))
+      return { state: 'crashed', seed, error: describeError(error), blame: blameOf(error), run: undefined };
+    await this.pool.stop();
+    throw error;
   }
 
   private async search(seed: Seed, runs: TestRuns, expected: number): Promise<RunResult> {
@@ -103,12 +147,8 @@ export class Driver {
       // A search that was stopped too early for a verdict is a stopped run.
       if (host.isStopped() && end?.verdict.valid !== true) end = undefined;
     } catch (error) {
-      if (error instanceof InvariantError) {
-        await this.pool.stop();
-        throw error;
-      }
-      if (!this.pool.signal.aborted)
-        findings.push({ ...stopped, state: 'crashed', error: describeError(error), blame: blameOf(error) });
+      const crash = await this.crashOf(seed, error);
+      if (!this.pool.signal.aborted) findings.push(crash);
     }
     this.trials.expected += trials.done - trials.expected;
     const [first, ...others] = findings
@@ -140,11 +180,10 @@ export class Driver {
       : Math.min(pool.threads, totalmem() / WORKER_MEMORY);
     // A crash state is stored with the complete logs of its servers.
     const keep = runs.crashLimit !== undefined && runs.keep === 'failures' ? 'all' : runs.keep;
-    const run: SearchHost['run'] = async (spec, more) => {
-      const task = { ...runs, spec, seeds: [spec.seed], keep, skipsSnapshots: !more?.isTrial, ...more };
-      const [result] = isStopped() ? [] : await pool.runInOneThread(task);
-      return result ?? { state: 'stopped', seed: spec.seed, run: undefined };
-    };
+    const run: SearchHost['run'] = async (spec, more) =>
+      isStopped()
+        ? { state: 'stopped', seed: spec.seed, run: undefined }
+        : pool.runOne(spec, { ...runs, keep, skipsSnapshots: !more?.isTrial, ...more });
     return {
       parallel: Math.max(1, Math.floor(workers / unfinished)),
       signal: pool.signal,
@@ -152,11 +191,11 @@ export class Driver {
       isLate: () => hasUsed(LATE_SHARE),
       run,
       withWorker: (perform) =>
-        pool.localSlots.run(() =>
+        pool.withWorker(() =>
           isStopped() ? Promise.reject(new Error('the search was stopped')) : perform(),
         ),
       async confirm(trial, more) {
-        const result = await run(trial.outcome.spec, { ...more, unconfirmed: trial.outcome });
+        const result = await run(more?.spec ?? trial.outcome.spec, { ...more, unconfirmed: trial.outcome });
         return result.state === 'stopped' ? keepUnconfirmed(trial, runs) : result;
       },
       report: (finding) => void findings.push(finding),

@@ -1,7 +1,11 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { NativeSummary } from '../campaign/native/protocol.ts';
 import type { JudgedRun, RunResult, SeedRuns } from '../pool/run-task.ts';
+
+/** The result of a run or a search. A batch of native runs adds its summary. */
+export type SearchResult = RunResult & { readonly native?: NativeSummary | undefined };
 
 /** A trial that did not pass, with its history as JSON Lines. */
 export interface FailedTrial {

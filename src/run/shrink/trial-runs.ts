@@ -3,7 +3,6 @@ import { JsonlDecoder } from '../../../histories/json/jsonl-decoder.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunPool } from '../pool/run-pool.ts';
-import type { RunResult } from '../pool/run-task.ts';
 import { anomaliesShowing, type Failure, type Reported } from './same-failure.ts';
 
 /** The budget of a search, in simulated events over all runs. A time budget would give different results on each machine. */
@@ -48,9 +47,11 @@ export class CandidateRuns<Spec extends TestSpec> {
     const { pool, onSmaller } = this.options;
     for (let from = 0; from < specs.length; from += pool.threads) {
       const batch = specs.slice(from, from + pool.threads);
-      const results = await Promise.all(batch.map((spec) => performOne(spec, pool, true, skipsSnapshots)));
+      const results = await Promise.all(
+        batch.map((spec) => pool.runOne(spec, { isTrial: true, skipsSnapshots })),
+      );
       for (const [i, result] of results.entries()) {
-        if (result === undefined || this.events >= MAX_EVENTS) return -1;
+        if (result.state === 'stopped' || this.events >= MAX_EVENTS) return -1;
         this.runs++;
         this.events += STARTUP_COST;
         if (result.state !== 'judged') continue;
@@ -65,17 +66,6 @@ export class CandidateRuns<Spec extends TestSpec> {
     }
     return -1;
   }
-}
-
-/** Runs one test in a pool thread. The result includes the history if the run fails. Undefined if the pool was stopped. */
-export async function performOne(
-  spec: TestSpec,
-  pool: RunPool,
-  isTrial = false,
-  skipsSnapshots = false,
-): Promise<RunResult | undefined> {
-  const runs = { seeds: [spec.seed], store: '', keep: 'brought', untilInvalid: false, isTrial } as const;
-  return (await pool.runInOneThread({ spec, ...runs, skipsSnapshots }))[0];
 }
 
 /** Parses the history that a pool thread returned. */

@@ -3,7 +3,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RunBudget } from '../pool/run-budget.ts';
 import type { RunPool } from '../pool/run-pool.ts';
-import { historyOf, performOne } from '../shrink/trial-runs.ts';
+import { historyOf } from '../shrink/trial-runs.ts';
 import { withoutSteering } from '../shrink/without-steering.ts';
 import type { TrialSpec } from './trial-spec.ts';
 import { showsSameViolation, type Violation } from './violation.ts';
@@ -49,8 +49,8 @@ export class Branches {
   }
 
   private async shows(spec: TestSpec): Promise<boolean | undefined> {
-    const result = await performOne(spec, this.pool, true);
-    if (result?.state !== 'judged') return undefined;
+    const result = await this.pool.runOne(spec, { isTrial: true });
+    if (result.state !== 'judged') return undefined;
     const { history } = result;
     // Only failed runs return a history.
     if (history === undefined) return false;

@@ -44,7 +44,7 @@ export async function performSearch(
   );
   onAbort(signal, () => void pool.stop());
   const results = await driver
-    .run({ spec, seeds: [spec.seed], crashLimit, store: '', keep: 'brought', untilInvalid: false })
+    .run({ spec, seeds: [spec.seed], crashLimit, store: '', keep: 'brought' })
     .finally(() => clearInterval(timer));
   await pool.close();
   const [first, ...others] = withFurther(results);

@@ -29,13 +29,7 @@ const testOf = (more: Omit<SpecInput, 'system' | 'seed'> = {}) =>
 const steered = (steering: Partial<Steering>) => testOf({ steering: { ...NO_STEERING, ...steering } });
 
 async function explored(pool: RunPool): Promise<JudgedRun[]> {
-  const results = await explore(testOf(), {
-    pool,
-    runs: 56,
-    store: '',
-    keep: 'brought',
-    untilInvalid: false,
-  });
+  const results = await explore(testOf(), 56, pool.runOne);
   return results.filter((result) => result.state === 'judged');
 }
 
@@ -92,13 +86,7 @@ test("real servers under a swarm also get the swarm's faults at sites, with the 
 });
 
 test('a search with the sites nemesis tells later rounds which sites have been tried', async () => {
-  const results = await explore(testOf({ nemeses: parseNemeses('sites') }), {
-    pool: one,
-    runs: 12,
-    store: '',
-    keep: 'brought',
-    untilInvalid: false,
-  });
+  const results = await explore(testOf({ nemeses: parseNemeses('sites') }), 12, one.runOne);
   const runs = (results as JudgedRun[]).map(({ outcome }) => outcome);
   expect(runs.map(({ spec }) => spec.triedSites !== undefined)).toEqual([
     ...Array(8).fill(false),

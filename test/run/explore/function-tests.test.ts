@@ -57,10 +57,8 @@ async function testOf(workload: string, steering?: Steering) {
 test(
   'a sometimes that comes closer leads the search to what no seed shows, and that run repeats',
   async () => {
-    const results = await explore(await testOf('luck'), {
-      ...{ pool, runs: 400 },
-      ...{ store: '', keep: 'brought', untilInvalid: true },
-    });
+    pool.stopAtFailure();
+    const results = await explore(await testOf('luck'), 400, pool.runOne);
     const { outcome } = results.at(-1) as JudgedRun;
     expect(outcome.verdicts.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind))).toEqual([
       'luck ends',

@@ -1,6 +1,6 @@
 // @module-tag slow
 
-import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
@@ -29,6 +29,19 @@ function project(name: string): (...path: string[]) => string {
   return at;
 }
 
+function failuresIn(store: string) {
+  return readdirSync(join(store, 'runs')).map((run) => {
+    const { valid, record } = openRun(join(store, 'runs', run));
+    return { run, valid, fingerprint: record?.fingerprint };
+  });
+}
+
+/** Runs a test runner in a project. */
+function node(cwd: string, ...args: string[]) {
+  const env = { NO_COLOR: '1', VITEST: undefined, VITEST_POOL_ID: undefined, VITEST_WORKER_ID: undefined };
+  return execa(process.execPath, args, { cwd, env, reject: false, all: true });
+}
+
 test.for([
   {
     file: 'crash-points.mjs',
@@ -46,25 +59,21 @@ test.for([
   'the search of $file has the same findings and exit code at every entry point',
   async ({ file, tests, finding, pass }) => {
     const at = project(file.replace('.mjs', ''));
-    const failuresIn = (store: string) =>
-      readdirSync(at(store, 'runs')).map((run) => {
-        const { valid, record } = openRun(at(store, 'runs', run));
-        return { run, valid, fingerprint: record?.fingerprint };
-      });
-    const env = { NO_COLOR: '1', VITEST: undefined, VITEST_POOL_ID: undefined, VITEST_WORKER_ID: undefined };
-    const runner = await execa(process.execPath, ['--test', file], {
-      cwd: at(),
-      env,
-      reject: false,
-      all: true,
-    });
+    const runner = await node(at(), '--test', file);
     expect(runner.all).toMatch(finding);
     expect(runner.all).toMatch(pass);
-    const failures = failuresIn('.momus');
+    const failures = failuresIn(at('.momus'));
     expect([runner.exitCode, failures]).toMatchObject([
       1,
       [{ valid: false, fingerprint: expect.any(String) }],
     ]);
+
+    rmSync(at('.momus'), { recursive: true });
+    // As for an installed package, vitest does not transform the build.
+    const options = `{ include: ['${file}'], server: { deps: { external: [/\\/dist\\//] } } }`;
+    writeFileSync(at('vitest.config.mjs'), `export default { test: ${options} };`);
+    const vitest = await node(at(), join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run');
+    expect([vitest.exitCode, failuresIn(at('.momus'))], vitest.all).toEqual([1, failures]);
 
     writeFileSync(at('campaign.yaml'), `systems: [${at(file)}]\nseeds: 1\n`);
     mkdirSync(at('specs'));
@@ -76,10 +85,32 @@ test.for([
       regress: 'specs',
     })) {
       const { code, out } = await momus(command, at(input), '--threads', '1', '--store', at(command));
-      expect([command, code, failuresIn(command)], out).toEqual([command, 1, failures]);
+      expect([command, code, failuresIn(at(command))], out).toEqual([command, 1, failures]);
     }
   },
 );
+
+test('an exploration has the same findings and exit code in a test and in a campaign', async () => {
+  const at = project('explored');
+  writeFileSync(at('campaign.yaml'), `systems: [${at('explored.mjs')}]\nseeds: 1..24\nexplore: true\n`);
+  const found = async (command: string, ...args: string[]) => {
+    const { code } = await momus(command, ...args, '--threads', '1', '--store', at(command));
+    return [code, new Set(failuresIn(at(command)).map(({ fingerprint }) => fingerprint))];
+  };
+  const ofTest = await found('test', at('explored.mjs'), '--explore', '--runs', '24', '--seed', '1');
+  expect(ofTest[0]).toBe(1);
+  expect(await found('campaign', at('campaign.yaml'))).toEqual(ofTest);
+});
+
+test('an explored campaign still searches the crash points that a test declares', async () => {
+  const at = project('explored-crash-points');
+  writeFileSync(
+    at('campaign.yaml'),
+    `systems: [${at('crash-points.mjs')}]\nworkloads: [in place]\nseeds: 1\nexplore: true\n`,
+  );
+  const { code, out } = await momus('campaign', at('campaign.yaml'), '--store', at('store'));
+  expect(code, out).toBe(1);
+});
 
 describe('a stopped search', () => {
   /** Searches a test, and ends its budget before the next run once it has made a trial. */
@@ -89,9 +120,9 @@ describe('a stopped search', () => {
     const { spec } = resolveSpec(input, await registryWith(input));
     new Store(at('store')).prepare();
     const driver = new Driver(new RunPool({ threads: 1 }));
-    const { localSlots } = driver.pool;
-    const run = localSlots.run.bind(localSlots);
-    localSlots.run = (work) => {
+    const { pool } = driver;
+    const run = pool.withWorker.bind(pool);
+    pool.withWorker = (work) => {
       if (driver.trials.done > 0) void driver.finishEarly();
       return run(work);
     };

@@ -29,9 +29,8 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
     const store = new Store(flags.store);
     const { resolved, recorded, past } = await openRunOrFile(run, store);
     const { spec } = resolved;
-    const runs = { spec, seeds: [spec.seed], store: '', keep: 'brought', untilInvalid: false } as const;
-    const [result] = await pool.runInOneThread(runs);
-    const mayHaveMoved = result?.state === 'judged' && (result.outcome.valid === true || isCrashState(spec));
+    const result = await pool.runOne(spec);
+    const mayHaveMoved = result.state === 'judged' && (result.outcome.valid === true || isCrashState(spec));
     if (!mayHaveMoved || !isSimulated(spec.world)) return verdictOf(run, result, terminal);
     const failure = recorded === undefined ? past : await pastFailureOf(recorded);
     const moved = await recheck(resolved, failure, {
@@ -51,13 +50,13 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
 }
 
 /** Prints whether the run has the bug, and returns the exit code. */
-function verdictOf(run: string, result: RunResult | undefined, { out }: Terminal): number {
+function verdictOf(run: string, result: RunResult, { out }: Terminal): number {
   const skip = (reason: string): number => {
     out(`? ${run}: skipped: ${reason}`);
     return SKIP;
   };
-  if (result?.state === 'crashed') return skip(`crashed: ${result.error}`);
-  if (result?.state !== 'judged') return skip('stopped');
+  if (result.state === 'crashed') return skip(`crashed: ${result.error}`);
+  if (result.state !== 'judged') return skip('stopped');
   const { valid, verdicts, counts } = result.outcome;
   if (valid === 'unknown') {
     const reasons = verdicts.flatMap(({ reason }) => (reason === undefined ? [] : [reason]));

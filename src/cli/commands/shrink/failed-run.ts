@@ -6,7 +6,7 @@ import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { anomaliesIn, isError } from '../../../run/shrink/same-failure.ts';
 import type { ShrinkRunOptions } from '../../../run/shrink/shrink-run.ts';
-import { historyOf, performOne } from '../../../run/shrink/trial-runs.ts';
+import { historyOf } from '../../../run/shrink/trial-runs.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { isIntactHistory } from '../../../store/recorded-run.ts';
 
@@ -50,9 +50,9 @@ export async function storedFailure(
   const history = await recorded.history().catch(() => undefined);
   if (history === undefined || !isIntactHistory(history, record)) return undefined;
   const replay = async () => {
-    const result = await performOne(spec, pool);
-    if (result?.state === 'crashed') return replayedFailure(run, resolved);
-    if (result?.state !== 'judged') return undefined;
+    const result = await pool.runOne(spec);
+    if (result.state === 'crashed') return replayedFailure(run, resolved);
+    if (result.state !== 'judged') return undefined;
     const { outcome } = result;
     requireFailure(run, outcome);
     if (outcome.fingerprint === record.fingerprint) return undefined;

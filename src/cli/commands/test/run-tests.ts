@@ -5,11 +5,10 @@ import { canBeExplored } from '../../../core/spec/test-spec.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
 import { DEFAULT_TRIALS } from '../../../core/world/interleaving.ts';
 import { isSimulated } from '../../../core/world/world.ts';
-import { explore } from '../../../run/explore/explore.ts';
 import { acrossRuns } from '../../../run/judging/across-runs.ts';
 import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import { threadsForShortBatch } from '../../../run/pool/short-batch.ts';
-import { Driver, isSearch } from '../../../run/search/driver.ts';
+import { Driver, isSearch, type TestRuns } from '../../../run/search/driver.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readBudget } from '../../flags/budget.ts';
@@ -83,30 +82,25 @@ export async function runTests(
   const reporter = flags.json ? undefined : textReporter;
   reporter?.onStart();
   const total = tests.reduce((sum, { seeds }) => sum + seeds.length, 0);
-  const commonOptions = {
-    store: store.folder,
-    keep: total === 1 ? 'all' : 'failures',
-    untilInvalid: false,
-  } as const;
   const tasks = flags.threads === undefined ? threadsForShortBatch(tests, pool.threads) : undefined;
-  const runs = tests.map(({ resolved: { spec }, seeds }, i) => ({
-    ...commonOptions,
-    spec,
-    seeds,
-    isShortBatch: tasks !== undefined,
-    crashLimit: crashLimits[i],
-    // A budget replaces the default limit.
-    completesPlan:
-      flags.budget !== undefined &&
-      spec.interleave === DEFAULT_TRIALS &&
-      flags.interleave !== String(DEFAULT_TRIALS),
-  }));
+  const runs = tests.map(
+    ({ resolved: { spec }, seeds }, i): TestRuns => ({
+      store: store.folder,
+      keep: total === 1 ? 'all' : 'failures',
+      spec,
+      seeds,
+      isShortBatch: tasks !== undefined,
+      explores: flags.explore,
+      crashLimit: crashLimits[i],
+      // A budget replaces the default limit.
+      completesPlan:
+        flags.budget !== undefined &&
+        spec.interleave === DEFAULT_TRIALS &&
+        flags.interleave !== String(DEFAULT_TRIALS),
+    }),
+  );
   const perform = async (printAbove: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
-    const running = tests.map(({ resolved, seeds }, i) =>
-      flags.explore
-        ? explore(resolved, { pool, runs: seeds.length, ...commonOptions })
-        : driver.run(runs[i]!, tasks),
-    );
+    const running = runs.map((one) => driver.run(one, tasks));
     // A failed internal assertion rejects all of these promises, but only the first is awaited. Avoid unhandled rejections.
     for (const test of running) test.catch(() => {});
     const finished: FinishedTest[] = [];

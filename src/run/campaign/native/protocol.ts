@@ -1,4 +1,4 @@
-// The data that a campaign, its threads and their sandboxes exchange about native runs. All of it is plain JSON.
+// The data that a campaign and its sandboxes exchange about native runs. All of it is plain JSON.
 
 import type { CommandUse } from '../../../../checkers/compared-requests/compared-requests.ts';
 import type { OpEvent } from '../../../../histories/op.ts';

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
+import { onAbort } from '../../../core/runtime/on-abort.ts';
 import type { BatchRequest, BatchResult, SandboxMessage } from './protocol.ts';
 
 const PROGRAM = new URL('./sandbox-main.js', import.meta.url);
@@ -15,9 +16,6 @@ const IN_NAMESPACES = [
   ...['--mount-proc', '--', 'sh', '-c', '"$@"; exit $?', 'sh'],
 ];
 
-/** How often a batch checks whether it must stop, in ms. */
-const POLL_INTERVAL = 100;
-
 /** The characters that are kept from the end of the sandbox's error output. */
 const MAX_OUTPUT = 2_000;
 
@@ -29,16 +27,23 @@ export type BatchEnd =
 
 /** A confined process that performs batches of native runs, one at a time. It starts with the first batch, and is reused. */
 export class Sandbox {
+  private readonly signal: AbortSignal;
   private child: ChildProcess | undefined;
   private output = '';
 
-  /** Performs a batch. Ends the sandbox as soon as `isStopped` returns true. */
-  perform(request: BatchRequest, isStopped: () => boolean): Promise<BatchEnd> {
+  /** The sandbox ends when `signal` aborts. */
+  constructor(signal: AbortSignal) {
+    this.signal = signal;
+    onAbort(signal, () => this.close());
+  }
+
+  perform(request: BatchRequest): Promise<BatchEnd> {
     const child = (this.child ??= this.start());
     let progress: BatchResult | undefined;
     return new Promise((resolve) => {
       const finish = (end: BatchEnd) => {
-        clearInterval(timer);
+        stopListening();
+        keepAlive(child, false);
         child.off('message', onMessage).off('close', onClose).off('error', onError);
         if (end.how !== 'done') this.close();
         resolve(end);
@@ -59,11 +64,8 @@ export class Sandbox {
           progress === undefined ? { how: 'unavailable', reason } : { how: 'stopped', result: progress },
         );
       };
-      // The timer also keeps the thread alive, which the idle sandbox must not.
-      const timer = setInterval(
-        () => isStopped() && finish({ how: 'stopped', result: progress }),
-        POLL_INTERVAL,
-      );
+      const stopListening = onAbort(this.signal, () => finish({ how: 'stopped', result: progress }));
+      keepAlive(child, true);
       child.on('message', onMessage).on('close', onClose).on('error', onError);
       // A failure to send means that the process has ended, which its other events report.
       if (child.connected) child.send(request, () => {});
@@ -71,7 +73,7 @@ export class Sandbox {
   }
 
   /** Ends all processes of the sandbox, and frees its files. */
-  close(): void {
+  private close(): void {
     this.child?.kill('SIGKILL');
     this.child = undefined;
   }
@@ -88,9 +90,12 @@ export class Sandbox {
     child.stderr?.on('data', (data) => {
       this.output = `${this.output}${data}`.slice(-MAX_OUTPUT);
     });
-    child.unref();
-    child.channel?.unref();
-    (child.stderr as Socket | null)?.unref();
     return child;
   }
+}
+
+/** An idle sandbox must not keep this process alive. */
+function keepAlive(child: ChildProcess, isBusy: boolean): void {
+  for (const handle of [child, child.channel, child.stderr as Socket | null])
+    handle?.[isBusy ? 'ref' : 'unref']();
 }

@@ -1,33 +1,25 @@
-import type { Verdict } from '../../../checkers/checker.ts';
-import { historyOf } from '../../../histories/builder.ts';
-import { encodeHistory } from '../../../histories/encode.ts';
-import { fingerprint } from '../../../histories/fingerprint.ts';
-import type { Outcome } from '../../core/spec/outcome.ts';
-import { resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
-import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { Seed } from '../../core/world/random.ts';
-import { COMPARE } from '../../core/world/server-api.ts';
-import { summarizeFindings } from '../../report/record/judged.ts';
-import type { Store } from '../../store/store.ts';
-import { nativeVerdicts } from '../campaign/native/judge-native.ts';
+import type { Verdict } from '../../../../checkers/checker.ts';
+import { historyOf } from '../../../../histories/builder.ts';
+import { encodeHistory } from '../../../../histories/encode.ts';
+import { fingerprint } from '../../../../histories/fingerprint.ts';
+import type { Outcome } from '../../../core/spec/outcome.ts';
+import { resolveSpec, type SystemTest } from '../../../core/spec/resolve.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import { COMPARE } from '../../../core/world/server-api.ts';
+import { summarizeFindings } from '../../../report/record/judged.ts';
+import type { RunOne } from '../../pool/run-pool.ts';
+import type { JudgedRun } from '../../pool/run-task.ts';
+import type { SearchResult } from '../../search/search.ts';
+import { registryWith } from '../../user-files/registry-with.ts';
+import { nativeVerdicts } from './judge-native.ts';
 import {
+  type BatchRequest,
   type BatchResult,
   type NativeFailure,
-  type NativeSummary,
   noCounts,
   REQUESTS_LOG,
-} from '../campaign/native/protocol.ts';
-import { Sandbox } from '../campaign/native/sandbox.ts';
-import { registryWith } from '../user-files/registry-with.ts';
-import { recordRun } from './record-run.ts';
-import {
-  HEARTBEAT,
-  isStopped,
-  type JudgedRun,
-  type RunResult,
-  type RunTask,
-  timeLeftOf,
-} from './run-task.ts';
+} from './protocol.ts';
+import { Sandbox } from './sandbox.ts';
 
 /** The range of the time for shrinking a failure, in ms. */
 const SHRINK_TIME = { least: 2_000, most: 30_000 };
@@ -35,55 +27,63 @@ const SHRINK_TIME = { least: 2_000, most: 30_000 };
 /** The factors on a script's time limit in each attempt to reproduce it. Each attempt also has another seed. */
 const ATTEMPTS = [1, 4];
 
-const sandbox = new Sandbox();
+/** Searches inputs in batches of native runs. Its sandboxes end when `signal` aborts. */
+export class NativeSearch {
+  private readonly signal: AbortSignal;
+  private readonly idle: Sandbox[] = [];
+  /** Why a cell's servers cannot run natively, by its system and parameters. */
+  private readonly unavailable = new Map<string, string>();
 
-/** Why a cell's servers cannot run natively, by its system and parameters. */
-const unavailable = new Map<string, string>();
-
-/**
- * Performs a batch of native runs. The result is a pass for the whole batch, or the run in virtual time that reproduces its failure.
- * If the servers cannot run natively, it performs the task's spec in virtual time instead.
- */
-export async function recordNative(seed: Seed, task: RunTask, store: Store): Promise<RunResult> {
-  const began = performance.now();
-  const spec = { ...task.spec, seed };
-  const key = JSON.stringify([spec.system, task.native!.parameters]);
-  const shrinkTime = Math.max(SHRINK_TIME.least, Math.min(SHRINK_TIME.most, timeLeftOf(task) ?? Infinity));
-  const end = unavailable.has(key)
-    ? ({ how: 'unavailable', reason: unavailable.get(key)! } as const)
-    : await sandbox.perform({ ...task.native!, spec, shrinkTime }, () => {
-        Atomics.add(task.signs, HEARTBEAT, 1);
-        return isStopped(task.signs);
-      });
-  if (end.how === 'unavailable') {
-    unavailable.set(key, end.reason);
-    const result = await recordRun(seed, task, store);
-    const native = { counts: noCounts(), unavailable: end.reason };
-    return result.state === 'judged' ? { ...result, native } : result;
+  constructor(signal: AbortSignal) {
+    this.signal = signal;
   }
-  if (end.result === undefined) return { state: 'stopped', seed, run: undefined };
-  const { counts, failure } = end.result;
-  const result =
-    failure === undefined
-      ? passOf(spec, end.result)
-      : await handOver(failure, end.result, { ...task, spec }, store);
-  const native: NativeSummary = {
-    ...result.native,
-    counts,
-    ...(failure && {
+
+  /**
+   * Performs a batch. The result is a pass for the whole batch, or the run in virtual time that reproduces its failure. If the
+   * servers cannot run natively, it performs the spec in virtual time instead. `timeLeft` is in ms.
+   */
+  async perform(
+    request: Omit<BatchRequest, 'shrinkTime'>,
+    timeLeft: number | undefined,
+    run: RunOne,
+  ): Promise<SearchResult> {
+    const began = performance.now();
+    const { spec } = request;
+    const key = JSON.stringify([spec.system, request.parameters]);
+    if (this.unavailable.has(key))
+      return { ...(await run(spec)), native: { counts: noCounts(), unavailable: this.unavailable.get(key) } };
+    const shrinkTime = Math.max(SHRINK_TIME.least, Math.min(SHRINK_TIME.most, timeLeft ?? Infinity));
+    const sandbox = this.idle.pop() ?? new Sandbox(this.signal);
+    const end = await sandbox.perform({ ...request, shrinkTime });
+    this.idle.push(sandbox);
+    if (end.how === 'unavailable') {
+      this.unavailable.set(key, end.reason);
+      return this.perform(request, timeLeft, run);
+    }
+    if (end.result === undefined) return { state: 'stopped', seed: spec.seed, run: undefined };
+    const { counts, failure } = end.result;
+    const result: JudgedRun & SearchResult = failure
+      ? await handOver(failure, end.result, spec, run)
+      : passOf(spec, end.result);
+    const seen = failure && {
       failure: { key: failure.key, commands: failure.commands, isPartial: failure.isPartial },
-    }),
-  };
-  return { ...result, seed, native, took: performance.now() - began };
+    };
+    return {
+      ...result,
+      seed: spec.seed,
+      native: { ...result.native, counts, ...seen },
+      took: performance.now() - began,
+    };
+  }
 }
 
 /** Repeats a native failure in virtual time. If it does not recur there, the result has the native history. */
 async function handOver(
   failure: NativeFailure,
   batch: BatchResult,
-  task: RunTask,
-  store: Store,
-): Promise<JudgedRun> {
+  batchSpec: TestSpec,
+  perform: RunOne,
+): Promise<JudgedRun & SearchResult> {
   const test = resolveSpec(failure.spec, await registryWith(failure.spec)) as SystemTest;
   const verdicts = nativeVerdicts(test, failure.events);
   const kindsIn = (all: readonly Verdict[]) =>
@@ -94,10 +94,9 @@ async function handOver(
   let reason = 'the campaign ended first';
   let other: JudgedRun | undefined;
   for (const [i, factor] of ATTEMPTS.entries()) {
-    if (isStopped(task.signs)) break;
-    const seed = i === 0 ? task.spec.seed : `${task.spec.seed}/${i}`;
+    const seed = i === 0 ? batchSpec.seed : `${batchSpec.seed}/${i}`;
     const spec = { ...test.spec, seed, timeLimit: factor * test.spec.timeLimit };
-    const run = await recordRun(seed, { ...task, spec, skipsSnapshots: true, maxTime: undefined }, store);
+    const run = await perform(spec, { skipsSnapshots: true, maxTime: undefined, deadline: undefined });
     if (run.state === 'crashed') reason = `the run there failed: ${run.error.split('\n')[0]}`;
     if (run.state !== 'judged') break;
     const kinds = kindsIn(run.outcome.verdicts);
@@ -107,11 +106,11 @@ async function handOver(
     reason = 'the same requests did not show it there';
   }
   if (failure.doubt !== undefined)
-    return passOf(task.spec, { ...batch, doubts: [...batch.doubts, failure.doubt] });
+    return passOf(batchSpec, { ...batch, doubts: [...batch.doubts, failure.doubt] });
   const history = historyOf(failure.events);
   const note = `this history is from a native run, and was not reproduced in virtual time, because ${reason}; logs/${REQUESTS_LOG} has its requests`;
   const outcome: Outcome = {
-    spec: { ...test.spec, seed: task.spec.seed },
+    spec: { ...test.spec, seed: batchSpec.seed },
     valid: false,
     verdicts: [...verdicts, { ...verdictOf('native'), notes: [note] }],
     beyond: [],

@@ -5,7 +5,7 @@ import { coverageOf, type Moments } from '../../core/coverage/coverage.ts';
 import { mix, nameHash, textHash } from '../../core/coverage/feature-hash.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
-import type { UnjudgedRun } from '../judging/judge.ts';
+import type { UnjudgedRun } from './judge.ts';
 
 /** The coverage of a run. Plain JSON data, and small, since a campaign stores it for each run. */
 export interface RunCoverage {
