@@ -26,6 +26,7 @@ test('a skip fails where CI can install, unless the hardware is missing', () => 
 test('tags are read from the first lines of a file, and from the options of its tests', () => {
   const tagsOf = (path: string) => [...FILES.find((file) => file.path === path)!.tags];
   expect(tagsOf('test/e2e/searches.test.ts')).toEqual(['slow', 'e2e', 'randomized', 'nightly']);
+  expect(tagsOf('test/docs/pages.test.ts')).toEqual(['slow', 'nightly']);
   expect(tagsOf('test/tidy.test.ts')).toEqual([]);
 });
 

@@ -2,6 +2,7 @@ import { appendFileSync } from 'node:fs';
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
 import { describeSelection, type Selection } from './gate.ts';
 import { judgeSkips, LINUX, REQUIREMENTS, TRACING } from './requirements.ts';
+import { isInMode, testFiles } from './tags.ts';
 
 interface SummaryOptions {
   /** The number of files that `npm test` or the gate leaves out. */
@@ -41,6 +42,14 @@ export class SummaryReporter implements Reporter {
     if (selection !== undefined) console.log(describeSelection(selection));
     if (slowFiles > 0) console.log(`Left out: ${slowFiles} slow files (npm run test:all)`);
     if (nightly.length > 0) console.log(`Left out: ${nightly.length} nightly tests (npm run test:nightly)`);
+    const orphans = outsideNightlyFiles(nightly);
+    if (orphans.length > 0) {
+      process.exitCode = 1;
+      printTests(
+        'FAILED: the nightly tier does not load the files of these tests; see tagsIn in test/suite/tags.ts:',
+        orphans,
+      );
+    }
     const foreign = skipped.filter(({ tags }) => tags.includes('other-machine'));
     if (foreign.length > 0)
       printTests(
@@ -91,6 +100,14 @@ function printTests(title: string, tests: readonly TestCase[]): void {
 }
 
 /** The wall time of a file, including its imports. */
+/** The nightly tier chooses files by their text, so it would never run these tests. */
+function outsideNightlyFiles(tests: readonly TestCase[]): TestCase[] {
+  const unloaded = new Set(testFiles().flatMap((file) => (isInMode('nightly', file) ? [] : file.path)));
+  return tests.filter(
+    ({ tags, module }) => tags.includes('nightly') && unloaded.has(module.relativeModuleId),
+  );
+}
+
 function timeLine(module: TestModule): string {
   const { collectDuration, duration } = module.diagnostic();
   return `${((collectDuration + duration) / 1e3).toFixed(1).padStart(7)} ${module.relativeModuleId}\n`;

@@ -39,10 +39,10 @@ export interface TestFile {
   readonly tags: ReadonlySet<string>;
 }
 
-/** The tags in the text of a test file: its module tags, and `nightly` if a test has that option. */
+/** The tags in the text of a test file: its module tags, and `nightly` if a test has that option, or gets it from a shared function. */
 function tagsIn(text: string): Set<string> {
   const tags = new Set([...text.matchAll(/^\/\/ @module-tag (\S+)/gm)].map(([, tag]) => tag!));
-  if (/\btags: .*'nightly'|\bnightlyUnless\(/.test(text)) tags.add('nightly');
+  if (/\btags: .*'nightly'|\b(nightlyUnless|testPages)\(/.test(text)) tags.add('nightly');
   return tags;
 }
 
