@@ -10,22 +10,24 @@ const REPEAT_COST = 4;
 /** The share of a cluster's time that goes to its replication protocol. */
 const REPLICATION_SHARE = 1 / 2;
 
-/** The share of the remaining time that goes to native runs. */
+/** The share of the remaining time that goes to native runs, and the number of simulator events that cost as much as 1 ms of them. */
 const NATIVE_SHARE = 1 / 3;
+const EVENTS_PER_MS = 3;
 
-/** The charges of a group, a cell, a kind of run, or a pair of a cell and a kind. */
+/** The charges of a cell, a kind of run or a pair of both. */
 class Account {
   weight: number;
-  cost = 0;
-  /** The number of runs in progress. */
-  running = 0;
+  /** Charges in simulator events. */
+  events = 0;
+  /** Charges in average runs, for runs whose events are unknown or do not matter. */
+  averageRuns = 0;
 
   constructor(weight = 0) {
     this.weight = weight;
   }
 
-  usage(averageCost: number): number {
-    return (this.cost + this.running * averageCost) / this.weight;
+  usage(averageEvents: number): number {
+    return (this.events + this.averageRuns * averageEvents) / this.weight;
   }
 }
 
@@ -52,8 +54,9 @@ export class Scheduler {
   /** By cell ID. */
   private readonly cells = new Map<string, CellRuns>();
   private readonly pairs: Pair[] = [];
-  /** The runs that were charged by their time. They define the average run. */
-  private readonly measured = { runs: 0, cost: 0 };
+  /** The runs that were charged by their events. They define the average run. */
+  private readonly measured = { runs: 0, events: 0 };
+  /** The charges of each group. They follow the measured time, since the cost of an event depends on the server. */
   private readonly totals: Readonly<Record<Group, Account>>;
   /** The symptoms that native runs have shown. */
   private readonly nativeSymptoms = new Set<string>();
@@ -86,7 +89,8 @@ export class Scheduler {
    * a single run. Each run is charged as an average run until the chunk is released. Ties go to the earlier pair.
    */
   next(maxRuns: number, threads: number): Chunk | undefined {
-    const { average } = this;
+    const { runs, events } = this.measured;
+    const average = runs === 0 ? 1 : events / runs;
     const groups = GROUPS.filter((group) => this.totals[group].weight > 0).sort(
       (a, b) => this.totals[a].usage(average) - this.totals[b].usage(average),
     );
@@ -95,7 +99,7 @@ export class Scheduler {
     if (best === undefined) return undefined;
     // Towards the end, chunks get smaller, so that each thread still gets several.
     const chunk = best.cell.take(best.kind, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
-    for (const account of this.chargedFor(best)) account.running += chunk.seeds.length;
+    this.charge(best.cell, chunk.seeds[0]!, 'averageRuns', chunk.seeds.length);
     return chunk;
   }
 
@@ -103,8 +107,7 @@ export class Scheduler {
   release(chunk: Chunk): void {
     const cell = this.cells.get(chunk.cell)!;
     cell.release(chunk);
-    for (const account of this.chargedFor(this.pairOf(cell, chunk.seeds[0]!)))
-      account.running -= chunk.seeds.length;
+    this.charge(cell, chunk.seeds[0]!, 'averageRuns', -chunk.seeds.length);
   }
 
   /**
@@ -116,14 +119,16 @@ export class Scheduler {
     const stored = cell?.record(summary, duration);
     if (cell === undefined || stored === undefined) return undefined;
     const { seed, native } = summary;
-    const pair = this.pairOf(cell, seed);
-    if (native?.unavailable !== undefined) this.regroup(pair, 'other');
-    // The tests of a campaign file get equal numbers of runs or trials. The runs of an earlier process have no duration.
-    const cost =
-      cell.isGeneral && duration !== undefined ? this.timeOf(summary, duration) : (summary.trials ?? 1);
+    const nativeTime = native === undefined ? 0 : native.counts.cpuTime + native.counts.shrinkTime;
+    const events = summary.events + EVENTS_PER_MS * nativeTime;
     const factor = isRepeat && native?.failure === undefined ? REPEAT_COST : 1;
-    for (const account of accountsOf(pair)) account.cost += factor * cost;
-    this.totals[pair.group].cost += cost;
+    if (native?.unavailable !== undefined) this.pairOf(cell, seed).group = 'other';
+    // A general campaign is charged per event, and a campaign file per run or trial. A run that has crashed reports no events.
+    if (cell.isGeneral && events > 0) {
+      this.charge(cell, seed, 'events', factor * events, EVENTS_PER_MS * this.timeOf(summary, duration));
+      this.measured.runs++;
+      this.measured.events += events;
+    } else this.charge(cell, seed, 'averageRuns', factor * (summary.trials ?? 1));
     return stored;
   }
 
@@ -142,36 +147,30 @@ export class Scheduler {
     return [...this.cells.values()].some(({ mayEndEarly }) => mayEndEarly);
   }
 
-  private get average(): number {
-    return this.measured.runs === 0 ? 1 : this.measured.cost / this.measured.runs;
-  }
-
   /**
-   * The time to charge for a run, in ms. Shrinking and reproducing a new native violation is free, so that one bug does not delay the
-   * search for the next.
+   * The time that counts towards the share of native runs, in ms. Shrinking and reproducing a new violation is free, so that one bug
+   * does not delay the search for the next.
    */
-  private timeOf({ valid, native }: RunSummary, duration: number): number {
-    // A run that has crashed reports no duration.
-    if (duration === 0) return this.average;
-    const { cpuTime = 0, shrinkTime = 0 } = native?.counts ?? {};
-    const symptom = valid === false ? native?.failure?.key : undefined;
-    const isNew = symptom !== undefined && !this.nativeSymptoms.has(symptom);
-    if (isNew) this.nativeSymptoms.add(symptom);
-    const time = isNew ? cpuTime : Math.max(duration, cpuTime + shrinkTime);
-    this.measured.runs++;
-    this.measured.cost += time;
-    return time;
+  private timeOf({ valid, events, native }: RunSummary, duration = events / EVENTS_PER_MS): number {
+    if (native === undefined) return duration;
+    const { counts, failure } = native;
+    if (valid !== false || failure === undefined || this.nativeSymptoms.has(failure.key))
+      return Math.max(duration, counts.cpuTime + counts.shrinkTime);
+    this.nativeSymptoms.add(failure.key);
+    return counts.cpuTime;
   }
 
-  private chargedFor(pair: Pair): Account[] {
-    return [...accountsOf(pair), this.totals[pair.group]];
-  }
-
-  private regroup(pair: Pair, group: Group): void {
-    const { running } = pair.accounts[0]!;
-    for (const account of this.chargedFor(pair)) account.running -= running;
-    pair.group = group;
-    for (const account of this.chargedFor(pair)) account.running += running;
+  private charge(
+    cell: CellRuns,
+    seed: RunSummary['seed'],
+    unit: 'averageRuns' | 'events',
+    amount: number,
+    totalAmount = amount,
+  ): void {
+    const pair = this.pairOf(cell, seed);
+    const total = this.totals[pair.group];
+    for (const account of accountsOf(pair)) account[unit] += amount;
+    total[unit] += totalAmount;
   }
 
   private leastUsed(group: Group, average: number): Pair | undefined {

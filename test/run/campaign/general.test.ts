@@ -101,16 +101,13 @@ test("native runs come first and get a sixth of a cluster's work, unless the ser
     const natives = Array.from({ length: 60 }, () => {
       const chunk = scheduler.next(1, 1)!;
       const native = chunk.native && { counts: noCounts(), unavailable };
-      scheduler.record(
-        {
-          cell: chunk.cell,
-          seed: chunk.seeds[0]!,
-          valid: true,
-          events: 1_000,
-          native,
-        } as never,
-        300,
-      );
+      scheduler.record({
+        cell: chunk.cell,
+        seed: chunk.seeds[0]!,
+        valid: true,
+        events: 1_000,
+        native,
+      } as never);
       scheduler.release(chunk);
       return native !== undefined;
     });
@@ -146,16 +143,13 @@ test('shrinking delays the next native runs only if its symptom is not new', () 
   const natives = Array.from({ length: 7 }, () => {
     const chunk = scheduler.next(1, 1)!;
     const native = chunk.native && failed;
-    scheduler.record(
-      {
-        cell: chunk.cell,
-        seed: chunk.seeds[0]!,
-        valid: !native,
-        events: 1_000,
-        native,
-      } as never,
-      300,
-    );
+    scheduler.record({
+      cell: chunk.cell,
+      seed: chunk.seeds[0]!,
+      valid: !native,
+      events: 1_000,
+      native,
+    } as never);
     scheduler.release(chunk);
     return native !== undefined;
   });

@@ -22,14 +22,14 @@ function cellWith(turns: string, fields: Partial<Cell> = {}): Cell {
 }
 
 interface Result {
-  readonly time?: number;
+  readonly events?: number;
   readonly isRepeat?: boolean;
 }
 
-function finish(scheduler: Scheduler, chunk: Chunk, { time = 100, isRepeat = false }: Result = {}): void {
+function finish(scheduler: Scheduler, chunk: Chunk, { events = 100, isRepeat = false }: Result = {}): void {
   for (const seed of chunk.seeds) {
-    const line = { cell: chunk.cell, seed, valid: !isRepeat, operations: 0, faults: 0, events: 1, nanos: 0 };
-    scheduler.record(line, time, isRepeat);
+    const line = { cell: chunk.cell, seed, valid: !isRepeat, operations: 0, faults: 0, events, nanos: 0 };
+    scheduler.record(line, 1, isRepeat);
   }
   scheduler.release(chunk);
 }
@@ -49,10 +49,10 @@ function pairsOf(cells: Record<string, Cell>, runs: number, resultOf: (pair: str
 const tens = (pairs: readonly string[], ...names: string[]) =>
   names.map((name) => Math.round(pairs.filter((pair) => pair === name).length / 10));
 
-test('each pair gets time in proportion to the weights of its cell and its kind', () => {
+test('each pair gets events in proportion to the weights of its cell and its kind', () => {
   const cells = { A: cellWith('xxy', { weight: 2 }), B: cellWith('xxy') };
   expect(tens(pairsOf(cells, 450), 'Ax', 'Ay', 'Bx', 'By')).toEqual([20, 10, 10, 5]);
-  const costly = pairsOf(cells, 300, (pair) => ({ time: pair === 'Ax' ? 400 : 100 }));
+  const costly = pairsOf(cells, 300, (pair) => ({ events: pair === 'Ax' ? 400 : 100 }));
   expect(tens(costly, 'Ax', 'Ay', 'Bx', 'By')).toEqual([5, 10, 10, 5]);
 });
 
@@ -63,7 +63,7 @@ test('the first runs cover every cell and every kind, although they cannot cover
 
 test('a kind that was costly in one cell waits in the other cells too', () => {
   const cells = { A: cellWith('xyz'), B: cellWith('xyz'), C: cellWith('xyz') };
-  const pairs = pairsOf(cells, 5, (pair) => ({ time: pair.endsWith('x') ? 1_000 : 100 }));
+  const pairs = pairsOf(cells, 5, (pair) => ({ events: pair.endsWith('x') ? 1_000 : 100 }));
   expect(pairs.filter((pair) => pair.endsWith('x'))).toEqual(['Ax']);
 });
 
@@ -73,14 +73,14 @@ test('a pair that only repeats findings gets a quarter of its share, and other p
   expect(tens(pairs, 'Ax', 'Ay', 'Bx', 'By')).toEqual([3, 12, 12, 12]);
 });
 
-test('a pair whose runs crash without a duration does not starve the others', () => {
-  const pairs = pairsOf({ A: cellWith('xy') }, 100, (pair) => ({ time: pair === 'Ax' ? 0 : 100 }));
+test('a pair whose runs crash without events does not starve the others', () => {
+  const pairs = pairsOf({ A: cellWith('xy') }, 100, (pair) => ({ events: pair === 'Ax' ? 0 : 100 }));
   expect(tens(pairs, 'Ax', 'Ay')).toEqual([5, 5]);
 });
 
 test('the tests of a campaign file get equal numbers of runs, whatever a run costs', () => {
   const cell = { resolved, seeds: endless(1) };
-  const pairs = pairsOf({ A: cell, B: cell }, 100, (pair) => ({ time: pair === 'A' ? 1_000 : 1 }));
+  const pairs = pairsOf({ A: cell, B: cell }, 100, (pair) => ({ events: pair === 'A' ? 1_000 : 1 }));
   expect(tens(pairs, 'A', 'B')).toEqual([5, 5]);
 });
 
