@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { ROOT } from '../../source-files.ts';
 import { project } from '../node/project.ts';
 
-/** vitest loads an installed Momus natively, but would spend seconds on transforming a linked one at every start. */
-export const AS_INSTALLED = 'export default { test: { server: { deps: { external: [/\\/dist\\//] } } } };';
+/** vitest loads an installed Momus natively, but would spend seconds on transforming a linked one at every start. Its default timeout is too short for a busy machine. */
+export const AS_INSTALLED =
+  'export default { test: { testTimeout: 600_000, server: { deps: { external: [/\\/dist\\//] } } } };';
 
 /** Writes these files as `project` does, as modules that may import Momus and these packages. */
 export function projectWith(packages: readonly string[], files: Readonly<Record<string, string>>): string {
