@@ -8,4 +8,4 @@ const canRun = TRACING.isMet() && REDIS.isMet();
 describeReplay('0.5.0', 'counters-1', { like: 'files' });
 describeReplay('0.6.0', 'counters-1', { like: 'files' });
 describeReplay('0.5.0', 'redis-sentinel-1', { like: 'redis', canRun, tags: ['nightly'] });
-describeReplay('0.6.0', 'redis-sentinel-1', { like: 'redis', canRun });
+describeReplay('0.6.0', 'redis-sentinel-1', { like: 'redis', canRun, loaderCachePages: 10 });

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
@@ -13,6 +13,8 @@ import { WALLETS } from './wallets.ts';
 interface ReplayOptions {
   /** The entry of `WALLETS` that depends on the same programs as the run. Omit it if the run replays on every machine. */
   readonly like?: string;
+  /** The size of `/etc/ld.so.cache` in pages of 4 KiB, if the history depends on it. Each starting program maps that file. */
+  readonly loaderCachePages?: number;
   readonly canRun?: boolean;
   readonly tags?: string[];
 }
@@ -21,14 +23,19 @@ interface ReplayOptions {
 export function describeReplay(
   release: string,
   id: string,
-  { like, canRun = true, tags = [] }: ReplayOptions = {},
+  { like, loaderCachePages, canRun = true, tags = [] }: ReplayOptions = {},
 ): void {
   const stored = join(import.meta.dirname, 'stores', release);
   const { valid, anomalies, record } = openRun(join(stored, 'store/runs', id));
   const recordedOn = (wallet: string): unknown =>
     JSON.parse(readFileSync(join(stored, 'trials', wallet, 'machine.json'), 'utf8'));
+  const hasOtherCache = () =>
+    loaderCachePages !== undefined &&
+    Math.ceil(statSync('/etc/ld.so.cache').size / 4_096) !== loaderCachePages;
   const isForeign =
-    canRun && like !== undefined && !isDeepStrictEqual(recordedOn(like), machineFor(WALLETS[like]!));
+    canRun &&
+    like !== undefined &&
+    (!isDeepStrictEqual(recordedOn(like), machineFor(WALLETS[like]!)) || hasOtherCache());
 
   describe.runIf(canRun)(`the run ${id} of ${release}`, { timeout: 600_000, tags }, () => {
     let output: string | undefined;
