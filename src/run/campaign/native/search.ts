@@ -62,9 +62,10 @@ export class NativeSearch {
     }
     if (end.result === undefined) return { state: 'stopped', seed: spec.seed, run: undefined };
     const { counts, failure } = end.result;
-    const result: JudgedRun & SearchResult = failure
+    const result: SearchResult = failure
       ? await handOver(failure, end.result, spec, run)
       : passOf(spec, end.result);
+    if (result.state !== 'judged') return { ...result, seed: spec.seed };
     const seen = failure && {
       failure: { key: failure.key, commands: failure.commands, isPartial: failure.isPartial },
     };
@@ -83,7 +84,7 @@ async function handOver(
   batch: BatchResult,
   batchSpec: TestSpec,
   perform: RunOne,
-): Promise<JudgedRun & SearchResult> {
+): Promise<SearchResult> {
   const test = resolveSpec(failure.spec, await registryWith(failure.spec)) as SystemTest;
   const verdicts = nativeVerdicts(test, failure.events);
   const kindsIn = (all: readonly Verdict[]) =>
@@ -97,6 +98,8 @@ async function handOver(
     const seed = i === 0 ? batchSpec.seed : `${batchSpec.seed}/${i}`;
     const spec = { ...test.spec, seed, timeLimit: factor * test.spec.timeLimit };
     const run = await perform(spec, { skipsSnapshots: true, maxTime: undefined, deadline: undefined });
+    // A doubt alone would let the batch pass.
+    if (run.state === 'crashed' && failure.doubt !== undefined) return run;
     if (run.state === 'crashed') reason = `the run there failed: ${run.error.split('\n')[0]}`;
     if (run.state !== 'judged') break;
     const kinds = kindsIn(run.outcome.verdicts);
