@@ -62,6 +62,7 @@ export default defineConfig(({ mode }) => {
   const selection = mode === 'gate' ? selectForGate(all) : undefined;
   const files = isNamed ? all : [...all.filter((file) => isInMode(mode, file)), ...(selection?.added ?? [])];
   const slowFiles = mode === 'quick' || mode === 'gate' ? all.length - files.length : 0;
+  const outsideNightly = new Set(all.flatMap((file) => (isInMode('nightly', file) ? [] : file.path)));
   const skipped: Readonly<Record<string, boolean>> = {
     nightly: !isNightly,
     arm64: process.arch !== 'arm64',
@@ -116,7 +117,10 @@ export default defineConfig(({ mode }) => {
       maxWorkers: '100%',
       // A test that depends on an earlier one fails. The seed is fixed; `--sequence.seed=N` tries another order.
       sequence: { shuffle: { tests: true }, seed: 1, sequencer: LongestFirst },
-      reporters: ['default', new SummaryReporter({ slowFiles, isQuick, isNightly, selection })],
+      reporters: [
+        'default',
+        new SummaryReporter({ slowFiles, isQuick, isNightly, outsideNightly, selection }),
+      ],
       projects: Object.entries(PROJECTS).map(([name, options]) => project(name, options)),
     },
   };

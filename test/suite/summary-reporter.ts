@@ -2,7 +2,6 @@ import { appendFileSync } from 'node:fs';
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
 import { describeSelection, type Selection } from './gate.ts';
 import { judgeSkips, LINUX, REQUIREMENTS, TRACING } from './requirements.ts';
-import { isInMode, testFiles } from './tags.ts';
 
 interface SummaryOptions {
   /** The number of files that `npm test` or the gate leaves out. */
@@ -10,6 +9,8 @@ interface SummaryOptions {
   /** Whether only the quick tests run. They skip for lack of a kernel feature, but never of a program. */
   readonly isQuick: boolean;
   readonly isNightly: boolean;
+  /** The paths of the test files that the nightly tier does not load. */
+  readonly outsideNightly: ReadonlySet<string>;
   /** Only in the gate. */
   readonly selection: Selection | undefined;
 }
@@ -42,7 +43,10 @@ export class SummaryReporter implements Reporter {
     if (selection !== undefined) console.log(describeSelection(selection));
     if (slowFiles > 0) console.log(`Left out: ${slowFiles} slow files (npm run test:all)`);
     if (nightly.length > 0) console.log(`Left out: ${nightly.length} nightly tests (npm run test:nightly)`);
-    const orphans = outsideNightlyFiles(nightly);
+    const orphans = nightly.filter(
+      ({ tags, module }) =>
+        tags.includes('nightly') && this.options.outsideNightly.has(module.relativeModuleId),
+    );
     if (orphans.length > 0) {
       process.exitCode = 1;
       printTests(
@@ -100,14 +104,6 @@ function printTests(title: string, tests: readonly TestCase[]): void {
 }
 
 /** The wall time of a file, including its imports. */
-/** The nightly tier chooses files by their text, so it would never run these tests. */
-function outsideNightlyFiles(tests: readonly TestCase[]): TestCase[] {
-  const unloaded = new Set(testFiles().flatMap((file) => (isInMode('nightly', file) ? [] : file.path)));
-  return tests.filter(
-    ({ tags, module }) => tags.includes('nightly') && unloaded.has(module.relativeModuleId),
-  );
-}
-
 function timeLine(module: TestModule): string {
   const { collectDuration, duration } = module.diagnostic();
   return `${((collectDuration + duration) / 1e3).toFixed(1).padStart(7)} ${module.relativeModuleId}\n`;
