@@ -17,7 +17,7 @@ export interface ModelOperation<A = unknown, R = unknown> {
 
 /**
  * A deterministic sequential specification of an object. States are immutable. `partition`, `hash`, `effect`,
- * `rulesOut` and `additive` only speed up checking.
+ * `rulesOut`, `additive` and `towards` only speed up checking.
  */
 export interface Model<S> {
   readonly name: string;
@@ -44,6 +44,11 @@ export interface Model<S> {
    * have the same effect.
    */
   readonly additive?: boolean | undefined;
+  /**
+   * For an additive model whose updates are always possible: selects updates, such that `read` cannot become possible from `state`
+   * without at least one of them.
+   */
+  towards?(state: S, read: ModelOperation): (update: ModelOperation) => boolean;
   /**
    * Whether a failure with this error is a result that the model must explain. Other failures are ignored.
    */

@@ -1,7 +1,7 @@
 import { jsonOf } from '../../../histories/plain-value.ts';
-import { balancesOf, transferOf } from '../../bank-totals.ts';
+import { balancesOf, type Statement, transferOf } from '../../bank-totals.ts';
 import { MalformedOp } from '../../history/malformed.ts';
-import type { Model } from '../model.ts';
+import type { Model, ModelOperation } from '../model.ts';
 import { unknownFunction } from './unknown-function.ts';
 
 type Balances = Readonly<Record<string, number>>;
@@ -41,9 +41,7 @@ export function bankModel(initial: unknown = null): Model<Accounts> {
         throw new MalformedOp(
           `the answer of a read must be an object or array with the balance of every account, not ${jsonOf(result)}`,
         );
-      const impliedOpening = balances.map(
-        ([account, balance]) => [account, Number(balance) - (netTransfers[account] ?? 0)] as const,
-      );
+      const impliedOpening = openingOf(balances, netTransfers);
       if (opening === undefined) return { netTransfers, opening: Object.fromEntries(impliedOpening) };
       return impliedOpening.every(([account, balance]) => balance === (opening[account] ?? 0))
         ? state
@@ -51,12 +49,33 @@ export function bankModel(initial: unknown = null): Model<Accounts> {
     },
     equal: (a, b) => canonical(a) === canonical(b),
     hash: canonical,
+    // Without opening balances, the first read changes the state.
+    ...(initialBalances && {
+      additive: true,
+      towards,
+      effect: ({ f }) => (f === 'read' ? 'none' : undefined),
+    }),
     describe: ({ netTransfers, opening = {} }) =>
       JSON.stringify(
-        Object.fromEntries(
-          Object.entries(opening).map(([name, start]) => [name, start + (netTransfers[name] ?? 0)]),
-        ),
+        Object.entries(netTransfers).reduce((sum, [name, net]) => credit(sum, name, net), opening),
       ),
+  };
+}
+
+/** The opening balances that a read implies. */
+function openingOf(balances: Statement['balances'], netTransfers: Balances): (readonly [string, number])[] {
+  return balances.map(([account, balance]) => [account, Number(balance) - (netTransfers[account] ?? 0)]);
+}
+
+/** Selects the transfers that move the first wrong balance towards the balance that was read. */
+function towards({ netTransfers, opening = {} }: Accounts, { result }: ModelOperation) {
+  const [account, implied] = openingOf(balancesOf(result)!, netTransfers).find(
+    ([name, balance]) => balance !== (opening[name] ?? 0),
+  )!;
+  const gap = implied - (opening[account] ?? 0);
+  return ({ argument }: ModelOperation): boolean => {
+    const { from, to, amount } = transferOf(argument);
+    return String(gap * Number(amount) > 0 ? to : from) === account;
   };
 }
 

@@ -45,7 +45,10 @@ export function explainSearch(
       ...(source === undefined
         ? []
         : [phrase`Its result can only have come from ${describeOp(history, source)}.`]),
-      `The ${history.fName(problem.call[stuck]!)} must take effect between its start and its end, but in that interval the state can only be ${possible(states, describe)}.`,
+      // A lazy search does not list the states that no observer needs.
+      problem.automaton.towards
+        ? `At its end the state is ${possible(states, describe)}, and no choice of the concurrent or indeterminate updates gives its result.`
+        : `The ${history.fName(problem.call[stuck]!)} must take effect between its start and its end, but in that interval the state can only be ${possible(states, describe)}.`,
       named.length === 0
         ? 'No other operation can have produced a different state.'
         : phrase`Other states are ruled out by ${listed([...(omitted > 0 ? [count(omitted, 'earlier operation')] : []), ...named])}.`,

@@ -28,6 +28,8 @@ export interface Automaton {
    * safe.
    */
   readonly rulesOut?: ((operation: number, state: number) => boolean) | undefined;
+  /** See `Model.towards`. */
+  readonly towards?: ((observer: number, state: number) => (operation: number) => boolean) | undefined;
 }
 
 /** The operations on one object, encoded as numbers, in invocation order. */

@@ -1,6 +1,6 @@
 import type { Budget } from '../../checker.ts';
 import { ConfigurationSet } from './configurations.ts';
-import { ABSORBABLE, BOUNDARY, INSTANT, type Layout, layoutOf, OPTIONAL, STATE } from './layout.ts';
+import { ABSORBABLE, BOUNDARY, INSTANT, type Layout, layoutOf, OBSERVER, OPTIONAL, STATE } from './layout.ts';
 import { Lookahead } from './lookahead.ts';
 import { OpenOperations } from './open-operations.ts';
 import { IMPOSSIBLE, LATE, OVERWRITE, type SearchProblem } from './problem.ts';
@@ -50,6 +50,7 @@ interface Layer {
  * - An observer is linearized as soon as the state allows it, because it changes nothing.
  * - Among equivalent open operations, the first to complete is chosen, and optional operations come last.
  * - A write that need not be observed is absorbed by the first concurrent overwrite.
+ * - If updates commute (`Model.towards`), an update is linearized before its completion only if an observer needs it.
  * - Dominated configurations are dropped (see `ConfigurationSet`).
  *
  * Memory grows with the size of a layer, not with the length of the history. Layers larger than `width` are split into
@@ -232,7 +233,8 @@ export class Search {
       this.route(op);
     }
     for (let row = 0; row < waiting.rows; row++) {
-      if (waiting.isAlive(row)) this.branch(op, row);
+      if (waiting.isAlive(row) && this.problem.automaton.towards) this.branchLazily(op, row);
+      else if (waiting.isAlive(row)) this.branch(op, row);
       this.charge();
       if (this.steps > this.budget.steps || ((row & 1023) === 1023 && this.isFull())) return;
     }
@@ -303,6 +305,38 @@ export class Search {
       this.apply(p, after);
       this.route(op);
       if (!waiting.isAlive(row)) return;
+    }
+  }
+
+  /** Like `branch`, for commuting updates: linearizes `op` itself, or a set of updates that satisfies an open observer. */
+  private branchLazily(op: number, row: number): void {
+    const { word, bit, role, stride } = this.layout;
+    const { kind, automaton } = this.problem;
+    const start = this.waiting.words.slice(row * stride, (row + 1) * stride);
+    if (role[op] !== OBSERVER) {
+      this.config.set(start);
+      this.apply(op, automaton.step(kind[op]!, start[STATE]!));
+      this.route(op);
+    }
+    for (const observer of this.open.observers) {
+      const isSatisfied = (config: Int32Array) => (config[word[observer]!]! & bit[observer]!) !== 0;
+      // Each entry also has the classes of updates that it may still use, so that no set is tried in two orders.
+      const stack = isSatisfied(start) ? [] : [[start, new Set(this.open.mutators.keys())] as const];
+      while (stack.length > 0 && this.steps <= this.budget.steps && !this.isFull()) {
+        const [config, classes] = stack.pop()!;
+        this.steps += classes.size / COMPARISONS_PER_STEP;
+        for (const next of [...classes].filter(automaton.towards!(kind[observer]!, config[STATE]!))) {
+          const p = this.open.mutators.get(next)!.find((one) => (config[word[one]!]! & bit[one]!) === 0);
+          if (p === undefined) continue;
+          this.steps++;
+          this.config.set(config);
+          this.apply(p, automaton.step(next, config[STATE]!));
+          if (isSatisfied(this.config)) this.route(op);
+          else stack.push([this.config.slice(), new Set(classes)]);
+          classes.delete(next);
+        }
+        this.charge();
+      }
     }
   }
 

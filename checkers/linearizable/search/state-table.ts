@@ -15,6 +15,7 @@ export class StateTable implements Automaton {
   readonly states: unknown[] = [];
   bytes = 0;
   readonly rulesOut: ((operation: number, state: number) => boolean) | undefined;
+  readonly towards: Automaton['towards'];
   private readonly model: AnyModel;
   private readonly operations: readonly ModelOperation[];
   private readonly byHash = new Map<unknown, number[]>();
@@ -24,8 +25,14 @@ export class StateTable implements Automaton {
   constructor(model: AnyModel, operations: readonly ModelOperation[]) {
     this.model = model;
     this.operations = operations;
-    const { rulesOut } = model;
+    const { rulesOut, towards } = model;
     this.rulesOut = rulesOut && ((operation, state) => rulesOut(this.states[state], operations[operation]!));
+    this.towards =
+      towards &&
+      ((observer, state) => {
+        const selects = towards(this.states[state], operations[observer]!);
+        return (operation) => selects(operations[operation]!);
+      });
     this.initial = this.id(model.init());
   }
 

@@ -1,9 +1,11 @@
 // @module-tag slow
 // @module-tag randomized
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
 import { type LinearizableOptions, linearizable } from '../../../checkers/linearizable/linearizable.ts';
+import { bankModel } from '../../../checkers/linearizable/models/bank.ts';
 import { semaphoreModel } from '../../../checkers/linearizable/models/lock.ts';
 import { EFFORT, fuzz } from '../../effort.ts';
 import { isLinearizable } from './brute-force.ts';
@@ -54,6 +56,18 @@ const manyUnknown: SmallHistories<number> = {
   completeness: 2,
   invocation: (pick) =>
     pick % 3 === 0 ? { f: 'read', value: null } : { f: 'add', value: [4, 1, 2, -1, 3][pick % 5] },
+};
+
+const bank: SmallHistories<readonly number[]> = {
+  object: objects.bank,
+  invocation: (pick) =>
+    pick % 5 < 2
+      ? { f: 'read', value: null }
+      : { f: 'transfer', value: [pick % 3, Math.floor(pick / 3) % 3, [1, 1, 2, -1][pick % 4]] },
+  lie: (f, value, lie) => {
+    const [a, b] = [(lie % 3) - 1, (Math.floor(lie / 3) % 3) - 1];
+    return { type: 'ok', value: f === 'read' ? [10 - a - b, a, b] : value };
+  },
 };
 
 const set: SmallHistories<readonly number[]> = {
@@ -145,6 +159,7 @@ const cases: readonly [name: string, histories: SmallHistories<any>, options: Li
   ['registers whose values come again', smallRegister, {}],
   ['counters', counter, { model: 'counter' }],
   ['counters with many adds of unknown outcome', manyUnknown, { model: 'counter' }],
+  ['banks', bank, { model: 'bank', initial: { 0: 10 } }],
   ['sets asked for single elements', set, { model: 'set' }],
   ['sets read whole', setWithReads, { model: 'set' }],
   ['queues of different elements', container(objects.queue, 'enqueue', 'dequeue', 0), { model: 'queue' }],
@@ -174,3 +189,20 @@ for (const [name, histories, options] of cases) {
     expect(valid / (RUNS * EFFORT)).toBeLessThan(0.9);
   });
 }
+
+test('the lazy and the exhaustive search agree on longer histories of banks', () => {
+  const lazy = bankModel({ 0: 10 });
+  const { name, init, step, equal } = lazy;
+  const verdicts = new Set();
+  fc.assert(
+    fc.property(smallHistories({ ...bank, honesty: 8, completeness: 4 }, 24), (history) => {
+      const [actual, expected] = [lazy, { name, init, step, equal }].map(
+        (model) => linearizable({ model }).check(history, { budget: DEFAULT_BUDGET }).valid,
+      );
+      expect(actual).toBe(expected);
+      verdicts.add(actual);
+    }),
+    fuzz(300, 1),
+  );
+  expect(verdicts).toEqual(new Set([true, false]));
+});

@@ -83,3 +83,13 @@ export const multiRegister: SequentialObject<Readonly<Record<string, unknown>>> 
     return ok(after, done);
   },
 };
+
+export const bank: SequentialObject<readonly number[]> = {
+  init: [10, 0, 0],
+  apply(state, f, value) {
+    if (f === 'read') return { state, type: 'ok', value: state };
+    const [from, to, amount] = value as [number, number, number];
+    const after = state.map((balance, i) => balance + amount * (Number(i === to) - Number(i === from)));
+    return { state: after, type: 'ok', value };
+  },
+};

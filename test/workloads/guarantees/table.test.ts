@@ -79,16 +79,11 @@ for (const [workload, { applies, cells }] of Object.entries(GUARANTEE_TABLE)) {
       const [correct, weaker] = EXCEPTIONS[`${workload} ${guarantee}`] ?? STORES[guarantee]!;
 
       test(`a store that keeps ${guarantee} passes`, async () => {
-        let checked = 0;
         for (const seed of seeds(2)) {
-          const { problems, evidence, verdicts } = await run(correct, seed);
+          const { problems, evidence } = await run(correct, seed);
           expect(problems, `seed ${seed}`).toEqual([]);
-          // The search for an order of transfers may use up its budget, which the result must say.
-          const isChecked = workload !== 'bank' || !verdicts.some(({ details }) => details?.isUndecided);
-          expect(evidence.guarantees).toEqual({ [guarantee]: isChecked });
-          checked += Number(isChecked);
+          expect(evidence.guarantees).toEqual({ [guarantee]: true });
         }
-        expect(checked).toBeGreaterThan(0);
       });
 
       test(`a store that is one step weaker than ${guarantee} fails`, async () => {
@@ -103,3 +98,14 @@ for (const [workload, { applies, cells }] of Object.entries(GUARANTEE_TABLE)) {
     }
   });
 }
+
+test('a bank with too many indeterminate transfers lists linearizability as not checked', async () => {
+  const store = {
+    workload: 'bank',
+    functions: ['transfer', 'read'],
+    level: 'linearizable',
+    safety: ['linearizable'],
+  } as const;
+  const { valid, evidence } = await runStore(store, 1, { timeLimit: 20e9 });
+  expect([valid, evidence.guarantees]).toEqual([true, { linearizable: false }]);
+});
