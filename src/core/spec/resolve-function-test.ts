@@ -13,7 +13,7 @@ import type { Parameters } from '../world/parameters.ts';
 import type { Branch, Seed } from '../world/random.ts';
 import { NEWEST_SEMANTICS } from '../world/semantics.ts';
 import type { SystemModel } from '../world/system-model.ts';
-import { AUTO, isSimulated, type WorldKind } from '../world/world.ts';
+import { AUTO, isSimulated } from '../world/world.ts';
 import { mergeAccept } from './accept.ts';
 import { chosenWorld } from './auto-world.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
@@ -62,7 +62,7 @@ export function resolveFunctionTest(
   const isPinned = input.world === AUTO && input.traced !== undefined;
   const chosen = isPinned ? 'sim' : (chosenWorld(input.world) ?? test?.world);
   const world = chosen ?? 'sim';
-  const traced = input.traced ?? defaultTracing(chosen);
+  const traced = input.traced ?? (chosen === undefined ? 'as needed' : undefined);
   if (!TEST_WORLDS.includes(world as TestWorld))
     mistakes.add(
       ['world'],
@@ -122,11 +122,6 @@ export function resolveFunctionTest(
     }),
   });
   return { kind: 'function', spec, declared: test, file };
-}
-
-/** Returns the default of `traced`, which is `as needed` unless a world was chosen explicitly. */
-export function defaultTracing(world: WorldKind | undefined): TestSpec['traced'] {
-  return world === undefined ? 'as needed' : undefined;
 }
 
 /** Parses the parameters of one test. Parameters that only other tests in its file declare are ignored. */

@@ -12,7 +12,7 @@ import { explore } from '../explore/explore.ts';
 import { findRaces } from '../interleave/find-races.ts';
 import { isInterleaveSearch, rankOf } from '../interleave/search.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
-import type { RunPool } from '../pool/run-pool.ts';
+import type { RunOne, RunPool } from '../pool/run-pool.ts';
 import { isInvalid, isPast, type RunResult, type SeedRuns, timeLeftOf } from '../pool/run-task.ts';
 import { Semaphore } from '../pool/semaphore.ts';
 import { registryWith } from '../user-files/registry-with.ts';
@@ -87,20 +87,19 @@ export class Driver {
     if (runs.native) return this.searchNatively(runs, runs.native);
     if (!isSearch(runs))
       return tasks === 'one thread' ? this.pool.runInOneThread(runs) : this.pool.run(runs, tasks);
-    const limit = runs.spec.interleave ?? 0;
-    const search = (seed: Seed) => {
-      this.unfinished++;
-      return this.slots.run(() => this.search(seed, runs, limit).finally(() => this.unfinished--));
-    };
-    this.trials.expected += limit * runs.seeds.length;
+    const search = (seed: Seed) => this.queueSearch(seed, runs);
+    this.trials.expected += (runs.spec.interleave ?? 0) * runs.seeds.length;
     if (!runs.untilInvalid && !this.options.bails) return Promise.all(runs.seeds.map(search));
     const results: RunResult[] = [];
     for (const seed of runs.seeds) if (!isInvalid(results.at(-1))) results.push(await search(seed));
     return results;
   }
 
-  private async explore({ spec, seeds, store, keep }: TestRuns): Promise<RunResult[]> {
+  private async explore(runs: TestRuns): Promise<RunResult[]> {
+    const { spec, seeds, store, keep } = runs;
     return explore(resolveSpec(spec, await registryWith(spec)), seeds.length, async (trial) => {
+      // A test's own crash points are searched in the runs that are not steered.
+      if (isSearch(runs) && trial.steering === undefined) return this.queueSearch(trial.seed, runs);
       const result = await this.pool.runOne(trial, { store, keep });
       // The seed alone does not reproduce a steered run that has crashed.
       const needsSpec = result.state === 'crashed' && trial.steering !== undefined && keep === 'failures';
@@ -131,12 +130,17 @@ export class Driver {
     throw error;
   }
 
-  private async search(seed: Seed, runs: TestRuns, expected: number): Promise<RunResult> {
+  private queueSearch(seed: Seed, runs: TestRuns): Promise<RunResult> {
+    this.unfinished++;
+    return this.slots.run(() => this.search(seed, runs).finally(() => this.unfinished--));
+  }
+
+  private async search(seed: Seed, runs: TestRuns): Promise<RunResult> {
     const began = performance.now();
     const stopped = { state: 'stopped', seed, run: undefined } as const;
     if (this.pool.signal.aborted) return stopped;
     const findings: RunResult[] = [];
-    const trials = { done: 0, expected };
+    const trials = { done: 0, expected: runs.spec.interleave ?? 0 };
     let end: SearchEnd | undefined;
     try {
       const resolved = resolveSpec({ ...runs.spec, seed }, await registryWith(runs.spec));
@@ -180,7 +184,7 @@ export class Driver {
       : Math.min(pool.threads, totalmem() / WORKER_MEMORY);
     // A crash state is stored with the complete logs of its servers.
     const keep = runs.crashLimit !== undefined && runs.keep === 'failures' ? 'all' : runs.keep;
-    const run: SearchHost['run'] = async (spec, more) =>
+    const run: RunOne = async (spec, more) =>
       isStopped()
         ? { state: 'stopped', seed: spec.seed, run: undefined }
         : pool.runOne(spec, { ...runs, keep, skipsSnapshots: !more?.isTrial, ...more });

@@ -1,7 +1,7 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
-import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { NativeSummary } from '../campaign/native/protocol.ts';
+import type { RunOne } from '../pool/run-pool.ts';
 import type { JudgedRun, RunResult, SeedRuns } from '../pool/run-task.ts';
 
 /** The result of a run or a search. A batch of native runs adds its summary. */
@@ -23,7 +23,7 @@ export interface SearchHost {
   /** Whether the rest of the budget is needed to confirm findings. */
   isLate(): boolean;
   /** Performs a run in the pool. By default it starts at time zero, and is stored if it fails. */
-  run(spec: TestSpec, options?: Partial<SeedRuns>): Promise<RunResult>;
+  readonly run: RunOne;
   /** Waits for a free worker, for a trial whose result has secrets and so cannot pass through the pool. */
   withWorker<T>(perform: () => Promise<T>): Promise<T>;
   /** Repeats a trial from time zero and stores it. If the search is stopped, it stores the trial itself as unconfirmed. */

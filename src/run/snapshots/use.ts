@@ -40,10 +40,10 @@ export function snapshotUseOf(
 }
 
 /** Decides how a seed of a function test uses snapshots outside a search. `lastSeed` is the last seed of its batch. */
-export function startupUseOf(spec: TestSpec, lastSeed: Seed | undefined): 'boot' | undefined {
+function startupUseOf(spec: TestSpec, lastSeed: Seed | undefined): 'boot' | undefined {
   const isVariant = [spec.branch, spec.steering, spec.script, spec.crash].some(
     (setting) => setting !== undefined,
   );
   const sharesStartup = lastSeed !== undefined && startupSeedOf(lastSeed) !== undefined;
-  return hasSnapshots() && sharesStartup && !isVariant ? 'boot' : undefined;
+  return sharesStartup && !isVariant ? 'boot' : undefined;
 }

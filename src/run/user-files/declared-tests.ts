@@ -31,6 +31,9 @@ const RELATIVE_IMPORT = /\b(?:from|import|require\()\s*(['"])(\.\.?\/[^'"]*)\1/g
 /** Caches the tests of each file until the file changes, because every run needs them. */
 const cache = new Map<string, { readonly stamp: string; readonly tests: FunctionTests }>();
 
+/** The files from which a test runner has loaded function tests. They may import `test` through another package. */
+const runnerFiles = new Set<string>();
+
 /** The settings that determine how a file of function tests is loaded. */
 export interface TestSelection {
   readonly world?: WorldKind | typeof AUTO | undefined;
@@ -60,7 +63,7 @@ export async function declaredTests(
   const stamp = `${stampOf(file)} ${JSON.stringify(variables)}`;
   const cached = cache.get(file);
   if (cached?.stamp === stamp) return cached.tests;
-  if (!hasFunctionTests(file)) return undefined;
+  if (!runnerFiles.has(file) && !hasFunctionTests(file)) return undefined;
   const tests = await declaredInWorker(file, variables).catch((error) => {
     if (error instanceof InvariantError) throw error;
     // A real-time test may import modules that the simulator cannot load. No other file may run outside the simulation.
@@ -74,6 +77,12 @@ export async function declaredTests(
     );
   cache.set(file, { stamp, tests: { file, tests } });
   return { file, tests };
+}
+
+/** The simulated tests of a file that a test runner has loaded. */
+export async function testsOfRunnerFile(path: string): Promise<FunctionTests['tests']> {
+  runnerFiles.add(resolve(path));
+  return (await declaredTests(path, { world: 'sim' }))!.tests;
 }
 
 function isRealTime(file: string, { world, workload, test }: TestSelection): boolean {

@@ -2,19 +2,18 @@ import { relative } from 'node:path';
 import { Chalk } from 'chalk';
 import { together } from '../../../checkers/compose.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { InvariantError } from '../../core/faults/invariant.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
-import type { TestResult, TestTask } from '../../core/function-test/run/task.ts';
+import type { TestTask } from '../../core/function-test/run/task.ts';
 import { TestRun } from '../../core/function-test/run/test-run.ts';
 import type { LoadedTest } from '../../core/function-test/test-file/declared-tests.ts';
 import { runBlindSpots } from '../../core/spec/blind-spots.ts';
 import type { Outcome, ProgramOutput } from '../../core/spec/outcome.ts';
 import { quoted } from '../../core/spec/quoted.ts';
-import { defaultTracing, functionTestSpec } from '../../core/spec/resolve-function-test.ts';
+import { type FunctionTest, resolveFunctionTest } from '../../core/spec/resolve-function-test.ts';
+import { SpecErrors } from '../../core/spec/spec-errors.ts';
 import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { type DeclaredTest, type TestWorld, worldOfTest } from '../../core/world/function-tests.ts';
 import { blindSpotText } from '../../report/blind-spots.ts';
 import { escapeForOutput } from '../../report/escape.ts';
 import { pointers } from '../../report/judged-run.ts';
@@ -24,18 +23,16 @@ import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
 import { serversText } from '../../report/servers.ts';
-import { declaredCrashLimit } from '../../run/crash-points/search.ts';
 import { performRedacted } from '../../run/secrets/redacted-run.ts';
-import { confirmedOutcome } from '../../run/snapshots/confirm.ts';
-import { runWithSnapshots } from '../../run/snapshots/function-tests/run-function-test.ts';
-import { startupUseOf } from '../../run/snapshots/use.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
+import { testsOfRunnerFile } from '../../run/user-files/declared-tests.ts';
 import { StartedPrograms } from '../../worlds/hosts/installed-programs/started-programs.ts';
-import { isRealWorld, providerFor, type RealWorld } from '../../worlds/hosts/real-time/providers.ts';
+import { providerFor, type RealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { RealHosts } from '../../worlds/hosts/real-time/real-hosts.ts';
-import { declaredInWorker } from '../../worlds/hosts/worker-process/run-in-worker.ts';
+import { driveTest, type PerformedTest } from './driven-test.ts';
 import { requestedWorld } from './real-time-test.ts';
-import type { PerformedTest } from './searched-test.ts';
+
+type RunnerTask = Pick<TestTask, 'file' | 'test' | 'seed'>;
 
 /** The interface between a run and its test runner. */
 export interface RunnerContext {
@@ -60,75 +57,24 @@ const OWN_CODE = new URL('../../', import.meta.url).pathname;
 
 const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
 
-/** The tests of each file, as the file declares them in the simulation. */
-const declared = new Map<string, Promise<readonly DeclaredTest[]>>();
-
 /** Runs a test for a test runner. Unless it passes, rejects with an error that runners display well. */
 export async function runAsTest(
-  task: Omit<TestTask, 'world'>,
+  task: RunnerTask,
   signal: AbortSignal,
   context: RunnerContext = {},
 ): Promise<void> {
   const { seeds = new SeedsOfTest(task.test, 1), here } = context;
-  const test = here ?? (await declaredInside(task));
-  const { date, timeZone, timeLimit, fileSystem, slowStart, parameters: systemParameters } = test;
-  const chosen = requestedWorld() ?? test.world;
-  const world = chosen ?? worldOfTest(test);
-  const traced = defaultTracing(chosen);
-  const file = `./${relative('', task.file)}`;
-  const spec = functionTestSpec({
-    system: file,
-    systemParameters,
-    workload: task.test,
-    seed: task.seed,
-    timeLimit,
-    world,
-    ...(traced && { traced }),
-    ...((test.strict ?? isStrictByEnvironment()) && { strict: true }),
-    accept: test.accept,
-    interleave: test.interleave,
-    ...(test.fewSuccesses && { fewSuccesses: true }),
-  });
-  const performWithSecrets = async (one: TestSpec, maySnapshot: boolean): Promise<TestResult> => {
-    const inWorker = { ...task, world, traced, date, timeLimit, fileSystem, slowStart };
-    const use = maySnapshot ? startupUseOf(one, test.seeds.at(-1)) : undefined;
-    const result =
-      here !== undefined && isRealWorld(world)
-        ? await runHere(here, { ...task, timeLimit }, world, signal)
-        : await runWithSnapshots(inWorker, { signal }, timeZone, use);
-    if (result.mistake !== undefined) throw new UsageError(result.mistake);
-    return result;
-  };
-  const performOnce = async (unconfirmed?: Outcome): Promise<PerformedTest> => {
-    const performed: TestResult & { readonly isFromSnapshot?: boolean } = await performRedacted(
-      spec,
-      {},
-      (restored) => performWithSecrets(restored, unconfirmed === undefined),
-    );
-    const outcome = judgeFunctionTest(spec, performed);
-    if (performed.isFromSnapshot && outcome.valid !== true) return performOnce(outcome);
-    return {
-      performed,
-      outcome: unconfirmed ? confirmedOutcome(outcome, unconfirmed) : outcome,
-      further: [],
-    };
-  };
-  const crashLimit = declaredCrashLimit({ spec, declared: test });
-  const performing =
-    (spec.interleave ?? crashLimit) === undefined
-      ? performOnce()
-      : (await import('./searched-test.ts')).performSearch(spec, crashLimit, signal);
+  const test = await resolveTest(task, here);
+  const { spec } = test;
+  // The driver explains why a search cannot run in real time.
+  const isHere = here !== undefined && here.crashPoints === undefined;
   const {
     performed,
     outcome: judged,
     further,
-  } = await performing.catch((error) => {
-    throw error instanceof InvariantError
-      ? error.with(`To reproduce: ${replayOf(file, task, chosen)}`)
-      : error;
-  });
+  } = await (isHere ? runHere(here, test, signal) : driveTest(test, signal));
   // A test in this process has printed its output already.
-  if (here === undefined || !isRealWorld(world)) showPrinted(task.test, performed.printed);
+  if (!isHere) showPrinted(task.test, performed.printed);
   showServers(judged);
   const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec)];
   const outcome = { ...judged, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
@@ -138,7 +84,7 @@ export async function runAsTest(
     return;
   }
   const { history, thrown } = performed;
-  const place = { replay: replayOf(file, task, chosen), ...(await keepFailure(outcome, history)) };
+  const place = { replay: replayOf(spec), ...(await keepFailure(outcome, history)) };
   const record = recordOf(outcome, summarizeVerdicts(outcome.verdicts, history), {
     momus: 'npx momus',
     ...place,
@@ -147,18 +93,35 @@ export async function runAsTest(
   throw asError(escapeForOutput([messageOf(record, thrown), ...further].join('\n\n')), thrown);
 }
 
+async function resolveTest(
+  { file, test, seed }: RunnerTask,
+  here: LoadedTest | undefined,
+): Promise<FunctionTest> {
+  const tests = here === undefined ? await testsOfRunnerFile(file) : [{ ...here, name: test }];
+  const declared = tests.find(({ name }) => name === test);
+  if (declared === undefined) throw new Error(`inside the simulation the file declares no test "${test}"`);
+  const strict = declared.strict ?? isStrictByEnvironment();
+  const input = { system: `./${relative('', file)}`, workload: test, seed, world: requestedWorld(), strict };
+  return resolveFunctionTest(input, { file, tests }, new SpecErrors(() => undefined));
+}
+
 /** Runs a test in this process, in real time. */
 async function runHere(
   test: LoadedTest,
-  task: TestTask,
-  world: RealWorld,
+  { spec, file }: FunctionTest,
   signal: AbortSignal,
-): Promise<TestResult> {
+): Promise<PerformedTest> {
   const started = new StartedPrograms();
-  const open = providerFor(world, test, started);
-  const run = new TestRun(task, (of) => new RealHosts(of, { test, open, signal }));
-  const result = await run.perform();
-  return { ...result, programs: started.describe(), mistake: started.mistakeBehind(run.failure?.error) };
+  const open = providerFor(spec.world as RealWorld, test, started);
+  const task = { file: file.file, test: spec.workload, seed: spec.seed, timeLimit: test.timeLimit };
+  const performed = await performRedacted(spec, {}, async () => {
+    const run = new TestRun(task, (of) => new RealHosts(of, { test, open, signal }));
+    const result = await run.perform();
+    const mistake = started.mistakeBehind(run.failure?.error);
+    if (mistake !== undefined) throw new UsageError(mistake);
+    return { ...result, programs: started.describe() };
+  });
+  return { performed, outcome: judgeFunctionTest(spec, performed), further: [] };
 }
 
 /** Prints the output of a test and its programs. If the test has several seeds, only the first seed's output is printed. */
@@ -181,18 +144,10 @@ function showServers({ servers }: Outcome): void {
   console.log(escapeForOutput(text));
 }
 
-async function declaredInside({ file, test }: Pick<TestTask, 'file' | 'test'>): Promise<DeclaredTest> {
-  const all = declared.get(file) ?? declaredInWorker(file);
-  declared.set(file, all);
-  const found = (await all).find(({ name }) => name === test);
-  if (found === undefined) throw new Error(`inside the simulation the file declares no test "${test}"`);
-  return found;
-}
-
-/** Returns the command that replays a run that was not stored. `chosen` is its world, if one was chosen explicitly. */
-function replayOf(file: string, { test, seed }: Omit<TestTask, 'world'>, chosen?: TestWorld): string {
-  const where = chosen === undefined ? '' : ` --world ${chosen}`;
-  return `npx momus test ${quoted(file)} -t ${quoted(test)}${where} --seed ${quoted(String(seed))}`;
+/** Returns the command that replays a run that was not stored. A spec has `traced` only if no world was chosen. */
+function replayOf({ system, workload, seed, world, traced }: TestSpec): string {
+  const where = traced === undefined ? ` --world ${world}` : '';
+  return `npx momus test ${quoted(system)} -t ${quoted(workload)}${where} --seed ${quoted(String(seed))}`;
 }
 
 /** Builds the message of a failure. The runner already shows an error's location and diff, so this adds the checkers' counterexamples. */

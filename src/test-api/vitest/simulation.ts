@@ -20,11 +20,14 @@ import { formatFullReport } from '../../report/judged-run.ts';
 import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { recordOf } from '../../report/record/record.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
+import { declaredCrashLimit } from '../../run/crash-points/search.ts';
 import { runSpec } from '../../run/perform/run-spec.ts';
 import { ReturnedLogs } from '../../run/pool/returned-logs.ts';
+import { isSearch } from '../../run/search/driver.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
 import { registryWith, withSystem } from '../../run/user-files/registry-with.ts';
 import type { UserSystem } from '../../run/user-files/system-file.ts';
+import { driveTest } from '../runners/driven-test.ts';
 
 /** The settings of a spec file, without the seed. `system` is a built-in name or your own system. */
 export type SimulationSpec = Omit<z.input<typeof specSchema>, 'seed' | 'system'> & {
@@ -59,7 +62,7 @@ function each(seeds: readonly Seed[]) {
         const resolved = await resolve(spec, seed);
         const logs = resolved.kind === 'system' && resolved.servers ? new ReturnedLogs() : undefined;
         if (logs !== undefined) context.onTestFinished(() => logs.remove());
-        const { history, outcome } = await runSpec(resolved, { folder: logs?.folder });
+        const { history, outcome } = await runOrSearch(resolved, logs, context.signal);
         const verdicts = [...outcome.verdicts, ...all.add(seed, outcome.verdicts, resolved.spec)];
         const simulated = {
           history,
@@ -75,6 +78,20 @@ function each(seeds: readonly Seed[]) {
       });
     }
   };
+}
+
+/** Runs a spec. If the spec asks for a search, the outcome is that of the search. */
+async function runOrSearch(
+  resolved: ResolvedSpec,
+  logs: ReturnedLogs | undefined,
+  signal: AbortSignal,
+): Promise<Simulated> {
+  const plain = await runSpec(resolved, { folder: logs?.folder });
+  if (resolved.kind === 'system' || !isSearch({ ...resolved, crashLimit: declaredCrashLimit(resolved) }))
+    return plain;
+  const { outcome, performed } = await driveTest(resolved, signal);
+  // A search that passes may have no history for the test's further checks.
+  return { outcome, history: outcome.valid === true ? plain.history : performed.history };
 }
 
 /** Escapes a title for vitest's `-t`, which takes a regular expression. */

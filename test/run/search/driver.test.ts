@@ -1,6 +1,6 @@
 // @module-tag slow
 
-import { cpSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
@@ -70,10 +70,21 @@ test.for([
 
     rmSync(at('.momus'), { recursive: true });
     // As for an installed package, vitest does not transform the build.
-    const options = `{ include: ['${file}'], server: { deps: { external: [/\\/dist\\//] } } }`;
+    const options = `{ include: ['${file}', 'specs.mjs'], server: { deps: { external: [/\\/dist\\//] } } }`;
     writeFileSync(at('vitest.config.mjs'), `export default { test: ${options} };`);
-    const vitest = await node(at(), join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run');
-    expect([vitest.exitCode, failuresIn(at('.momus'))], vitest.all).toEqual([1, failures]);
+    const vitest = (name: string) => node(at(), join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', name);
+    const ofFile = await vitest(file);
+    expect([ofFile.exitCode, failuresIn(at('.momus'))], ofFile.all).toEqual([1, failures]);
+
+    rmSync(at('.momus'), { recursive: true });
+    const specs = tests.map((workload) => JSON.stringify({ system: `./${file}`, workload }));
+    writeFileSync(
+      at('specs.mjs'),
+      `import { simulation } from 'momus/vitest';
+      for (const spec of [${specs}]) simulation.test.each([1])(spec.workload, spec);`,
+    );
+    const ofSpecs = await vitest('specs.mjs');
+    expect([ofSpecs.exitCode, failuresIn(at('.momus'))], ofSpecs.all).toEqual([1, failures]);
 
     writeFileSync(at('campaign.yaml'), `systems: [${at(file)}]\nseeds: 1\n`);
     mkdirSync(at('specs'));
@@ -102,14 +113,27 @@ test('an exploration has the same findings and exit code in a test and in a camp
   expect(await found('campaign', at('campaign.yaml'))).toEqual(ofTest);
 });
 
-test('an explored campaign still searches the crash points that a test declares', async () => {
+test('an exploration still searches the crash points that a test declares', async () => {
   const at = project('explored-crash-points');
   writeFileSync(
     at('campaign.yaml'),
-    `systems: [${at('crash-points.mjs')}]\nworkloads: [in place]\nseeds: 1\nexplore: true\n`,
+    `systems: [${at('crash-points.mjs')}]\nworkloads: [in place]\nseeds: 1..2\nexplore: true\n`,
   );
-  const { code, out } = await momus('campaign', at('campaign.yaml'), '--store', at('store'));
-  expect(code, out).toBe(1);
+  const campaign = await momus('campaign', at('campaign.yaml'), '--store', at('campaign'));
+  const flags = ['--explore', '--runs', '2', '--seed', '1', '--store', at('test')];
+  const test = await momus('test', at('crash-points.mjs'), ...flags);
+  expect([campaign.code, test.code], test.out).toEqual([1, 1]);
+  expect(failuresIn(at('test'))).toEqual(failuresIn(at('campaign')));
+});
+
+test('a test runner searches a file that imports `test` through another package', async () => {
+  const at = project('wrapped');
+  mkdirSync(at('node_modules/kit'));
+  writeFileSync(at('node_modules/kit/index.mjs'), "export * from 'momus/test';");
+  const source = readFileSync(at('crash-points.mjs'), 'utf8');
+  writeFileSync(at('wrapped.mjs'), source.replace('momus/test', 'kit/index.mjs'));
+  const { exitCode, all } = await node(at(), '--test', 'wrapped.mjs');
+  expect([exitCode, all]).toEqual([1, expect.stringContaining('a crash state does not recover')]);
 });
 
 describe('a stopped search', () => {

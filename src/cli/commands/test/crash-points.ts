@@ -5,15 +5,15 @@ import { DEFAULT_STATE_LIMIT, declaredCrashLimit } from '../../../run/crash-poin
 import { readCount } from '../../flags/read-count.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 
-type Flags = Pick<TestFlags, 'crashPoints' | 'explore' | 'verifyDeterminism'>;
+type Flags = Pick<TestFlags, 'crashPoints' | 'verifyDeterminism'>;
 
 /** Returns the number of crash states to try, or undefined if neither the flag nor the test requests crash points. */
 export function crashLimitOf(
   resolved: ResolvedSpec,
-  { crashPoints, explore, verifyDeterminism }: Flags,
+  { crashPoints, verifyDeterminism }: Flags,
 ): number | undefined {
   const { spec } = resolved;
-  const declared = explore || verifyDeterminism ? undefined : declaredCrashLimit(resolved);
+  const declared = verifyDeterminism ? undefined : declaredCrashLimit(resolved);
   if (crashPoints === undefined && declared === undefined) return undefined;
   if (!isSimulated(spec.world))
     throw new UsageError(`crash points need virtual time, which the ${spec.world} world does not have`);

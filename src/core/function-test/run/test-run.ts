@@ -137,7 +137,7 @@ export class TestRun {
     if (task.wantsCrashPoints && task.crash === undefined)
       ledger.addBlindSpot(
         'untried-crash-points',
-        'the test asks for crash points, but this run does not search them; use momus test',
+        `the test asks for crash points, but this run does not search them; ${task.steering ? 'only unsteered runs do' : 'use momus test'}`,
       );
   }
 

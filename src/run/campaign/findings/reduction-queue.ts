@@ -69,7 +69,8 @@ export class ReductionQueue {
     // Skip real-time runs, which do not replay, and crash points and trials, which a script cannot express.
     const { world, crash, interleave, trial } = test.spec;
     if (!isSimulated(world) || (crash ?? interleave ?? trial) !== undefined || line.run === undefined) return;
-    if (line.trial === undefined && declaredCrashLimit(test) !== undefined) return;
+    const isSteered = line.trial !== undefined && line.trials === undefined;
+    if (!isSteered && declaredCrashLimit(test) !== undefined) return;
     // A native failure has been shrunk already.
     if (line.native?.failure !== undefined) return;
     for (const cause of line.causes ?? []) {

@@ -3,8 +3,9 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
 import { onAbort } from '../../core/runtime/on-abort.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
-import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import { escapeForOutput } from '../../report/escape.ts';
+import { declaredCrashLimit } from '../../run/crash-points/search.ts';
 import { titleOf } from '../../run/interleave/search.ts';
 import { suggestionFor } from '../../run/interleave/suggestions.ts';
 import { RunPool } from '../../run/pool/run-pool.ts';
@@ -26,31 +27,29 @@ export interface PerformedTest {
 }
 
 /**
- * Performs the search of a test for a test runner. Returns the most important finding, or else the pass. The other findings are
- * stored, and `further` has a line for each, after the lines that suggest an `accept`.
+ * Performs a seed of a test through the driver. Returns the most important finding, or else the pass. The other findings of a search
+ * are stored, and `further` has a line for each, after the lines that suggest an `accept`.
  */
-export async function performSearch(
-  spec: TestSpec,
-  crashLimit: number | undefined,
-  signal?: AbortSignal,
-): Promise<PerformedTest> {
+export async function driveTest(test: FunctionTest, signal?: AbortSignal): Promise<PerformedTest> {
+  const { spec, declared } = test;
   const announce = (text: string) => console.log(escapeForOutput(`${spec.workload}: ${text}`));
   const pool = new RunPool({ threads: Math.min(MAX_WORKERS, availableParallelism()) });
   const driver = new Driver(pool, { announce });
   const { trials } = driver;
   const timer = setInterval(
-    () => announce(`${trials.done} of about ${trials.expected} trials`),
+    () => trials.expected > 0 && announce(`${trials.done} of about ${trials.expected} trials`),
     PROGRESS_INTERVAL,
   );
+  const mode = { crashLimit: declaredCrashLimit(test), lastSeed: declared.seeds.at(-1) };
   onAbort(signal, () => void pool.stop());
   const results = await driver
-    .run({ spec, seeds: [spec.seed], crashLimit, store: '', keep: 'brought' })
+    .run({ spec, seeds: [spec.seed], store: '', keep: 'brought', ...mode }, 'one thread')
     .finally(() => clearInterval(timer));
   await pool.close();
   const [first, ...others] = withFurther(results);
   if (first?.state === 'crashed')
     throw first.blame === 'user' ? new UsageError(first.error.split('\n')) : new Error(first.error);
-  if (first?.state !== 'judged') throw new Error('the search was stopped');
+  if (first?.state !== 'judged') throw new Error('the test was stopped');
   const { outcome, history = '', printed, thrown, searched } = first;
   const outcomes = [first, ...others].flatMap((one) => (one.state === 'judged' ? one.outcome : []));
   const further = [suggestionFor(outcome, outcomes).join('\n')].filter(Boolean);
