@@ -7,31 +7,29 @@ import { NATIVE, testsReplication } from './general/kinds.ts';
 /** A run that only repeats findings costs this many times as much. Its pair still gets runs, because a test with one bug often has more. */
 const REPEAT_COST = 4;
 
-/** The share of a cluster's time that goes to its replication protocol. */
+/** The share of a cluster's work that goes to its replication protocol. */
 const REPLICATION_SHARE = 1 / 2;
 
-/** The share of the remaining time that goes to native runs, and the number of simulator events that cost as much as 1 ms of them. */
+/** The share of the remaining work that goes to native runs. */
 const NATIVE_SHARE = 1 / 3;
-const EVENTS_PER_MS = 3;
 
-/** The charges of a cell, a kind of run or a pair of both. */
+/** The charges of a group, a cell, a kind of run, or a pair of a cell and a kind, in simulator events. */
 class Account {
   weight: number;
-  /** Charges in simulator events. */
-  events = 0;
-  /** Charges in average runs, for runs whose events are unknown or do not matter. */
-  averageRuns = 0;
+  cost = 0;
+  /** The number of runs in progress. */
+  running = 0;
 
   constructor(weight = 0) {
     this.weight = weight;
   }
 
-  usage(averageEvents: number): number {
-    return (this.events + this.averageRuns * averageEvents) / this.weight;
+  usage(averageCost: number): number {
+    return (this.cost + this.running * averageCost) / this.weight;
   }
 }
 
-/** Each group of kinds has its own share of the campaign's time. Ties go to the earlier group. */
+/** Each group of kinds has its own share of the campaign's work. Ties go to the earlier group. */
 const GROUPS = ['native', 'replication', 'other'] as const;
 
 type Group = (typeof GROUPS)[number];
@@ -55,8 +53,11 @@ export class Scheduler {
   private readonly cells = new Map<string, CellRuns>();
   private readonly pairs: Pair[] = [];
   /** The runs that were charged by their events. They define the average run. */
-  private readonly measured = { runs: 0, events: 0 };
-  /** The charges of each group. They follow the measured time, since the cost of an event depends on the server. */
+  private readonly measured = { runs: 0, cost: 0 };
+  /** The runs in virtual time whose duration is known. They convert the time of native runs to events. */
+  private readonly timed = { events: 0, duration: 0 };
+  /** Native batches that have ended before any such run, with their time. They still count as running. */
+  private readonly unconverted: (readonly [pair: Pair, time: number])[] = [];
   private readonly totals: Readonly<Record<Group, Account>>;
   /** The symptoms that native runs have shown. */
   private readonly nativeSymptoms = new Set<string>();
@@ -89,8 +90,7 @@ export class Scheduler {
    * a single run. Each run is charged as an average run until the chunk is released. Ties go to the earlier pair.
    */
   next(maxRuns: number, threads: number): Chunk | undefined {
-    const { runs, events } = this.measured;
-    const average = runs === 0 ? 1 : events / runs;
+    const { average } = this;
     const groups = GROUPS.filter((group) => this.totals[group].weight > 0).sort(
       (a, b) => this.totals[a].usage(average) - this.totals[b].usage(average),
     );
@@ -99,7 +99,7 @@ export class Scheduler {
     if (best === undefined) return undefined;
     // Towards the end, chunks get smaller, so that each thread still gets several.
     const chunk = best.cell.take(best.kind, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
-    this.charge(best.cell, chunk.seeds[0]!, 'averageRuns', chunk.seeds.length);
+    this.addRunning(best, chunk.seeds.length);
     return chunk;
   }
 
@@ -107,7 +107,7 @@ export class Scheduler {
   release(chunk: Chunk): void {
     const cell = this.cells.get(chunk.cell)!;
     cell.release(chunk);
-    this.charge(cell, chunk.seeds[0]!, 'averageRuns', -chunk.seeds.length);
+    this.addRunning(this.pairOf(cell, chunk.seeds[0]!), -chunk.seeds.length);
   }
 
   /**
@@ -119,16 +119,17 @@ export class Scheduler {
     const stored = cell?.record(summary, duration);
     if (cell === undefined || stored === undefined) return undefined;
     const { seed, native } = summary;
-    const nativeTime = native === undefined ? 0 : native.counts.cpuTime + native.counts.shrinkTime;
-    const events = summary.events + EVENTS_PER_MS * nativeTime;
-    const factor = isRepeat && native?.failure === undefined ? REPEAT_COST : 1;
-    if (native?.unavailable !== undefined) this.pairOf(cell, seed).group = 'other';
-    // A general campaign is charged per event, and a campaign file per run or trial. A run that has crashed reports no events.
-    if (cell.isGeneral && events > 0) {
-      this.charge(cell, seed, 'events', factor * events, EVENTS_PER_MS * this.timeOf(summary, duration));
-      this.measured.runs++;
-      this.measured.events += events;
-    } else this.charge(cell, seed, 'averageRuns', factor * (summary.trials ?? 1));
+    const pair = this.pairOf(cell, seed);
+    if (native?.unavailable !== undefined) this.regroup(pair, 'other');
+    const nativeTime = this.nativeTimeOf(summary, duration);
+    if (nativeTime > 0) {
+      this.unconverted.push([pair, nativeTime]);
+      this.addRunning(pair, 1);
+    } else this.charge(pair, this.costOf(cell, summary, duration), isRepeat ? REPEAT_COST : 1);
+    for (const [batch, time] of this.timed.duration > 0 ? this.unconverted.splice(0) : []) {
+      this.addRunning(batch, -1);
+      this.charge(batch, (time * this.timed.events) / this.timed.duration, 1);
+    }
     return stored;
   }
 
@@ -147,12 +148,23 @@ export class Scheduler {
     return [...this.cells.values()].some(({ mayEndEarly }) => mayEndEarly);
   }
 
-  /**
-   * The time that counts towards the share of native runs, in ms. Shrinking and reproducing a new violation is free, so that one bug
-   * does not delay the search for the next.
-   */
-  private timeOf({ valid, events, native }: RunSummary, duration = events / EVENTS_PER_MS): number {
-    if (native === undefined) return duration;
+  private get average(): number {
+    return this.measured.runs === 0 ? 1 : this.measured.cost / this.measured.runs;
+  }
+
+  /** The tests of a campaign file get equal numbers of runs or trials. A run that has crashed reports no events. */
+  private costOf(cell: CellRuns, { events, trials = 1 }: RunSummary, duration = 0): number {
+    if (!cell.isGeneral || events === 0) return trials * this.average;
+    this.measured.runs++;
+    this.measured.cost += events;
+    if (duration > 0) this.timed.events += events;
+    this.timed.duration += duration;
+    return events;
+  }
+
+  /** In ms. Shrinking and reproducing a new violation is free, so that one bug does not delay the search for the next. */
+  private nativeTimeOf({ valid, native }: RunSummary, duration = 0): number {
+    if (native === undefined || native.unavailable !== undefined) return 0;
     const { counts, failure } = native;
     if (valid !== false || failure === undefined || this.nativeSymptoms.has(failure.key))
       return Math.max(duration, counts.cpuTime + counts.shrinkTime);
@@ -160,17 +172,21 @@ export class Scheduler {
     return counts.cpuTime;
   }
 
-  private charge(
-    cell: CellRuns,
-    seed: RunSummary['seed'],
-    unit: 'averageRuns' | 'events',
-    amount: number,
-    totalAmount = amount,
-  ): void {
-    const pair = this.pairOf(cell, seed);
-    const total = this.totals[pair.group];
-    for (const account of accountsOf(pair)) account[unit] += amount;
-    total[unit] += totalAmount;
+  /** `factor` applies only within the group. */
+  private charge(pair: Pair, cost: number, factor: number): void {
+    for (const account of accountsOf(pair)) account.cost += factor * cost;
+    this.totals[pair.group].cost += cost;
+  }
+
+  private addRunning(pair: Pair, runs: number): void {
+    for (const account of [...accountsOf(pair), this.totals[pair.group]]) account.running += runs;
+  }
+
+  private regroup(pair: Pair, group: Group): void {
+    const { running } = pair.accounts[0]!;
+    this.addRunning(pair, -running);
+    pair.group = group;
+    this.addRunning(pair, running);
   }
 
   private leastUsed(group: Group, average: number): Pair | undefined {

@@ -143,13 +143,16 @@ test('shrinking delays the next native runs only if its symptom is not new', () 
   const natives = Array.from({ length: 7 }, () => {
     const chunk = scheduler.next(1, 1)!;
     const native = chunk.native && failed;
-    scheduler.record({
-      cell: chunk.cell,
-      seed: chunk.seeds[0]!,
-      valid: !native,
-      events: 1_000,
-      native,
-    } as never);
+    scheduler.record(
+      {
+        cell: chunk.cell,
+        seed: chunk.seeds[0]!,
+        valid: !native,
+        events: 1_000,
+        native,
+      } as never,
+      300,
+    );
     scheduler.release(chunk);
     return native !== undefined;
   });
