@@ -10,7 +10,7 @@ import { titleOf } from '../../run/interleave/search.ts';
 import { suggestionFor } from '../../run/interleave/suggestions.ts';
 import { RunPool } from '../../run/pool/run-pool.ts';
 import { withFurther } from '../../run/pool/run-task.ts';
-import { Driver } from '../../run/search/driver.ts';
+import { Driver, isSearch } from '../../run/search/driver.ts';
 import { historyOf } from '../../run/shrink/trial-runs.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
 
@@ -40,7 +40,10 @@ export async function driveTest(test: FunctionTest, signal?: AbortSignal): Promi
     () => trials.expected > 0 && announce(`${trials.done} of about ${trials.expected} trials`),
     PROGRESS_INTERVAL,
   );
-  const mode = { crashLimit: declaredCrashLimit(test), lastSeed: declared.seeds.at(-1) };
+  const crashLimit = declaredCrashLimit(test);
+  // In strict mode, a pass may still be stored as unknown, if no seed has reached a goal.
+  const bringsHistory = spec.strict === true && !isSearch({ spec, crashLimit });
+  const mode = { crashLimit, bringsHistory, lastSeed: declared.seeds.at(-1) };
   onAbort(signal, () => void pool.stop());
   const results = await driver
     .run({ spec, seeds: [spec.seed], store: '', keep: 'brought', ...mode }, 'one thread')

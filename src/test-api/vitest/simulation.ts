@@ -80,16 +80,17 @@ function each(seeds: readonly Seed[]) {
   };
 }
 
-/** Runs a spec. If the spec asks for a search, the outcome is that of the search. */
+/** Runs a spec. If that run has no violation and the spec asks for a search, the outcome is that of the search. */
 async function runOrSearch(
   resolved: ResolvedSpec,
   logs: ReturnedLogs | undefined,
   signal: AbortSignal,
 ): Promise<Simulated> {
   const plain = await runSpec(resolved, { folder: logs?.folder });
-  if (resolved.kind === 'system' || !isSearch({ ...resolved, crashLimit: declaredCrashLimit(resolved) }))
-    return plain;
-  const { outcome, performed } = await driveTest(resolved, signal);
+  if (resolved.kind === 'system' || plain.outcome.valid === false) return plain;
+  if (!isSearch({ spec: resolved.spec, crashLimit: declaredCrashLimit(resolved) })) return plain;
+  const { outcome, performed, further } = await driveTest(resolved, signal);
+  for (const text of further) console.log(escapeForOutput(text));
   // A search that passes may have no history for the test's further checks.
   return { outcome, history: outcome.valid === true ? plain.history : performed.history };
 }

@@ -136,6 +136,25 @@ test('a test runner searches a file that imports `test` through another package'
   expect([exitCode, all]).toEqual([1, expect.stringContaining('a crash state does not recover')]);
 });
 
+test('a test runner stores the history of a strict test whose seeds reach no goal', async () => {
+  const at = project('strict');
+  writeFileSync(
+    at('strict.mjs'),
+    `import { test } from 'momus/test';
+    test.each(2)('goal', { strict: true }, async ({ host, sometimes, always }) => {
+      const db = host('db');
+      db.run(() => 1);
+      await db.losePower();
+      always('holds', true);
+      sometimes('is reached', false);
+    });`,
+  );
+  const { all } = await node(at(), '--test', 'strict.mjs');
+  const failures = failuresIn(at('.momus'));
+  expect(failures, all).toMatchObject([{ valid: 'unknown' }]);
+  expect(readFileSync(at('.momus/runs', failures[0]!.run, 'history.jsonl'), 'utf8')).toContain('"db"');
+});
+
 describe('a stopped search', () => {
   /** Searches a test, and ends its budget before the next run once it has made a trial. */
   async function stoppedAfterTrial(file: string, workload: string, crashLimit?: number) {
