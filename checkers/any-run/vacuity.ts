@@ -1,9 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import { MEMBER_ABANDONED, MEMBER_REFUSED, MEMBER_UNANSWERED } from '../../histories/member-events.ts';
 import { INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import { destroys } from '../../src/core/faults/kinds.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
-import { type FaultSpan, type Faults, faultsOf, RESTARTS } from '../history/fault-spans.ts';
+import { type FaultSpan, type Faults, faultsOf } from '../history/fault-spans.ts';
 import { setUpNotes } from './setup.ts';
 import { unverifiedWrites } from './unverified-writes.ts';
 
@@ -149,7 +150,7 @@ function unexercisedFaults(history: History, { spans }: Faults): BlindSpot[] {
   const exercised = new Map<string, boolean>();
   for (const span of spans) {
     // Later operations test the effect of a restart too.
-    const isExercised = RESTARTS.has(span.kind)
+    const isExercised = destroys(span.kind, 'memory')
       ? isBetweenOperations(span, lastEnd)
       : overlapsOperation(span, lastEnd);
     exercised.set(span.kind, exercised.get(span.kind) === true || isExercised);

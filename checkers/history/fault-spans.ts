@@ -28,14 +28,6 @@ export interface Faults {
   readonly refused: ReadonlyMap<string, string>;
 }
 
-/** The faults that restart a node, and so destroy the state in its memory. */
-export const RESTARTS: ReadonlySet<string> = new Set([
-  'process/kill',
-  'disk/lose-unsynced',
-  'maintenance/restart',
-  'maintenance/upgrade',
-]);
-
 /** The faults that each repair ends, including Jepsen's. In Jepsen, `start` can be either a fault or a repair. */
 const FAULTS_BY_REPAIR: Readonly<Record<string, readonly string[]>> = {
   ...REPAIRS,

@@ -31,6 +31,21 @@ interface Declaration {
   readonly worlds: Readonly<Record<FaultInjector, true | string>>;
 }
 
+/**
+ * What a fault destroys, so that its repair does not bring it back: open connections, the memory of the node's processes, its
+ * unsynced writes, or durable data.
+ */
+export type Loss = 'connections' | 'memory' | 'unsynced' | 'data';
+
+/**
+ * A failure of a correct system that a fault may explain, beyond failed requests while the fault is in effect.
+ *
+ * - `stalls`: while it is in effect, a thread of the node may hold a lock for long.
+ * - `disk-errors`: the node may stop, or reject requests until it is restarted.
+ * - `late-timers`: a timer or a lease may expire later, by the size of the fault.
+ */
+export type Symptom = 'stalls' | 'disk-errors' | 'late-timers';
+
 interface FaultDeclaration<Kind> extends Declaration {
   /** The name shown in reports. */
   readonly label: string;
@@ -40,6 +55,9 @@ interface FaultDeclaration<Kind> extends Declaration {
   readonly process: 'killed' | 'paused' | null;
   /** Whether the node counts as faulty from then on, so that checkers must not rely on its behaviour. */
   readonly isFaulty: boolean;
+  /** Default: nothing. */
+  readonly destroys?: readonly Loss[];
+  readonly explains?: Symptom;
 }
 
 type RepairDeclaration = Declaration & {
@@ -102,6 +120,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: false,
+    destroys: ['connections'],
     worlds: CONNECTION_SUPPORT,
   },
   'clock/step': {
@@ -111,6 +130,7 @@ export const KINDS = declare({
     repair: 'clock/reset',
     process: null,
     isFaulty: false,
+    explains: 'late-timers',
     worlds: CLOCK_SUPPORT,
   },
   'clock/drift': {
@@ -129,6 +149,7 @@ export const KINDS = declare({
     repair: 'clock/reset',
     process: null,
     isFaulty: false,
+    explains: 'late-timers',
     worlds: CLOCK_SUPPORT,
   },
   'clock/reset': {
@@ -145,6 +166,7 @@ export const KINDS = declare({
     repair: 'process/start',
     process: 'killed',
     isFaulty: true,
+    destroys: ['connections', 'memory'],
     worlds: EVERYWHERE,
   },
   'process/start': {
@@ -159,6 +181,7 @@ export const KINDS = declare({
     repair: 'process/resume',
     process: 'paused',
     isFaulty: false,
+    explains: 'stalls',
     worlds: EVERYWHERE,
   },
   'process/resume': { about: 'resumes a paused process', fields: { node: 'node' }, worlds: EVERYWHERE },
@@ -207,6 +230,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: true,
+    destroys: ['connections', 'memory'],
     worlds: MAINTENANCE_SUPPORT,
   },
   'maintenance/upgrade': {
@@ -217,6 +241,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: true,
+    destroys: ['connections', 'memory'],
     worlds: { ...MAINTENANCE_SUPPORT, running: 'Momus does not choose the version on remote hosts' },
   },
   'disk/lose-unsynced': {
@@ -233,6 +258,7 @@ export const KINDS = declare({
     repair: 'process/start',
     process: 'killed',
     isFaulty: true,
+    destroys: ['connections', 'memory', 'unsynced'],
     worlds: { ...DISK_SUPPORT, running: true },
   },
   'disk/bit-flip': {
@@ -242,6 +268,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: true,
+    destroys: ['data'],
     worlds: DISK_SUPPORT,
   },
   'disk/corrupt': {
@@ -252,6 +279,7 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: true,
+    destroys: ['data'],
     worlds: DISK_SUPPORT,
   },
   'disk/eio': {
@@ -262,6 +290,7 @@ export const KINDS = declare({
     repair: 'disk/heal',
     process: null,
     isFaulty: true,
+    explains: 'disk-errors',
     worlds: DISK_SUPPORT,
   },
   'disk/enospc': {
@@ -271,6 +300,7 @@ export const KINDS = declare({
     repair: 'disk/heal',
     process: null,
     isFaulty: true,
+    explains: 'disk-errors',
     worlds: { ...DISK_SUPPORT, running: true },
   },
   'disk/slow': {
@@ -280,6 +310,7 @@ export const KINDS = declare({
     repair: 'disk/heal',
     process: null,
     isFaulty: false,
+    explains: 'stalls',
     worlds: DISK_SUPPORT,
   },
   'disk/heal': {
@@ -300,4 +331,14 @@ export function findFaultDeclaration(kind: string): FaultDeclaration<FaultKind> 
   if (!Object.hasOwn(KINDS, kind)) return undefined;
   const declared: FaultDeclaration<FaultKind> | RepairDeclaration = KINDS[kind as FaultKind];
   return declared.label === undefined ? undefined : declared;
+}
+
+/** Whether faults of this kind destroy something. False for repairs and for unknown kinds. */
+export function destroys(kind: string, loss: Loss): boolean {
+  return findFaultDeclaration(kind)?.destroys?.includes(loss) ?? false;
+}
+
+/** Whether faults of this kind may explain a symptom. False for repairs and for unknown kinds. */
+export function explains(kind: string, symptom: Symptom): boolean {
+  return findFaultDeclaration(kind)?.explains === symptom;
 }

@@ -1,8 +1,9 @@
 import type { Anomaly } from '../../../checkers/checker.ts';
-import { exactSpansOf, type FaultSpan, hadEffect, RESTARTS } from '../../../checkers/history/fault-spans.ts';
+import { exactSpansOf, type FaultSpan, hadEffect } from '../../../checkers/history/fault-spans.ts';
 import { scalarsIn } from '../../../checkers/history/subjects.ts';
 import type { History } from '../../../histories/history.ts';
 import { INFO, INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
+import { destroys } from '../../core/faults/kinds.ts';
 import { counted } from '../../core/text/counts.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { decisiveEvents } from '../decisive-events.ts';
@@ -43,7 +44,7 @@ export function evidenceOf(anomaly: Anomaly, history: History): Evidence {
     const [first, last] = [observations[0]!, observations.at(-1)!];
     const restarts = exactSpansOf(history).filter(
       (span) =>
-        RESTARTS.has(span.kind) &&
+        destroys(span.kind, 'memory') &&
         span.node === last.node &&
         span.begin >= first.time &&
         span.begin <= last.time,

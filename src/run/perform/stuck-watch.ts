@@ -1,12 +1,11 @@
 import { isAnswer, MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
 import { OutageExcuses } from '../../../checkers/any-run/outage-excuses.ts';
-import { RESTARTS } from '../../../checkers/history/fault-spans.ts';
 import { MEMBER_LEFT, MEMBER_UNCONFIRMED } from '../../../histories/member-events.ts';
 import type { Op } from '../../../histories/op.ts';
 import { STUCK, type StuckServer } from '../../../histories/stuck-events.ts';
 import type { Aim } from '../../core/faults/aim.ts';
 import type { Fault, NodeId } from '../../core/faults/fault.ts';
-import { findFaultDeclaration } from '../../core/faults/kinds.ts';
+import { destroys, findFaultDeclaration } from '../../core/faults/kinds.ts';
 import { REPAIRS } from '../../core/faults/repair.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
@@ -145,7 +144,7 @@ export class StuckWatch {
 
   private suspectsBefore(fault: Fault & Aim): NodeId[] {
     // A fault at a site must strike at once, while the thread is held there.
-    if (!RESTARTS.has(fault.kind) || fault.site !== undefined || this.hasFound) return [];
+    if (!destroys(fault.kind, 'memory') || fault.site !== undefined || this.hasFound) return [];
     this.tick();
     return [...this.nodes].flatMap(([node, { answeredAt, hasWorked, waitingSince }]) => {
       const silence = this.faultFreeTime - answeredAt;
@@ -160,7 +159,7 @@ export class StuckWatch {
 
   /** Whether a fault would end a node that may be deadlocked, but cannot be probed now. A later probe decides. */
   private mustSpare(fault: Fault): boolean {
-    const endsServers = RESTARTS.has(fault.kind) || DISK_ERRORS.has(fault.kind);
+    const endsServers = destroys(fault.kind, 'memory') || DISK_ERRORS.has(fault.kind);
     if (!endsServers || !('node' in fault) || this.hasFound) return false;
     // A paused thread or a slow sync may hold a lock for long. After a lasting fault, no probe would follow.
     const isDelayed = this.openFaults.some(
@@ -228,7 +227,7 @@ export class StuckWatch {
     if (fault.kind === 'maintenance/run') return;
     // The start of a spared node has no effect.
     const isStart = fault.kind === 'process/start' && !this.lockSuspects?.isSpared(fault.node);
-    const starts = isStart || RESTARTS.has(fault.kind);
+    const starts = isStart || destroys(fault.kind, 'memory');
     this.disrupt(starts && 'node' in fault ? fault.node : undefined);
     if (fault.kind in REPAIRS) this.openFaults = this.openFaults.filter((open) => !repairs(fault, open));
     else if (findFaultDeclaration(fault.kind)?.repair) this.openFaults.push(fault);
