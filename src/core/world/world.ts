@@ -71,7 +71,7 @@ export interface IntegrityResult {
   readonly error?: string;
 }
 
-/** Examines the servers of a world in virtual time. */
+/** Examines and restarts the servers of a world. */
 export interface ServerHealth {
   /** The deployment's timeout for a node to become ready. */
   readonly startsWithin: Nanos;
@@ -81,12 +81,17 @@ export interface ServerHealth {
   isUp(node: NodeId): boolean;
   /** Whether all threads of a node wait for locks without a timeout. False if threads are not visible. */
   isFrozen(node: NodeId): boolean;
-  /** A deterministic measure of the work that the simulation has done so far, roughly in traced system calls. */
+  /** A deterministic measure of the work that the simulation has done so far, roughly in traced system calls. Always 0 in real time. */
   work(): number;
   /** Runs the deployment's readiness check once. Resolves to a description of its failure, or to null. */
   probe(node: NodeId): Promise<string | null>;
   /** Notes which threads wait for locks. The returned function gives the stacks later; a deadlock needs `least` of these threads. Undefined if threads are not visible. */
   sample(node: NodeId, least?: number): (() => Stacks) | undefined;
+  /**
+   * Kills a node's processes and starts them again, as an operator would; this is not a crash. Resolves when the node is ready or
+   * its start limit has passed, and never rejects. A node that is gone or has left the cluster stays down.
+   */
+  restart(node: NodeId): Promise<void>;
 }
 
 /** The environment in which nodes run. Nemeses choose faults; the world injects them. */
@@ -122,7 +127,7 @@ export interface World {
   peersOf?(node: NodeId, within: Nanos): readonly NodeId[];
   /** Runs the integrity checks of the deployment; absent if it has none. */
   checkIntegrity?(): Promise<readonly IntegrityResult[]>;
-  /** Absent for actors and in real time. */
+  /** Absent unless the nodes are servers of a `ProcessDeployment`. */
   readonly health?: ServerHealth;
   /** Undoes every fault: heals the network, clocks and disks, resumes and restarts every process. */
   healAll(): Promise<unknown>;

@@ -122,7 +122,7 @@ async function performHere(
     readyAt = surveyed.now();
   };
   const started = spec.world === 'virtual' ? { ...surveyed, start } : surveyed;
-  const { health } = started;
+  const health = isSimulated(started.kind) ? started.health : undefined;
   const semantics = semanticsOf(spec);
   const stuckWatch =
     health && !semantics.missesHangs ? new StuckWatch(started, health, semantics) : undefined;

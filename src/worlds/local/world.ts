@@ -37,6 +37,7 @@ export async function linuxWorld(options: LinuxOptions): Promise<World> {
         }),
       inject: (fault) => inject(run, fault),
       healAll: () => healAll(run),
+      health: run.health,
     },
     signal,
   );

@@ -62,6 +62,7 @@ export async function remoteWorld(options: RemoteOptions): Promise<World> {
         }),
       inject: (fault) => inject(run, fault),
       healAll: () => healAll(run),
+      health: run.health,
     },
     signal,
   );

@@ -5,7 +5,7 @@ import { Deadline } from '../../core/watchdog/deadline.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { MemberOperator, NodeLocation, ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { randomOf } from '../../core/world/random.ts';
-import type { Artifacts, Observation, ServerListener, World } from '../../core/world/world.ts';
+import type { Artifacts, Observation, ServerHealth, ServerListener, World } from '../../core/world/world.ts';
 import { every } from './every.ts';
 import { checkIntegrity } from './integrity.ts';
 import { watchLag } from './lag.ts';
@@ -34,7 +34,7 @@ export interface ClusterRunOptions<Processes> {
 }
 
 /** The parts of a `World` that differ between the real-time worlds. */
-type WorldParts = Pick<World, 'kind' | 'can' | 'canShape' | 'client' | 'inject' | 'healAll'>;
+type WorldParts = Pick<World, 'kind' | 'can' | 'canShape' | 'client' | 'inject' | 'healAll' | 'health'>;
 
 /**
  * One run of a cluster in real time: its clock, supervisor, membership operator and observations. The local, remote
@@ -46,6 +46,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   /** Undefined if membership is fixed. */
   readonly operator: MemberOperator | undefined;
   readonly maintainer: Maintainer;
+  readonly health: ServerHealth;
   protected readonly timers = new RealTimers();
   /** Functions that cancel periodic tasks when the run stops. */
   protected readonly monitors: (() => void)[] = [];
@@ -87,6 +88,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
       cluster.run(node, ['sync', '-f', cluster.node(node).location.data]).catch(() => {});
     this.operator = deployment.operator ?? (changes && new Operator({ cluster, changes, report, sync }));
     this.integrity = deployment.integrity;
+    this.health = healthOf(cluster, deployment);
     // Real-time runs are not deterministic, so a fixed seed is good enough for the maintainer.
     this.maintainer = new Maintainer({ cluster, deployment, report, random: randomOf('maintenance') });
     this.supervisor = new Supervisor({
@@ -179,4 +181,21 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
       watchLag(() => this.now(), reportLag),
     );
   }
+}
+
+/** Examines servers in real time, where neither their threads nor their work are visible. */
+function healthOf<Processes extends ServerProcesses>(
+  cluster: ServerCluster<Processes>,
+  { startsWithin, recover }: ClusterDeployment,
+): ServerHealth {
+  return {
+    startsWithin,
+    needsRecovery: recover !== undefined,
+    isUp: (node) => cluster.running(node) && !cluster.node(node).processes.paused,
+    isFrozen: () => false,
+    work: () => 0,
+    probe: async (node) => (await cluster.probe(node)) ?? null,
+    sample: () => undefined,
+    restart: (node) => cluster.restart(node),
+  };
 }

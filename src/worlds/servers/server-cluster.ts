@@ -247,6 +247,18 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return notReady;
   }
 
+  /** See `ServerHealth.restart`. */
+  async restart(id: NodeId): Promise<void> {
+    if (this.node(id).gone || this.departures.get(id) === 'left') return;
+    try {
+      await this.kill(id);
+      await (this.deployment.recover?.(this) ?? this.start(id));
+      await this.ready(id);
+    } catch {
+      // The caller finds out by its own requests whether the node serves.
+    }
+  }
+
   /** Returns the members that currently claim to be the leader. With `only`, no other node is asked. */
   async leaders(only?: NodeId): Promise<NodeId[]> {
     const { leads } = this.deployment;

@@ -56,8 +56,10 @@ export class RecoveryCheck {
   constructor(test: SystemTest, world: World) {
     this.test = test;
     this.baseline = new Baseline(test.workloadOptions.functions);
+    const { health, ...rest } = world;
     this.world = {
-      ...world,
+      ...rest,
+      ...(health && isSimulated(world.kind) && { health }),
       observe: (listener) => {
         this.report = listener;
         world.observe?.((observation) => {

@@ -233,6 +233,10 @@ class ServersRun {
       isFrozen: (node) => machine(node).isFrozen?.() ?? false,
       probe: (node) => this.control.ask((remote, done) => remote.probe(node, done)) as Promise<string | null>,
       sample: (node, least) => machine(node).sample?.(least),
+      restart: async (node) => {
+        this.tracker?.noteFault();
+        await this.control.ask((remote, done) => remote.restart(node, done));
+      },
     };
   }
 

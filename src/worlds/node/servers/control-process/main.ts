@@ -83,6 +83,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     hasLeft: (node, done) => respond(done, async () => cluster.departures.get(node) === 'left'),
     maintain: (fault, done) => respond(done, async () => maintainer.begin(JSON.parse(fault))),
     probe: (node, done) => respond(done, () => cluster.probe(node)),
+    restart: (node, done) => respond(done, () => cluster.restart(node)),
     leads: (node, done) => respond(done, async () => (await cluster.leaders(node)).length > 0),
     checkIntegrity: (done) => respond(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
     killed: (node) => cluster.noteKill(node),

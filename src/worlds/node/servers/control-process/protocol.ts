@@ -108,6 +108,8 @@ export interface ControlCalls {
   maintain(fault: string, done: Done): void;
   /** Runs a node's readiness check once. The result describes its failure, or is null. */
   probe(node: NodeId, done: Done): void;
+  /** See `ServerHealth.restart`. */
+  restart(node: NodeId, done: Done): void;
   /** The result is whether the node believes that it is the leader. */
   leads(node: NodeId, done: Done): void;
   /** The result is a list of `IntegrityResult`. */
