@@ -183,6 +183,19 @@ export interface Semantics {
    * A burst records only a failure with a 5xx status, and a survey includes the operations inside a suite's own transaction.
    */
   readonly coarseTrials: boolean;
+  /**
+   * A clock jump, a disk error or an unfinished membership change excuses any outage, and the recovery check tries one key per kind of
+   * operation (`legacy-rules.ts`).
+   */
+  readonly untestedExcuses: boolean;
+  /** A disk error excuses any failed assertion or panic, and a refused system call explains the exit of a program that had survived it. */
+  readonly broadExitExcuses: boolean;
+  /** A graceful restart always sends SIGTERM, and silently kills the server after 10 s. */
+  readonly killsSlowShutdowns: boolean;
+  /** Events during healing are recorded at its end, and the restarts of healing are not recorded. */
+  readonly delaysObservations: boolean;
+  /** Final reads that diverge are not repeated. */
+  readonly readsOnce: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -265,6 +278,11 @@ export const NEWEST: Semantics = {
   sequentialMembers: false,
   waitsAfterFailure: false,
   coarseTrials: false,
+  untestedExcuses: false,
+  broadExitExcuses: false,
+  killsSlowShutdowns: false,
+  delaysObservations: false,
+  readsOnce: false,
   wording: [],
 };
 
@@ -374,6 +392,14 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     sequentialMembers: true,
     waitsAfterFailure: true,
     coarseTrials: true,
+  }),
+  // Version 9: release 0.7.0.
+  () => ({
+    untestedExcuses: true,
+    broadExitExcuses: true,
+    killsSlowShutdowns: true,
+    delaysObservations: true,
+    readsOnce: true,
   }),
 ];
 
