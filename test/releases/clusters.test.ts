@@ -17,6 +17,11 @@ describeReplay(RELEASE, 'eventual-kv-1');
 for (const seed of [1, 2, 3, 4, 5, 6])
   describeReplay(RELEASE, `gossip-${seed}`, { like: 'files', ...nightlyUnless(IS_GATE || seed % 2 === 1) });
 
+// 0.7.0 has the same runs. CI replays a run with diverging final reads.
+for (const id of ['raft-1', 'eventual-kv-1']) describeReplay('0.7.0', id, nightlyUnless(IS_GATE));
+for (const seed of [1, 2, 3, 4, 5, 6])
+  describeReplay('0.7.0', `gossip-${seed}`, { like: 'files', ...nightlyUnless(IS_GATE || seed === 4) });
+
 test('the saved regressions of a server still fail', () => {
   const lines = momusIn(copyOf(RELEASE), ['regress', 'clusters', '--known', '--json', '--threads', '1'])
     .trim()

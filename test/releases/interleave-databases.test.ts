@@ -1,5 +1,5 @@
 // @module-tag slow
-// Each commit replays one trial per database and per release. The nightly tier runs the rest.
+// Each commit replays one trial per database. The nightly tier runs the rest.
 import { POSTGRES, REDIS, TRACING } from '../suite/requirements.ts';
 import { describeTrials } from './describe-trials.ts';
 
@@ -10,3 +10,5 @@ describeTrials('0.5.0', postgres);
 describeTrials('0.5.0', { ...redis, onCommit: 'wallet.test-redis-1' });
 describeTrials('0.6.0', { ...postgres, onCommit: 'wallet.test-postgres-1' });
 describeTrials('0.6.0', redis);
+describeTrials('0.7.0', postgres);
+describeTrials('0.7.0', redis);

@@ -5,7 +5,7 @@
 // FOLDER is outside of this repository, with RELEASE as `momus` in its node_modules, and holds the `written.test.mjs` of the release.
 // For traced runs it also holds `traced.test.mjs` and `append.c`; these need gcc and etcd. For trials and the workload `compare` it holds
 // `wallet*.mjs` and `counters*.mjs`; these need PostgreSQL, Redis, and the packages pg and ioredis. For the runs of clusters it holds
-// `gossip*.mjs`.
+// `gossip*.mjs` and `primary*.mjs`.
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
@@ -168,6 +168,36 @@ seeds: 4..4
   );
   const scratch = ['--store', 'scratch', '--no-report'];
   run(undefined, 'campaign', 'gossip.campaign.yaml', '--update-known', 'known.yaml', ...scratch);
+  rmSync(join(folder, 'scratch'), { recursive: true });
+}
+
+// Assertions across nodes, client programs and the recovery check came with 0.7.0.
+if (existsSync(join(folder, 'primary.mjs'))) {
+  const pace = 'interval=500ms,duration=300ms';
+  const membership = ['--nemesis', `membership:${pace}`];
+  const kill = ['--nemesis', `kill:hosts=n1,${pace}`];
+  const cells = [
+    membership,
+    ['--param', 'bug=usurper', ...membership],
+    ['--param', 'bug=read-only', ...kill],
+    ['--param', 'bug=read-only', ...kill, '--nemesis', `clock:kinds=bump,bump=10ms,${pace}`],
+    ['--param', 'bug=never-joins', ...membership],
+    ['--param', 'driver=true', '--world', 'virtual', '--nodes', '1', '--nemesis', 'none'],
+  ];
+  for (const [i, cell] of cells.entries())
+    run(undefined, 'test', './primary.mjs', ...cell, '--seed', `${i + 1}`, ...STORE);
+  for (const id of ['primary-2', 'primary-3']) run(undefined, 'save', id, 'primary', '--runs', '2', ...STORE);
+  writeFileSync(
+    join(folder, 'primary.campaign.yaml'),
+    `systems:
+  - { system: ./primary.mjs, parameters: { bug: usurper } }
+  - { system: ./primary.mjs, parameters: { bug: read-only } }
+nemeses: ["kill:targets=all,${pace}"]
+seeds: 1
+`,
+  );
+  const scratch = ['--store', 'scratch', '--no-report'];
+  run(undefined, 'campaign', 'primary.campaign.yaml', '--update-known', 'known.yaml', ...scratch);
   rmSync(join(folder, 'scratch'), { recursive: true });
 }
 

@@ -18,6 +18,7 @@ const RELEASES = [
   { release: '0.4.0', semantics: 6 },
   { release: '0.5.0', semantics: 7 },
   { release: '0.6.0', semantics: 8 },
+  { release: '0.7.0', semantics: 9 },
 ];
 
 const RUNS = [
