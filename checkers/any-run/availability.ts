@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
+import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { count, describeOp } from '../history/describe.ts';
@@ -100,7 +101,8 @@ const CLIENTS = 'clients';
 
 /** The nodes whose connections with clients a fault cuts or resets. */
 function nodesCutFromClients(history: History, { kind, from }: FaultSpan): string[] {
-  if (kind !== 'network/cut' && kind !== 'network/reset') return [];
+  const declared = findFaultDeclaration(kind);
+  if (!kind.startsWith('network/') || declared === undefined || declared.isSlowdown) return [];
   const { grudge = {}, links = [] } = history.value(from) as {
     readonly grudge?: Grudge;
     readonly links?: readonly (readonly string[])[];

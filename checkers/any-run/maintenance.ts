@@ -1,6 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../../histories/maintenance-events.ts';
 import { NEMESIS } from '../../histories/op.ts';
+import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import type { Goal } from '../blind-spot.ts';
 
 /** The fields that this module reads from the value of a fault or an observation. */
@@ -20,14 +21,16 @@ const NO_RESTART =
 export function maintenanceGoals(history: History, retries: boolean): Goal[] {
   const succeeded = new Map<string, boolean>();
   let hasRetried = false;
-  const failingDisks = new Set<unknown>();
+  // Maps each node whose disk fails to the repair that it awaits.
+  const failingDisks = new Map<unknown, string | null>();
   const failed = new Set<string>();
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS) continue;
     const { f, type, value, node: observed } = history.op(i);
     const { operation, node = observed } = (value ?? {}) as Subject;
-    if (f === 'disk/eio' && type === 'invoke') failingDisks.add(node);
-    if (f === 'disk/heal' && type === 'invoke') failingDisks.delete(node);
+    const declared = findFaultDeclaration(f);
+    if (declared?.drops === 'writes' && type === 'invoke') failingDisks.set(node, declared.repair);
+    if (f === failingDisks.get(node) && type === 'invoke') failingDisks.delete(node);
     if (operation === undefined) continue;
     succeeded.set(operation, succeeded.get(operation) || f === MAINTENANCE_DONE);
     const task = `${node} ${operation}`;

@@ -2,17 +2,15 @@ import type { History } from '../../histories/history.ts';
 import { isInternalError } from '../../histories/internal-errors.ts';
 import { MAINTENANCE_FAILED } from '../../histories/maintenance-events.ts';
 import { FAIL, INVOKE, NEMESIS } from '../../histories/op.ts';
+import { destroys, explains } from '../../src/core/faults/kinds.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Anomaly, BlindSpot, Checker, Verdict } from '../checker.ts';
 import { count, list } from '../history/describe.ts';
 import { faultsOf, hadEffect } from '../history/fault-spans.ts';
 import { errorGroups, errorPattern } from './errors.ts';
 
-/** The faults that damage stored data, in Momus and in Jepsen. */
+/** Jepsen's faults that damage stored data. */
 const CORRUPTING_FAULT = /corrupt|bit-?flip|truncate/;
-
-/** The faults that make writes fail. */
-const DISK_ERROR = /^disk\/(eio|enospc)$/;
 
 /** PostgreSQL gives some failed writes no code of their own, so they get its default, XX000. */
 const FAILED_WRITE = /XX000: could not write/;
@@ -99,7 +97,9 @@ function internalErrors(history: History, options: ServerErrorsOptions): Group[]
 
 function excuseFor(history: History, i: number, error: string, options: ServerErrorsOptions): Excuse {
   const mayCause = (kind: string) =>
-    CORRUPTING_FAULT.test(kind) || (DISK_ERROR.test(kind) && FAILED_WRITE.test(error));
+    destroys(kind, 'data') ||
+    CORRUPTING_FAULT.test(kind) ||
+    (explains(kind, 'disk-errors') && FAILED_WRITE.test(error));
   const causes = faultsOf(history).spans.filter(
     (span) => span.from < i && mayCause(span.kind) && hadEffect(span, history),
   );

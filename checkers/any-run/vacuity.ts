@@ -174,7 +174,7 @@ function hitNothing(history: History, { spans }: Faults): BlindSpot[] {
     hasHit.set(kind, hasHit.get(kind) === true || end < 0 || history.value(end) !== 'was dead');
   }
   // A restart after a power loss begins with a kill, which finds no running process.
-  if (hasHit.has('disk/lose-unsynced')) hasHit.delete('process/kill');
+  if (spans.some(({ kind }) => destroys(kind, 'unsynced'))) hasHit.delete('process/kill');
   return [...hasHit].flatMap(([kind, has]) =>
     has ? [] : [blindSpot(`ineffective-fault:${kind}`, `no ${kind} fault hit a running process`)],
   );

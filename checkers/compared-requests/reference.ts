@@ -6,6 +6,7 @@ import {
   type Responded,
 } from '../../histories/compared-operations.ts';
 import type { History } from '../../histories/history.ts';
+import { killsProcess } from '../../src/core/faults/kinds.ts';
 import { nameOp } from '../history/describe.ts';
 import { type FaultSpan, faultsOf, hadEffect } from '../history/fault-spans.ts';
 import type { Operation } from '../history/operations.ts';
@@ -87,9 +88,7 @@ function extinctionIn(
   history: History,
   operations: readonly Operation[],
 ): (request: Operation, event: number) => boolean {
-  const kills = faultsOf(history).spans.filter(
-    (span) => ['process/kill', 'disk/lose-unsynced'].includes(span.kind) && hadEffect(span, history),
-  );
+  const kills = faultsOf(history).spans.filter((span) => killsProcess(span.kind) && hadEffect(span, history));
   const nodes = [...new Set(operations.map(({ node }) => node))];
   return ({ begin }, event) => {
     const end = history.pair[begin]!;

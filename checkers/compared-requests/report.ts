@@ -6,6 +6,7 @@ import {
   isSame,
 } from '../../histories/compared-operations.ts';
 import type { History } from '../../histories/history.ts';
+import { losesUnsyncedWrites } from '../../src/core/faults/kinds.ts';
 import { describeDifference } from '../comparison/describe-difference.ts';
 import { type Difference, differencesBetween } from '../comparison/differences.ts';
 import type { Evidence, Findings } from '../findings.ts';
@@ -17,8 +18,6 @@ import { phrase, type Words } from '../history/phrase.ts';
 /** Maximum numbers of differences that a message describes, and of related requests in a counterexample. */
 const MAX_DIFFERENCES = 3;
 const MAX_REQUESTS = 8;
-
-const LOSE_UNSYNCED_WRITES = ['disk/lose-unsynced', 'disk/eio'];
 
 interface Sides<T> {
   readonly actual: T;
@@ -44,8 +43,10 @@ export class Report {
     this.requests = operations.filter(({ f, outcome }) => f === 'request' && outcome !== 'fail');
     this.findings = findings;
     const { spans } = faultsOf(history);
-    const losses = caveats.includes('unsynced-writes') ? LOSE_UNSYNCED_WRITES : [];
-    this.excuse = spans.find(({ kind }) => kind.startsWith('clock/') || losses.includes(kind));
+    const mayLose = caveats.includes('unsynced-writes');
+    this.excuse = spans.find(
+      ({ kind }) => kind.startsWith('clock/') || (mayLose && losesUnsyncedWrites(kind)),
+    );
     const isCluster = operations.some(({ node }) => node !== operations[0]!.node);
     this.staleAfter = isCluster && caveats.includes('stale-responses') ? spans[0] : undefined;
   }

@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
-import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
+import { destroys, findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import { type FaultSpan, faultsOf } from './fault-spans.ts';
 
 /** The longest retransmission timeout of Linux's TCP. */
@@ -15,15 +15,15 @@ export interface Disturbance extends FaultSpan {
 }
 
 export function damagesFiles({ kind }: FaultSpan): boolean {
-  return kind === 'disk/bit-flip' || kind === 'disk/corrupt';
+  return destroys(kind, 'data');
 }
 
 /** The faults of a history, in the order of their injection. */
 export function disturbancesOf(history: History): Disturbance[] {
   return faultsOf(history).spans.map((span) => {
     const { kind, begin, end } = span;
-    const kills =
-      findFaultDeclaration(kind)?.process === 'killed' || /kill$|^maintenance\/(restart|upgrade)$/.test(kind);
+    // Histories from other tools have their own names for kills.
+    const kills = destroys(kind, 'memory') || kind.endsWith('kill');
     // Damage to files is never repaired.
     if (damagesFiles(span)) return { ...span, until: Number.POSITIVE_INFINITY, kills };
     // TCP doubles its retransmission timeout, so after a partition heals, a connection can stay silent for as long as the

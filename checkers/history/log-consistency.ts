@@ -1,5 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
+import { destroys, explains, type FaultKind } from '../../src/core/faults/kinds.ts';
+import { REPAIRS } from '../../src/core/faults/repair.ts';
 import type { Findings } from '../findings.ts';
 import { describeOp, formatTime, formatValue } from './describe.ts';
 import { nodeOfOperation } from './final-reads.ts';
@@ -8,11 +10,18 @@ import type { LastLog } from './node-logs.ts';
 import { groupBy, type Operation } from './operations.ts';
 import { phrase } from './phrase.ts';
 
-/** Nemesis events that cannot make a node lose state. */
-const HARMLESS = /^(network\/|clock\/|(process\/(pause|resume)|disk\/(slow|heal)|heal|note|promise)$)/;
+/** Whether a nemesis event cannot make a node lose state. */
+function isHarmless(f: string): boolean {
+  const faults = Object.hasOwn(REPAIRS, f) ? REPAIRS[f as FaultKind]! : [f];
+  return (
+    /^(network\/|clock\/|(heal|note|promise)$)/.test(f) || faults.some((kind) => explains(kind, 'stalls'))
+  );
+}
 
-/** Nemesis events that end a process, and have no effect on its later runs. */
-const MOMENTARY = /^(process\/|(disk\/lose-unsynced|maintenance\/(restart|upgrade))$)/;
+/** Whether a nemesis event ends a process, and has no effect on its later runs. */
+function isMomentary(f: string): boolean {
+  return f.startsWith('process/') || destroys(f, 'memory');
+}
 
 /**
  * Whether a node definitely kept its state between two events: it was not killed, had no disk damage, and was
@@ -27,9 +36,9 @@ export type KeptState = (node: string, from: number, to: number) => boolean;
 export function keptStateOf(history: History): KeptState {
   const disruptions: { readonly at: number; readonly node: unknown; readonly lasts: boolean }[] = [];
   for (let at = 0; at < history.length; at++) {
-    if (history.process[at] !== NEMESIS || HARMLESS.test(history.fName(at))) continue;
+    if (history.process[at] !== NEMESIS || isHarmless(history.fName(at))) continue;
     const named = (history.value(at) as { readonly node?: unknown } | null)?.node;
-    disruptions.push({ at, node: named ?? history.node(at), lasts: !MOMENTARY.test(history.fName(at)) });
+    disruptions.push({ at, node: named ?? history.node(at), lasts: !isMomentary(history.fName(at)) });
   }
   const concerns = (named: unknown, node: string) =>
     named === undefined || named === node || node.startsWith('process ');

@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
+import { explains } from '../../src/core/faults/kinds.ts';
 import type { Disturbance } from '../history/disturbances.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 
@@ -48,11 +49,7 @@ export class LeaseFaults {
   mayHaveDeposed(from: Nanos, to: Nanos): boolean {
     return this.faults.some(
       ({ kind, kills, begin, until }) =>
-        !kills &&
-        kind !== 'clock/step' &&
-        kind !== 'clock/strobe' &&
-        begin <= to &&
-        until + STEP_DOWN_TIME >= from,
+        !kills && !explains(kind, 'late-timers') && begin <= to && until + STEP_DOWN_TIME >= from,
     );
   }
 

@@ -1,6 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import type { PollRequest } from '../../histories/watch-operations.ts';
+import { explains } from '../../src/core/faults/kinds.ts';
 import { type Disturbance, disturbancesOf } from '../history/disturbances.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import type { Change } from './change-log.ts';
@@ -21,9 +22,7 @@ export class Stalls {
   private readonly byNode: ReadonlyMap<string | undefined, readonly Operation[]>;
 
   constructor(history: History, operations: readonly Operation[]) {
-    this.faults = disturbancesOf(history).filter(
-      ({ kind }) => kind !== 'clock/step' && kind !== 'clock/strobe',
-    );
+    this.faults = disturbancesOf(history).filter(({ kind }) => !explains(kind, 'late-timers'));
     this.byNode = groupBy(
       operations.filter(({ f, outcome }) => outcome === 'ok' && REVISED.includes(f)),
       ({ node }) => node,

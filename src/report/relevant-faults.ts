@@ -1,6 +1,7 @@
 import type { Anomaly } from '../../checkers/checker.ts';
 import { type FaultSpan, hadEffect } from '../../checkers/history/fault-spans.ts';
 import type { History } from '../../histories/history.ts';
+import { destroys, killsProcess, losesUnsyncedWrites } from '../core/faults/kinds.ts';
 import type { Nanos } from '../core/world/nanos.ts';
 import { decisiveEvents } from './decisive-events.ts';
 import { type LostWrite, lostWriteOf } from './lost-write.ts';
@@ -17,18 +18,9 @@ export interface RelevantFaults {
   readonly likely?: number;
 }
 
-/** Faults that destroy data, in memory or on disk. `kill` is Jepsen's name. */
-const DESTRUCTIVE: ReadonlySet<string> = new Set([
-  'disk/lose-unsynced',
-  'disk/bit-flip',
-  'disk/corrupt',
-  'disk/eio',
-  'process/kill',
-  'kill',
-]);
-
+/** Whether a fault destroys data, in memory or on disk. `kill` is Jepsen's name. */
 export function destroysData(kind: string): boolean {
-  return DESTRUCTIVE.has(kind);
+  return kind === 'kill' || killsProcess(kind) || losesUnsyncedWrites(kind) || destroys(kind, 'data');
 }
 
 /** Selects and ranks the faults of a history for one violation. */

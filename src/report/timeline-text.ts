@@ -1,19 +1,17 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
 import { type Aim, describeCallPlace, FAULT_EVENTS } from '../core/faults/aim.ts';
-import type { Fault, UnsyncedFate } from '../core/faults/fault.ts';
 import { LATE_LOSS } from '../core/faults/storage/disk-event.ts';
-import { counted } from '../core/text/counts.ts';
-import { MILLISECOND, SECOND } from '../core/world/nanos.ts';
+import { SECOND } from '../core/world/nanos.ts';
 import { describeAction, parseSite } from '../core/world/sites.ts';
+import { faultInWords } from './fault-phrase.ts';
 import { callPlaceAt, describeFault } from './fault-table.ts';
 import { cutTable } from './layout.ts';
 import { rowOf } from './proof-row.ts';
 import { completionText, invocationText } from './proof-table.ts';
 import type { Style } from './style.ts';
 
-/** The `f` values of the history events for the repair of all faults, and for a test's exception. */
-const HEAL = 'heal';
+/** The `f` of the history event for a test's exception. */
 const FAILED = 'test/failed';
 
 /** A run that needs more lines than this gets no timeline at all. */
@@ -51,60 +49,4 @@ function lineOf(history: History, i: number): [where: string, what: string] | nu
   }
   const row = rowOf(history, i);
   return [row.node ?? '', `${invocationText(row)}: ${completionText(row)}`];
-}
-
-const LOSS_DESCRIPTIONS: Readonly<Record<UnsyncedFate, string>> = {
-  lost: 'unsynced writes are lost',
-  prefix: 'the latest unsynced writes are lost',
-  torn: 'the latest unsynced writes are lost, and one is torn',
-  subset: 'some unsynced writes are lost',
-};
-
-function afterCalls({ afterCalls: calls }: { readonly afterCalls?: number }): string {
-  return calls === undefined ? '' : ` after ${counted(calls, 'more system call')} for files`;
-}
-
-function faultInWords(f: string, value: unknown): [where: string, what: string] {
-  if (f === HEAL) return ['', 'all faults end'];
-  const fault = { kind: f, ...(value as object) } as Fault;
-  switch (fault.kind) {
-    case 'process/kill':
-      return [fault.node, `is killed${afterCalls(fault)}`];
-    case 'process/start':
-      return [fault.node, 'is started again'];
-    case 'process/pause':
-      return [fault.node, 'is paused'];
-    case 'process/resume':
-      return [fault.node, 'is resumed'];
-    case 'disk/lose-unsynced':
-      return [fault.node, `loses power${afterCalls(fault)}: ${LOSS_DESCRIPTIONS[fault.fate]}`];
-    case 'disk/enospc':
-      return [fault.node, 'has a full disk'];
-    case 'disk/eio':
-      return [
-        fault.node,
-        `has a disk that fails ${Math.round(100 * fault.probability)} % of ${fault.share === undefined ? 'writes and syncs' : 'the syncs of some files'}`,
-      ];
-    case 'disk/slow':
-      return [fault.node, `has a slow disk: ${fault.fsync / MILLISECOND} ms extra per sync`];
-    case 'maintenance/run':
-      return [fault.node, `begins maintenance: ${fault.operation}`];
-    case 'maintenance/restart':
-      return [fault.node, 'is restarted gracefully'];
-    case 'maintenance/upgrade':
-      return [fault.node, `is upgraded to ${fault.version || "this machine's version"}`];
-    case 'network/cut':
-      return ['', `the network is cut: ${describeFault({ kind: f, value })}`];
-    case 'network/reset':
-      return ['', `connections break: ${describeFault({ kind: f, value })}`];
-    case 'network/heal':
-      return [
-        '',
-        fault.grudge === undefined
-          ? 'all partitions end'
-          : `a partition ends: ${describeFault({ kind: 'network/cut', value })}`,
-      ];
-    default:
-      return ['node' in fault ? fault.node : '', `${f} ${describeFault({ kind: f, value })}`];
-  }
 }

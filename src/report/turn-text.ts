@@ -1,5 +1,6 @@
 import { formatTime } from '../../checkers/history/describe.ts';
 import type { Fault, Grudge, NodeId } from '../core/faults/fault.ts';
+import { findFaultDeclaration } from '../core/faults/kinds.ts';
 import type { Endpoint, Happening } from '../core/world/happening.ts';
 import { inSeconds, type Nanos } from '../core/world/nanos.ts';
 import { faultName } from './browser/format/names.ts';
@@ -54,18 +55,14 @@ function faultText(fault: Fault, nodeText: (node: NodeId) => string): string {
       const policy = describeFault({ kind: fault.kind, value: { policy: fault.policy } });
       return `links between ${nodes} became slow or lossy: ${policy.replace(/^policy \{(.*)\}$/, '$1')}`;
     }
-    case 'process/kill':
-      return `${nodeText(fault.node)} was killed`;
-    case 'process/pause':
-      return `${nodeText(fault.node)} was paused`;
-    case 'disk/lose-unsynced':
-      return `${nodeText(fault.node)} lost power and its unsynced data`;
     case 'clock/step': {
       const { node, by } = fault;
       return `the clock of ${nodeText(node)} was set ${by < 0 ? 'back' : 'forward'} by ${formatTime(Math.abs(by))}`;
     }
     default: {
       const { kind, ...value } = fault;
+      const phrase = findFaultDeclaration(kind)?.pastPhrase;
+      if (phrase !== undefined && 'node' in fault) return `${nodeText(fault.node)} ${phrase}`;
       return `${faultName(kind)}: ${describeFault({ kind, value })}`;
     }
   }

@@ -1,5 +1,5 @@
 /**
- * Declares every kind of fault and repair. The types, script schemas, repairs, labels and per-world support are
+ * Declares every kind of fault and repair. The types, script schemas, repairs, wording and per-world support are
  * all derived from this table. CONTRIBUTING.md explains how to add a kind.
  */
 
@@ -29,10 +29,15 @@ interface Declaration {
   readonly fields: Readonly<Record<string, Field>>;
   /** For each world: true if it supports this kind, otherwise the reason why not. */
   readonly worlds: Readonly<Record<FaultInjector, true | string>>;
+  /**
+   * The event in a timeline, after the name of its node, if any. `{details}` stands for all fields, and `{fsync}` for
+   * one field. Default: the kind and its fields.
+   */
+  readonly phrase?: string;
 }
 
 /**
- * What a fault destroys, so that its repair does not bring it back: open connections, the memory of the node's processes, its
+ * State that a fault destroys, and its repair does not bring back: open connections, the memory of the node's processes, its
  * unsynced writes, or durable data.
  */
 export type Loss = 'connections' | 'memory' | 'unsynced' | 'data';
@@ -58,6 +63,21 @@ interface FaultDeclaration<Kind> extends Declaration {
   /** Default: nothing. */
   readonly destroys?: readonly Loss[];
   readonly explains?: Symptom;
+  /** The data that the fault may discard while it is in effect: messages, or the writes of a failed sync. */
+  readonly drops?: 'messages' | 'writes';
+  /** Whether it mainly slows the system down. Timelines merge the slowdowns that begin together. */
+  readonly isSlowdown?: true;
+  /**
+   * The name in findings. It is part of their IDs, so it must never change. `damage` destroys state or breaks an assumption, and
+   * each name exposes different bugs. One `delay` can usually replace another. Null if the fault's `operation` names it.
+   */
+  readonly finding: readonly [effect: 'damage' | 'delay', name: string] | null;
+  /** The name after "the" in a sentence. Default: `label`. */
+  readonly noun?: string;
+  /** The event in the past tense, after the name of the node. Default: the label and the fields. */
+  readonly pastPhrase?: string;
+  /** The counter in a run's statistics. Default: the fault is not counted. */
+  readonly counter?: 'partitions' | 'kills' | 'powerLosses' | 'pauses' | 'clockFaults' | 'diskFaults';
 }
 
 type RepairDeclaration = Declaration & {
@@ -91,11 +111,16 @@ export const KINDS = declare({
     repair: 'network/heal',
     process: null,
     isFaulty: false,
+    drops: 'messages',
+    finding: ['delay', 'partition'],
+    phrase: 'the network is cut: {details}',
+    counter: 'partitions',
     worlds: EVERYWHERE,
   },
   'network/heal': {
     about: 'heals the links of a grudge, or all links; delay and loss policies remain',
     fields: { grudge: 'grudge?' },
+    phrase: 'a partition ends: {details}',
     worlds: EVERYWHERE,
   },
   'network/shape': {
@@ -105,6 +130,10 @@ export const KINDS = declare({
     repair: 'network/unshape',
     process: null,
     isFaulty: false,
+    drops: 'messages',
+    isSlowdown: true,
+    finding: ['delay', 'slow links'],
+    noun: 'packet loss',
     worlds: EVERYWHERE,
   },
   'network/unshape': {
@@ -121,6 +150,8 @@ export const KINDS = declare({
     process: null,
     isFaulty: false,
     destroys: ['connections'],
+    finding: ['delay', 'connection reset'],
+    phrase: 'connections break: {details}',
     worlds: CONNECTION_SUPPORT,
   },
   'clock/step': {
@@ -131,6 +162,8 @@ export const KINDS = declare({
     process: null,
     isFaulty: false,
     explains: 'late-timers',
+    finding: ['damage', 'clock skew'],
+    counter: 'clockFaults',
     worlds: CLOCK_SUPPORT,
   },
   'clock/drift': {
@@ -140,6 +173,8 @@ export const KINDS = declare({
     repair: 'clock/reset',
     process: null,
     isFaulty: false,
+    finding: ['damage', 'clock skew'],
+    counter: 'clockFaults',
     worlds: CLOCK_SUPPORT,
   },
   'clock/strobe': {
@@ -150,6 +185,8 @@ export const KINDS = declare({
     process: null,
     isFaulty: false,
     explains: 'late-timers',
+    finding: ['damage', 'clock skew'],
+    counter: 'clockFaults',
     worlds: CLOCK_SUPPORT,
   },
   'clock/reset': {
@@ -167,11 +204,17 @@ export const KINDS = declare({
     process: 'killed',
     isFaulty: true,
     destroys: ['connections', 'memory'],
+    finding: ['damage', 'kill'],
+    noun: 'kill',
+    phrase: 'is killed{afterCalls}',
+    pastPhrase: 'was killed',
+    counter: 'kills',
     worlds: EVERYWHERE,
   },
   'process/start': {
     about: 'restarts a dead process from its disk; has no effect on a live process',
     fields: { node: 'node' },
+    phrase: 'is started again',
     worlds: EVERYWHERE,
   },
   'process/pause': {
@@ -182,9 +225,18 @@ export const KINDS = declare({
     process: 'paused',
     isFaulty: false,
     explains: 'stalls',
+    finding: ['delay', 'pause'],
+    phrase: 'is paused',
+    pastPhrase: 'was paused',
+    counter: 'pauses',
     worlds: EVERYWHERE,
   },
-  'process/resume': { about: 'resumes a paused process', fields: { node: 'node' }, worlds: EVERYWHERE },
+  'process/resume': {
+    about: 'resumes a paused process',
+    fields: { node: 'node' },
+    phrase: 'is resumed',
+    worlds: EVERYWHERE,
+  },
   'process/lie': {
     about: 'makes the node Byzantine: it falsifies or withholds this share of its messages',
     fields: { node: 'node', lies: 'lies', share: 'probability' },
@@ -192,6 +244,7 @@ export const KINDS = declare({
     repair: 'process/honest',
     process: null,
     isFaulty: true,
+    finding: ['damage', 'Byzantine node'],
     worlds: BYZANTINE_SUPPORT,
   },
   'process/honest': {
@@ -207,6 +260,7 @@ export const KINDS = declare({
     repair: 'members/join',
     process: null,
     isFaulty: false,
+    finding: ['damage', 'membership change'],
     worlds: MEMBERSHIP_SUPPORT,
   },
   'members/join': {
@@ -221,6 +275,8 @@ export const KINDS = declare({
     repair: null,
     process: null,
     isFaulty: false,
+    finding: null,
+    phrase: 'begins maintenance: {operation}',
     worlds: MAINTENANCE_SUPPORT,
   },
   'maintenance/restart': {
@@ -231,6 +287,8 @@ export const KINDS = declare({
     process: null,
     isFaulty: true,
     destroys: ['connections', 'memory'],
+    finding: ['damage', 'restart'],
+    phrase: 'is restarted gracefully',
     worlds: MAINTENANCE_SUPPORT,
   },
   'maintenance/upgrade': {
@@ -242,6 +300,8 @@ export const KINDS = declare({
     process: null,
     isFaulty: true,
     destroys: ['connections', 'memory'],
+    finding: ['damage', 'upgrade'],
+    phrase: 'is upgraded to {version}',
     worlds: { ...MAINTENANCE_SUPPORT, running: 'Momus does not choose the version on remote hosts' },
   },
   'disk/lose-unsynced': {
@@ -259,6 +319,10 @@ export const KINDS = declare({
     process: 'killed',
     isFaulty: true,
     destroys: ['connections', 'memory', 'unsynced'],
+    finding: ['damage', 'power loss'],
+    phrase: 'loses power{afterCalls}: {fate}',
+    pastPhrase: 'lost power and its unsynced data',
+    counter: 'powerLosses',
     worlds: { ...DISK_SUPPORT, running: true },
   },
   'disk/bit-flip': {
@@ -269,6 +333,8 @@ export const KINDS = declare({
     process: null,
     isFaulty: true,
     destroys: ['data'],
+    finding: ['damage', 'corruption'],
+    counter: 'diskFaults',
     worlds: DISK_SUPPORT,
   },
   'disk/corrupt': {
@@ -280,6 +346,9 @@ export const KINDS = declare({
     process: null,
     isFaulty: true,
     destroys: ['data'],
+    finding: ['damage', 'corruption'],
+    noun: 'disk corruption',
+    counter: 'diskFaults',
     worlds: DISK_SUPPORT,
   },
   'disk/eio': {
@@ -291,6 +360,11 @@ export const KINDS = declare({
     process: null,
     isFaulty: true,
     explains: 'disk-errors',
+    drops: 'writes',
+    finding: ['damage', 'disk error'],
+    noun: 'disk error',
+    phrase: 'has a disk that fails {probability} of {share}',
+    counter: 'diskFaults',
     worlds: DISK_SUPPORT,
   },
   'disk/enospc': {
@@ -301,6 +375,9 @@ export const KINDS = declare({
     process: null,
     isFaulty: true,
     explains: 'disk-errors',
+    finding: ['damage', 'full disk'],
+    phrase: 'has a full disk',
+    counter: 'diskFaults',
     worlds: { ...DISK_SUPPORT, running: true },
   },
   'disk/slow': {
@@ -311,6 +388,10 @@ export const KINDS = declare({
     process: null,
     isFaulty: false,
     explains: 'stalls',
+    isSlowdown: true,
+    finding: ['delay', 'slow disk'],
+    phrase: 'has a slow disk: {fsync} extra per sync',
+    counter: 'diskFaults',
     worlds: DISK_SUPPORT,
   },
   'disk/heal': {
@@ -341,4 +422,14 @@ export function destroys(kind: string, loss: Loss): boolean {
 /** Whether faults of this kind may explain a symptom. False for repairs and for unknown kinds. */
 export function explains(kind: string, symptom: Symptom): boolean {
   return findFaultDeclaration(kind)?.explains === symptom;
+}
+
+/** Whether faults of this kind end the node's processes without a shutdown. */
+export function killsProcess(kind: string): boolean {
+  return findFaultDeclaration(kind)?.process === 'killed';
+}
+
+/** Whether faults of this kind may lose writes that were not yet synced. */
+export function losesUnsyncedWrites(kind: string): boolean {
+  return destroys(kind, 'unsynced') || findFaultDeclaration(kind)?.drops === 'writes';
 }

@@ -2,14 +2,12 @@ import { exactSpansOf, type FaultSpan, hadEffect } from '../../../checkers/histo
 import type { History } from '../../../histories/history.ts';
 import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
 import { NEMESIS } from '../../../histories/op.ts';
-import { findFaultDeclaration } from '../../core/faults/kinds.ts';
+import { findFaultDeclaration, killsProcess } from '../../core/faults/kinds.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { proofFault } from '../proof.ts';
 import { type Candidate, seconds } from './entry.ts';
 import { isStall, struckAt } from './fault-effect.ts';
 import { faultTexts } from './fault-text.ts';
-
-const SLOWDOWNS = ['network/shape', 'disk/slow'];
 
 const EVENT_TEXTS: ReadonlyMap<string, string> = new Map([
   ['process/exit', 'exits'],
@@ -31,7 +29,7 @@ export function faultEntries(
   );
   const groups = new Map<unknown, FaultSpan[]>();
   for (const span of spans) {
-    const key = SLOWDOWNS.includes(span.kind) ? span.begin : span;
+    const key = findFaultDeclaration(span.kind)?.isSlowdown ? span.begin : span;
     groups.set(key, [...(groups.get(key) ?? []), span]);
   }
   const entries = [...groups.values()].map((group): Candidate => {
@@ -46,7 +44,7 @@ export function faultEntries(
     const isInstant = first.kind === 'members/leave' || findFaultDeclaration(first.kind)?.repair === null;
     const ends = group.map((span) => proofFault(span, history).end ?? Number.POSITIVE_INFINITY);
     const [firstEnd, lastEnd] = [Math.min(...ends), Math.max(...ends)];
-    const isRestart = findFaultDeclaration(first.kind)?.process === 'killed' && lastEnd === time;
+    const isRestart = killsProcess(first.kind) && lastEnd === time;
     if (isStall(first, history)) texts[0] = `one thread ${texts[0]}`;
     if (isRestart) texts[0] = texts[0]!.replace(':', ', restarted at once:');
     const partly = firstEnd < lastEnd && firstEnd <= end ? ` (some only until ${seconds(firstEnd)})` : '';

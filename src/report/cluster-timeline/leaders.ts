@@ -2,7 +2,7 @@ import type { ClusterFacts } from '../../../checkers/checker.ts';
 import { exactSpansOf, type FaultSpan } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { NEMESIS } from '../../../histories/op.ts';
-import { findFaultDeclaration } from '../../core/faults/kinds.ts';
+import { findFaultDeclaration, killsProcess } from '../../core/faults/kinds.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { healedAt } from '../decisive-events.ts';
 import { type Candidate, seconds } from './entry.ts';
@@ -46,8 +46,9 @@ function endFinder(history: History): (leadership: Leadership) => Nanos {
   const stops = exactSpansOf(history).flatMap((span) => {
     const { node, kind, end } = span;
     const time = struckAt(span, history);
-    if (kind === 'process/pause') return isStall(span, history) ? [] : [{ node, time, noticedBy: end }];
-    const isKill = findFaultDeclaration(kind)?.process === 'killed' && !isDelayed(span);
+    if (findFaultDeclaration(kind)?.process === 'paused')
+      return isStall(span, history) ? [] : [{ node, time, noticedBy: end }];
+    const isKill = killsProcess(kind) && !isDelayed(span);
     return isKill ? [{ node, time, noticedBy: Number.POSITIVE_INFINITY }] : [];
   });
   for (let i = 0; i < history.length; i++)

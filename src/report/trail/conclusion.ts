@@ -1,6 +1,6 @@
 import { list } from '../../../checkers/history/describe.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
-import { findFaultDeclaration } from '../../core/faults/kinds.ts';
+import { destroys, findFaultDeclaration } from '../../core/faults/kinds.ts';
 import { inSeconds, type Nanos } from '../../core/world/nanos.ts';
 import type { LostWrite } from '../lost-write.ts';
 import { type Copy, crashes, fileOf, type InjectedFault, type Observations } from './observations.ts';
@@ -59,7 +59,7 @@ function byFault(gone: readonly Copy[], lost: LostWrite, observations: Observati
       findFaultDeclaration(fault.kind) !== undefined &&
       'node' in fault &&
       fault.node === node &&
-      fault.kind !== 'disk/slow',
+      !findFaultDeclaration(fault.kind)?.isSlowdown,
   );
   const file = fileOf(copy);
   const what = isMatch
@@ -68,7 +68,7 @@ function byFault(gone: readonly Copy[], lost: LostWrite, observations: Observati
   let state = 'those bytes were not synced';
   if (syncFailed !== undefined) state = 'the sync of those bytes had failed';
   else if (synced !== undefined) state = `only the content of the file was synced, not its directory entry,`;
-  const isDamage = synced !== undefined && culprit?.fault.kind !== 'disk/lose-unsynced';
+  const isDamage = synced !== undefined && !destroys(culprit?.fault.kind ?? '', 'unsynced');
   const nodes = [...new Set(destroyed.map((candidate) => candidate.node))].filter((other) => other !== node);
   return {
     sentences: [
@@ -157,7 +157,7 @@ function byNetwork(
   if (first === undefined) return undefined;
   const culprit = observations.lastFault(
     first.time,
-    ({ kind }) => kind === 'network/cut' || kind === 'network/shape',
+    ({ kind }) => findFaultDeclaration(kind)?.drops === 'messages',
   );
   const nodes = list([...new Set(dropped.map(({ node }) => node))]);
   const cause = culprit === undefined ? 'the network' : faultText(culprit, first.time);
@@ -167,15 +167,9 @@ function byNetwork(
   };
 }
 
-const FAULT_NOUNS: Readonly<Record<string, string>> = {
-  'process/kill': 'kill',
-  'disk/eio': 'disk error',
-  'disk/corrupt': 'disk corruption',
-  'network/shape': 'packet loss',
-};
-
 function faultText(injected: InjectedFault | undefined, time: Nanos): string {
   if (injected === undefined) return `a fault at ${inSeconds(time)}`;
   const { kind } = injected.fault;
-  return `the ${FAULT_NOUNS[kind] ?? findFaultDeclaration(kind)?.label ?? kind} at ${inSeconds(injected.time)}`;
+  const declared = findFaultDeclaration(kind);
+  return `the ${declared?.noun ?? declared?.label ?? kind} at ${inSeconds(injected.time)}`;
 }

@@ -1,4 +1,5 @@
 import type { Fault, NodeId } from '../../core/faults/fault.ts';
+import { killsProcess } from '../../core/faults/kinds.ts';
 import type { CarryingMessage, FileCopy } from '../../core/world/data-trail.ts';
 import type { Happening } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -50,7 +51,7 @@ export class Observations {
 }
 
 export function crashes(fault: Fault, node: NodeId): boolean {
-  return (fault.kind === 'process/kill' || fault.kind === 'disk/lose-unsynced') && fault.node === node;
+  return killsProcess(fault.kind) && 'node' in fault && fault.node === node;
 }
 
 /** The final name of the file that holds a copy, after any rename. */

@@ -1,6 +1,8 @@
 import type { NodeId } from '../../core/faults/fault.ts';
+import { killsProcess } from '../../core/faults/kinds.ts';
 import { type DataTrail, isAmbiguous, type TrailStep } from '../../core/world/data-trail.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
+import { shortPhrase } from '../fault-phrase.ts';
 import type { LostWrite } from '../lost-write.ts';
 import { messageName } from '../message-name.ts';
 import { conclusionOf } from './conclusion.ts';
@@ -41,8 +43,8 @@ export function trailOf(lost: LostWrite, observations: Observations): DataTrail 
   const crashes = nodes.flatMap((node): TrailStep[] => {
     const isCulprit = culprit !== undefined && 'node' in culprit.fault && culprit.fault.node === node;
     const crash = isCulprit ? culprit : observations.crashOf(node, holders.get(node)!, lost.missed);
-    const text = CRASH_TEXTS[crash?.fault.kind ?? ''];
-    return text === undefined ? [] : [{ time: crash!.time, node, text }];
+    if (crash === undefined || !killsProcess(crash.fault.kind)) return [];
+    return [{ time: crash.time, node, text: shortPhrase(crash.fault.kind) }];
   });
   const outcome = lost.isUnacknowledged
     ? 'the operation ends without an acknowledgement'
@@ -66,11 +68,6 @@ const ENCODED_NOTE =
 
 const AMBIGUOUS_NOTE =
   'The value is so short that a match may be a coincidence; the following assumes that none is.';
-
-const CRASH_TEXTS: Readonly<Record<string, string>> = {
-  'process/kill': 'is killed',
-  'disk/lose-unsynced': 'loses power',
-};
 
 /** The nodes that had the value, in the order in which they got it. */
 function holdersOf({ node, operation }: LostWrite, { messages, copies }: Observations): Map<NodeId, Nanos> {

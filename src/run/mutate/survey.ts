@@ -3,6 +3,7 @@ import { identity } from '../../../checkers/history/identity.ts';
 import { groupBy, type Operation, operationsOf } from '../../../checkers/history/operations.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
+import { destroys, killsProcess } from '../../core/faults/kinds.ts';
 import type { SabotageLog } from '../../core/faults/sabotage/sabotage.ts';
 import { readsInTransaction } from '../../core/faults/sabotage/saboteur.ts';
 
@@ -34,11 +35,9 @@ export function surveyOf(history: History, { hosts }: SabotageLog): Survey {
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.type[i] !== INVOKE) continue;
     const { node, forever } = (history.value(i) ?? {}) as { node?: string; forever?: boolean };
-    const isPowerLoss = history.fName(i) === 'disk/lose-unsynced';
-    if (node === undefined || forever === true || (!isPowerLoss && history.fName(i) !== 'process/kill'))
-      continue;
+    if (node === undefined || forever === true || !killsProcess(history.fName(i))) continue;
     killed.add(node);
-    if (isPowerLoss) lostPower.add(node);
+    if (destroys(history.fName(i), 'unsynced')) lostPower.add(node);
   }
   return { hosts, killed: [...killed], lostPower: [...lostPower], operations: operationKinds(history) };
 }

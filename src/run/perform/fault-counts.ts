@@ -2,6 +2,7 @@ import { faultsOf, hadEffect } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
+import { FAULT_KINDS, findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { counted } from '../../core/text/counts.ts';
 
@@ -17,15 +18,10 @@ const NOUNS = {
   membershipChanges: 'membership change',
 } as const;
 
-/** The counter of each kind of fault, or else of its group. */
-const COUNTERS: Readonly<Record<string, keyof typeof NOUNS>> = {
-  'network/cut': 'partitions',
-  'process/kill': 'kills',
-  'disk/lose-unsynced': 'powerLosses',
-  'process/pause': 'pauses',
-  clock: 'clockFaults',
-  disk: 'diskFaults',
-};
+/** The counters that faults declare, in the order of `NOUNS`. */
+const COUNTERS = Object.keys(NOUNS).filter((name) =>
+  FAULT_KINDS.some((kind) => findFaultDeclaration(kind)?.counter === name),
+);
 
 /** The prefix of the counter for the requests of one maintenance operation. */
 export const MAINTENANCE = 'maintenance:';
@@ -59,11 +55,11 @@ export class FaultCounter {
       operations = [],
     }: Pick<SystemTest, 'hasLeaders' | 'memberRules' | 'operations'>,
   ): FaultCounts {
-    const names = [...Object.values(COUNTERS), ...operations.map((name) => MAINTENANCE + name)];
+    const names = [...COUNTERS, ...operations.map((name) => MAINTENANCE + name)];
     const counts = Object.fromEntries(names.map((name) => [name, 0]));
     for (const span of faultsOf(history).spans) {
       const { kind, from } = span;
-      const name = COUNTERS[kind] ?? COUNTERS[kind.split('/')[0]!];
+      const name = findFaultDeclaration(kind)?.counter;
       if (name !== undefined && hadEffect(span, history)) counts[name]!++;
       if (kind !== 'maintenance/run') continue;
       const key = MAINTENANCE + (history.value(from) as { readonly operation: string }).operation;

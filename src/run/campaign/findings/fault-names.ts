@@ -1,51 +1,23 @@
 import type { Anomaly } from '../../../../checkers/checker.ts';
 import { type FaultSpan, faultsOf } from '../../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../../histories/history.ts';
-import type { FaultKind } from '../../../core/faults/fault.ts';
-import { own } from '../../../core/world/own.ts';
+import { FAULT_KINDS, findFaultDeclaration, KINDS } from '../../../core/faults/kinds.ts';
 import { lostWriteOf } from '../../../report/lost-write.ts';
 import { rowAround } from '../../../report/proof-row.ts';
 import { violationTime } from '../../../report/violation-time.ts';
 
-// These names are part of the IDs of findings, which users commit. Do not change them.
+export const POWER_LOSS: string = KINDS['disk/lose-unsynced'].finding[1];
+export const KILL: string = KINDS['process/kill'].finding[1];
+export const PAUSE: string = KINDS['process/pause'].finding[1];
 
-export const POWER_LOSS = 'power loss';
-export const KILL = 'kill';
-export const PAUSE = 'pause';
-
-/** Faults that destroy state or break an assumption. Each kind exposes different bugs. */
-const DAMAGE: Readonly<Partial<Record<FaultKind, string>>> = {
-  'disk/lose-unsynced': POWER_LOSS,
-  'process/kill': KILL,
-  'maintenance/restart': 'restart',
-  'maintenance/upgrade': 'upgrade',
-  'disk/eio': 'disk error',
-  'disk/enospc': 'full disk',
-  'disk/bit-flip': 'corruption',
-  'disk/corrupt': 'corruption',
-  'clock/step': 'clock skew',
-  'clock/drift': 'clock skew',
-  'clock/strobe': 'clock skew',
-  'members/leave': 'membership change',
-  'process/lie': 'Byzantine node',
-};
-
-/** Faults that only delay or drop messages. A bug that needs one of them can usually be triggered by the others too. */
-const DELAYS: Readonly<Partial<Record<FaultKind, string>>> = {
-  'network/cut': 'partition',
-  'network/shape': 'slow links',
-  'network/reset': 'connection reset',
-  'process/pause': PAUSE,
-  'disk/slow': 'slow disk',
-};
-
+/** This suffix is part of the IDs of findings, which users commit. Do not change it. */
 const MAINTENANCE = ' (maintenance)';
 
 /** The name of a fault in a finding; undefined for a repair. */
 export function faultName(kind: string, value: unknown): string | undefined {
-  if (kind === 'maintenance/run')
-    return `${(value as { readonly operation?: string }).operation}${MAINTENANCE}`;
-  return own<string>({ ...DAMAGE, ...DELAYS }, kind);
+  const finding = findFaultDeclaration(kind)?.finding;
+  if (finding === null) return `${(value as { readonly operation?: string }).operation}${MAINTENANCE}`;
+  return finding?.[1];
 }
 
 /** The names of the faults that began before the last of these events, or of all faults if there is no event. */
@@ -76,11 +48,15 @@ export function isApartFromCrashes(anomaly: Anomaly, history: History): boolean 
   const from = Math.min(...anomaly.ops.map((i) => rowAround(history, i).start));
   const to = lostWriteOf(anomaly, history)?.missed ?? violationTime(anomaly, history);
   const active = faultsOf(history).spans.filter(({ begin, end }) => begin <= to && end >= from);
-  return active.length > 0 && active.every(({ kind }) => kind in DELAYS);
+  return (
+    active.length > 0 && active.every(({ kind }) => findFaultDeclaration(kind)?.finding?.[0] === 'delay')
+  );
 }
 
 export function isDamage(name: string): boolean {
-  return Object.values(DAMAGE).includes(name);
+  return FAULT_KINDS.map((kind) => findFaultDeclaration(kind)?.finding).some(
+    (finding) => finding?.[0] === 'damage' && finding[1] === name,
+  );
 }
 
 /**

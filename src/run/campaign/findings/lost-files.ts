@@ -1,5 +1,6 @@
 import type { History } from '../../../../histories/history.ts';
 import { NEMESIS } from '../../../../histories/op.ts';
+import { destroys } from '../../../core/faults/kinds.ts';
 import { LATE_LOSS } from '../../../core/faults/storage/disk-event.ts';
 import type { PowerLoss } from '../../../core/faults/unsynced-changes.ts';
 import { lastEventOf } from './fault-names.ts';
@@ -15,7 +16,7 @@ export function lostFilesBefore(events: readonly number[], history: History): st
   const patterns = new Set<string>();
   for (let i = 0; i < (last < 0 ? history.length : last); i++) {
     const f = history.fName(i);
-    if (f !== LATE_LOSS && (f !== 'disk/lose-unsynced' || history.process[i] !== NEMESIS)) continue;
+    if (f !== LATE_LOSS && (!destroys(f, 'unsynced') || history.process[i] !== NEMESIS)) continue;
     const { lost = [] } = (history.value(i) ?? {}) as Partial<PowerLoss>;
     for (const { file } of lost) patterns.add(filePattern(file));
   }
