@@ -5,6 +5,8 @@ import type { Nanos } from '../world/nanos.ts';
 export interface DiskExposure {
   /** A failing or full disk. `age` is the time since a call last failed or could have failed; null if none did. */
   readonly error?: { readonly text: string; readonly age: Nanos | null } | undefined;
+  /** Whether the disk was full, so that a write may have been short. */
+  readonly wasFull?: boolean | undefined;
   /** Describes the fault that has damaged its files. */
   readonly damage?: string | undefined;
 }
@@ -73,7 +75,8 @@ export class DiskFaultLog {
       return { text: ERROR_TEXTS[kind], age: time === null ? null : this.now() - time };
     });
     const [error] = errors.sort((a, b) => (a.age ?? Number.MAX_VALUE) - (b.age ?? Number.MAX_VALUE));
-    return { error, damage: this.damaged.get(node) };
+    const wasFull = this.periodsOf(node).some(({ kind }) => kind === 'disk/enospc');
+    return { error, ...(wasFull && { wasFull }), damage: this.damaged.get(node) };
   }
 
   private heal(node: NodeId): void {

@@ -2,8 +2,10 @@ import { crashSignalOf, type Excuse } from '../../../histories/excuses.ts';
 import { lastLineText } from '../../../histories/recorded-texts.ts';
 import { type Nanos, SECOND } from '../world/nanos.ts';
 import type { PermittedEnd } from '../world/process-deployment.ts';
+import { concernsDisk } from './disk-checks.ts';
 import type { DiskExposure } from './disk-fault-log.ts';
 import { namesDiskError, namesMemoryError, namesProgrammingError } from './error-patterns.ts';
+import { failedCheckIn } from './failed-checks.ts';
 
 /** An exit of a process that no fault killed. */
 export interface Exit {
@@ -27,6 +29,8 @@ export interface Circumstances {
   readonly isAwaited?: boolean | undefined;
   /** Reasons that only the world knows. They excuse no memory error. */
   readonly others?: readonly (Excuse | false | undefined)[] | undefined;
+  /** Whether a failed assertion or a panic is judged like any other stop (`Semantics.broadExitExcuses`). */
+  readonly ignoresFailedChecks?: boolean | undefined;
 }
 
 /** A stop whose message does not name the disk error follows from that error only if it comes within this time. */
@@ -37,6 +41,7 @@ const ABORT_SIGNALS: readonly string[] = ['SIGABRT', 'SIGILL', 'SIGTRAP'];
 
 const UNCAUGHT_EXCEPTION = /^(?:Exception in thread|Unhandled exception|Uncaught) /;
 const PANIC = /panic|assert|traceback|^fatal error: |^\s+(?:at |File ")/im;
+const FATAL_LEVEL = /\b(?:fatal|panic|critical)\b/i;
 const FATAL_MESSAGE = /fatal|panic|critical|assert|terminate called/i;
 
 /** Decides whether an exit is a crash, for all kinds of tests and all worlds. Returns its excuse, or undefined for a crash. */
@@ -44,7 +49,7 @@ export function judgeExit(exit: Exit, circumstances: Circumstances): Excuse | un
   const { disk = {}, permitted = [], isAwaited = false, others = [] } = circumstances;
   if (exit.isSignalledByParent) return { kind: 'parent-signal', text: 'its parent sent the signal' };
   if (isAwaited) return { kind: 'awaited', text: 'its start was awaited' };
-  if (disk.error !== undefined && followsFromDiskError(exit, disk.error.age))
+  if (disk.error !== undefined && followsFromDiskError(exit, disk.error.age, circumstances))
     return { kind: 'disk-error', text: disk.error.text };
   if (disk.damage !== undefined) return { kind: 'corruption', text: disk.damage };
   const text = textOf(exit);
@@ -66,14 +71,22 @@ export function isDeliberate(exit: Exit): boolean {
 }
 
 /** Whether an exit is a deliberate stop because of a disk error, which happened `age` ns before. */
-function followsFromDiskError(exit: Exit, age: Nanos | null): boolean {
+function followsFromDiskError(
+  exit: Exit,
+  age: Nanos | null,
+  { disk, ignoresFailedChecks }: Circumstances,
+): boolean {
   const { error, log = [], thrown } = exit;
   const isRecent = age !== null && age <= MAX_REACTION_TIME;
   // The kernel reports a disk error in a mapped file as SIGBUS.
   if (crashSignalOf(exit) === 'SIGBUS') return isRecent;
   if (isMemoryError(exit)) return false;
+  if (thrown?.isDiskError) return true;
+  const check = ignoresFailedChecks || namesProgrammingError(error) ? undefined : failedCheckIn(error, log);
+  if (check !== undefined && isRecent)
+    return concernsDisk(check, disk?.wasFull ?? false) || (FATAL_LEVEL.test(error) && namesDiskError(error));
   // An exception may wrap the disk error. Any other uncaught exception is not a deliberate stop.
-  if (thrown !== undefined) return thrown.isDiskError === true || namesDiskError(error);
+  if (thrown !== undefined) return namesDiskError(error);
   if (UNCAUGHT_EXCEPTION.test(error) || namesProgrammingError(error))
     return !namesProgrammingError(error) && [error, ...log].some(namesDiskError);
   if (isRecent) return true;

@@ -25,8 +25,8 @@ import type { PermittedEnd } from '../world/process-deployment.ts';
 import { Checks } from './checks.ts';
 import { entryFor, isDiskError } from './classify.ts';
 import { crashReportIn } from './crash-reports.ts';
+import { reportConcernsDisk } from './disk-checks.ts';
 import { DiskFaultLog } from './disk-fault-log.ts';
-import { namesDiskError } from './error-patterns.ts';
 import { type RaisedError, RaisedErrors } from './errors.ts';
 import { judgeExit } from './exit-judge.ts';
 import { LastFault } from './last-fault.ts';
@@ -122,7 +122,7 @@ export class Ledger {
    */
   addOutput(host: string, output: string): void {
     const isExcused = (text: string) =>
-      (this.hadDiskErrors.has(host) && namesDiskError(text)) || this.permits(host, text);
+      (this.hadDiskErrors.has(host) && reportConcernsDisk(text)) || this.permits(host, text);
     const report = crashReportIn(output, isExcused);
     if (report === undefined || this.errors.has(host) || this.hadDamage.has(host)) return;
     const { error } = report;

@@ -32,6 +32,7 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
   const circumstancesOf = (host: NodeId, ioErrorAt: Nanos | null | undefined): Circumstances => ({
     disk: ledger.diskFaults.of(host, ioErrorAt),
     permitted: ledger.permitted,
+    ignoresFailedChecks: sim.semantics.broadExitExcuses,
   });
   return {
     onLine: ({ name }, running, line) => recorder.line(running, basename(running.program.file), name, line),
@@ -106,7 +107,8 @@ function crashOf(
   const { error: message, at = null, stack } = thrownBy(error);
   const excuse = judgeExit(
     { code, error: message, thrown: { isDiskError: isDiskError(error) } },
-    circumstances,
+    // An uncaught `assert(response.ok)` may be an assertion of the test, so it must name the disk error like any exception.
+    { ...circumstances, ignoresFailedChecks: true },
   );
   const value = {
     at,

@@ -45,7 +45,10 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
   const supervisor = new Supervisor({
     cluster,
     deployment,
-    circumstancesOf: (node) => ({ disk: JSON.parse(simulation.diskExposure(node)) }),
+    circumstancesOf: (node) => ({
+      disk: JSON.parse(simulation.diskExposure(node)),
+      ignoresFailedChecks: task.semantics.broadExitExcuses,
+    }),
     hasFixedDelay: task.semantics.endlessCrashLoops,
     needsCleanDeparture: task.semantics.sequentialMembers,
     report,

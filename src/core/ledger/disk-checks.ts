@@ -1,0 +1,118 @@
+// Distinguishes a check of a disk call from a check of the program's own state. Timing cannot do that: `assert(rc == 0)` and an
+// assertion in a faulty rollback both follow the failed call without another system call.
+import { namesDiskError, namesProgrammingError } from './error-patterns.ts';
+import { type FailedCheck, failedCheckIn } from './failed-checks.ts';
+
+/** Matches any of these space-separated patterns as a whole word. */
+const anyWord = (words: string): RegExp => new RegExp(`\\b(?:${words.trim().split(/\s+/).join('|')})\\b`);
+
+const IO_EXCEPTION = /\b(?:\w*IOException|[IO][OS]Error|IO error|io::Error|Io\(|Os \{)/;
+const DISK_CALL = anyWord('f(?:data)?sync msync pwritev? fallocate ftruncate errno');
+const DEVICE = anyWord('disk io i/o space');
+const WRITING = anyWord(
+  '[fp]?writ(?:e[sv]?|ing|ten) f?(?:data)?sync(?:ed|ing)? f?flush(?:ed|ing)? persist\\w*',
+);
+const STORING = anyWord(`
+  append\\w* commit\\w* sav(?:e|ed|ing) stor(?:e|ed|ing|age) put insert update set creat(?:e|ing) f?open f?close rename truncate
+  unlink remove delete mkdir mmap resize grow rotate compact\\w* dump fputs fprintf file directory wal journal log checkpoint
+  snapshot database db transaction tx durable`);
+const FAILURE = anyWord(
+  'fail\\w* err(?:or)? cannot can.t could(?:n.t)? did(?:n.t)? unable short partial incomplete succeed full low broken',
+);
+
+/** The last word of a name for the result of a call, and of a name for state. */
+const RESULT = anyWord(`
+  rc rv ret retval res result ec err error errors code status ok success succeeded failed fail good bad fd fp file
+  n?written n?wrote nwrite nw nbytes synced flushed saved stored persisted`);
+const STATE = anyWord(
+  'index idx term offset pos position count size len length empty id seq lsn version depth sum',
+);
+
+/** A stop that has no cause of its own: it is unconditional, or passes on the failure of another thread. */
+const UNCONDITIONAL = /^(?:assert\W*)?(?:0|false|False)\W*$|^(?:explicit panic|Failed)$/;
+const GIVING_UP =
+  /giving up|cannot continue|shutting down|fail.?stop|unrecoverable|read.?only|poison|\b(?:Recv|Send|Join)Error\b|\bAny \{|value: (?:\(\)|Fatal)/i;
+
+/** A name in a condition, unless it only selects a field or an element. The second group is set for a call. */
+const OPERAND = /\b([A-Za-z_]\w*)\b(?!\.\w|->|::|\[)(\()?/g;
+const CONDITION = /[=!<>]=|[<>]|\w\(|^assert\b|^\S+$/;
+const STRING = /"[^"]*"|'[^']*'/g;
+/** A comparison with a constant that is not a result code, such as `status == LEADER`. */
+const COMPARES_WITH_STATE =
+  /\b(?:status|code|[a-z]) ?[=!]==? ?(?!\w*(?:OK|SUCCESS|DONE|ERR|FAIL|EOF|SIZE|LEN))[A-Z_]{2,}\b/g;
+const ERROR_VALUE = /[=!]= ?-1\b|\{:?error,/;
+const COMPARES_WITH_ZERO = /\) ?[=>]==? ?0\b|\b0 ?===? ?\w+\(/;
+const COMPARES_WITH_LENGTH =
+  /^(?:assert\W*)?(?:\(\w+\) ?)?\w+ ?===? ?(?:\(\w+\) ?)?(?:sizeof|strlen|(?:len|size)$)/;
+
+/** The operands of a comparison whose expressions are not printed. */
+const BARE_NUMBERS = /^(-?\d+)[ !=]+(-?\d+)$/;
+
+/** Whether a failed check concerns a disk error or the call that failed. `mayWritePartly` means that the disk was full. */
+export function concernsDisk(
+  { statement, report, routine = '' }: FailedCheck,
+  mayWritePartly: boolean,
+): boolean {
+  if (namesDiskError(report) || IO_EXCEPTION.test(report)) return true;
+  if (UNCONDITIONAL.test(statement) || GIVING_UP.test(statement)) return true;
+  const numbers = BARE_NUMBERS.exec(statement)?.slice(1).map(Number);
+  if (numbers?.some((number) => number < 0) || (mayWritePartly && numbers?.every((number) => number > 0)))
+    return true;
+  const mayCompareResult = numbers !== undefined || /==|^\w*$/.test(statement);
+  if (mayCompareResult && isWriteRoutine(routine)) return true;
+  return describesFailedWrite(statement) || checksResult(statement);
+}
+
+/**
+ * Whether a crash report in a host's output names a disk error, or is the failed check of a disk call. An `AssertionError` must name the
+ * error, because it may be an assertion of the test.
+ */
+export function reportConcernsDisk(report: string): boolean {
+  const [error = '', ...log] = report.split('\n');
+  const check =
+    namesProgrammingError(report) || error.includes('AssertionError') ? undefined : failedCheckIn(error, log);
+  return namesDiskError(report) || (check !== undefined && concernsDisk(check, false));
+}
+
+function describesFailedWrite(statement: string): boolean {
+  // A compound name such as `disk_index` describes state.
+  const words = wordsOf(statement.replace(/\w+/g, (name) => (STATE.test(lastWordOf(name)) ? '' : name)));
+  if (DISK_CALL.test(words)) return true;
+  const namesWrite = [WRITING, STORING, DEVICE].some((names) => names.test(words));
+  return namesWrite && (FAILURE.test(words) || (/^[a-z]+$/.test(statement) && WRITING.test(words)));
+}
+
+function checksResult(statement: string): boolean {
+  const condition = statement.replace(STRING, '').replace(COMPARES_WITH_STATE, '');
+  if (ERROR_VALUE.test(condition) || COMPARES_WITH_LENGTH.test(condition)) return true;
+  if (!CONDITION.test(condition)) return false;
+  return [...condition.replace(/\bassert(?:\.\w+)?|\bResult\b|`Err`/g, '').matchAll(OPERAND)].some(
+    ([, name, call]) => {
+      const last = lastWordOf(name!);
+      if (RESULT.test(last) || /^[enrsw]$/.test(name!)) return true;
+      if (call === undefined || STATE.test(last)) return false;
+      return (
+        WRITING.test(wordsOf(name!)) || STORING.test(wordsOf(name!)) || COMPARES_WITH_ZERO.test(condition)
+      );
+    },
+  );
+}
+
+/** Whether a function writes to a file, as opposed to handling a write request or undoing a write. */
+function isWriteRoutine(name: string): boolean {
+  const words = wordsOf(name);
+  return WRITING.test(words) && !/\b(?:handle|on|after|undo|roll|rollback|abort|cancel)\b/.test(words);
+}
+
+/** Splits the names in a text into lower-case words. */
+function wordsOf(text: string): string {
+  return text.replace(/(?<=[a-z])(?=[A-Z\d])|_/g, ' ').toLowerCase();
+}
+
+function lastWordOf(name: string): string {
+  return (
+    wordsOf(name)
+      .match(/[a-z]+/g)
+      ?.at(-1) ?? ''
+  );
+}
