@@ -33,9 +33,14 @@ export function firstUnsupportedEnd(
 }
 
 function reasonAt(history: History, index: number): string {
-  const { process = 'a program', at } = (history.value(index) ?? {}) as {
+  const {
+    process = 'a program',
+    at,
+    log = [],
+  } = (history.value(index) ?? {}) as {
     process?: string;
     at?: string | null;
+    log?: readonly string[];
   };
   const [node, error] = [history.node(index), history.error(index)!];
   const subject =
@@ -44,7 +49,9 @@ function reasonAt(history: History, index: number): string {
   if (diagnosis === undefined)
     return `${subject} ended because Momus does not support what it used${at ? ` at ${at}` : ''}: ${error}`;
   const { feature, where } = diagnosis;
-  return `${subject} ended because ${feature} is not supported in ${where}; try --world ${where === 'virtual time' ? 'linux' : 'virtual'}`;
+  const message = log.findLast((line) => /^[^\s}]/.test(line)) ?? log.at(-1);
+  const quote = message === undefined ? '' : `. Its own message: ${message.trim()}`;
+  return `${subject} ended because ${feature} is not supported in ${where}; try --world ${where === 'virtual time' ? 'linux' : 'virtual'}${quote}`;
 }
 
 /**

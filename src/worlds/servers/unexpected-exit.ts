@@ -86,13 +86,22 @@ export function unexpectedExit(
     ignoresStackTraces,
     ignoresBugReports,
     quotesCrashBanners,
-  }: Pick<Semantics, 'ignoresStackTraces' | 'ignoresBugReports' | 'quotesCrashBanners'> = NEWEST,
+    broadExitExcuses,
+  }: Pick<
+    Semantics,
+    'ignoresStackTraces' | 'ignoresBugReports' | 'quotesCrashBanners' | 'broadExitExcuses'
+  > = NEWEST,
 ): UnexpectedExit {
   const execFailure = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(output)?.[1];
   if (execFailure !== undefined) return { ...end, error: `cannot execute ${execFailure}`, log: [] };
   const diagnosis = diagnosisIn(output);
-  if (diagnosis !== undefined)
-    return { ...end, error: diagnosis, log: lastLines(output, LAST_LINES + 1).slice(0, -1) };
+  if (diagnosis !== undefined) {
+    const log = lastLines(output, LAST_LINES + 1).slice(0, -1);
+    // The verdict quotes the last line, which would otherwise be the end of a stack trace.
+    const own = broadExitExcuses ? undefined : crashCause(output);
+    if (own?.fatal && !log.at(-1)?.includes(own.message)) log.push(own.message);
+    return { ...end, error: diagnosis, log };
+  }
   const report = ignoresBugReports ? undefined : bugReportIn(output);
   const cause = report ?? (ignoresStackTraces ? lastLoggedError(output) : crashCause(output));
   const signal = signalOf(end);

@@ -4,17 +4,16 @@ import {
   type Simulation,
   UNSUPPORTED_API,
 } from '../../../histories/recorded-texts.ts';
-import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
+import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
+import type { Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
+import { ORDERLY_EXIT_WINDOW, type SurvivalWatch } from './survived-refusals.ts';
 
 /** A program that ends this soon after an error has not recovered from it. */
 const IMMEDIATE_EXIT_WINDOW: Nanos = 50 * MILLISECOND;
 
 /** Maximum number of system calls needed to report an error and exit. */
 const CALLS_TO_EXIT = 100;
-
-/** Time that a runtime may need for an orderly exit after its error message; a JVM takes 300 ms. */
-const ORDERLY_EXIT_WINDOW: Nanos = SECOND;
 
 /** Number of characters of output that are searched for an error message. */
 const MAX_OUTPUT = 20_000;
@@ -59,7 +58,8 @@ export class FinalOutput {
 /**
  * Decides whether a process died because it needed a feature that Momus does not support. Many programs probe for
  * features and then continue without them, and their later crashes are real bugs. An attempt is therefore blamed only
- * if the process made no progress afterwards, and either exited immediately or printed that error in its last output.
+ * if the process made no progress afterwards, and either exited immediately or printed that error in its last output. A refusal that
+ * the program has survived elsewhere in the run is not blamed.
  */
 export class UnsupportedUses {
   /** The latest attempt for each feature, oldest first. */
@@ -92,8 +92,18 @@ export class UnsupportedUses {
    * Returns the missing feature that caused the process to fail, or null. `isOrderly` means that it called `exit`, as
    * opposed to crashing with a signal.
    */
-  causeOfDeath(end: Progress, output: FinalOutput, isOrderly: boolean): string | null {
-    const latestFirst = [...this.uses.values()].reverse();
+  causeOfDeath(
+    end: Progress,
+    output: FinalOutput,
+    isOrderly: boolean,
+    watch: SurvivalWatch | null,
+  ): string | null {
+    const latestFirst = [...this.uses.values()].reverse().filter((use) => {
+      const survival = watch?.survivalOf(use.what);
+      // A program that gives up after retries says so in its last line.
+      if (survival === 'lived') return use.isReportedIn(output.since(use.time).trimEnd().split('\n').at(-1)!);
+      return survival === undefined;
+    });
     const reported = latestFirst.filter(
       (use) =>
         end.time - use.time <= (isOrderly ? ORDERLY_EXIT_WINDOW : IMMEDIATE_EXIT_WINDOW) &&
@@ -127,12 +137,21 @@ export function diagnosisIn(output: string): string | undefined {
  * Returns the history event for a server or setup command that died of an unsupported feature, if the message of a
  * failed start reports one.
  */
-export function unsupportedStartIn(message: string): Observation | undefined {
+export function unsupportedStartIn(
+  message: string,
+  { broadExitExcuses }: Semantics,
+): Observation | undefined {
   const pattern = `^.*?(?:(?<diagnosis>${DIAGNOSIS.source})|(?<exception>\\w*Error: .+ ${UNSUPPORTED_API};.*))`;
   const found = new RegExp(pattern, 'm').exec(message);
   const [line, { diagnosis, exception } = {}] = [found?.[0] ?? '', found?.groups];
   const [, node, process] = /(?<![\w.-])([\w.-]+): (\S+) (?:ended with code|was ended by)/.exec(line) ?? [];
   const source = { ...(node !== undefined && { node }), value: process === undefined ? {} : { process } };
-  if (diagnosis !== undefined) return { f: 'process/exit', ...source, error: diagnosis };
+  if (diagnosis !== undefined) {
+    // The message continues with the program's last lines, indented.
+    const [quoted] = /^.*(?:\n {2}.*)*/.exec(message.slice(found!.index))!;
+    const log = quoted.split('\n  ').slice(1);
+    const value = broadExitExcuses ? source.value : { ...source.value, log };
+    return { f: 'process/exit', ...source, value, error: diagnosis };
+  }
   return exception === undefined ? undefined : { f: 'process/crash', ...source, error: exception };
 }

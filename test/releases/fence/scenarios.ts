@@ -100,6 +100,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./panicking-server.mjs --world sim ${QUIET} --rate 5 --time-limit 6s --seed 1`,
     fences: ['quotesCrashBanners'],
   },
+  'asserting-server': {
+    command: `./asserting-server.mjs --world sim ${SHORT} --time-limit 8s --rate 5 --seed 1 --nemesis disk:kinds=eio,interval=300ms,duration=8s`,
+    fences: ['broadExitExcuses'],
+  },
   'reporting-server': {
     command: `./reporting-server.mjs --world sim ${QUIET} --rate 5 --time-limit 6s --seed 1`,
     fences: ['ignoresBugReports'],

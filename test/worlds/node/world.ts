@@ -104,6 +104,7 @@ export function runPrograms<Name extends string>(
         if (signal !== 0) process.receive(signal);
         return true;
       },
+      survivals: new Map(),
       turns: { events: 0, needsHost: false, needsMainLoop: false },
       upcoming: Number.POSITIVE_INFINITY,
       step() {},

@@ -5,6 +5,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import { LINES_FILE } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
+import { type Survivals, survivalsOf } from '../../servers/survived-refusals.ts';
 import type { ChildCrash } from '../../servers/unexpected-exit.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { Machine } from '../../sim/machine.ts';
@@ -188,6 +189,10 @@ export class Host implements Machine, Kernel {
 
   get traffic() {
     return this.network.traffic;
+  }
+
+  get survivals(): Survivals {
+    return survivalsOf(this.sim);
   }
 
   get semantics(): Semantics {

@@ -3,6 +3,7 @@ import type { Latency } from '../../../core/faults/latency.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
+import type { Survivals } from '../../servers/survived-refusals.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { FileSystem } from '../files/file-system.ts';
@@ -49,6 +50,7 @@ export interface Kernel {
   /** Starts a child process. */
   spawn(program: ProgramToRun, listener: ChildListener): Child;
   readonly turns: HostTurns;
+  readonly survivals: Survivals;
 }
 
 /** A child process. */

@@ -87,7 +87,7 @@ export class Process implements Owner, Runner {
     this.observer = observer;
     this.kernel = kernel;
     this.pid = pid;
-    this.refusals = new UnsupportedFeatures(listener, () => kernel.now);
+    this.refusals = new UnsupportedFeatures(listener, kernel, program.file);
     this.listener = this.refusals.listener;
     this.program = program;
     const { thread } = program;

@@ -1,8 +1,14 @@
 import { UNSUPPORTED_API } from '../../../../histories/recorded-texts.ts';
 import { thrownBy } from '../../../core/errors/thrown.ts';
-import type { Nanos } from '../../../core/world/nanos.ts';
+import { SurvivalWatch } from '../../servers/survived-refusals.ts';
 import { unexpectedExit } from '../../servers/unexpected-exit.ts';
-import { diagnosisLine, FinalOutput, UnsupportedUses } from '../../servers/unsupported-features.ts';
+import {
+  diagnosisLine,
+  FinalOutput,
+  type UnsupportedUse,
+  UnsupportedUses,
+} from '../../servers/unsupported-features.ts';
+import type { Kernel } from '../machine/kernel.ts';
 import type { ProcessEnd, ProcessListener } from './process-end.ts';
 
 /** Matches errors that a missing addon could cause: errors that mention an addon, and any `TypeError`. */
@@ -11,6 +17,8 @@ const MISSING_ADDON_ERROR = /\bTypeError|in a simulation|\.node\b|\bnative|\bbin
 function isReportedIn(output: string): boolean {
   return output.includes(UNSUPPORTED_API);
 }
+
+type Context = Pick<Kernel, 'now' | 'semantics' | 'survivals'>;
 
 /** Decides whether a process really needed an unsupported feature that it used. Many programs only probe for features. */
 export class UnsupportedFeatures {
@@ -24,14 +32,18 @@ export class UnsupportedFeatures {
   private lastFeature: string | undefined;
   private readonly uses = new UnsupportedUses();
   private readonly output = new FinalOutput();
-  private readonly now: () => Nanos;
+  private readonly kernel: Context;
+  private readonly program: string;
+  private readonly watch: SurvivalWatch | null;
 
-  constructor(listener: ProcessListener, now: () => Nanos) {
-    this.now = now;
+  constructor(listener: ProcessListener, kernel: Context, program: string) {
+    this.kernel = kernel;
+    this.program = program;
+    this.watch = kernel.semantics.broadExitExcuses ? null : new SurvivalWatch(kernel.survivals);
     this.listener = {
       ...listener,
       onOutput: (stream, text) => {
-        if (!this.uses.isEmpty) this.output.add(text, now());
+        if (!this.uses.isEmpty) this.output.add(text, kernel.now);
         listener.onOutput(stream, text);
       },
       onLoaded: () => {
@@ -41,9 +53,11 @@ export class UnsupportedFeatures {
       onListening: () => {
         this.hasLoaded = true;
         this.uses.tolerate();
+        this.watch?.onServing(kernel.now);
         listener.onListening();
       },
       onExit: (end) => {
+        if (end.code === 0) this.watch?.onSuccess();
         if (this.hasProbed && this.mayLackFeature(end)) {
           const error = end.error === undefined ? `exit code ${end.code}` : thrownBy(end.error).error;
           listener.onRefused?.({ feature: this.lastFeature, error });
@@ -59,11 +73,7 @@ export class UnsupportedFeatures {
    */
   add(feature: string | null, isMissed?: () => boolean): void {
     this.lastFeature = feature ?? this.lastFeature;
-    if (feature !== null)
-      this.uses.add(
-        { what: feature, isEssential: isMissed === undefined, isReportedIn },
-        { time: this.now() },
-      );
+    if (feature !== null) this.addUse({ what: feature, isEssential: isMissed === undefined, isReportedIn });
     if (isMissed === undefined) {
       this.listener.onRefused?.({ feature: this.lastFeature });
       return;
@@ -74,11 +84,17 @@ export class UnsupportedFeatures {
 
   /** Records a feature that a child died of. A parent that exits right afterwards is assumed to have the same cause. */
   addOfChild(feature: string): void {
-    this.uses.add({ what: feature, isEssential: true, isReportedIn: () => false }, { time: this.now() });
+    this.addUse({ what: feature, isEssential: true, isReportedIn: () => false });
+  }
+
+  private addUse(use: UnsupportedUse): void {
+    this.uses.add(use, { time: this.kernel.now });
+    this.watch?.onRefusal(this.program, use.what, this.kernel.now);
   }
 
   /** Call after each event. */
   settle(): void {
+    if (!this.uses.isEmpty) this.watch?.onActivity(this.kernel.now);
     if (this.pendingChecks.length === 0) return;
     const checks = this.pendingChecks;
     this.pendingChecks = [];
@@ -92,12 +108,21 @@ export class UnsupportedFeatures {
   private withDiagnosis(end: ProcessEnd): ProcessEnd {
     const { code, signal, error } = end;
     if (code === 0 || signal !== undefined || this.uses.isEmpty) return end;
-    const cause = this.uses.causeOfDeath({ time: this.now() }, this.output, true);
+    const cause = this.uses.causeOfDeath(
+      { time: this.kernel.now },
+      this.output,
+      true,
+      error === undefined ? this.watch : null,
+    );
     if (cause === null) return end;
     if (error !== undefined)
       return isReportedIn(thrownBy(error).error) ? { ...end, unsupported: cause } : end;
     this.listener.onOutput('stderr', diagnosisLine(cause, 'the simulator'));
-    const exit = unexpectedExit({ process: '', code, signal: null }, this.output.since(0));
+    const exit = unexpectedExit(
+      { process: '', code, signal: null },
+      this.output.since(0),
+      this.kernel.semantics,
+    );
     return { ...end, unsupported: cause, printed: { error: exit.error, log: exit.log } };
   }
 

@@ -286,7 +286,7 @@ class ServersRun {
     await this.control
       .ask((remote, done) => remote.bootstrap(done))
       .catch((error: Error) => {
-        const unsupported = unsupportedStartIn(error.message);
+        const unsupported = unsupportedStartIn(error.message, this.sim.semantics);
         if (unsupported === undefined) throw new StartError(error.message, { cause: error });
         this.sim.observer(unsupported);
         throw new UnsupportedStartError(error.message, { cause: error });

@@ -30,7 +30,7 @@ import {
 import { defaultLimitsFor } from './legacy-process-setup.ts';
 import { endAll, notifyParent, reparentChildren } from './orphans.ts';
 import { ProcessSignals } from './process-signals.ts';
-import { executableOf, startedAs } from './program-names.ts';
+import { executableOf, scriptOf, startedAs } from './program-names.ts';
 import { enforcedBy, type Limits, ResourceLimits } from './resource-limits.ts';
 import { releaseLocks } from './robust-list.ts';
 import type { Attachments } from './shared-memory.ts';
@@ -76,6 +76,8 @@ export class LinuxProcess implements Process {
   realId: number;
   readonly job: Job;
   program: string;
+  /** The script of an interpreter. Empty for any other program. */
+  script: string;
   parent: Process | null;
   group: number;
   session: number;
@@ -125,6 +127,7 @@ export class LinuxProcess implements Process {
     this.realId = tracee.tid;
     this.job = job;
     this.program = parent?.program ?? job.name;
+    this.script = parent?.script ?? '';
     this.parent = parent;
     this.isNew = parent === null;
     this.group = parent?.group ?? this.id;
@@ -292,6 +295,7 @@ export class LinuxProcess implements Process {
     leader.hasEnded = false;
     this.hasExecuted = true;
     this.program = startedAs(this.realId);
+    this.script = scriptOf(this.realId, this.program);
     this.isNew = false;
     this.machine.runState.afterExec?.();
     this.detachAll();
@@ -359,7 +363,7 @@ export class LinuxProcess implements Process {
     if (this.id === INIT) endAll([...machine.processes.values()]);
     reparentChildren(this);
     Pidfd.notifyExit(this);
-    const cause = this.unsupported.causeOfDeath(code, this.job.finalOutput);
+    const cause = this.unsupported.onExit(code, this.job.finalOutput);
     if (this.job.process === this) machine.jobEnded(this.job, code, cause);
     else this.reportCrash(leader.tracee.status & 0x7f, cause);
     if (parent === null) return;

@@ -12,7 +12,19 @@ export function executableOf(tid: number): string {
  * right after execve(2), because servers overwrite their arguments.
  */
 export function startedAs(tid: number): string {
-  const [first = ''] = outside(() => readFileSync(`/proc/${tid}/cmdline`, 'utf8')).split('\0', 1);
+  const [first = ''] = argumentsOf(tid);
   // Login shells get a leading dash.
   return basename(first).replace(/^-/, '') || executableOf(tid);
+}
+
+const INTERPRETER = /^(?:python|pypy|node|perl|ruby|php|lua|java|dotnet|(?:ba|da)?sh)[\d.]*$/;
+
+/** Returns the script, module or archive that an interpreter was started with, or an empty string for any other program. */
+export function scriptOf(tid: number, program: string): string {
+  if (!INTERPRETER.test(program)) return '';
+  return basename(argumentsOf(tid).find((argument, i) => i > 0 && !argument.startsWith('-')) ?? '');
+}
+
+function argumentsOf(tid: number): string[] {
+  return outside(() => readFileSync(`/proc/${tid}/cmdline`, 'utf8')).split('\0');
 }

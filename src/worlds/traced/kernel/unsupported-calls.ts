@@ -1,4 +1,5 @@
 import { CRASH_SIGNALS } from '../../../../histories/excuses.ts';
+import { SurvivalWatch, survivalsOf } from '../../servers/survived-refusals.ts';
 import { FinalOutput, type Progress, UnsupportedUses } from '../../servers/unsupported-features.ts';
 import { numbersOf } from '../trace/calls.ts';
 import { ERRNO } from './errno.ts';
@@ -31,7 +32,7 @@ function isOwnError(signal: number): boolean {
   return (bitOf(signal) & FAULTS) !== 0n || CRASH_SIGNALS.get(signal) === 'SIGABRT';
 }
 
-type Owner = Pick<Process, 'machine'> & { readonly job: Job };
+type Owner = Pick<Process, 'machine' | 'program'> & { readonly job: Job; readonly script: string };
 
 /** Records the unsupported system calls of a traced process, to decide at its exit whether it died of one. */
 export class UnsupportedCalls implements UnsupportedLog {
@@ -41,6 +42,8 @@ export class UnsupportedCalls implements UnsupportedLog {
   private calls = 0;
   /** The cause of death of the child that failed last. A shell or a supervisor may fail in turn. */
   private childFailure = new UnsupportedUses();
+  /** Null until the first refusal. */
+  private watch: SurvivalWatch | null = null;
 
   constructor(process: Owner) {
     this.process = process;
@@ -59,33 +62,48 @@ export class UnsupportedCalls implements UnsupportedLog {
     this.process.job.refused ??= new Set();
     this.process.job.refused.add(what);
     this.uses.add({ what, isEssential, isReportedIn, thread: thread.id }, this.now);
+    this.watchSurvival(what, thread.id);
     return errno;
   }
 
   onCall(thread: Thread): void {
-    if (this.uses.isEmpty) return;
     const { call } = thread;
+    if (this.watch !== null) {
+      const { now } = this.process.machine;
+      if (PROGRESS_CALLS.has(call)) this.watch.onServing(now, thread.id);
+      else this.watch.onActivity(now);
+    }
+    if (this.uses.isEmpty) return;
     if (PROGRESS_CALLS.has(call)) this.uses.tolerate(thread.id);
     if (!IDENTITY_CALLS.has(call) && !(PRINT_CALLS.has(call) && thread.int(0) <= 2)) this.calls++;
   }
 
   onChildFailed(cause: string | null): void {
     this.childFailure = new UnsupportedUses();
-    if (cause !== null)
-      this.childFailure.add(
-        { what: cause, isEssential: true, isReportedIn: () => false },
-        { time: this.now.time },
-      );
+    if (cause === null) return;
+    this.watchSurvival(cause);
+    this.childFailure.add(
+      { what: cause, isEssential: true, isReportedIn: () => false },
+      { time: this.now.time },
+    );
   }
 
-  /** Returns the unsupported feature that caused the process to exit with this code, or null. */
-  causeOfDeath(code: number, output: FinalOutput = new FinalOutput()): string | null {
+  /** Records the exit of the process. Returns the unsupported feature that caused it, or null. */
+  onExit(code: number, output: FinalOutput = new FinalOutput()): string | null {
+    if (code === 0) this.watch?.onSuccess();
     const signal = code > 128 && code <= 128 + SIGRTMAX ? code - 128 : 0;
     if (code === 0 || (signal !== 0 && !isOwnError(signal))) return null;
     return (
-      this.childFailure.causeOfDeath({ time: this.now.time }, output, signal === 0) ??
-      this.uses.causeOfDeath(this.now, output, signal === 0)
+      this.childFailure.causeOfDeath({ time: this.now.time }, output, signal === 0, this.watch) ??
+      this.uses.causeOfDeath(this.now, output, signal === 0, this.watch)
     );
+  }
+
+  private watchSurvival(feature: string, thread?: number): void {
+    const { machine, job, program, script } = this.process;
+    if (machine.semantics.broadExitExcuses) return;
+    this.watch ??= new SurvivalWatch(survivalsOf(machine.runState));
+    this.watch.onRefusal(`${job.name} ${program} ${script}`, feature, machine.now, thread);
   }
 
   private get now(): Progress {

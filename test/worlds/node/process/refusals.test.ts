@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag node-internals
 import { expect, test, vi } from 'vitest';
+import { NEWEST } from '../../../../src/core/world/semantics.ts';
 import { UnsupportedFeatures } from '../../../../src/worlds/node/process/unsupported-features.ts';
 
 test.each([
@@ -13,7 +14,8 @@ test.each([
   const onRefused = vi.fn();
   const refusals = new UnsupportedFeatures(
     { onOutput() {}, onLoaded() {}, onListening() {}, onExit() {}, onRefused },
-    () => 0,
+    { now: 0, semantics: NEWEST, survivals: new Map() },
+    'server.mjs',
   );
   refusals.add('an addon', () => false);
   refusals.listener.onLoaded();

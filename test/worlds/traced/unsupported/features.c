@@ -34,6 +34,7 @@ int main(int argc, char **argv) {
       listen(listener, 10);
     }
     if (!strcmp(step, "accept")) accept(listener, 0, 0);
+    if (!strcmp(step, "once") && mkdir(argv[++i], 0700) < 0) return fprintf(stderr, "error: the log is damaged\n"), 1;
     if (!strcmp(step, "abort")) abort();
     if (!strcmp(step, "fail")) return 1;
   }

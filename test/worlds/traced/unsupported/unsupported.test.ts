@@ -16,6 +16,8 @@ const run = (steps: string) =>
 const start = (steps: string, host = 'a') => run(steps).replace('run', 'start').replace("'a'", `'${host}'`);
 const shell = (script: string) => `await host('a').run('sh', { args: ['-c', ${JSON.stringify(script)}] });`;
 
+const LONG_SLEEP = 'sleep sleep sleep sleep';
+
 /** Tests that end in `unknown`, with the feature that the reason names. */
 const UNKNOWN: Readonly<Record<string, readonly [body: string, feature: string]>> = {
   'a command that reports the error': [run('semget perror fail'), 'semget'],
@@ -32,6 +34,8 @@ const UNKNOWN: Readonly<Record<string, readonly [body: string, feature: string]>
     `${start('listen accept semget abort')} await fetch('http://a/');`,
     'semget',
   ],
+  'a command that gives up after a retry': [run(`semget ${LONG_SLEEP} semget perror fail`), 'semget'],
+  'a program that survived another refusal': [`${run('vsock')} ${run('semget fail')}`, 'semget'],
   'a command whose failure the test catches': [`try { ${run('semget fail')} } catch {}`, 'semget'],
 };
 
@@ -47,8 +51,14 @@ const INVALID: Readonly<Record<string, string>> = {
   'another child of the shell': shell('./features semget fail; ./features fail; exit $?'),
   'a crash of another program': `${start('listen accept abort', 'b')} try { ${run('semget fail')} } catch {}
     await fetch('http://b/').catch(() => {}); await sleep(100);`,
+  'a refusal that an earlier command survived': `${run('semget')} ${run('semget complain fail')}`,
+  'a refusal that another host survived': `${start('semget perror listen accept', 'b')} ${run('semget perror fail')}`,
+  'a refusal that the process survived long before': run(`semget ${LONG_SLEEP} semget complain fail`),
   'an invariant that failed before': `always(false, 'it holds'); ${run('semget fail')}`,
 };
+
+const DIED_OF_SEMGET =
+  'server on n1 ended because semget is not supported in virtual time; try --world linux. Its own message: cannot go on: Function not implemented';
 
 const PASSING = {
   single: run('work'),
@@ -86,7 +96,7 @@ export const system = {
     const invoke = async ({ f, value }) => ({ type: 'ok', value: f === 'read' ? [...added] : (added.push(value), value) });
     return {
       nodes: { default: 1, min: 1, max: 1 }, startsWithin: 5e9,
-      processes: () => [{ name: 'server', command: ${command} }],
+      processes: (node) => [{ name: 'server', command: ${command} }],
       ready: async () => ${ready},
       newClient: () => ({ async open() {}, invoke, async close() {} }),
     };
@@ -108,10 +118,16 @@ describe.runIf(canRun)('features that Momus does not support', () => {
       'node.test.mjs': testFile({
         ...Object.fromEntries(programs),
         itself: "new (await import('node:inspector')).Session().connect();",
+        survived: "for (const code of '01') await host('h' + code).run('./probes.mjs', { args: [code] });",
       }),
+      'probes.mjs': `${INSPECT} try { use(); } catch {} process.exit(Number(process.argv[2]));`,
       'dies-at-start.mjs': system(features('semget perror fail'), false),
       'dies-later.mjs': system(features('listen sleep semget perror fail'), true),
       'crashes.mjs': system(features('semget listen sleep complain abort'), true),
+      'rejects-its-data.mjs': system(
+        "[here('features'), 'semget', 'once', node.data + '/log', 'listen', 'accept']",
+        true,
+      ),
       'threads.mjs': system(features('thread listen accept'), true),
       'node-at-start.mjs': system("[process.execPath, here('uncaught.mjs')]", false),
     });
@@ -170,13 +186,14 @@ describe.runIf(canRun)('features that Momus does not support', () => {
       false,
       false,
       'unknown',
+      false,
     ]);
     for (const record of records.slice(0, 3)) expect(reasonOf(record)).toContain('node:inspector');
   });
 
   test.each([
-    ['dies-at-start.mjs', 'virtual', 'server on n1 ended because semget is not supported'],
-    ['dies-later.mjs', 'virtual', 'server on n1 ended because semget is not supported'],
+    ['dies-at-start.mjs', 'virtual', DIED_OF_SEMGET],
+    ['dies-later.mjs', 'virtual', DIED_OF_SEMGET],
     ['node-at-start.mjs', 'sim', "node:inspector can't be used in a simulation"],
   ])('a spec test gives unknown: %s', async (file, world, reason) => {
     const { records, code } = await specTest(file, world);
@@ -189,6 +206,13 @@ describe.runIf(canRun)('features that Momus does not support', () => {
     expect(records[0]?.crashes[0]?.error).toBe(
       'server was ended by SIGABRT: it last printed: the balance is wrong',
     );
+    expect(code).toBe(1);
+  });
+
+  test('a restart that fails after a survived probe is a crash with its own message', async () => {
+    const flags = '--world virtual --nemesis kill:interval=300ms,duration=100ms --time-limit 1s --settle 0s';
+    const { records, code } = await momusTest('./rejects-its-data.mjs', ...flags.split(' '));
+    expect(records[0]?.crashes[0]?.error).toBe('server: error: the log is damaged');
     expect(code).toBe(1);
   });
 
