@@ -7,24 +7,28 @@ import { sleep } from '../src/core/generator/pace.ts';
 import { chain, phases } from '../src/core/generator/sequence.ts';
 import type { Nanos } from '../src/core/world/nanos.ts';
 import { API_CHECKS } from '../src/core/world/server-api.ts';
-import { RETRY_DELAY, TRIES } from './shared/final-reads.ts';
+import { claimsConvergence } from './guarantees/checkers-for.ts';
+import { pauseBeforeRound, RETRY_DELAY, TRIES } from './shared/final-reads.ts';
 import type { WorkloadOptions } from './shared/workload.ts';
 
 /** A sequence of operations and pauses. Each operation is answered with its completion. */
 type Steps<Result> = Iterable<Draft | Nanos, Result, Op>;
 
 /** The finale of the workload `compare`: it dumps all nodes, compares with the reference node, restarts, and dumps again. */
-export function compareFinale({ nodes, api }: WorkloadOptions): Generator {
+export function compareFinale(options: WorkloadOptions): Generator {
+  const { nodes, api } = options;
   const checks = api?.checks ?? API_CHECKS;
+  const bound =
+    checks.includes('replicas') && claimsConvergence(options) ? options.convergenceBound : undefined;
   let hasReference = false;
   let completion: Op;
 
   function* finale(): Steps<void> {
-    if (!(yield* dumpUntilStable(nodes))) return;
+    if (!(yield* dumpUntilStable(nodes, bound))) return;
     for (let tries = 0; hasReference && tries < TRIES; tries++)
       if ((yield { f: 'compare', value: null, node: nodes[0] }).type === 'ok') break;
     if (checks.includes('restart') && (yield* untilOk({ f: 'restart', value: null })))
-      yield* dumpUntilStable(nodes);
+      yield* dumpUntilStable(nodes, bound);
   }
 
   const steps = finale()[Symbol.iterator]();
@@ -45,11 +49,20 @@ export function compareFinale({ nodes, api }: WorkloadOptions): Generator {
 
 const DONE: Generator = { next: () => 'done' };
 
-/** Dumps all nodes in rounds, until two consecutive rounds are equal on all nodes. Returns false if a node never responds. */
-function* dumpUntilStable(nodes: readonly string[]): Steps<boolean> {
+/**
+ * Dumps all nodes in rounds, until two consecutive rounds are equal on all nodes. It gives up after `TRIES` rounds, not counting
+ * those that differ before `bound`. Returns false if a node never responds.
+ */
+function* dumpUntilStable(nodes: readonly string[], bound: () => Nanos = () => 0): Steps<boolean> {
   let previous: unknown[] = [];
+  let waited: Nanos = 0;
   for (let round = 0; round < TRIES; round++) {
-    if (round > 0) yield RETRY_DELAY;
+    if (waited < bound() && previous.some((dump) => !isSame(dump, previous[0]))) {
+      const pause = pauseBeforeRound(waited, bound());
+      waited += pause;
+      round = 0;
+      yield pause;
+    } else if (round > 0) yield RETRY_DELAY;
     const dumps: unknown[] = [];
     for (const node of nodes) {
       const dump = yield* untilOk({ f: 'dump', value: null, node });

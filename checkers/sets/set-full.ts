@@ -49,6 +49,9 @@ export function setFull(options: SetFullOptions = {}): Checker {
   };
 }
 
+export const MAY_HAVE_DIVERGED =
+  'the last reads of the nodes differ, so the replicas may have diverged; the checker convergence requires them to agree';
+
 function checkSets(history: History, { linearizable, lastCallDecides }: Required<SetFullOptions>): Verdict {
   const findings = new Findings(history);
   const counts = { adds: 0, acknowledged: 0, reads: 0, stable: 0, neverRead: 0, stale: 0 };
@@ -107,10 +110,7 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
       );
   }
   const vacuous: string[] = [];
-  if (mayHaveDiverged)
-    vacuous.push(
-      'the last reads of the nodes differ, so the replicas may have diverged; the checker convergence requires them to agree',
-    );
+  if (mayHaveDiverged) vacuous.push(MAY_HAVE_DIVERGED);
   if (sets === 0) vacuous.push('no client performed an add or a read');
   if (unfollowed > 0)
     vacuous.push(

@@ -6,7 +6,7 @@ import { sequence } from '../../src/core/generator/sequence.ts';
 import { WAIT } from '../../src/core/generator/step.ts';
 import { eachThread } from '../../src/core/generator/threads.ts';
 import { untilOk } from '../../src/core/generator/until-ok.ts';
-import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import type { WorkloadOptions } from './workload.ts';
 
 /** Attempts per final read. A healed system should respond at once, but it may need an election first. */
@@ -14,6 +14,11 @@ export const TRIES = 5;
 export const RETRY_DELAY = 500 * MILLISECOND;
 /** Time limit for the final reads. */
 export const FINAL_READS_TIMEOUT = 60 * SECOND;
+
+/** The pause before diverging replicas are read again. It grows with the time waited, and ends at `bound` at the latest. */
+export function pauseBeforeRound(elapsed: Nanos, bound: Nanos): Nanos {
+  return Math.min(Math.max(SECOND, Math.round(elapsed / 2)), Math.max(0, bound - elapsed));
+}
 
 /** Retries an operation until it succeeds, at most `TRIES` times. */
 export function retriedUntilOk(operation: Draft): Generator {

@@ -1,5 +1,6 @@
+import { groupBy } from '../../checkers/history/operations.ts';
 import { threadOf } from '../../src/core/generator/context.ts';
-import type { Generator, Thread } from '../../src/core/generator/generator.ts';
+import type { Generator, Planned, Thread } from '../../src/core/generator/generator.ts';
 import type { Draft } from '../../src/core/generator/operations.ts';
 import { WAIT } from '../../src/core/generator/step.ts';
 import type { Nanos } from '../../src/core/world/nanos.ts';
@@ -26,15 +27,30 @@ export function readAllReplicas(
   { nodes, concurrency }: Pick<WorkloadOptions, 'nodes' | 'concurrency'>,
   reads: readonly Draft[],
 ): Generator {
-  const replicas = nodes.map(
-    (node, i): Replica => ({
-      node,
-      thread: i % concurrency,
-      queue: [...reads],
-      position: 0,
-      consecutiveFailures: 0,
-      notBefore: 0,
-    }),
+  return readQueues(
+    nodes.map((node, i) => ({ node, thread: i % concurrency, queue: [...reads] })),
+    concurrency,
+  );
+}
+
+/** Performs reads again, each on its former thread and node. It retries like `readAllReplicas`. */
+export function repeatReads(
+  { nodes, concurrency }: Pick<WorkloadOptions, 'nodes' | 'concurrency'>,
+  reads: readonly Planned[],
+): Generator {
+  const queues = [...groupBy(reads, ({ thread, node }) => `${thread} ${node}`).values()].map((queue) => {
+    const { thread, node = nodes[Number(thread) % nodes.length]! } = queue[0]!;
+    return { node, thread, queue };
+  });
+  return readQueues(queues, concurrency);
+}
+
+function readQueues(
+  queues: readonly Pick<Replica, 'node' | 'thread' | 'queue'>[],
+  concurrency: number,
+): Generator {
+  const replicas = queues.map(
+    (queue): Replica => ({ ...queue, position: 0, consecutiveFailures: 0, notBefore: 0 }),
   );
   const inFlight = new Map<Thread, Replica>();
   return {

@@ -1,6 +1,7 @@
 import type { Checker } from '../../checkers/checker.ts';
 import type { Generator, Planned } from '../../src/core/generator/generator.ts';
 import type { LivenessProperty, Promised } from '../../src/core/world/liveness.ts';
+import type { Nanos } from '../../src/core/world/nanos.ts';
 import type { AnyParameterValues, Parameters } from '../../src/core/world/parameters.ts';
 import type { ServerApi } from '../../src/core/world/server-api.ts';
 import type { Guarantee } from '../../src/core/world/system.ts';
@@ -18,6 +19,8 @@ export interface WorkloadOptions {
   readonly parameters: AnyParameterValues;
   /** The API that the system's deployment describes, if any. */
   readonly api?: ServerApi | undefined;
+  /** For a finale: returns how much longer the replicas may take to converge. Absent if they must have converged. */
+  readonly convergenceBound?: (() => Nanos) | undefined;
   /** Set for built-in workloads when a stored run replays with the operations of release 0.3. */
   readonly legacyOperations?: boolean | undefined;
   /** Whether registers never retire, as in stored runs of release 0.6 or earlier. */

@@ -28,6 +28,8 @@ export interface TestPlan {
   readonly workload: Generator;
   /** Generator of the final reads. It observes the whole run. */
   readonly finale: Generator;
+  /** Wraps the final reads in a generator that also observes the nemesis. */
+  readonly aroundFinale?: ((finale: Generator) => Generator) | undefined;
   /** Called after the final reads, unless the run was stopped. `disconnect` closes the clients' connections. */
   readonly afterFinale?: ((disconnect: () => void) => Promise<void>) | undefined;
   /** Generator of faults, or null for none. */
@@ -163,6 +165,7 @@ function heal(): Generator {
   return onNemesis(once({ f: HEAL, value: null }));
 }
 
-function finalReads({ finale, random }: TestPlan): Generator {
-  return onClients(withRandom(random.fork('finale'), finale));
+function finalReads({ finale, aroundFinale, random }: TestPlan): Generator {
+  const reads = onClients(withRandom(random.fork('finale'), finale));
+  return aroundFinale?.(reads) ?? reads;
 }

@@ -1,3 +1,4 @@
+import { MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
 import { aimedFaults, canSteer } from '../../../nemeses/assemble.ts';
 import type { NemesisOptions } from '../../../nemeses/nemesis.ts';
 import { duringBursts } from '../../../nemeses/shared/during-bursts.ts';
@@ -20,6 +21,8 @@ import { semanticsOf } from '../../core/world/semantics.ts';
 import { sitesOf } from '../../core/world/sites.ts';
 import { combineModels } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
+import { convergenceBound } from './convergence-rules.ts';
+import { withConvergingReads } from './converging-reads.ts';
 import { withFinalRetries } from './final-retries.ts';
 import { watchFailure, windsDown } from './wind-down.ts';
 
@@ -39,7 +42,9 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
     semanticsOf(spec).guessesChanges ? (f) => !guessTraits(f).readOnly : showsProgress(spec.workload),
   );
   const load = new LoadControl();
-  const newFinale = () => workload.finale(workloadOptions);
+  const bound = () => MAX_OUTAGE;
+  const newFinale = () =>
+    workload.finale({ ...workloadOptions, convergenceBound: convergenceBound(resolved, bound) });
   const retriesFinale =
     isSimulated(spec.world) &&
     (spec.fewSuccesses !== true || resolved.mustRecover) &&
@@ -55,6 +60,7 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
     steerer,
     workload: clients.workload,
     finale: retriesFinale ? withFinalRetries(newFinale, workload.name === 'kafka') : newFinale(),
+    aroundFinale: (finale) => withConvergingReads(resolved, finale, bound),
     nemesis:
       script === undefined
         ? drawnFaults(resolved, world, random.fork('nemeses'), steerer, {

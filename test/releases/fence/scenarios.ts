@@ -35,6 +35,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `reliable-broadcast --workload broadcast:logs=0.5 --nodes 3 ${SHORT} --rate 20 --seed 1 --nemesis lag:interval=100ms,behind=3`,
     fences: ['guessesChanges'],
   },
+  diverging: { command: `./diverging-server.mjs --world sim ${QUIET} --seed 1`, fences: ['readsOnce'] },
   shell: { command: `${FUNCTIONS} shell`, fences: ['ignoresShell'] },
   kills: { command: `${FUNCTIONS} kills`, fences: ['partialKills'] },
   details: { command: './details.test.mjs --seed 1', fences: ['omitsWatchDetails'] },

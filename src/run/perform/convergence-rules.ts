@@ -1,0 +1,76 @@
+import { DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
+import { runChecker } from '../../../checkers/compose.ts';
+import { ANOMALIES, type AnomalyName } from '../../../checkers/glossary/anomalies.ts';
+import { MAY_HAVE_DIVERGED } from '../../../checkers/sets/set-full.ts';
+import type { History } from '../../../histories/history.ts';
+import { claimsConvergence } from '../../../workloads/guarantees/checkers-for.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import { claimsLinearizability } from '../../core/world/claims-linearizability.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import { semanticsOf } from '../../core/world/semantics.ts';
+import { isSimulated } from '../../core/world/world.ts';
+import { isPath } from '../user-files/user-module.ts';
+
+/** The liveness properties that require updates to reach every replica. */
+const PROPERTIES: readonly string[] = ['convergence', 'delivery'];
+
+/** The checkers that require it whatever the system declares. */
+const CHECKERS: readonly string[] = ['convergence', 'pn-counter', 'strong-eventual', 'set-full'];
+
+/** The anomalies that a late update can cause. */
+const LAG_ANOMALIES: readonly string[] = [
+  'unconverged',
+  'missing',
+  'lost',
+  'lost-update',
+  'wrong-sum',
+  'undelivered',
+  'delivery',
+  'self-delivery',
+  'delivery-agreement',
+] satisfies AnomalyName[];
+
+/** Returns how long replicas may take to converge, from the first final read. Undefined if they must have converged by then. */
+export function convergenceBound(
+  { spec, system, workload, workloadOptions, liveness }: SystemTest,
+  defaultBound: () => Nanos,
+): (() => Nanos) | undefined {
+  if (semanticsOf(spec).readsOnce || claimsLinearizability(workloadOptions.guarantees)) return undefined;
+  if (spec.nodes === 1 && !claimsConvergence(workloadOptions)) return undefined;
+  // Maelstrom's workloads define their own deadline, which is the settle time.
+  if (system.name === 'maelstrom') return undefined;
+  const checked = isPath(workload.name) ? PROPERTIES : (workload.checks ?? ['convergence']);
+  const declared = liveness.find(
+    ({ property, isUnbounded }) =>
+      !isUnbounded && PROPERTIES.includes(property) && checked.includes(property),
+  );
+  if (declared === undefined) return defaultBound;
+  // In virtual time, the checkers ignore reads before a declared bound. In real time, they judge every final read.
+  return isSimulated(spec.world) || declared.within <= spec.settle
+    ? undefined
+    : () => declared.within - spec.settle;
+}
+
+/** Returns a test for whether a history has a violation that later reads may refute. Undefined if no checker requires convergence. */
+export function divergenceTest(test: SystemTest): ((history: History) => boolean) | undefined {
+  const { workload, workloadOptions } = test;
+  // A user's checker need not say what it checks.
+  const usesOwnCheckers =
+    isPath(workload.name) &&
+    (claimsConvergence(workloadOptions) ||
+      test.liveness.some(({ property }) => PROPERTIES.includes(property)));
+  const checkers = [...workload.checkers(workloadOptions), ...test.checkers].filter(
+    ({ name, guarantees = workload.checks }) =>
+      usesOwnCheckers ||
+      CHECKERS.includes(name) ||
+      guarantees?.some((guarantee) => PROPERTIES.includes(guarantee)),
+  );
+  if (checkers.length === 0) return undefined;
+  return (history) =>
+    checkers.some((checker) => mayShowLag(runChecker(checker, history, { budget: DEFAULT_BUDGET })));
+}
+
+function mayShowLag({ valid, anomalies, vacuous }: Verdict): boolean {
+  if (anomalies.length === 0) return valid === false || vacuous.includes(MAY_HAVE_DIVERGED);
+  return anomalies.some(({ kind }) => LAG_ANOMALIES.includes(kind) || !Object.hasOwn(ANOMALIES, kind));
+}
