@@ -18,6 +18,7 @@ const NORMALIZERS: Readonly<Record<string, (event: Op) => Partial<Op>>> = {
   'process/exit': ({ value }) => ({ value: fieldsOf(value).code ?? null, error: undefined }),
   // Drop the stacks and the counts of system calls.
   'process/stuck': () => ({ value: null }),
+  'process/shutdown-timeout': () => ({ value: null }),
   'process/livelock': () => ({ value: null }),
   'cluster/unrecovered': () => ({ value: null }),
   promise({ value }) {

@@ -280,7 +280,7 @@ export const KINDS = declare({
     worlds: MAINTENANCE_SUPPORT,
   },
   'maintenance/restart': {
-    about: 'shuts the servers down gracefully (SIGTERM), and restarts them',
+    about: 'shuts the servers down gracefully, and restarts them',
     fields: { node: 'node' },
     label: 'graceful restart',
     repair: null,

@@ -8,6 +8,7 @@ import type { Nanos } from './nanos.ts';
 import type { NodeLocation, NodeSite } from './node-location.ts';
 import type { RandomStream } from './random.ts';
 import type { ServerApi } from './server-api.ts';
+import type { StopRules } from './stop-rules.ts';
 import type { Observation } from './world.ts';
 
 export type { NodeLocation, NodeSite };
@@ -16,7 +17,7 @@ export type { NodeLocation, NodeSite };
  * Describes how to start, monitor and query a cluster of real servers, like Jepsen's `DB`. The world handles
  * networks, users, directories, logs, restarts and cleanup. Any method may be called again after a crash.
  */
-export interface ProcessDeployment {
+export interface ProcessDeployment extends StopRules {
   /** Programs that must be on the machine; default: none. */
   readonly requires?: readonly ServerBinary[];
   /**

@@ -77,7 +77,7 @@ export interface ServerHealth {
   readonly startsWithin: Nanos;
   /** Whether the deployment has a `recover` step, without which restarted nodes may never become ready. */
   readonly needsRecovery: boolean;
-  /** Whether all servers of a node are running, and not paused. */
+  /** Whether all servers of a node are running, and neither paused nor shutting down. */
   isUp(node: NodeId): boolean;
   /** Whether all threads of a node wait for locks without a timeout. False if threads are not visible. */
   isFrozen(node: NodeId): boolean;
@@ -92,6 +92,11 @@ export interface ServerHealth {
    * its start limit has passed, and never rejects. A node that is gone or has left the cluster stays down.
    */
   restart(node: NodeId): Promise<void>;
+  /**
+   * Repeats the graceful restarts whose shutdown a fault has interrupted or may have delayed. Call it after all other checks,
+   * because a restart may repair a stuck node.
+   */
+  retestShutdowns?(): Promise<void>;
 }
 
 /** The environment in which nodes run. Nemeses choose faults; the world injects them. */

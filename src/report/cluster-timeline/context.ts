@@ -23,7 +23,8 @@ export function faultEntries(
   end: Nanos,
   nodes: number | undefined,
 ): Candidate[] {
-  const isVoid = (span: FaultSpan) => span.kind === 'network/cut' && span.end === span.begin;
+  const isVoid = (span: FaultSpan) =>
+    (span.kind === 'network/cut' && span.end === span.begin) || history.value(span.to) === 'was under way';
   const spans = exactSpansOf(history).filter(
     (span) => struckAt(span, history) <= end && !isVoid(span) && hadEffect(span, history),
   );

@@ -27,7 +27,7 @@ const MAX_OPERATIONS = 6;
 const MAX_SUSPECTS = 2;
 
 export function isStuck({ kind }: Anomaly): boolean {
-  return ['unresponsive', 'deadlock', 'livelock', 'never-recovered'].includes(kind);
+  return ['unresponsive', 'deadlock', 'livelock', 'never-recovered', 'hung-shutdown'].includes(kind);
 }
 
 /** The node of the event that is the violation, if there is one. */

@@ -1,6 +1,7 @@
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { problemWithAssertions } from '../../core/world/log-assertion.ts';
+import { problemWithStopRules } from '../../core/world/stop-rules.ts';
 import type { Deployment } from '../../core/world/system.ts';
 
 /** Calls a user's `deploy` and validates the result. Throws a `UsageError` prefixed with `where` if either step fails. */
@@ -34,6 +35,7 @@ function problemWith(deployment: unknown): string | undefined {
     return `the result of deploy has no function "${missing}"; it needs ${needed.join(', ')}`;
   if (!isServers && /^class\b/.test(Function.prototype.toString.call(fields.program)))
     return 'deploy returns a class as its program; write program: (context) => new MyProgram(context)';
-  if (isServers && !('greetings' in fields)) return problemWithAssertions(fields.assertions);
+  if (isServers && !('greetings' in fields))
+    return problemWithAssertions(fields.assertions) ?? problemWithStopRules(fields);
   return undefined;
 }

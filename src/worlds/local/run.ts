@@ -151,7 +151,9 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     for (const location of cluster.nodes) prepareLocation(location, cluster.nodes, deployment);
     if (cluster.hasEnded) throw new Error('the run has ended');
     const devices = await makeNamespaces(testbed.lease, nodes.length, await loadLibc());
-    testbed.connect(devices, { nodes, faultyClients, capture, breaks: faults.has('network/reset') });
+    // A graceful restart resets the connections of a server that waits for its clients.
+    const breaks = faults.has('network/reset') || this.mayInject('maintenance/');
+    testbed.connect(devices, { nodes, faultyClients, capture, breaks });
   }
 
   protected async tearDown(): Promise<Artifacts> {
@@ -167,7 +169,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
   }
 
   /** Whether the run may inject faults of this kind. */
-  private mayInject(kind: 'clock/' | 'disk/'): boolean {
+  private mayInject(kind: 'clock/' | 'disk/' | 'maintenance/'): boolean {
     return [...this.options.faults].some((fault) => fault.startsWith(kind));
   }
 

@@ -20,6 +20,7 @@ const COMMAND_TIMEOUT_MS = 180_000;
  *   namespace, because the host's processes must never be signalled.
  * - `begun` waits until every `unshare` has created its namespace.
  * - `signal NAME` signals all members, and `end` kills them until no server is left.
+ * - `signal_main NAME` signals only the children of each namespace's first process, which is a shell.
  * - `abandon` kills the commands that are still running.
  */
 const processFunctions = (run: string) => `
@@ -45,6 +46,12 @@ begun() {
   done
 }
 signal() { members=$(members); [ -z "$members" ] || kill "-$1" $members 2>/dev/null; }
+parent() { sed -n 's/^PPid:[[:space:]]*//p' "/proc/$1/status" 2>/dev/null; }
+signal_main() {
+  for member in $(members); do
+    [ ! -f "$here/servers/$(parent "$(parent "$member")")" ] || kill "-$1" "$member" 2>/dev/null
+  done
+}
 abandon() {
   for file in "$here"/commands/*; do
     ! grep -qsF ${run} "/proc/${'$'}{file##*/}/cmdline" || kill -KILL "-${'$'}{file##*/}"
@@ -117,7 +124,11 @@ export function machineProcesses(
         ...(input === undefined ? { stdin: 'ignore' } : { input }),
       });
     },
-    terminate: () => session.run(`. "$here/processes"; begun; signal TERM; :`),
+    // Other signals than SIGTERM have other meanings for a server's children, as in PostgreSQL.
+    terminate: (_, signal) =>
+      session.run(
+        `. "$here/processes"; begun; ${signal === 'SIGTERM' ? 'signal' : 'signal_main'} ${signal.slice('SIG'.length)}; :`,
+      ),
     async kill() {
       await session.run(`. "$here/processes"; end`);
     },

@@ -78,6 +78,12 @@ export class ServersRun extends ClusterRun<CommandProcesses> {
     this.startMonitors();
   }
 
+  /** The clients' connections are recognized by their address, so no node may share it. */
+  protected override canDisconnectClients(node: NodeId): boolean {
+    const { client } = this.hosts.host(node).traits;
+    return client !== undefined && this.cluster.nodes.every(({ address }) => address !== client);
+  }
+
   /** Explains a server's last exit if only its ssh connection broke. The server is then killed and restarted. */
   private explainDisconnection(node: NodeId): Excuse | undefined {
     const { exit, processes } = this.cluster.node(node);

@@ -5,6 +5,7 @@ import { Deadline } from '../../core/watchdog/deadline.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { MemberOperator, NodeLocation, ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { randomOf } from '../../core/world/random.ts';
+import type { StopRules } from '../../core/world/stop-rules.ts';
 import type { Artifacts, Observation, ServerHealth, ServerListener, World } from '../../core/world/world.ts';
 import { every } from './every.ts';
 import { checkIntegrity } from './integrity.ts';
@@ -15,6 +16,8 @@ import { Operator } from './operator.ts';
 import { aborted, RealTimers } from './real-time.ts';
 import { type ClusterDeployment, ServerCluster, type ServerNode } from './server-cluster.ts';
 import type { ServerProcesses } from './server-processes.ts';
+import { clockJumpOf, type LinkChange, linkFault } from './shutdown-world.ts';
+import { Shutdowns } from './shutdowns.ts';
 import { Supervisor } from './supervisor.ts';
 import type { ExitListener } from './unexpected-exit.ts';
 
@@ -23,6 +26,7 @@ const LOG_POLL_MS = 50;
 
 export interface ClusterRunOptions<Processes> {
   readonly deployment: ClusterDeployment &
+    StopRules &
     Pick<ProcessDeployment, 'members' | 'operator' | 'lastEnd' | 'mayEnd' | 'maintenance' | 'integrity'>;
   readonly locations: readonly NodeLocation[];
   /** Creates the process group of a node. Called by the constructor, so it must not use the run yet. */
@@ -60,6 +64,8 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   private readonly integrity: ProcessDeployment['integrity'];
   private readonly listeners: ((observation: Observation) => void)[] = [];
   private serverListener: ServerListener | undefined;
+  private parts: WorldParts | undefined;
+  private clockJumps: Nanos = 0;
   private startTime = process.hrtime.bigint();
 
   constructor({ deployment, locations, processesOf, onStart, explainExit }: ClusterRunOptions<Processes>) {
@@ -88,9 +94,29 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
       cluster.run(node, ['sync', '-f', cluster.node(node).location.data]).catch(() => {});
     this.operator = deployment.operator ?? (changes && new Operator({ cluster, changes, report, sync }));
     this.integrity = deployment.integrity;
-    this.health = healthOf(cluster, deployment);
+    this.health = {
+      ...healthOf(cluster, deployment),
+      retestShutdowns: () => this.maintainer.retestShutdowns(),
+    };
+    const shutdowns = new Shutdowns({
+      cluster,
+      deployment,
+      report,
+      world: {
+        changeLink: (node, change) => this.changeLink(node, change),
+        diskExposure: (node) => this.diskFaults.of(node),
+        clockJumps: () => this.clockJumps,
+        stacks: () => [],
+      },
+    });
     // Real-time runs are not deterministic, so a fixed seed is good enough for the maintainer.
-    this.maintainer = new Maintainer({ cluster, deployment, report, random: randomOf('maintenance') });
+    this.maintainer = new Maintainer({
+      cluster,
+      shutdowns,
+      deployment,
+      report,
+      random: randomOf('maintenance'),
+    });
     this.supervisor = new Supervisor({
       cluster,
       deployment,
@@ -139,8 +165,13 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   /** Returns this run as the `World` that the controller sees. `signal` aborts the run. */
   asWorld(parts: WorldParts, signal: AbortSignal | undefined): World {
     const { integrity } = this;
+    this.parts = parts;
     return {
       ...parts,
+      inject: (fault, onStrike) => {
+        this.clockJumps += clockJumpOf(fault);
+        return parts.inject(fault, onStrike);
+      },
       ...(integrity && { checkIntegrity: () => checkIntegrity(integrity, this.cluster) }),
       nodes: this.cluster.nodes.map(({ id }) => id),
       now: () => this.now(),
@@ -154,6 +185,17 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
       observe: (listener) => void this.listeners.push(listener),
       run: (body) => Promise.race([body(), this.failure, aborted(signal)]),
     };
+  }
+
+  protected canDisconnectClients(_node: NodeId): boolean {
+    return true;
+  }
+
+  private async changeLink(node: NodeId, change: LinkChange): Promise<unknown> {
+    const fault = linkFault(node, change);
+    if (this.cluster.hasEnded || this.parts?.can(fault.kind) !== true || !this.canDisconnectClients(node))
+      throw new Error(`cannot ${change} the link between ${node} and its clients`);
+    return this.parts.inject(fault);
   }
 
   /** Reports the servers' new output and their roles. */
@@ -191,7 +233,8 @@ function healthOf<Processes extends ServerProcesses>(
   return {
     startsWithin,
     needsRecovery: recover !== undefined,
-    isUp: (node) => cluster.running(node) && !cluster.node(node).processes.paused,
+    isUp: (node) =>
+      cluster.running(node) && !cluster.node(node).processes.paused && !cluster.isStopping(node),
     isFrozen: () => false,
     work: () => 0,
     probe: async (node) => (await cluster.probe(node)) ?? null,

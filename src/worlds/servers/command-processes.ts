@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
+import type { StopSignal } from '../../core/world/stop-rules.ts';
 import { lastLines } from './crash-cause.ts';
 import { ProcessLog } from './process-log.ts';
 import { CommandError, type CommandOptions, type ServerProcesses } from './server-processes.ts';
@@ -38,8 +39,8 @@ export interface NodeCommands {
   run(command: readonly string[], options: CommandOptions): PromiseLike<CommandResult>;
   /** Explains why a server could not be started, if its own result would be misleading. */
   whyNot?(server: ServerProcess): string | undefined;
-  /** Sends SIGTERM to these servers. */
-  terminate(servers: readonly ServerCommand[]): unknown;
+  /** Sends a signal to these servers. */
+  terminate(servers: readonly ServerCommand[], signal: StopSignal): unknown;
   /** Kills every process with SIGKILL, and resolves when none is left. */
   kill(): Promise<void>;
   /** Suspends every process. */
@@ -63,7 +64,7 @@ export class CommandProcesses implements ServerProcesses {
   paused = false;
   private readonly options: CommandProcessesOptions;
   private running: readonly ServerCommand[] = [];
-  /** The servers that have been sent SIGTERM, and have not been killed. */
+  /** The servers that have been sent a stop signal, and have neither exited nor been killed. */
   private stopping: readonly ServerCommand[] = [];
   private readonly logs = new Map<string, ProcessLog>();
 
@@ -74,10 +75,11 @@ export class CommandProcesses implements ServerProcesses {
 
   /** Whether all started processes are still running. */
   get alive(): boolean {
-    return (
-      this.running.length > 0 &&
-      this.running.every(({ exitCode, signalCode }) => exitCode === null && signalCode === null)
-    );
+    return this.running.length > 0 && this.running.every(isRunning);
+  }
+
+  get isStopping(): boolean {
+    return this.stopping.length > 0;
   }
 
   start(processes: readonly ServerProcess[]): void {
@@ -94,12 +96,17 @@ export class CommandProcesses implements ServerProcesses {
     return wasAlive;
   }
 
+  async terminate(signal: StopSignal): Promise<void> {
+    if (!this.isStopping) this.stopping = this.running.filter(isRunning);
+    await this.options.commands.terminate(this.stopping.toReversed(), signal);
+  }
+
   /** Sends SIGTERM, and kills whatever remains after a grace period. */
   async stop(): Promise<void> {
     const { running } = this;
     this.running = [];
     this.stopping = running;
-    await this.options.commands.terminate([...running].reverse());
+    await this.options.commands.terminate([...running].reverse(), 'SIGTERM');
     await Promise.race([Promise.all(running), sleep(STOP_GRACE_MS, undefined, { ref: false })]);
     await this.kill();
   }
@@ -143,6 +150,7 @@ export class CommandProcesses implements ServerProcesses {
     const child = commands.start(server, log.file);
     void child.then(({ exitCode, signal, originalMessage }) => {
       const wasAsked = this.stopping.includes(child);
+      this.stopping = this.stopping.filter((other) => other !== child);
       if (!wasAsked && !this.running.includes(child)) return;
       const end = { process: server.name, code: exitCode ?? null, signal: signal ?? null };
       const didStart = end.code !== null || end.signal !== null;
@@ -160,4 +168,8 @@ export class CommandProcesses implements ServerProcesses {
     }
     return log;
   }
+}
+
+function isRunning({ exitCode, signalCode }: ServerCommand): boolean {
+  return exitCode === null && signalCode === null;
 }

@@ -7,16 +7,16 @@ import type { RandomStream } from '../../core/world/random.ts';
 import { CORRUPTION, type Observation } from '../../core/world/world.ts';
 import { HAS_LEFT } from './process-faults.ts';
 import type { ServerCluster } from './server-cluster.ts';
+import type { Shutdowns } from './shutdowns.ts';
 import { within } from './within.ts';
 
-/** Timeout for an operation or a shutdown. */
+/** Timeout for an operation. */
 const TIMEOUT_MS = 10_000;
 
 export interface MaintainerOptions {
-  readonly cluster: Pick<
-    ServerCluster,
-    'node' | 'members' | 'upgrades' | 'killsOf' | 'hasEnded' | 'start' | 'run'
-  >;
+  readonly cluster: ServerCluster;
+  /** Without it, a shutdown silently ends with a kill after `TIMEOUT_MS` (`Semantics.killsSlowShutdowns`). */
+  readonly shutdowns?: Shutdowns | undefined;
   readonly deployment: Pick<ProcessDeployment, 'maintenance'>;
   readonly random: RandomStream;
   report(observation: Observation): void;
@@ -40,9 +40,21 @@ export class Maintainer {
     return this.tasks.size > 0;
   }
 
-  /** Waits for the work in progress. */
+  /** Waits for the work in progress. All faults must have healed. */
   async finish(): Promise<void> {
+    const { shutdowns } = this.options;
+    if (shutdowns !== undefined) await shutdowns.enforceBound((node) => this.tasks.has(`${node} restart`));
     await Promise.all(this.tasks.values());
+  }
+
+  /** See `ServerHealth.retestShutdowns`. */
+  async retestShutdowns(): Promise<void> {
+    const { cluster, shutdowns } = this.options;
+    await shutdowns?.retest(async (node) => {
+      this.begin({ kind: 'maintenance/restart', node });
+      await this.finish();
+      await cluster.recover();
+    });
   }
 
   /** Starts the work and returns immediately, with the outcome for the history. */
@@ -86,12 +98,13 @@ export class Maintainer {
   }
 
   private async restart(node: NodeId): Promise<void> {
-    const { cluster } = this.options;
+    const { cluster, shutdowns } = this.options;
     const server = cluster.node(node);
     const kills = cluster.killsOf(node);
-    await (server.processes.shutDown?.(TIMEOUT_MS) ?? server.processes.stop());
+    const hasExited = await (shutdowns?.stop(node) ?? server.processes.shutDown?.(TIMEOUT_MS));
     // If a fault killed the node during the shutdown, leave it down: the nemesis decides when it starts again.
     if (cluster.killsOf(node) !== kills || server.gone) throw new Error('the node was killed meanwhile');
     await cluster.start(node);
+    if (hasExited === false) throw new Error('the node did not exit, and was killed');
   }
 }

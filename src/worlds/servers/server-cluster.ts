@@ -72,18 +72,21 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   isRecovering = false;
   /** The directory of the version to which each node was upgraded. */
   readonly upgrades = new Map<NodeId, string>();
+  /** The nodes whose graceful shutdown is being awaited, oldest first. */
+  readonly signalled = new Set<NodeId>();
+  /** Creates a deadline from a duration in ms. */
+  readonly limit: (time: number) => TimeLimit;
   private readonly killCounts = new Map<NodeId, number>();
   private readonly servers: ReadonlyMap<NodeId, ServerNode<Processes>>;
   private readonly deployment: ClusterDeployment;
-  private readonly onStart: (node: ServerNode<Processes>) => void;
-  private readonly limit: (time: number) => TimeLimit;
+  private readonly onStart: (node: ServerNode) => void;
   private ended = false;
 
-  /** `onStart` is called at each start. `limit` creates a deadline from a duration in ms. */
+  /** `onStart` is called at each start. */
   constructor(
     servers: readonly ServerNode<Processes>[],
     deployment: ClusterDeployment,
-    onStart: (node: ServerNode<Processes>) => void,
+    onStart: (node: ServerNode) => void,
     limit: (time: number) => TimeLimit = deadlineAfter,
   ) {
     this.nodes = servers.map(({ location }) => location);
@@ -121,9 +124,14 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     return this.node(id).processes.alive;
   }
 
+  /** Whether some of the node's servers are still running after their stop signal. */
+  isStopping(id: NodeId): boolean {
+    return this.signalled.has(id) && this.node(id).processes.isStopping === true;
+  }
+
   async start(id: NodeId, options: StartOptions = { bootstrap: false }): Promise<void> {
     const server = this.node(id);
-    if (server.processes.alive || this.departures.get(id) === 'left') return;
+    if (server.processes.alive || this.isStopping(id) || this.departures.get(id) === 'left') return;
     // Leftover processes would get in the way of the new ones.
     await server.processes.kill();
     if (this.ended) throw new Error('the run has ended');

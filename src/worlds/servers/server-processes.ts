@@ -1,4 +1,5 @@
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
+import type { StopSignal } from '../../core/world/stop-rules.ts';
 
 /** The processes of one node, in any world. They are started together, and faults hit them together. */
 export interface ServerProcesses {
@@ -14,6 +15,10 @@ export interface ServerProcesses {
   stop(): Promise<void>;
   /** Sends SIGTERM and waits for the servers to exit, if `stop` does not. Kills them after `within` ms. */
   shutDown?(within: number): Promise<void>;
+  /** Sends a signal to the servers, whose exits are expected from then on. Absent in worlds without graceful restarts. */
+  terminate?(signal: StopSignal): Promise<void>;
+  /** Whether a server is still running after `terminate`. */
+  readonly isStopping?: boolean;
   /** Runs a command to completion and returns its output. Rejects with a `CommandError` if it fails. */
   run(command: readonly string[], options?: CommandOptions): Promise<string>;
   /** Returns the last lines that a process has printed since its start. */

@@ -26,8 +26,6 @@ import type { Scheduling } from './schedule/scheduling.ts';
 import { placeSetupDirectory } from './setup-directory.ts';
 import type { Command } from './trace/launch.ts';
 
-const SIGTERM = 15;
-
 /** The servers of one node as traced Linux processes on a `VirtualKernel`. */
 export class TracedServers implements NodeServers {
   private readonly options: NodeServersOptions;
@@ -182,12 +180,16 @@ export class TracedServers implements NodeServers {
     this.run(job, command, env, undefined, installedIn);
   }
 
-  terminate(): void {
+  terminate(signal: number): void {
     for (const job of this.servers) {
       this.stopping.add(job);
       job.isStopping = true;
       this.machine.at(this.machine.now, () => {
-        if (!job.isOver) outside(() => job.process?.signals.receive(signalFrom(null, SIGTERM)));
+        if (job.isOver) return;
+        // A program that has not begun has no signal handler.
+        if (job.process === undefined && !this.options.sim.semantics.killsSlowShutdowns)
+          this.machine.jobEnded(job, 128 + signal, null);
+        else outside(() => job.process?.signals.receive(signalFrom(null, signal)));
       });
     }
   }

@@ -55,7 +55,7 @@ const STALE_KINDS: ReadonlySet<string> = new Set([
 
 /** Anomaly kinds that each break one rule of a protocol, so that the kind alone identifies a bug. */
 const SPECIFIC_KINDS =
-  /^(watch-.*|early-progress|progress-order|wrong-previous|wrong-compaction|future-revision|lock-without-lease|lease-revived|livelock|forbidden-line|race|half-done|unhandled-conflict|(early|late)-expiry)$/;
+  /^(hung-shutdown|watch-.*|early-progress|progress-order|wrong-previous|wrong-compaction|future-revision|lock-without-lease|lease-revived|livelock|forbidden-line|race|half-done|unhandled-conflict|(early|late)-expiry)$/;
 
 const MAX_MESSAGE_LENGTH = 200;
 

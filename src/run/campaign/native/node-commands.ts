@@ -64,8 +64,8 @@ export class LoopbackCommands implements NodeCommands {
     return result;
   }
 
-  terminate(servers: readonly ServerCommand[]): void {
-    for (const server of servers) server.kill('SIGTERM');
+  terminate(servers: readonly ServerCommand[], signal: NodeJS.Signals): void {
+    for (const server of servers) server.kill(signal);
   }
 
   async kill(): Promise<void> {

@@ -15,7 +15,10 @@ export interface Protocol extends Pick<System, 'serves' | 'guarantees' | 'promis
   deploy(
     options: DeployOptions,
     access: Access,
-  ): Pick<ProcessDeployment, 'npm' | 'defaults' | 'ready' | 'leads' | 'newClient' | 'api'> & {
+  ): Pick<
+    ProcessDeployment,
+    'npm' | 'defaults' | 'ready' | 'leads' | 'newClient' | 'api' | 'repeatsStopSignal'
+  > & {
     /** Creates the tables or collections, once the nodes are ready. */
     createSchema?(cluster: Cluster): Promise<void>;
   };

@@ -107,6 +107,7 @@ const REDIS: Protocol = {
   hasLogin: false,
   deploy: ({ workload, parameters }, { primary }) => ({
     npm: [IOREDIS],
+    repeatsStopSignal: true,
     ready: (node) => withConnection(node, REDIS_PORT, async (redis) => (await redis.ping()) === 'PONG'),
     newClient: (context) =>
       new RedisClient(context, new PrimaryLocator((node) => primary(node, context.nodes)), {

@@ -78,6 +78,8 @@ export function galeraDeployment(options: DeployOptions, recipe: Recipe = RECIPE
     defaults: { settle: 30 * SECOND },
     user: 'nobody',
     startsWithin: 120 * SECOND,
+    // A shutdown waits for rollbacks, and up to 20 s for peers.
+    stopsWithin: 300 * SECOND,
     processes: (node, nodes, start) => [
       { name: 'mariadb', command: ['mariadbd', ...flags(node, nodes, start), ...userFlags] },
     ],

@@ -61,6 +61,8 @@ export function mysqlDeployment(options: DeployOptions): ProcessDeployment {
     nodes: { default: 1, min: 1, max: 1 },
     user: 'nobody',
     startsWithin: 120 * SECOND,
+    // A shutdown waits for rollbacks, and for a write that is retried once a minute after a full disk.
+    stopsWithin: 300 * SECOND,
     files: () => ({ 'init.sql': INIT_FILE }),
     processes: (node) => [{ name: 'mysql', command: ['mysqld', ...flags(node), ...userFlags] }],
     bootstrap,

@@ -41,6 +41,8 @@ export function patroniDeployment(options: ClusterOptions, synchronous: boolean)
     defaults: { timeLimit: 60 * SECOND, settle: 45 * SECOND },
     user: 'nobody',
     startsWithin: ELECTION_TIMEOUT * SECOND,
+    // Patroni's fast stop of PostgreSQL has no timeout.
+    stopsWithin: 300 * SECOND,
     files: (node, nodes) => ({
       'patroni.yml': stringify(configuration(node, nodes, synchronous, options.settings)),
     }),

@@ -27,6 +27,8 @@ export function singleDeployment(options: ClusterOptions): ProcessDeployment {
     nodes: { default: 1, min: 1, max: 1 },
     user: 'nobody',
     startsWithin: 60 * SECOND,
+    // A fast shutdown. After SIGTERM, the server would wait for all clients to disconnect.
+    stopSignal: 'SIGINT',
     files: () => ({ 'pg_hba.conf': `local all all trust\n${OPEN_TO_ALL}\n` }),
     processes: (node) => [{ name: 'postgres', command: ['postgres', ...flags(node, options)] }],
     async bootstrap(cluster) {

@@ -56,6 +56,8 @@ export function rabbitmqDeployment({ parameters }: DeployOptions): ProcessDeploy
     defaults: { settle: 45 * SECOND },
     user: 'nobody',
     startsWithin: 180 * SECOND,
+    // Its supervisors give each worker 300 to 600 s to stop.
+    stopsWithin: 1_200 * SECOND,
     files: (node, nodes) => ({
       '.erlang.cookie': COOKIE,
       'rabbitmq.conf': configuration(node, nodes, userSettings),

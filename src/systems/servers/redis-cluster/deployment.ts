@@ -32,6 +32,8 @@ export function redisClusterDeployment({ parameters }: DeployOptions): ProcessDe
     nodes: { default: MIN_NODES, min: MIN_NODES, max: 12 },
     defaults: { settle: 20 * SECOND },
     startsWithin: 30 * SECOND,
+    // Redis cancels a shutdown during its first AOF write, or if its last save fails.
+    repeatsStopSignal: true,
     processes: (node) => [{ name: 'redis', command: ['redis-server', ...flags(node), ...userFlags] }],
     bootstrap,
     ready: respondsToPing,

@@ -61,6 +61,8 @@ export function redisSentinelDeployment({
     // A failover takes a few seconds, and the old primary needs a few more to rejoin.
     ...(!standalone && { defaults: { settle: 20 * SECOND } }),
     startsWithin: 20 * SECOND,
+    // Redis cancels a shutdown during its first AOF write, or if its last save fails.
+    repeatsStopSignal: true,
     // Use configuration files instead of flags, because Redis and Sentinel rewrite them when the roles change.
     files: (node, nodes) => ({
       'redis.conf': redisConfiguration(node, nodes[0]!, appendfsync) + userLines.join(''),

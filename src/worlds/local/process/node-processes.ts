@@ -82,6 +82,8 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
         stdio: 'ignore',
         // A separate session keeps Ctrl-C from reaching the server.
         detached: true,
+        // By default, execa sends SIGKILL 5 s after SIGTERM.
+        forceKillAfterDelay: false,
         cleanup: false,
         reject: false,
       });
@@ -100,8 +102,8 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
         ...(input === undefined ? {} : { input }),
       });
     },
-    terminate(servers) {
-      for (const server of servers) server.kill('SIGTERM');
+    terminate(servers, signal) {
+      for (const server of servers) server.kill(signal);
     },
     kill: () => group.kill(),
     freeze: () => group.freeze(),

@@ -23,10 +23,10 @@ export interface NodeServers {
   start(processes: readonly ServerProcess[]): void;
   /** Runs a command to completion, alongside the servers. */
   perform(command: readonly string[], options: CommandOptions, done: (ended: EndedCommand) => void): void;
-  /** Sends SIGTERM to the servers, whose exits are then reported with `wasAsked`. Absent if signals are not supported. */
-  terminate?(): void;
-  /** Whether a server is still running after SIGTERM. */
-  readonly isStopping?: boolean;
+  /** Sends a signal to the servers, whose exits are then reported with `wasAsked`. */
+  terminate(signal: number): void;
+  /** Whether a server is still running after `terminate`. */
+  readonly isStopping: boolean;
   /** Kills all processes immediately. Returns false if the servers were not running. */
   kill(): boolean;
   /** Returns a server's output since its last start. */

@@ -16,14 +16,16 @@ import type { NodeLocation, ProcessDeployment } from '../../../core/world/proces
 import { lineObservation, PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
+import { STOP_SIGNALS } from '../../../core/world/stop-rules.ts';
 import type { IntegrityResult, ServerHealth, ServerListener, World } from '../../../core/world/world.ts';
 import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { inputsOf } from '../../servers/run-inputs.ts';
+import { clockJumpOf, linkFault } from '../../servers/shutdown-world.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
 import { performAimed, performAtSite } from '../../sim/faults/aimed-faults.ts';
-import { healAll } from '../../sim/faults/inject.ts';
+import { effectOf, healAll } from '../../sim/faults/inject.ts';
 import { type HostsOfRun, scheduleHalt } from '../../sim/moments/halt.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import { worldOf } from '../../sim/world.ts';
@@ -104,6 +106,7 @@ class ServersRun {
   private readonly tracedRoles = new Map<NodeId, boolean>();
   private clientMachine: ClientMachine | undefined;
   private exits = 0;
+  private clockJumps: Nanos = 0;
   private serverListener: ServerListener | undefined;
   /** When the last exit was sent to the control process. */
   private lastExitAt: Nanos | undefined;
@@ -188,6 +191,7 @@ class ServersRun {
       health: this.health(),
       inject: async (fault) => {
         diskFaults.inject(fault);
+        this.clockJumps += clockJumpOf(fault);
         this.tracker?.noteFault();
         if (isMaintenance(fault)) return this.maintain(fault);
         if (fault.kind === 'members/leave' || fault.kind === 'members/join') {
@@ -224,18 +228,23 @@ class ServersRun {
   private health(): ServerHealth {
     const { startsWithin, recover } = this.options.deployment;
     const machine = (node: NodeId) => this.machines.get(node)!;
+    const { killsSlowShutdowns } = this.sim.semantics;
+    const isStopping = (node: NodeId) => machine(node).isStopping && !killsSlowShutdowns;
     return {
       startsWithin,
       needsRecovery: recover !== undefined,
-      isUp: (node) => machine(node).alive && !machine(node).paused,
+      isUp: (node) => machine(node).alive && !machine(node).paused && !isStopping(node),
       // The events of simulated Node.js programs are much cheaper than those of traced programs.
       work: () => this.sim.events / (this.options.machine === undefined ? 4 : 1),
-      isFrozen: (node) => machine(node).isFrozen?.() ?? false,
+      isFrozen: (node) => !isStopping(node) && (machine(node).isFrozen?.() ?? false),
       probe: (node) => this.control.ask((remote, done) => remote.probe(node, done)) as Promise<string | null>,
       sample: (node, least) => machine(node).sample?.(least),
       restart: async (node) => {
         this.tracker?.noteFault();
         await this.control.ask((remote, done) => remote.restart(node, done));
+      },
+      retestShutdowns: async () => {
+        if (!killsSlowShutdowns) await this.control.ask((remote, done) => remote.retestShutdowns(done));
       },
     };
   }
@@ -415,8 +424,8 @@ class ServersRun {
         machine(node).start(JSON.parse(processes));
       },
       kill: (node) => machine(node).kill(),
-      terminate: (node) => (machine(node).terminate ?? machine(node).kill).call(machine(node)),
-      isStopping: (node) => machine(node).isStopping ?? false,
+      terminate: (node, signal) => machine(node).terminate(STOP_SIGNALS[signal]),
+      isStopping: (node) => machine(node).isStopping,
       isAlive: (node) => machine(node).alive,
       isPaused: (node) => machine(node).paused,
       isGone: (node) => machine(node).gone,
@@ -431,6 +440,9 @@ class ServersRun {
         }),
       printed: (node, process) => machine(node).printed(process),
       diskExposure: (node) => JSON.stringify(diskFaults.of(node, machine(node).ioErrorAt)),
+      changeLink: (node, change) => void sim.at(sim.now, () => effectOf(sim, linkFault(node, change))),
+      clockJumps: () => this.clockJumps,
+      stacks: (node) => JSON.stringify(machine(node).sample?.()().lines ?? []),
       leads: (nodes) => this.setLeaders(JSON.parse(nodes)),
       report: (observation) =>
         sim.wakeAt(sim.now, () => sim.observer(JSON.parse(this.portable(observation)))),

@@ -30,6 +30,8 @@ export class SimulatedServers implements NodeServers {
   /** Names of the running servers. */
   private readonly servers = new Map<Running, string>();
   private readonly commands = new Map<Running, Command>();
+  /** Whether the servers have been sent a stop signal since they were last killed. */
+  private isTerminated = false;
   private hasStarted = false;
   /** Number of servers that should be running. */
   private expected = 0;
@@ -106,10 +108,32 @@ export class SimulatedServers implements NodeServers {
     });
   }
 
+  terminate(signal: number): void {
+    const { host } = this;
+    if (host.semantics.killsSlowShutdowns) {
+      this.kill();
+      return;
+    }
+    this.isTerminated = true;
+    for (const running of this.servers.keys())
+      host.at(host.now, () => {
+        // A program that has not begun has no signal handler.
+        if (running.process === null) host.end(running);
+        else running.process.receive(signal);
+      });
+  }
+
+  get isStopping(): boolean {
+    return this.isTerminated && this.servers.size > 0;
+  }
+
   kill(): boolean {
     const wasAlive = this.alive;
     this.expected = 0;
     for (const running of [...this.host.running]) this.host.end(running);
+    // A server that has exited may have left child processes behind.
+    if (this.isTerminated) this.host.kill(true);
+    this.isTerminated = false;
     return wasAlive;
   }
 
@@ -150,7 +174,7 @@ export class SimulatedServers implements NodeServers {
     this.servers.delete(running);
     if (process === undefined) return;
     const error = thrown === undefined ? undefined : plainError(thrown);
-    this.listener.onExit(this.location.id, { process, code, error });
+    this.listener.onExit(this.location.id, { process, code, error, wasAsked: this.isTerminated });
   }
 
   private onKilled(running: Running): void {

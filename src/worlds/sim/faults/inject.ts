@@ -21,8 +21,8 @@ export function perform(sim: Simulation, fault: Fault): unknown {
   return answer;
 }
 
-/** Carries out a fault of any kind. */
-function effectOf(sim: Simulation, fault: Fault): unknown {
+/** Carries out a fault of any kind, without recording it. */
+export function effectOf(sim: Simulation, fault: Fault): unknown {
   switch (fault.kind) {
     case 'network/cut':
       sim.clientCuts.cut(fault.grudge, fault.mode);

@@ -10,6 +10,8 @@ import { operatorFor } from '../../../servers/legacy-operator.ts';
 import { Maintainer } from '../../../servers/maintainer.ts';
 import { changeMembers } from '../../../servers/process-faults.ts';
 import { ServerCluster, type ServerNode } from '../../../servers/server-cluster.ts';
+import type { ShutdownWorld } from '../../../servers/shutdown-world.ts';
+import { Shutdowns } from '../../../servers/shutdowns.ts';
 import { Supervisor } from '../../../servers/supervisor.ts';
 import { unexpectedExit } from '../../../servers/unexpected-exit.ts';
 import { Clients } from './clients.ts';
@@ -58,7 +60,10 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     membership &&
     operatorFor(task.semantics, { cluster, changes: membership, report, sync: simulation.sync });
   const random = randomOf(`${task.seed}/maintenance`);
-  const maintainer = new Maintainer({ cluster, deployment, report, random });
+  const shutdowns = task.semantics.killsSlowShutdowns
+    ? undefined
+    : new Shutdowns({ cluster, deployment, report, world: shutdownWorld() });
+  const maintainer = new Maintainer({ cluster, shutdowns, deployment, report, random });
   const clients = new Clients(deployment, task, simulation.launchClient);
   let stopPolling = () => {};
   return {
@@ -87,6 +92,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     maintain: (fault, done) => respond(done, async () => maintainer.begin(JSON.parse(fault))),
     probe: (node, done) => respond(done, () => cluster.probe(node)),
     restart: (node, done) => respond(done, () => cluster.restart(node)),
+    retestShutdowns: (done) => respond(done, () => maintainer.retestShutdowns()),
     leads: (node, done) => respond(done, async () => (await cluster.leaders(node)).length > 0),
     checkIntegrity: (done) => respond(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
     killed: (node) => cluster.noteKill(node),
@@ -108,6 +114,15 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     open: (client, process, node, done) => respond(done, () => clients.open(client, process, node)),
     invoke: (client, operation, done) => respond(done, () => clients.invoke(client, operation)),
     close: (client, done) => respond(done, () => clients.close(client)),
+  };
+}
+
+function shutdownWorld(): ShutdownWorld {
+  return {
+    changeLink: async (node, change) => simulation.changeLink(node, change),
+    diskExposure: (node) => JSON.parse(simulation.diskExposure(node)),
+    clockJumps: () => simulation.clockJumps(),
+    stacks: (node) => JSON.parse(simulation.stacks(node)),
   };
 }
 

@@ -1,7 +1,9 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { NodeLocation } from '../../../../core/world/process-deployment.ts';
 import type { Semantics } from '../../../../core/world/semantics.ts';
+import type { StopSignal } from '../../../../core/world/stop-rules.ts';
 import type { LaunchedProgram, ProgramListener } from '../../../servers/client-programs/launch.ts';
+import type { LinkChange } from '../../../servers/shutdown-world.ts';
 
 /** The configuration of the control process, as plain data. */
 export interface ControlTask {
@@ -52,9 +54,9 @@ export interface SimulationCalls {
   /** Starts processes, given as a JSON list of `ServerProcess`. */
   start(node: NodeId, processes: string): void;
   kill(node: NodeId): boolean;
-  /** Sends SIGTERM to the node's servers. */
-  terminate(node: NodeId): void;
-  /** Whether a server is still running after SIGTERM. */
+  /** Sends a signal to the node's servers. */
+  terminate(node: NodeId, signal: StopSignal): void;
+  /** Whether a server is still running after `terminate`. */
   isStopping(node: NodeId): boolean;
   isAlive(node: NodeId): boolean;
   isPaused(node: NodeId): boolean;
@@ -72,6 +74,10 @@ export interface SimulationCalls {
   printed(node: NodeId, process: string): string;
   /** Returns the node's `DiskExposure` as JSON. */
   diskExposure(node: NodeId): string;
+  /** These three are as in `ShutdownWorld`. The stacks are a JSON list. */
+  changeLink(node: NodeId, change: LinkChange): void;
+  clockJumps(): number;
+  stacks(node: NodeId): string;
   /** Reports the nodes that believe they are the leader, as a JSON list. */
   leads(nodes: string): void;
   /** Records an `Observation`, given as JSON. */
@@ -92,7 +98,7 @@ export interface EndedServer {
   readonly error?: PlainError | undefined;
   /** The system calls that Momus has refused it. */
   readonly refused?: readonly string[];
-  /** Whether it had been sent SIGTERM. */
+  /** Whether it had been sent a stop signal. */
   readonly wasAsked?: boolean | undefined;
 }
 
@@ -110,6 +116,8 @@ export interface ControlCalls {
   probe(node: NodeId, done: Done): void;
   /** See `ServerHealth.restart`. */
   restart(node: NodeId, done: Done): void;
+  /** See `ServerHealth.retestShutdowns`. */
+  retestShutdowns(done: Done): void;
   /** The result is whether the node believes that it is the leader. */
   leads(node: NodeId, done: Done): void;
   /** The result is a list of `IntegrityResult`. */

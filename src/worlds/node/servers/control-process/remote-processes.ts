@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { ServerProcess } from '../../../../core/world/process-deployment.ts';
+import type { StopSignal } from '../../../../core/world/stop-rules.ts';
 import { lastLines } from '../../../servers/crash-cause.ts';
 import {
   CommandError,
@@ -45,9 +46,17 @@ export class RemoteProcesses implements ServerProcesses {
     this.simulation.kill(this.node);
   }
 
+  async terminate(signal: StopSignal): Promise<void> {
+    this.simulation.terminate(this.node, signal);
+  }
+
+  get isStopping(): boolean {
+    return this.simulation.isStopping(this.node);
+  }
+
   async shutDown(timeoutMs: number): Promise<void> {
     const { simulation, node } = this;
-    simulation.terminate(node);
+    simulation.terminate(node, 'SIGTERM');
     for (let waited = 0; waited < timeoutMs && simulation.isStopping(node); waited += POLL_INTERVAL_MS)
       await sleep(POLL_INTERVAL_MS);
     if (simulation.isStopping(node)) simulation.kill(node);
