@@ -1,5 +1,5 @@
 import { type Columns, History } from './history.ts';
-import { INVOKE, type Key, type Marks, NEMESIS, type Op, type OpEvent, TYPE_CODE } from './op.ts';
+import { INFO, INVOKE, type Key, type Marks, NEMESIS, type Op, type OpEvent, TYPE_CODE } from './op.ts';
 
 /** Builds a `History` event by event, pairing each completion with its invocation. */
 export class HistoryBuilder {
@@ -50,12 +50,14 @@ export class HistoryBuilder {
     this.pair[i] = -1;
     const slot = this.processes.id(process);
     const invocation = this.open[slot] ?? -1;
+    this.size = i + 1;
+    // An observation, such as a crash, may come between the invocation and the completion of a nemesis operation.
+    if (process === NEMESIS && type === INFO && invocation >= 0 && this.f[i] !== this.f[invocation]) return i;
     if (type !== INVOKE && invocation >= 0) {
       this.pair[i] = invocation;
       this.pair[invocation] = i;
     }
     this.open[slot] = type === INVOKE ? i : -1;
-    this.size = i + 1;
     return i;
   }
 

@@ -16,6 +16,8 @@ export interface EventLine {
   /** Whether a read is a final read, as Maelstrom (`final?`) and Momus (`final`) write it. */
   readonly 'final?'?: unknown;
   readonly final?: unknown;
+  /** In EDN: whether an `info` event of the nemesis is neither an invocation nor a completion. */
+  readonly 'observation?'?: unknown;
   readonly position?: unknown;
   readonly link?: unknown;
   readonly request?: unknown;

@@ -114,7 +114,7 @@ function trials(options: NemesisOptions, { kinds, interval, longest }: Values): 
   let headStart = 0;
   /** For each node that has used the network, whether it has been restarted since. */
   const starting = new Map<NodeId, boolean>();
-  let isNemesisBusy = false;
+  let openOperation: string | undefined;
   let nextPoll: Nanos = -1;
 
   function opportunityAt(site: Site, node: NodeId, now: Nanos): Opportunity {
@@ -144,7 +144,7 @@ function trials(options: NemesisOptions, { kinds, interval, longest }: Values): 
     // The run stops polling this generator when its faults end.
     const isAvailable =
       now <= nextPoll &&
-      !isNemesisBusy &&
+      openOperation === undefined &&
       mayFail.includes(node) &&
       processes.isUp(node) &&
       !active.some((trial) => trial.node === node);
@@ -168,7 +168,8 @@ function trials(options: NemesisOptions, { kinds, interval, longest }: Values): 
     observe(event) {
       processes.observe(event);
       if (event.process !== 'nemesis') return;
-      isNemesisBusy = event.type === 'invoke';
+      if (event.type === 'invoke') openOperation = event.f;
+      else if (event.f === openOperation) openOperation = undefined;
       const node = event.node ?? (event.value as { readonly node?: NodeId } | null)?.node;
       if (node !== undefined && starting.has(node) && /^process\/(re)?start$/.test(event.f))
         starting.set(node, true);

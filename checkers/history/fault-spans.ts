@@ -67,17 +67,30 @@ export function faultsOf(history: History): Faults {
 
 /**
  * Like `faultsOf`, but a network fault's span ends as soon as one of its links is repaired. The remaining links continue as a new span,
- * unless another partition cuts them too.
+ * unless another partition cuts them too. A fault that `heal` ends does not last until the nodes are ready.
  */
 export function exactSpansOf(history: History): readonly FaultSpan[] {
   let spans = exactCache.get(history);
   if (spans === undefined) {
     spans = readFaults(history, true)
       .spans.filter(({ part, begin, end }) => part === undefined || end > begin)
+      .map((span) => ({ ...span, end: Math.min(span.end, healedAt(span, history)) }))
       .sort((a, b) => a.begin - b.begin);
     exactCache.set(history, spans);
   }
   return spans;
+}
+
+/** Healing first undoes the faults, then restarts the dead nodes, and completes when all nodes are ready members. */
+function healedAt({ kind, node, to, end }: FaultSpan, history: History): Nanos {
+  const repair = findFaultDeclaration(kind)?.repair;
+  if (!repair || repair === 'members/join' || to === history.length || history.fName(to) !== 'heal')
+    return end;
+  const invocation = history.pair[to]!;
+  if (repair !== 'process/start') return history.time[invocation]!;
+  for (let i = invocation; i < to; i++)
+    if (history.fName(i) === 'process/restart' && history.node(i) === node) return history.time[i]!;
+  return end;
 }
 
 /** False for a fault whose completion or repair reports that it hit nothing: no process, no file, or no packet. */

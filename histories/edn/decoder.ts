@@ -86,7 +86,7 @@ export class EdnDecoder implements Decoder {
       const event = this.leftOut.fill(normalizeFields(reader.value()));
       if (!isEvent(event)) throw new EdnSyntaxError(from, explainInvalidEvent(event));
       const paired =
-        event.process === 'nemesis' && event.type === 'info'
+        event.process === 'nemesis' && event.type === 'info' && event['observation?'] !== true
           ? { ...event, type: this.nemesis.typeOfInfo(event.f) }
           : event;
       this.collector.add(paired, this.line);

@@ -1,9 +1,10 @@
 import type { History } from '../history.ts';
-import { NEMESIS, OP_TYPES } from '../op.ts';
+import { INFO, NEMESIS, OP_TYPES } from '../op.ts';
 
 /**
  * Encodes event `i` as in Jepsen's `history.edn`. Functions, errors, micro-operation functions and map keys become keywords,
- * and both events of a nemesis operation are `:info`. The key is a separate `:key` field. Decoding gives the same event back.
+ * and both events of a nemesis operation are `:info`. Other `:info` events of the nemesis have `:observation? true`.
+ * The key is a separate `:key` field. Decoding gives the same event back.
  */
 export function encodeEdn(history: History, i: number): string {
   const process = history.process[i]!;
@@ -23,6 +24,8 @@ export function encodeEdn(history: History, i: number): string {
   fields.push(`:value ${f === 'txn' ? encodeTransaction(value) : encodeValue(value)}`);
   if (node !== undefined) fields.push(`:node ${JSON.stringify(node)}`);
   if (error !== undefined) fields.push(`:error ${encodeName(error)}`);
+  if (process === NEMESIS && history.type[i] === INFO && history.pair[i]! < 0)
+    fields.push(':observation? true');
   const { final, ...otherMarks } = history.marks(i) ?? {};
   if (final) fields.push(':final? true');
   for (const [name, mark] of Object.entries(otherMarks)) fields.push(`:${name} ${encodeValue(mark)}`);

@@ -29,6 +29,8 @@ export interface InterpreterOptions extends Pick<ClientThreadOptions, 'onConnect
   readonly timeout: Nanos;
   readonly random: RandomStream;
   readonly onEvent?: EventListener | undefined;
+  /** As in `Semantics`. */
+  readonly delaysObservations?: boolean | undefined;
 }
 
 /**
@@ -65,10 +67,23 @@ export class Interpreter {
   private stopping = false;
   /** Whether `advance` is running. */
   private advancing = false;
-  /** Observations not yet recorded. They are held back during a fault, whose completion must directly follow its invocation. */
+  /** Observations not yet recorded. */
   private readonly observations: Observation[] = [];
+  private readonly delaysObservations: boolean;
+  /** Whether observations are recorded outside of `play`: after its first call, unless it has failed. */
+  private isRecording = false;
+  private cancelFlush: Cancel | undefined;
 
-  constructor({ world, concurrency, timeout, random, onEvent, onConnectionError }: InterpreterOptions) {
+  constructor({
+    world,
+    concurrency,
+    timeout,
+    random,
+    onEvent,
+    onConnectionError,
+    delaysObservations = false,
+  }: InterpreterOptions) {
+    this.delaysObservations = delaysObservations;
     this.world = world;
     this.random = random;
     this.onEvent = onEvent;
@@ -88,8 +103,7 @@ export class Interpreter {
     world.sites?.onHold(() => this.wake());
     world.observe?.((observation) => {
       this.observations.push(observation);
-      // Guard against re-entry: a node may crash while the nemesis's generator inspects it.
-      if (!this.advancing) this.update(() => this.recordObservations());
+      this.onObservation();
     });
   }
 
@@ -108,6 +122,7 @@ export class Interpreter {
   play(generator: Generator): Promise<void> {
     return new Promise((resolve, reject) => {
       this.playing = { resolve, reject };
+      this.isRecording = true;
       this.update(() => {
         this.generator = generator;
         this.recordObservations();
@@ -135,6 +150,16 @@ export class Interpreter {
     this.recordObservations();
   }
 
+  private onObservation(): void {
+    const flush = (): void => this.update(() => this.recordObservations());
+    if (this.advancing) {
+      // Avoid re-entry. The immediate effects of a fault follow its completion, unless the fault takes time.
+      if (this.busy.has('nemesis') && !this.delaysObservations)
+        this.cancelFlush ??= this.world.after(0, flush);
+    } else if (this.playing !== null) flush();
+    else if (this.isRecording && !this.delaysObservations) this.recordObservations();
+  }
+
   /** Applies a state change, then starts any operations that are ready. An error in either step rejects `play`. */
   private update(change: () => void): void {
     if (this.playing === null) return;
@@ -143,6 +168,7 @@ export class Interpreter {
       this.advancing = true;
       this.advance();
     } catch (error) {
+      this.isRecording = false;
       this.endPlay()?.reject(error);
     } finally {
       this.advancing = false;
@@ -252,9 +278,11 @@ export class Interpreter {
     });
   }
 
-  /** Records observations of the world as completions of the nemesis, without an invocation. */
+  /** Records observations of the world as `info` events of the nemesis. They complete no invocation. */
   private recordObservations(): void {
-    if (this.busy.has('nemesis')) return;
+    if (this.delaysObservations && this.busy.has('nemesis')) return;
+    this.cancelFlush?.();
+    this.cancelFlush = undefined;
     for (const { f, node, value, error } of this.observations.splice(0))
       this.append({
         index: this.builder.length,

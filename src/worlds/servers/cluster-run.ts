@@ -14,6 +14,7 @@ import { watchLeaders } from './leaders.ts';
 import { Maintainer } from './maintainer.ts';
 import { Operator } from './operator.ts';
 import { aborted, RealTimers } from './real-time.ts';
+import { recoverCluster } from './recover-cluster.ts';
 import { type ClusterDeployment, ServerCluster, type ServerNode } from './server-cluster.ts';
 import type { ServerProcesses } from './server-processes.ts';
 import { clockJumpOf, type LinkChange, linkFault } from './shutdown-world.ts';
@@ -156,10 +157,14 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   }
 
   /** Restarts all dead nodes. A node that does not become ready is reported, and does not fail the run. */
-  async restartAll(): Promise<void> {
-    await this.maintainer.finish();
-    for (const [node, why] of await this.cluster.recover(this.operator))
-      this.report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
+  restartAll(): Promise<void> {
+    const { cluster, maintainer, operator } = this;
+    return recoverCluster({
+      cluster,
+      maintainer,
+      operator,
+      report: (observation) => this.report(observation),
+    });
   }
 
   /** Returns this run as the `World` that the controller sees. `signal` aborts the run. */

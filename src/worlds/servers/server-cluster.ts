@@ -62,6 +62,8 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   readonly nodes: readonly NodeLocation[];
   /** Called when a node's old processes are gone, and its new ones are about to start. */
   beforeStart: ((node: NodeId) => void) | undefined;
+  /** Set during healing, to report every start of a node. */
+  reportStart: ((node: NodeId) => void) | undefined;
   /** The nodes that are not full members. A node that has left is not started. */
   readonly departures = new Map<NodeId, Departure>();
   /** The nodes that an unanswered request may still remove, even after they have joined again. */
@@ -144,6 +146,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     this.beforeStart?.(id);
     server.processes.start(this.processesOf(server.location, options).map(stringifyArgs));
     this.onStart(server);
+    this.reportStart?.(id);
   }
 
   private processesOf(location: NodeLocation, options: StartOptions): readonly ServerProcess[] {

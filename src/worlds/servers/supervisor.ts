@@ -26,7 +26,7 @@ const NAMES_REMOVAL =
   /removed|decommission|evicted|expelled|(?:not|no longer) (?:an? )?(?:member|voter|part of)/i;
 
 export interface SupervisorOptions {
-  readonly cluster: Pick<ServerCluster, 'start' | 'departures' | 'lateRemovals'>;
+  readonly cluster: Pick<ServerCluster, 'start' | 'reportStart' | 'departures' | 'lateRemovals'>;
   readonly deployment: Pick<ProcessDeployment, 'lastEnd' | 'mayEnd'>;
   /** Returns what the world knows that may explain an exit on this node. */
   circumstancesOf(node: NodeId): Circumstances;
@@ -134,7 +134,7 @@ export class Supervisor {
     const { cluster, report } = this.options;
     try {
       await cluster.start(node);
-      report({ f: 'process/restart', node, value: null });
+      if (cluster.reportStart === undefined) report({ f: 'process/restart', node, value: null });
     } catch (error) {
       if (!this.ended) report({ f: 'process/not-ready', node, value: (error as Error).message });
     }

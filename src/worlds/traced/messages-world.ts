@@ -153,7 +153,10 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
     },
     async healAll() {
       network.healAll();
+      const dead = [...nodes].filter(([, { alive, gone }]) => !alive && !gone);
       await world.healAll();
+      if (!sim.semantics.delaysObservations)
+        for (const [node] of dead) sim.observer({ f: 'process/restart', node, value: null });
       for (const why of await awaitGreetings()) sim.observer({ f: 'process/not-ready', value: why });
     },
     async start() {

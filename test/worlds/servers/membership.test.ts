@@ -18,7 +18,13 @@ test('clients reach a removed node that keeps running', async () => {
 test('a removed node is stopped if its module requires that, and healing adds it again', async () => {
   const { outcome, noticed } = await run('must-stop', 'running');
   expect(outcome.valid).toBe(true);
-  expect(noticed.map(({ f }) => f).slice(-4)).toEqual(['members/left', 'heal', 'heal', 'members/joined']);
+  expect(noticed.map(({ f }) => f).slice(-5)).toEqual([
+    'members/left',
+    'heal',
+    'process/restart',
+    'members/joined',
+    'heal',
+  ]);
 });
 
 test('a node that cannot join again is a blind spot, not a violation', async () => {

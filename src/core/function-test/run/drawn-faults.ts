@@ -86,7 +86,15 @@ export async function playFaults(plan: readonly AimedNemesis[], options: FaultsO
   const isStaged = script?.faults.some(({ after }) => after !== undefined) === true;
   const faults =
     script === undefined || isStaged ? randomFaults : scripted(script, planned, world.now(), lasts);
-  const interpreter = new Interpreter({ world, concurrency: 0, timeout: 0, random, onEvent });
+  const { delaysObservations } = options.semantics;
+  const interpreter = new Interpreter({
+    world,
+    concurrency: 0,
+    timeout: 0,
+    random,
+    onEvent,
+    delaysObservations,
+  });
   const duration = Math.min(lasts, Math.max(0, (script?.until ?? Number.POSITIVE_INFINITY) - world.now()));
   const all = isStaged
     ? stagedFaults(script, lasts, staged)

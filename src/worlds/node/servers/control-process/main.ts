@@ -9,6 +9,7 @@ import { checkIntegrity } from '../../../servers/integrity.ts';
 import { operatorFor } from '../../../servers/legacy-operator.ts';
 import { Maintainer } from '../../../servers/maintainer.ts';
 import { changeMembers } from '../../../servers/process-faults.ts';
+import { recoverCluster } from '../../../servers/recover-cluster.ts';
 import { ServerCluster, type ServerNode } from '../../../servers/server-cluster.ts';
 import type { ShutdownWorld } from '../../../servers/shutdown-world.ts';
 import { Shutdowns } from '../../../servers/shutdowns.ts';
@@ -79,9 +80,8 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
         // Leaders no longer matter once the faults have ended.
         stopPolling();
         operator?.wantAll();
-        if (maintainer.isBusy) await maintainer.finish();
-        for (const [node, reason] of await cluster.recover(operator))
-          report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: reason });
+        const omitsRestarts = task.semantics.delaysObservations;
+        await recoverCluster({ cluster, maintainer, operator, omitsRestarts, report });
       }),
     start: (node) =>
       void cluster

@@ -1,0 +1,31 @@
+import type { MemberOperator } from '../../core/world/process-deployment.ts';
+import type { Observation } from '../../core/world/world.ts';
+import type { Maintainer } from './maintainer.ts';
+import type { ServerCluster } from './server-cluster.ts';
+
+interface Recovery {
+  readonly cluster: ServerCluster;
+  readonly maintainer: Maintainer;
+  readonly operator: MemberOperator | undefined;
+  /** Whether restarts go unreported (`Semantics.delaysObservations`). */
+  readonly omitsRestarts?: boolean;
+  report(observation: Observation): void;
+}
+
+/** The last step of healing: finishes the maintenance, restarts the dead nodes, and reports the nodes that do not become ready. */
+export async function recoverCluster({
+  cluster,
+  maintainer,
+  operator,
+  omitsRestarts,
+  report,
+}: Recovery): Promise<void> {
+  if (!omitsRestarts) cluster.reportStart = (node) => report({ f: 'process/restart', node, value: null });
+  try {
+    if (maintainer.isBusy) await maintainer.finish();
+    for (const [node, reason] of await cluster.recover(operator))
+      report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: reason });
+  } finally {
+    cluster.reportStart = undefined;
+  }
+}
