@@ -194,6 +194,8 @@ export interface Semantics {
   readonly killsSlowShutdowns: boolean;
   /** Events during healing are recorded at its end, and the restarts of healing are not recorded. */
   readonly delaysObservations: boolean;
+  /** Galera's clients count each deadlock error of a commit as a definite failure. */
+  readonly trustsDeadlocks: boolean;
   /** Final reads that diverge are not repeated. */
   readonly readsOnce: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
@@ -282,6 +284,7 @@ export const NEWEST: Semantics = {
   broadExitExcuses: false,
   killsSlowShutdowns: false,
   delaysObservations: false,
+  trustsDeadlocks: false,
   readsOnce: false,
   wording: [],
 };
@@ -399,6 +402,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     broadExitExcuses: true,
     killsSlowShutdowns: true,
     delaysObservations: true,
+    trustsDeadlocks: true,
     readsOnce: true,
   }),
 ];

@@ -4,6 +4,7 @@ import { finalState } from '../../../checkers/any-run/final-state.ts';
 import { progress } from '../../../checkers/any-run/progress.ts';
 import { repetition, tracingLimits } from '../../../checkers/any-run/repetition.ts';
 import { serverErrors } from '../../../checkers/any-run/server-errors.ts';
+import { hungShutdowns } from '../../../checkers/any-run/shutdowns.ts';
 import { stuckPrograms } from '../../../checkers/any-run/stuck.ts';
 import { LEAST_SHARE, LEAST_SHARE_OF_SERVERS, successes } from '../../../checkers/any-run/successes.ts';
 import { vacuity } from '../../../checkers/any-run/vacuity.ts';
@@ -158,6 +159,7 @@ export function outcomeOf(
     : checked;
   const allVerdicts = withHints(
     [
+      ...hungShutdowns(history),
       ...stuckPrograms(history),
       ...checkerVerdicts,
       ...tracingLimits(counts, resolved.spec.switches),

@@ -1,5 +1,6 @@
 import type { ClusterFacts } from '../../../checkers/checker.ts';
 import type { Op } from '../../../histories/op.ts';
+import { SHUTDOWN_TIMEOUT, type ShutdownTimeout } from '../../../histories/shutdown-events.ts';
 import { LIVELOCK, STUCK, UNRECOVERED } from '../../../histories/stuck-events.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { foldLog } from '../../core/text/fold-log.ts';
@@ -47,9 +48,11 @@ export class ClusterRecorder {
   }
 
   /** Receives each event of the history. */
-  onEvent({ process, type, f }: Op): void {
+  onEvent({ process, type, f, value }: Op): void {
     if (process !== 'nemesis') this.hasLastOperationFailed = type !== 'ok';
     else if (f === STUCK || f === UNRECOVERED || f === LIVELOCK) this.stuckLogs ??= this.foldedLogs();
+    else if (f === SHUTDOWN_TIMEOUT && (value as ShutdownTimeout).excuse === undefined)
+      this.stuckLogs ??= this.foldedLogs();
     if (f === LIVELOCK)
       this.livelockLogs ??= Object.fromEntries(
         [...this.output].map(([node, text]) => [`${node}/since-last-start.log`, text]),

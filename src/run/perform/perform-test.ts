@@ -155,17 +155,17 @@ async function performHere(
     ...(attached ?? plan),
     onConnectionError: clients.onConnectionError,
     timeLimitAfter: cutoff?.timeLimitAfter,
-    afterFinale:
-      stuckWatch === undefined && recovery === undefined
-        ? integrity.check
-        : async (disconnect) => {
-            if (windDown?.hasCrashLoop) return;
-            await integrity.check?.();
-            await stuckWatch?.atEnd();
-            if (recovery === undefined || stuckWatch?.hasFound) return;
-            disconnect();
-            await recovery.probe();
-          },
+    async afterFinale(disconnect) {
+      if (windDown?.hasCrashLoop) return;
+      await integrity.check?.();
+      await stuckWatch?.atEnd();
+      if (stuckWatch?.hasFound) return;
+      if (recovery !== undefined) {
+        disconnect();
+        await recovery.probe();
+      }
+      await world.health?.retestShutdowns?.();
+    },
     onEvent(op) {
       ledger.onEvent(op);
       if (!resolved.servers && baseWorld.leadingActors)

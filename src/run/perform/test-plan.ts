@@ -53,6 +53,7 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
     world,
     concurrency,
     timeLimit,
+    delaysObservations: semanticsOf(spec).delaysObservations,
     endsFaults: windsDown(resolved) ? watchFailure() : undefined,
     recovery,
     settle,

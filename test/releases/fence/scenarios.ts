@@ -130,6 +130,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     fences: ['erasesDeadlocks'],
     needs: 'lock',
   },
+  'stopping-server': {
+    command: `./stopping-server.mjs --world sim ${SHORT} --time-limit 2s --seed 1 --nemesis maintenance:kinds=restart,interval=200ms,duration=200ms --nemesis kill:interval=1s,duration=60s`,
+    fences: ['killsSlowShutdowns', 'delaysObservations'],
+  },
   'crashing-child': {
     command: `./crashing-child.mjs --world virtual ${QUIET} --seed 1`,
     fences: ['missesChildCrashes'],
@@ -172,6 +176,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `etcd --world virtual --workload lease --nodes 1 --param settings=election-timeout=2000 ${QUIET} --seed 1`,
     fences: ['terseClients'],
     installed: ['etcd'],
+  },
+  'galera-conflicts': {
+    command: `mariadb-galera --world virtual ${QUIET} --concurrency 6 --rate 300 --time-limit 300ms --seed 1`,
+    fences: ['trustsDeadlocks'],
+    installed: ['mariadbd', '/usr/lib/galera/libgalera_smm.so', 'rsync', 'bash', 'sh', 'find', 'sync'],
   },
   galera: {
     command: `mariadb-galera --world virtual ${QUIET} --seed 1`,
