@@ -295,4 +295,6 @@ export interface ServerClientContext {
   readonly legacyOperations?: boolean | undefined;
   /** Set when a stored run of release 0.4.0 or earlier is replayed. Only built-in clients use it. */
   readonly terseClients?: boolean | undefined;
+  /** Set when a stored run of release 0.7.0 or earlier is replayed. Only Galera's clients use it. */
+  readonly trustsDeadlocks?: boolean | undefined;
 }

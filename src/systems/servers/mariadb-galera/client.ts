@@ -3,6 +3,7 @@ import { ConnectedClient } from '../shared/connected-client.ts';
 import { ERRORS } from '../shared/mysql/errors.ts';
 import type { Attempt } from '../shared/server-client.ts';
 import type { Completion, Invocation, ServerClientContext } from '../toolkit.ts';
+import { commit } from './commit.ts';
 import { connect, DATABASE } from './connection.ts';
 import { perform } from './operations.ts';
 import type { Settings } from './parameters.ts';
@@ -46,7 +47,7 @@ export class GaleraClient extends ConnectedClient<Connection> {
     const completion = await perform(connection, this.options.workload, operation);
     // Until the commit is sent, the transaction cannot have taken effect.
     attempt.changes = operation.f !== 'read';
-    await connection.query('COMMIT');
+    await commit((sql) => connection.query(sql), this.context);
     return completion;
   }
 }

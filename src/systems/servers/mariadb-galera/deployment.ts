@@ -98,7 +98,7 @@ export function galeraDeployment(options: DeployOptions, recipe: Recipe = RECIPE
     },
     newClient: (context) =>
       workload === 'sql'
-        ? new SqlClient(context, galeraDriver(settings))
+        ? new SqlClient(context, galeraDriver(settings, context))
         : new recipe.Client(context, { settings, workload }),
   };
   return withLongTransactions(deployment, options, longTransactionsOf(openSession));

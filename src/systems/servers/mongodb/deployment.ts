@@ -24,7 +24,8 @@ const MONGOD: ServerBinary = {
   version: ['mongod', '--version'],
 };
 
-const ELECTED = /"Election succeeded, assuming primary role","attr":\{"term":(?<key>\d+)/;
+/** Matches the text log of versions up to 4.2, and the JSON log of later versions. */
+const ELECTED = /[Ee]lection succeeded, assuming primary role(?: in term |","attr":\{"term":)(?<key>\d+)/;
 
 export function mongodbDeployment({ workload, parameters }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;

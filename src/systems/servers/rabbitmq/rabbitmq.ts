@@ -17,6 +17,7 @@ export const rabbitmq: System = {
     'A dequeue takes the first message and acknowledges it. The broker keeps the message until the acknowledgement, and redelivers it if the connection breaks. A message may therefore be delivered twice, but a confirmed message is not lost.',
     'With --param queue=classic the queue exists only on the first server, and is unavailable while that server is down. With queue=mirrored each server has a copy and one copy is the leader; an enqueue is confirmed once all copies have it. A server that rejoins receives new messages, but no earlier ones. If the last synchronized copy fails, an unsynchronized copy becomes the leader. For both types, the test checks that no confirmed message is lost. A campaign lists the losses of a mirrored queue as documented.',
     'A server on the minority side of a partition pauses until it can reach a majority again (pause_minority).',
+    'With Mnesia, a stopped cluster waits for the server that stopped last. If that server is lost, an operator must run rabbitmqctl forget_cluster_node --offline or force_boot. So the test does not require progress after a permanent crash.',
   ],
   sources: [
     'RabbitMQ, Quorum Queues, rabbitmq.com/docs/quorum-queues',
@@ -31,7 +32,6 @@ export const rabbitmq: System = {
       'operations complete while a majority can communicate, about ten seconds after a leader is lost; a classic queue without mirrors also needs its server to be in that majority',
     ],
   },
-  promisesInTime: ({ queue }) => (queue === 'quorum' ? ['majority-progress'] : []),
   bugs: {},
   slowStart: true,
   serves: { queue: ['enqueue', 'dequeue'] },

@@ -19,6 +19,8 @@ export interface SqlDriver {
   readonly connectToReplica?: ((node: NodeLocation) => Promise<SqlSession>) | undefined;
   /** The statements that start a transaction. */
   begin(access: Access): readonly string[];
+  /** Default: runs COMMIT. */
+  commit?(session: SqlSession): Promise<void>;
 }
 
 /** Names of errors after which a ROLLBACK makes the connection usable again. */
@@ -63,7 +65,7 @@ export class SqlClient extends ServerClient {
       const results = await performSteps(session, this.driver.dialect, steps);
       // A transaction that fails before its COMMIT has no effect.
       attempt.changes = access === 'write';
-      await session.query('COMMIT');
+      await (this.driver.commit?.(session) ?? session.query('COMMIT'));
       return { type: 'ok', value: results, node: session.node };
     } catch (error) {
       if (CONFLICTS.has(this.completionOf(error, attempt).error))

@@ -10,8 +10,13 @@ export function deployFlagsOf(task: ControlTask): Partial<DeployOptions> {
 
 /** Returns the flags by which built-in servers select older clients. */
 export function clientFlagsOf(task: ControlTask): Partial<ServerClientContext> {
-  const { coarseResults, terseClients } = task.semantics;
-  return { legacyClients: legacyClientsOf(task), legacyOperations: coarseResults, terseClients };
+  const { coarseResults, terseClients, trustsDeadlocks } = task.semantics;
+  return {
+    legacyClients: legacyClientsOf(task),
+    legacyOperations: coarseResults,
+    terseClients,
+    trustsDeadlocks,
+  };
 }
 
 /** The public API has one field, `legacyClients`, for three changes. At most one of them affects a server. */

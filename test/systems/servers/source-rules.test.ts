@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import type { ProcessDeployment } from '../../../src/core/world/process-deployment.ts';
+import { commit } from '../../../src/systems/servers/mariadb-galera/commit.ts';
+import { mongodb } from '../../../src/systems/servers/mongodb/mongodb.ts';
+import { ERRORS } from '../../../src/systems/servers/shared/mysql/errors.ts';
+import { outcomeOf } from '../../../src/systems/servers/shared/outcomes.ts';
+
+test.each([
+  'I  ELECTION [replexec-1] election succeeded, assuming primary role in term 12',
+  '"msg":"Election succeeded, assuming primary role","attr":{"term":12}}',
+])("MongoDB's leader assertion matches %s", (line) => {
+  const parameters = { topology: 'replica-set', settings: '' };
+  const { assertions } = mongodb.deploy({
+    workload: 'register',
+    bugs: new Set(),
+    parameters,
+  }) as ProcessDeployment;
+  expect(assertions![0]!.pattern.exec(line)?.groups).toEqual({ key: '12' });
+});
+
+test.each([
+  ['Primary', 'fail'],
+  ['non-Primary', 'info'],
+  [undefined, 'info'],
+])('with the cluster status %s, a deadlock in a commit of Galera is %s', async (status, type) => {
+  const error = await commit(async (sql) => {
+    if (sql !== 'COMMIT' && status !== undefined) return [{ status }];
+    throw Object.assign(new Error('Deadlock found'), { code: 'ER_LOCK_DEADLOCK' });
+  }, {}).catch((thrown: unknown) => thrown);
+  expect(outcomeOf(error, ERRORS, { changes: true }).type).toBe(type);
+});
