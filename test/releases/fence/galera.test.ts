@@ -3,4 +3,4 @@
 // @module-tag nightly
 import { describeFence } from './describe-fence.ts';
 
-describeFence(['galera']);
+describeFence(['galera', 'galera-conflicts']);
