@@ -19,6 +19,8 @@ export interface StuckServer extends Stacks {
   readonly probe: string;
   /** The kind of the fault that was about to restart a node. Absent at the end of the run. */
   readonly before?: string | undefined;
+  /** Set if the server was not running at the last probe. */
+  readonly isDown?: true;
 }
 
 export interface Livelock {
@@ -35,6 +37,9 @@ export interface Unrecovered {
   readonly operations: readonly string[];
   /** The nodes on which they failed, if other nodes served them. */
   readonly nodes?: readonly string[];
+  /** The keys for which they failed, if only some keys were stuck. For operations without a key, `values` lists their arguments. */
+  readonly keys?: readonly unknown[];
+  readonly values?: readonly unknown[];
   /** The nodes that had crashed permanently. */
   readonly gone?: readonly string[];
   /** The number of failed attempts, and the time that they span, in ns. */
@@ -48,4 +53,23 @@ export interface Unrecovered {
   readonly load?: number;
   /** The lines that the servers logged most often, each with its node and its count. */
   readonly lines: readonly string[];
+}
+
+/** The event for a membership change that did not finish after all faults had healed. Its value is a `StuckChange`. */
+export const STUCK_CHANGE = 'members/stuck';
+
+export interface StuckChange extends Pick<Unrecovered, 'waited' | 'load' | 'lines'> {
+  /** The function of the deployment that did not succeed. */
+  readonly step: 'leave' | 'join' | 'afterStart' | 'ready';
+  /** The last refusal or error of that step. */
+  readonly response: string;
+}
+
+/** A membership change for which healing waits. */
+export interface PendingChange extends Pick<StuckChange, 'step' | 'response'> {
+  readonly node: string;
+  /** The number of changes that the run has completed. */
+  readonly completed: number;
+  /** Whether it has taken much longer than a change in a healthy cluster. */
+  readonly isLate: boolean;
 }

@@ -53,12 +53,15 @@ const DONE: Generator = { next: () => 'done' };
  * Dumps all nodes in rounds, until two consecutive rounds are equal on all nodes. It gives up after `TRIES` rounds, not counting
  * those that differ before `bound`. Returns false if a node never responds.
  */
-function* dumpUntilStable(nodes: readonly string[], bound: () => Nanos = () => 0): Steps<boolean> {
+function* dumpUntilStable(
+  nodes: readonly string[],
+  bound: (waited: Nanos) => Nanos = () => 0,
+): Steps<boolean> {
   let previous: unknown[] = [];
   let waited: Nanos = 0;
   for (let round = 0; round < TRIES; round++) {
-    if (waited < bound() && previous.some((dump) => !isSame(dump, previous[0]))) {
-      const pause = pauseBeforeRound(waited, bound());
+    if (previous.some((dump) => !isSame(dump, previous[0])) && waited < bound(waited)) {
+      const pause = pauseBeforeRound(waited, bound(waited));
       waited += pause;
       round = 0;
       yield pause;

@@ -1,7 +1,7 @@
 import { isClientProgramError } from '../../histories/client-program-errors.ts';
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS, OK, type Op } from '../../histories/op.ts';
-import { STUCK, UNRECOVERED } from '../../histories/stuck-events.ts';
+import { STUCK, STUCK_CHANGE, UNRECOVERED } from '../../histories/stuck-events.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Anomaly, Checker, Verdict } from '../checker.ts';
 import { count, formatTime } from '../history/describe.ts';
@@ -19,6 +19,8 @@ export interface FinalStateOptions {
   readonly lenient?: boolean | undefined;
   /** Whether all faults were healed before the final reads, so that the system must recover. */
   readonly isHealed?: boolean | undefined;
+  /** The excuses by which the run has decided how long to retry. */
+  readonly Excuses?: typeof OutageExcuses;
 }
 
 /** Matches errors that say that the data is missing, rather than that the server is unreachable. */
@@ -40,7 +42,12 @@ const NO_RESPONSE = /time(d )?out|no answer|no-connection/i;
  * otherwise *never-recovered*. If all final reads failed, but for a shorter time or with an excuse, the verdict is `unknown`.
  * If a node was killed permanently, the remaining nodes may be right not to respond, so the failed reads are only a blind spot.
  */
-export function finalState({ finalReads, lenient = false, isHealed = false }: FinalStateOptions): Checker {
+export function finalState({
+  finalReads,
+  lenient = false,
+  isHealed = false,
+  Excuses = OutageExcuses,
+}: FinalStateOptions): Checker {
   return {
     name: 'final-state',
     about: 'finds systems that never recovered, and answers unknown if every final read failed',
@@ -49,10 +56,13 @@ export function finalState({ finalReads, lenient = false, isHealed = false }: Fi
       const verdict = { checker: 'final-state', anomalies: [], counts: { reads: reads.length }, vacuous: [] };
       const lastAnswer = reads.findLast((read) => isAnswered(history, read));
       const trailing = reads.filter((read) => lastAnswer === undefined || read > history.pair[lastAnswer]!);
-      const outage = isHealed ? lastingOutage(history, trailing) : undefined;
+      const excuses = () => new Excuses().read(history);
+      const outage = isHealed ? lastingOutage(history, trailing, excuses) : undefined;
       // A stuck server is the same violation, with better evidence.
       const isExplained =
-        history.fCode(UNRECOVERED) >= 0 || (outage !== undefined && history.fCode(STUCK) >= 0);
+        history.fCode(UNRECOVERED) >= 0 ||
+        history.fCode(STUCK_CHANGE) >= 0 ||
+        (outage !== undefined && history.fCode(STUCK) >= 0);
       if (isExplained) return { ...verdict, valid: true };
       if (outage !== undefined)
         return {
@@ -74,7 +84,7 @@ export function finalState({ finalReads, lenient = false, isHealed = false }: Fi
           ]),
         };
       const failed = reads.length === 1 ? 'the final read failed' : `all ${reads.length} final reads failed`;
-      const reason = `${failed}; ${errors.describe()}. ${conclusion(history, errors, reads)}`;
+      const reason = `${failed}; ${errors.describe()}. ${conclusion(history, errors, reads, excuses())}`;
       return { ...verdict, valid: 'unknown', reason };
     },
   };
@@ -93,7 +103,11 @@ function isAnswered(history: History, invocation: number): boolean {
 }
 
 /** Returns the violation that these unanswered operations show, unless they are too close together or have an excuse. */
-function lastingOutage(history: History, failed: readonly number[]): Anomaly | undefined {
+function lastingOutage(
+  history: History,
+  failed: readonly number[],
+  excuses: () => OutageExcuses,
+): Anomaly | undefined {
   const [first, last] = [failed[0], failed.at(-1)];
   if (first === undefined || last === undefined) return undefined;
   const duration = history.time[last]! - history.time[first]!;
@@ -101,10 +115,11 @@ function lastingOutage(history: History, failed: readonly number[]): Anomaly | u
   const errors = new CommonErrors();
   for (const read of failed) errors.add(history, read);
   if (isClientsFault(errors)) return undefined;
-  const { reason, hadDiskErrors } = OutageExcuses.of(history);
+  const { reason, mayReject, clockSkew } = excuses();
+  if (duration < MAX_OUTAGE + clockSkew) return undefined;
   const { lastSuccess, acknowledgedWrites } = successesBefore(history, first);
   const isRejected = !errors.sorted.some(([error]) => NO_RESPONSE.test(error) || DATA_MISSING.test(error));
-  if (reason !== undefined || lastSuccess === undefined || (hadDiskErrors && isRejected)) return undefined;
+  if (reason !== undefined || lastSuccess === undefined || (mayReject && isRejected)) return undefined;
   const ops = [first, last].map((read) => Math.max(read, history.pair[read]!));
   const evidence = `${count(failed.length, 'operation')} failed in a row over ${formatTime(duration)} without any fault; ${errors.describe()}`;
   const undelivered = DELIVERIES.has(history.fName(last)) ? countUndelivered(history) : 0;
@@ -166,7 +181,12 @@ function missingData(errors: CommonErrors, acknowledgedWrites: number): string |
 const MIN_OUTAGE = 1e9;
 
 /** Explains what the failed final reads imply: the data is lost, the system never recovered, or the run is inconclusive. */
-function conclusion(history: History, errors: CommonErrors, reads: readonly number[]): string {
+function conclusion(
+  history: History,
+  errors: CommonErrors,
+  reads: readonly number[],
+  excuses: OutageExcuses,
+): string {
   if (isClientsFault(errors)) return 'Fix the client program, so that it responds to every operation';
   const first = reads[0]!;
   const { lastSuccess, acknowledgedWrites } = successesBefore(history, first);
@@ -178,7 +198,7 @@ function conclusion(history: History, errors: CommonErrors, reads: readonly numb
   if (history.time[reads.at(-1)!]! - history.time[first]! < MIN_OUTAGE)
     return 'The system may only need time to recover: wait until it is ready, and retry the read';
   const times = `the last operation succeeded at ${formatTime(lastSuccess)}, and the last fault ended at ${formatTime(lastRepairTime)}`;
-  const { reason } = OutageExcuses.of(history);
+  const reason = excuses.reason ?? (excuses.clockSkew > 0 ? 'a clock has jumped' : undefined);
   if (reason === undefined) return `The system never recovered: ${times}`;
   return `The system did not recover: ${times}. That is not reported as never-recovered, because ${reason}, after which a correct system may stay unavailable; to decide, repeat the run without that fault`;
 }

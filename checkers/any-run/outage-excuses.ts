@@ -5,39 +5,55 @@ import {
   MEMBER_LEFT,
   MEMBER_UNCONFIRMED,
 } from '../../histories/member-events.ts';
-import { NEMESIS, type Op } from '../../histories/op.ts';
+import { type Nanos, NEMESIS, type Op } from '../../histories/op.ts';
+import { destroys, explains } from '../../src/core/faults/kinds.ts';
+import { ClockSkew } from './clock-skew.ts';
 
-/** Tracks the faults that healing does not undo, after which a correct system may stay unavailable. */
+/** The result of a fault that a repetition of the run omits. */
+export const LEFT_OUT = 'left out';
+
+export const DAMAGED_FILES = 'a fault has damaged files';
+export const NOT_REJOINED = 'a node has not rejoined the cluster';
+
+/** Tracks the effects of faults that outlast healing, and so may explain an outage of a correct system. */
 export class OutageExcuses {
-  /** Whether a disk has failed or been full. A server may then reject requests until an operator steps in, but it must still respond. */
-  hadDiskErrors = false;
   /** The nodes that have crashed permanently. */
   readonly gone = new Set<string>();
   /** The nodes that are not known to be members. */
   readonly departed = new Set<string | undefined>();
   /** The nodes that a delayed request may have removed after they joined again. */
   readonly possiblyRemoved = new Set<string | undefined>();
-  private lasting: string | undefined;
+  /** Whether a disk has failed or been full. */
+  hadDiskErrors = false;
+  protected lasting: string | undefined;
+  private readonly clocks = new ClockSkew();
+  private injecting: Op | undefined;
 
-  static of(history: History): OutageExcuses {
-    const excuses = new OutageExcuses();
-    for (let i = 0; i < history.length; i++)
-      if (history.process[i] === NEMESIS) excuses.observe(history.op(i));
-    return excuses;
+  /** Observes a whole history. */
+  read(history: History): this {
+    for (let i = 0; i < history.length; i++) if (history.process[i] === NEMESIS) this.observe(history.op(i));
+    return this;
   }
 
-  observe({ process, type, f, value, node }: Op): void {
+  observe(event: Op): void {
+    const { process, type, f, value, node } = event;
     if (process !== 'nemesis') return;
     if (f === MEMBER_UNCONFIRMED) this.possiblyRemoved.add(node);
     if (f === MEMBER_LEFT || f === MEMBER_UNCONFIRMED || f === MEMBER_ABANDONED) this.departed.add(node);
     if (f === MEMBER_JOINED) this.departed.delete(node);
-    if (type !== 'invoke') return;
-    if (f === 'disk/eio' || f === 'disk/enospc') this.hadDiskErrors = true;
-    else if (f === 'disk/corrupt' || f === 'disk/bit-flip') this.lasting ??= 'a fault has damaged files';
-    // A timer that was set while the clock was wrong may be hours away.
-    else if (f === 'clock/step' || f === 'clock/strobe') this.lasting ??= 'a clock has jumped';
-    else if ((value as { readonly forever?: boolean } | null)?.forever === true)
+    if (type === 'invoke' && (value as { readonly forever?: boolean } | null)?.forever === true)
       this.gone.add((value as { readonly node: string }).node);
+    this.observeFault(event);
+  }
+
+  /** How much later than usual a timer or a lease may expire, because clocks were wrong. */
+  get clockSkew(): Nanos {
+    return this.clocks.spread;
+  }
+
+  /** Whether servers may reject all requests for ever, as long as they respond. */
+  get mayReject(): boolean {
+    return false;
   }
 
   /** Why the system need not respond at all, if there is a reason. */
@@ -47,6 +63,18 @@ export class OutageExcuses {
 
   /** Like `reason`, for a system that tolerates the permanent crashes. */
   get reasonBesidesCrashes(): string | undefined {
-    return this.lasting ?? (this.departed.size > 0 ? 'a node has not rejoined the cluster' : undefined);
+    return this.lasting ?? (this.departed.size > 0 ? NOT_REJOINED : undefined);
+  }
+
+  /** A fault that was rejected, or that hit nothing, excuses nothing. */
+  protected observeFault(event: Op): void {
+    const { injecting } = this;
+    if (event.type === 'invoke') this.injecting = event;
+    if (event.type === 'invoke' || injecting?.f !== event.f) return;
+    this.injecting = undefined;
+    if (event.error !== undefined || event.value === LEFT_OUT || event.value === 'no such file') return;
+    if (destroys(event.f, 'data')) this.lasting = DAMAGED_FILES;
+    this.hadDiskErrors ||= explains(event.f, 'disk-errors');
+    this.clocks.observe(injecting);
   }
 }

@@ -11,10 +11,13 @@ import { healingOf } from '../history/final-reads.ts';
 import { groupBy } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 import { isMismatch } from '../linearizable/register/encode.ts';
+import { OutageExcuses } from './outage-excuses.ts';
 
 export interface ProgressOptions extends Deadline {
   /** Whether the test was meant to inject faults. If so, a run without faults gets a warning that its pass proves little. */
   readonly faultsExpected?: boolean;
+  /** Whether the run ends with a recovery check. Failures that a clock jump or a disk error may explain are then left to that check. */
+  readonly hasRecoveryCheck?: boolean;
 }
 
 /** Error codes that are normal responses, such as a compare-and-set mismatch. Any other error means that the system was unavailable. */
@@ -62,12 +65,20 @@ interface Attempt {
   readonly outcome: 'answered' | 'yielded' | 'unanswered';
 }
 
-function checkProgress(history: History, { within, tolerates, faultsExpected }: ProgressOptions): Verdict {
+function checkProgress(
+  history: History,
+  { within, tolerates, faultsExpected, hasRecoveryCheck }: ProgressOptions,
+): Verdict {
   const healing = healingOf(history);
   const healedAt = healing.time ?? 0;
   // `faulty` means that a fault was injected after the last heal.
   const attempts = healing.faulty ? [] : attemptsAfter(history, healing.index);
-  const dueAttempts = attempts.filter(({ begin }) => history.time[begin]! >= healedAt + within);
+  const late = attempts.filter(({ begin }) => history.time[begin]! >= healedAt + within);
+  const excuses = hasRecoveryCheck ? new OutageExcuses().read(history) : undefined;
+  const grace = excuses?.hadDiskErrors ? Number.POSITIVE_INFINITY : (excuses?.clockSkew ?? 0);
+  const dueAttempts = late.filter(
+    ({ begin, outcome }) => outcome !== 'unanswered' || history.time[begin]! >= healedAt + within + grace,
+  );
   const findings = new Findings(history);
   for (const { begin, outcome } of dueAttempts)
     if (outcome === 'unanswered')
@@ -93,6 +104,10 @@ function checkProgress(history: History, { within, tolerates, faultsExpected }: 
   // Reasons why a pass would prove nothing.
   const vacuous = [];
   if (healing.faulty) vacuous.push('faults were never healed, so recovery was not checked');
+  else if (dueAttempts.length < late.length)
+    vacuous.push(
+      `the bound of ${formatTime(within)} was not checked: operations failed after it, but a ${excuses!.hadDiskErrors ? 'disk error' : 'clock jump'} may explain that`,
+    );
   else if (dueAttempts.length === 0)
     vacuous.push(
       `recovery was not checked: after the last fault, the system gets a recovery period of ${formatTime(within)} (--recovery, --settle), and no operation began after that`,

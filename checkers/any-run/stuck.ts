@@ -4,23 +4,31 @@ import {
   LIVELOCK,
   type Livelock,
   STUCK,
+  STUCK_CHANGE,
+  type StuckChange,
   type StuckServer,
   UNRECOVERED,
   type Unrecovered,
 } from '../../histories/stuck-events.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
-import { count, formatTime, list } from '../history/describe.ts';
+import { count, formatTime, formatValue, list } from '../history/describe.ts';
 import { withoutUnsupportedEffects } from './unsupported.ts';
 
+const MORE_TIME = 'If they only need more time, declare a bound for progress.';
+
+/** The number of stuck keys that a message names. */
+const MAX_KEYS = 8;
+
 /**
- * Reports the programs that the world found stuck: *deadlock*, *unresponsive*, *livelock* and *never-recovered*. Returns no verdict if there is
- * none.
+ * Reports the programs that the world found stuck: *deadlock*, *unresponsive*, *livelock*, *never-recovered* and
+ * *membership-stuck*. Returns no verdict if there is none.
  */
 export function stuckPrograms(history: History): Verdict[] {
   const anomalies: Anomaly[] = [];
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS) continue;
     if (history.fName(i) === STUCK) anomalies.push(stuckServer(history, i));
+    if (history.fName(i) === STUCK_CHANGE) anomalies.push(stuckChange(history, i));
     if (history.fName(i) === LIVELOCK) anomalies.push(livelock(history, i));
     if (history.fName(i) === UNRECOVERED) anomalies.push(unrecovered(history, i));
   }
@@ -39,14 +47,24 @@ export function stuckPrograms(history: History): Verdict[] {
 }
 
 function stuckServer(history: History, index: number): Anomaly {
-  const { waited, probe, before, lines, deadlock } = history.value(index) as StuckServer;
+  const { waited, probe, before, lines, deadlock, isDown } = history.value(index) as StuckServer;
   const when = before === undefined ? 'at the end of the run' : `before a ${before} fault`;
-  const silence = `${history.node(index)} was running and connected, but did not become ready within ${formatTime(waited)} ${when}: ${probe}.`;
+  const silence = `${history.node(index)} ${isDown ? 'did not keep running, and' : 'was running and connected, but'} did not become ready within ${formatTime(waited)} ${when}: ${probe}.`;
   const common = { ops: [index], stack: lines };
   if (deadlock === undefined) return { kind: 'unresponsive', message: silence, ...common };
   const { waiters, place } = deadlock;
   const message = `${silence} It is deadlocked: ${waiters}${place === undefined ? '' : `, in ${place}`}.`;
   return { kind: 'deadlock', ...(place !== undefined && { subtype: place }), message, ...common };
+}
+
+function stuckChange(history: History, index: number): Anomaly {
+  const { step, response, waited, load, lines } = history.value(index) as StuckChange;
+  const last = step === 'ready' ? '' : ` Its last response was "${response}".`;
+  const failure = `${history.node(index)} never ${step === 'leave' ? 'left' : 'joined'} the cluster: after all faults had healed, the step ${step} did not succeed for ${formatTime(waited)}.${last}`;
+  const evidence = { ops: [index], stack: lines };
+  if (load === undefined) return { kind: 'membership-stuck', subtype: step, message: failure, ...evidence };
+  const message = `The servers are in a livelock: they do ${load} times as much work as under load, but ${failure} ${MORE_TIME}`;
+  return { kind: 'livelock', message, ...evidence };
 }
 
 function livelock(history: History, index: number): Anomaly {
@@ -59,6 +77,8 @@ function unrecovered(history: History, index: number): Anomaly {
   const {
     operations,
     nodes,
+    keys,
+    values,
     gone = [],
     attempts,
     waited,
@@ -70,9 +90,9 @@ function unrecovered(history: History, index: number): Anomaly {
   const evidence = { ops: lastSuccess === undefined ? [index] : [lastSuccess, index], stack: lines };
   const state =
     gone.length === 0 ? 'After all faults had healed' : `With only a minority down (${list(gone)})`;
-  const failures = `${state}, every ${list(operations)} failed${nodes ? ' there' : ''} for ${formatTime(waited)} (${count(attempts, 'attempt')}); most often the error was "${error}".`;
+  const failures = `${state}, every ${list(operations)}${keys ? scopeOf('key', keys) : scopeOf('value', values)} failed${nodes ? ' there' : ''} for ${formatTime(waited)} (${count(attempts, 'attempt')}); most often the error was "${error}".`;
   if (load !== undefined) {
-    const message = `The servers are in a livelock: they do ${load} times as much work as under load, but do not recover${nodes ? ` on ${list(nodes)}` : ''}. ${failures} If they only need more time, declare a bound for progress.`;
+    const message = `The servers are in a livelock: they do ${load} times as much work as under load, but do not recover${nodes ? ` on ${list(nodes)}` : ''}. ${failures} ${MORE_TIME}`;
     return { kind: 'livelock', message, ...evidence };
   }
   const last =
@@ -80,6 +100,20 @@ function unrecovered(history: History, index: number): Anomaly {
   const subject = nodes
     ? `${list(nodes)} never recovered, although the other nodes did`
     : 'The system never recovered';
-  const subtype = nodes ? 'on some nodes' : gone.length > 0 ? 'with a majority' : 'for some operations';
+  const subtype = nodes
+    ? 'on some nodes'
+    : gone.length > 0
+      ? 'with a majority'
+      : `for some ${(keys ?? values) ? 'keys' : 'operations'}`;
   return { kind: 'never-recovered', subtype, message: `${subject}. ${failures}${last}`, ...evidence };
+}
+
+/** Formats the stuck keys or values as ` with the keys "a" and "b"`. */
+function scopeOf(noun: string, all: readonly unknown[] = []): string {
+  const names = all
+    .filter((value) => value !== null)
+    .map((value) => formatValue(value))
+    .sort();
+  if (names.length > MAX_KEYS) names.splice(MAX_KEYS, names.length, `${names.length - MAX_KEYS} more`);
+  return names.length === 0 ? '' : ` with the ${noun}${names.length === 1 ? '' : 's'} ${list(names)}`;
 }

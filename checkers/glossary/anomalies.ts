@@ -199,6 +199,7 @@ const NON_TRANSACTIONAL = {
   livelock: 'programs stayed busy without serving requests, or so busy that virtual time stopped advancing',
   'never-recovered': 'operations that had worked before kept failing, long after all faults had ended',
   'never-delivered': 'acknowledged messages were still not delivered long after all faults had ended',
+  'membership-stuck': 'a node could not join or leave the cluster, long after all faults had ended',
   unavailable: 'a running node rejected a request or did not respond',
   'no-progress':
     'an operation got no response, or always lost to competing operations, long after all faults had ended',
@@ -233,6 +234,7 @@ const LIVENESS: ReadonlySet<string> = new Set([
   'never-recovered',
   'never-delivered',
   'watch-stalled',
+  'membership-stuck',
   'late-expiry',
 ] satisfies (keyof typeof NON_TRANSACTIONAL)[]);
 

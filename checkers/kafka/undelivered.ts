@@ -25,8 +25,9 @@ export function reportUndelivered(
 ): void {
   const { time: healedAt, faulty } = healingOf(history);
   if (healedAt === undefined || faulty) return;
-  const polls = emptyPollsAfter(history, healedAt + MAX_OUTAGE);
-  if (polls.length === 0 || OutageExcuses.of(history).reason !== undefined) return;
+  const { reason, clockSkew } = new OutageExcuses().read(history);
+  const polls = emptyPollsAfter(history, healedAt + MAX_OUTAGE + clockSkew);
+  if (polls.length === 0 || reason !== undefined) return;
   for (const { name, sends, polled, perhapsPolled, highest } of partitions)
     for (const [id, messages] of sends) {
       const sent = messages.find(({ op }) => op.outcome === 'ok');

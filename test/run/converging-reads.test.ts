@@ -13,7 +13,7 @@ import type { SystemTest } from '../../src/core/spec/resolve.ts';
 import { type LivenessGuarantee, promisesInTime } from '../../src/core/world/liveness.ts';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import type { Guarantee } from '../../src/core/world/system.ts';
-import { withConvergingReads } from '../../src/run/perform/converging-reads.ts';
+import { withConvergingReads } from '../../src/run/perform/liveness/converging-reads.ts';
 import { append } from '../../workloads/append.ts';
 import { compareFinale } from '../../workloads/compare-finale.ts';
 import { counter } from '../../workloads/counter.ts';

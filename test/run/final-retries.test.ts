@@ -49,10 +49,10 @@ test.each([
   expect(await run(workload, 100)).toEqual({ valid: true, found: [] });
 });
 
-test('a system that rejects requests after a disk error is unknown, since it may wait for an operator', async () => {
+test('a disk error does not excuse an outage that outlasts a restart', async () => {
   const faults = [{ at: 0.5e9, kind: 'disk/enospc', node: 'n1' }] as const;
   expect(await run('register', Number.POSITIVE_INFINITY, { script: { faults } })).toEqual({
-    valid: 'unknown',
-    found: [],
+    valid: false,
+    found: ['never-recovered'],
   });
 });

@@ -3,10 +3,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { blindSpotsOf, evidenceOf } from '../../src/core/spec/blind-spots.ts';
+import { evidenceOf } from '../../src/core/spec/blind-spots.ts';
 import type { SpecInput } from '../../src/core/spec/schema.ts';
+import { keepProjects } from '../worlds/node/project.ts';
 import { keyValueSystem } from '../worlds/node/servers/key-value.ts';
 import { runServers } from '../worlds/node/servers/run-servers.ts';
+
+keepProjects();
 
 const pauseAt = (at: number) =>
   ({ script: { faults: [{ at, kind: 'process/pause', node: 'n1' }] } }) as const;
@@ -47,12 +50,10 @@ async function run(rejects: string, { liveness = [], server = '', ...input }: Op
   });
   const { valid, verdicts, fingerprint, counts } = outcome;
   const [anomaly] = verdicts.flatMap(({ anomalies }) => anomalies);
-  const blindSpots = blindSpotsOf(verdicts).map(({ name }) => name);
   return {
     valid,
     found,
     anomaly,
-    blindSpots,
     fingerprint,
     counts,
     guarantees: evidenceOf(verdicts).guarantees,
@@ -110,12 +111,34 @@ test.each([1e9, 0])(
   },
 );
 
-test('a cluster that is read-only after a full disk is a blind spot', async () => {
-  const { valid, blindSpots } = await run(NO_WRITES, {
-    script: { faults: [{ at: 1e9, kind: 'disk/enospc', node: 'n1' }] },
-  });
-  expect(valid).toBe(true);
-  expect(blindSpots).toContain('unchecked-guarantee:progress');
+const FULL_DISK = { faults: [{ at: 1e9, kind: 'disk/enospc', node: 'n1' }] } as const;
+
+test('a cluster that stays read-only after a full disk and a restart never recovered', async () => {
+  expect((await run(NO_WRITES, { script: FULL_DISK })).found).toEqual(['never-recovered']);
+});
+
+test('stuck keys are named', async () => {
+  const { anomaly } = await run(`${NO_WRITES} && key !== 'x1'`);
+  expect(anomaly!.message).toContain('every write with the keys "x0" and "x2" failed');
+});
+
+test('a node that fails from the first fault on is compared with a run without faults', async () => {
+  const { anomaly } = await run("time > 0.5 && node !== 'n1'", pauseAt(0));
+  expect(anomaly!.message).toMatch(/^n2 and n3 never recovered.* In a run without faults/);
+});
+
+const jumpBy = (by: number) => ({ faults: [{ at: 1e9, kind: 'clock/step', node: 'n1', by }] }) as const;
+
+test('a clock jump extends the bound by its size', async () => {
+  const rejects = `${NO_WRITES} && time < 200`;
+  expect((await run(rejects, { script: jumpBy(100e9) })).valid).toBe(true);
+  expect((await run(rejects, { script: jumpBy(10e6) })).found).toEqual(['never-recovered']);
+});
+
+test('if a clock jump is too long to wait for, the run is repeated without it', async () => {
+  const server = 'setInterval(() => {}, 100);';
+  const { anomaly } = await run(NO_WRITES, { script: jumpBy(86_400e9), server });
+  expect(anomaly!.message).toMatch(/^The system never recovered.* without its clock jumps\.$/);
 });
 
 test('a majority must make progress only if the system declares that', async () => {
@@ -146,10 +169,9 @@ test.each(['time > 1.5', NO_WRITES])(
   },
 );
 
-test('a busy outage after a clock jump ends early without a verdict', async () => {
-  const script = { faults: [{ at: 1e9, kind: 'clock/step', node: 'n1', by: 1e9 }] } as const;
-  const { valid, counts } = await run('time > 1.5', { server: busy(1000), script, beyondModel: true });
-  expect(valid).toBe('unknown');
+test('a small clock jump does not excuse a livelock', async () => {
+  const { found, counts } = await run('time > 1.5', { server: busy(1000), script: jumpBy(1e9) });
+  expect(found).toEqual(['livelock']);
   expect(counts.nanos).toBeLessThan(30e9);
 });
 

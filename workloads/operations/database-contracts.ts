@@ -78,6 +78,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   bank: {
     operations: {
       transfer: {
+        mayConflict: true,
         hidesLosses: true,
         takes: '{ from: number, to: number, amount: number }',
         fails: ['insufficient'],
@@ -104,13 +105,19 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   kafka: {
     operations: {
       assign: {
+        isUnrepeatable: true,
         readOnly: true,
         takes: 'string[]',
         about: 'Sets the logs that the client polls from now on.',
       },
       send: { ...KAFKA_STEPS, about: 'Performs one send.' },
-      poll: { readOnly: true, ...KAFKA_STEPS, about: 'Performs one poll.' },
-      txn: { isTransaction: true, ...KAFKA_STEPS, about: 'Performs sends and polls atomically. Optional.' },
+      poll: { isUnrepeatable: true, readOnly: true, ...KAFKA_STEPS, about: 'Performs one poll.' },
+      txn: {
+        isTransaction: true,
+        isUnrepeatable: true,
+        ...KAFKA_STEPS,
+        about: 'Performs sends and polls atomically. Optional.',
+      },
     },
     types: {
       Request: [
@@ -144,6 +151,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         about: 'Takes the lock for `lease` ns from the invocation. Fencing tokens increase.',
       },
       write: {
+        isUnrepeatable: true,
         hidesLosses: true,
         key: 'lock',
         takes: '{ token: number, value: number }',
@@ -153,6 +161,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
           "Writes to the guarded resource, unless it has seen a greater token. `after` is the previous write's token.",
       },
       release: {
+        isUnrepeatable: true,
         key: 'lock',
         takes: 'number',
         fails: ['not-held'],
@@ -168,8 +177,14 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         takes: '{ ttl: number }',
         about: 'Creates a lease of `ttl` ns, and a key that is attached to it.',
       },
-      renew: { key: 'lease number', fails: ['lease-over'], about: "Restarts the lease's time to live." },
+      renew: {
+        isUnrepeatable: true,
+        key: 'lease number',
+        fails: ['lease-over'],
+        about: "Restarts the lease's time to live.",
+      },
       revoke: {
+        isUnrepeatable: true,
         key: 'lease number',
         fails: ['lease-over'],
         about: 'Ends the lease, and deletes its key.',
@@ -181,6 +196,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         about: "Returns whether the lease's key exists.",
       },
       lock: {
+        isUnrepeatable: true,
         key: 'lease number',
         returns: '{ revision: number, owner: number | null }',
         about:
@@ -226,11 +242,13 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         about: 'Reads all keys in ascending order. `count` ignores the limit. Optional.',
       },
       compact: {
+        isUnrepeatable: true,
         takes: 'number',
         fails: ['compacted', 'future-revision'],
         about: 'Discards the revisions before this one.',
       },
       watch: {
+        isUnrepeatable: true,
         readOnly: true,
         takes:
           '{ stream: number, watches: { from: number | null, key: string | null }[], slow?: boolean, previous?: boolean }',
@@ -239,6 +257,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
           "Opens a stream, which replaces the client's previous one. Each watch starts at revision `from` (null: now) and covers `key` (null: all keys). A `slow` client reads little at each poll, and `previous` requests previous values. `created` has the store's revision when each watch began. Set `consecutive` if each write raises the revision by exactly one, and `autoCompaction` if the store compacts on its own.",
       },
       poll: {
+        isUnrepeatable: true,
         readOnly: true,
         takes: '{ stream: number, wait: number, progress: boolean, drain?: true }',
         returns: '{ messages: Message[], closed?: true }',
@@ -260,6 +279,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   compare: {
     operations: {
       request: {
+        isUnrepeatable: true,
         takes: '{ command: string }',
         returns: 'any',
         about:

@@ -1,4 +1,4 @@
-/** The properties of an operation by which nemeses and campaigns choose faults. */
+/** The properties of an operation by which nemeses and campaigns choose faults, and the recovery check chooses its probes. */
 export interface Traits {
   /** It never changes the system's data. Nemeses wait for the other operations, so changing this changes what seeds do. */
   readonly readOnly?: boolean;
@@ -6,6 +6,10 @@ export interface Traits {
   readonly hidesLosses?: boolean;
   /** It performs several steps atomically. */
   readonly isTransaction?: boolean;
+  /** A healthy node often rejects it because of concurrent operations. Transactions need not declare this. */
+  readonly mayConflict?: boolean;
+  /** A new client cannot repeat it, because it builds on an earlier operation, such as a lock, a lease or a subscription. */
+  readonly isUnrepeatable?: boolean;
 }
 
 /** The contract of one function of a workload. Shapes use the notation of `matcherOf`. */

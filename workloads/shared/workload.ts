@@ -19,8 +19,8 @@ export interface WorkloadOptions {
   readonly parameters: AnyParameterValues;
   /** The API that the system's deployment describes, if any. */
   readonly api?: ServerApi | undefined;
-  /** For a finale: returns how much longer the replicas may take to converge. Absent if they must have converged. */
-  readonly convergenceBound?: (() => Nanos) | undefined;
+  /** For a finale: returns the total time that diverging replicas get to converge. Absent if they must have converged. */
+  readonly convergenceBound?: ((waited: Nanos) => Nanos) | undefined;
   /** Set for built-in workloads when a stored run replays with the operations of release 0.3. */
   readonly legacyOperations?: boolean | undefined;
   /** Whether registers never retire, as in stored runs of release 0.6 or earlier. */
@@ -31,6 +31,8 @@ export interface WorkloadOptions {
 export interface Workload {
   readonly name: string;
   readonly about: string;
+  /** For a user's workload, the built-in workload whose functions it uses. */
+  readonly like?: string | undefined;
   readonly parameters: Parameters;
   /** Candidate values for each parameter. The general campaign draws from them. */
   readonly shapes?: Readonly<Record<string, readonly (string | number)[]>>;

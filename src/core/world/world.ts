@@ -1,4 +1,4 @@
-import type { Stacks } from '../../../histories/stuck-events.ts';
+import type { PendingChange, Stacks } from '../../../histories/stuck-events.ts';
 import type { Fault, FaultKind, NodeId } from '../faults/fault.ts';
 import type { LinkPolicy } from '../faults/link.ts';
 import type { Disks } from '../faults/sabotage/saboteur.ts';
@@ -97,6 +97,8 @@ export interface ServerHealth {
    * because a restart may repair a stuck node.
    */
   retestShutdowns?(): Promise<void>;
+  /** During healing, `keepsWaiting` is polled with an unfinished membership change. The change is abandoned when it returns false. */
+  watchChanges(keepsWaiting: (change: PendingChange) => boolean): void;
 }
 
 /** The environment in which nodes run. Nemeses choose faults; the world injects them. */
@@ -115,6 +117,8 @@ export interface World {
    */
   canShape?(policy: Partial<LinkPolicy>): true | string;
   now(): Nanos;
+  /** The number of simulator events so far; absent in real time. */
+  events?(): number;
   /** Calls `wake` once `delay` has passed. */
   after(delay: Nanos, wake: () => void): Cancel;
   /** A new, unopened client for a process. */

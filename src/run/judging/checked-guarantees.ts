@@ -8,19 +8,24 @@ import { isPath } from '../user-files/user-module.ts';
 
 /**
  * Records in the verdict `evidence` which declared guarantees the checkers have decided, with a blind spot for each guarantee that
- * applies to the workload but has no checker. `verdicts` has one entry per checker.
+ * applies to the workload but has no checker. `verdicts` has one entry per checker. A guarantee that a verdict of the
+ * ledger leaves open is not checked.
  */
 export function withCheckedGuarantees(
   { system, workload, workloadOptions, liveness }: SystemTest,
   checkers: readonly Checker[],
   verdicts: readonly Verdict[],
+  ledger: readonly Verdict[] = [],
 ): readonly Verdict[] {
   const verdictsOn = (name: string) => verdicts.filter((_, i) => checkers[i]?.guarantees?.includes(name));
   const all = [...new Set([...workloadOptions.guarantees, ...liveness.map(({ property }) => property)])];
   // Nothing is known about the checkers of a user's workload, unless it says what they check.
   const declared =
     isPath(workload.name) && !workload.checks ? all.filter((name) => verdictsOn(name).length > 0) : all;
-  const guarantees = Object.fromEntries(declared.map((name) => [name, isDecided(verdictsOn(name))]));
+  const isDoubted = (name: string) => ledger.some(({ guarantees }) => guarantees?.[name] === false);
+  const guarantees = Object.fromEntries(
+    declared.map((name) => [name, isDecided(verdictsOn(name)) && !isDoubted(name)]),
+  );
   const spots = declared
     .filter((name) => appliesTo(workload.name, name) && verdictsOn(name).length === 0)
     .map((name) =>

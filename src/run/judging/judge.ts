@@ -1,6 +1,7 @@
 import { availability } from '../../../checkers/any-run/availability.ts';
 import { crashes, UNSEEN_CHILDREN } from '../../../checkers/any-run/crashes.ts';
 import { finalState } from '../../../checkers/any-run/final-state.ts';
+import { LegacyOutageExcuses } from '../../../checkers/any-run/legacy-outage-excuses.ts';
 import { progress } from '../../../checkers/any-run/progress.ts';
 import { repetition, tracingLimits } from '../../../checkers/any-run/repetition.ts';
 import { serverErrors } from '../../../checkers/any-run/server-errors.ts';
@@ -25,11 +26,13 @@ import type { LastOutput, Outcome, ProgramOutput } from '../../core/spec/outcome
 import { beyondAssumptions, type ResolvedSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
 import { inStoredOrder, type TestSpec } from '../../core/spec/test-spec.ts';
+import type { OpenQuestion } from '../../core/spec/variation.ts';
 import type { CrashReport } from '../../core/world/crash-points.ts';
 import { deploy } from '../../core/world/deploy.ts';
 import { LIVENESS } from '../../core/world/liveness.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
+import { semanticsOf } from '../../core/world/semantics.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
@@ -62,6 +65,8 @@ export interface UnjudgedRun {
   readonly evidence?: LedgerEvidence | undefined;
   /** Verdicts on the assertions that the programs of a spec test reported. */
   readonly ledger?: readonly Verdict[] | undefined;
+  /** The questions about the system's recovery that further runs must answer. */
+  readonly questions?: readonly OpenQuestion[] | undefined;
   readonly cluster?: Verdict['cluster'];
   /** The servers' recent output, if the run ended in a livelock. */
   readonly livelockLogs?: Readonly<Record<string, string>> | undefined;
@@ -124,6 +129,7 @@ export function checkersOf(resolved: SystemTest): Checker[] {
       finalReads: (history) => finalOperations(history, spec),
       lenient,
       isHealed: !lenient || resolved.mustRecover,
+      ...(semanticsOf(spec).untestedExcuses && { Excuses: LegacyOutageExcuses }),
     }),
     evidence(resolved, declared),
     vacuity(),
@@ -153,7 +159,7 @@ export function outcomeOf(
   judged: readonly Verdict[],
 ): Outcome {
   const { workload, workloadOptions, spec } = resolved;
-  const checked = withCheckedGuarantees(resolved, checkersOf(resolved), judged);
+  const checked = withCheckedGuarantees(resolved, checkersOf(resolved), judged, ledger);
   const checkerVerdicts = isPath(spec.system)
     ? withResultShapeCheck(checked, workload.checkers(workloadOptions).length, spec.workload, history)
     : checked;
@@ -199,14 +205,15 @@ export function programsOf({ spec, system, systemParameters }: SystemTest): read
 }
 
 /** The progress checker, if the system guarantees progress within a bound. It works with every workload. */
-function progressChecker({ workloadOptions, nemeses, spec }: SystemTest): Checker[] {
+function progressChecker({ workloadOptions, nemeses, spec, mustRecover }: SystemTest): Checker[] {
   const deadline = workloadOptions.inTime.find(
     ({ property, isUnbounded }) => property === 'progress' && !isUnbounded,
   );
   const faultsExpected = nemeses.length > 0 && spec.script === undefined;
+  const hasRecoveryCheck = mustRecover && !semanticsOf(spec).untestedExcuses;
   return deadline === undefined
     ? []
-    : [{ ...progress({ ...deadline, faultsExpected }), guarantees: ['progress'] }];
+    : [{ ...progress({ ...deadline, faultsExpected, hasRecoveryCheck }), guarantees: ['progress'] }];
 }
 
 /** The availability checker, if the system guarantees availability. The `cap` workload has its own. */

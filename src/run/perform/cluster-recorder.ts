@@ -1,7 +1,7 @@
 import type { ClusterFacts } from '../../../checkers/checker.ts';
 import type { Op } from '../../../histories/op.ts';
 import { SHUTDOWN_TIMEOUT, type ShutdownTimeout } from '../../../histories/shutdown-events.ts';
-import { LIVELOCK, STUCK, UNRECOVERED } from '../../../histories/stuck-events.ts';
+import { LIVELOCK, STUCK, STUCK_CHANGE, UNRECOVERED } from '../../../histories/stuck-events.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { foldLog } from '../../core/text/fold-log.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -50,7 +50,7 @@ export class ClusterRecorder {
   /** Receives each event of the history. */
   onEvent({ process, type, f, value }: Op): void {
     if (process !== 'nemesis') this.hasLastOperationFailed = type !== 'ok';
-    else if (f === STUCK || f === UNRECOVERED || f === LIVELOCK) this.stuckLogs ??= this.foldedLogs();
+    else if ([STUCK, STUCK_CHANGE, UNRECOVERED, LIVELOCK].includes(f)) this.stuckLogs ??= this.foldedLogs();
     else if (f === SHUTDOWN_TIMEOUT && (value as ShutdownTimeout).excuse === undefined)
       this.stuckLogs ??= this.foldedLogs();
     if (f === LIVELOCK)

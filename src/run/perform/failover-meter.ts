@@ -4,12 +4,14 @@ import { HEAL } from '../../core/controller/interpreter.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
+import type { UnjudgedRun } from '../judging/judge.ts';
+import type { Monitor } from './monitor.ts';
 
 /**
  * Measures the time from the pause of a leader until another node leads. If the system reports no leaders, the time ends with the
  * acknowledgement of a change that began after the pause.
  */
-export class FailoverMeter {
+export class FailoverMeter implements Monitor {
   /** The longest waits for another leader, and for a change. */
   private readonly waits: { leader?: Nanos; change?: Nanos } = {};
   private hasSeenLeader = false;
@@ -34,6 +36,10 @@ export class FailoverMeter {
   /** The longest failover so far. A pause before the first election measures nothing. */
   get longest(): Nanos | undefined {
     return this.hasSeenLeader ? this.waits.leader : this.waits.change;
+  }
+
+  results(): Partial<UnjudgedRun> {
+    return this.longest ? { counts: { failover: this.longest } } : {};
   }
 
   onEvent({ f, type, time, process }: Op): void {

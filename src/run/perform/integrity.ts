@@ -4,26 +4,22 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { printable } from '../../core/text/in-quotes.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
 import { CORRUPTION, type IntegrityResult, type World } from '../../core/world/world.ts';
+import type { Monitor } from './monitor.ts';
 
-/** The integrity checks of one run. */
-export interface Integrity {
-  /** Runs the checks; undefined if there are none. */
-  readonly check: (() => Promise<void>) | undefined;
-  /** Collects the corruption that maintenance operations report in the history. */
-  onEvent(event: Op): void;
-  /** The verdict, if any check has run. */
-  verdicts(): Verdict[];
-}
-
-/** Prepares the integrity checks of a world's servers. The results of the final checks are not part of the history. */
-export function integrityOf({ checkIntegrity }: World, spec: TestSpec): Integrity {
+/**
+ * Runs the integrity checks of a world's servers after the final reads, and collects the corruption that maintenance operations report.
+ * The results of the final checks are not part of the history.
+ */
+export function integrityOf(
+  { checkIntegrity }: World,
+  spec: TestSpec,
+): Required<Pick<Monitor, 'afterFinale' | 'onEvent'>> & { verdicts(): Verdict[] } {
   let results: readonly IntegrityResult[] | undefined;
   const corruptions: Op[] = [];
-  const check = async (): Promise<void> => {
-    results = await checkIntegrity?.();
-  };
   return {
-    check: checkIntegrity === undefined || semanticsOf(spec).skipsIntegrity ? undefined : check,
+    async afterFinale() {
+      if (!semanticsOf(spec).skipsIntegrity) results = await checkIntegrity?.();
+    },
     onEvent(event) {
       if (event.f === CORRUPTION) corruptions.push(event);
     },

@@ -1,5 +1,5 @@
 import { promises } from '../../../checkers/any-run/promises.ts';
-import { type Checker, type ClusterFacts, DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
+import { type Checker, DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runChecker } from '../../../checkers/compose.ts';
 import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import type { History } from '../../../histories/history.ts';
@@ -17,8 +17,10 @@ import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
 import { REFERENCE } from '../../core/world/server-api.ts';
 import { isSimulated, type Observation, type World } from '../../core/world/world.ts';
+import type { UnjudgedRun } from '../judging/judge.ts';
 import { ClientErrors } from './client-errors.ts';
 import { ClusterRecorder } from './cluster-recorder.ts';
+import type { Monitor } from './monitor.ts';
 
 /** Polling interval for the files that real processes write, in ms. */
 const POLL_INTERVAL = 100;
@@ -27,8 +29,8 @@ const POLL_INTERVAL = 100;
  * The ledger of a spec test: the invariants and uncaught errors that its programs report. They are stored apart from
  * the history, so reporting them does not change it.
  */
-export class ProgramLedger {
-  readonly cluster = new ClusterRecorder();
+export class ProgramLedger implements Monitor {
+  private readonly cluster = new ClusterRecorder();
   private world: World | undefined;
   /** In real time, the clock restarts when the servers are ready. */
   private hasClock = false;
@@ -99,10 +101,16 @@ export class ProgramLedger {
     this.cluster.onEvent(event);
     if (this.ledger.assertions.hasViolation) this.violatedAt ??= event.index;
     if (event.process === 'nemesis') this.ledger.observe(event);
+    const { health, leadingActors } = this.world!;
+    if (health === undefined && leadingActors) this.cluster.noteLeaders(leadingActors(), event.time);
   }
 
-  clusterFacts(nodes: number): ClusterFacts {
-    return this.cluster.facts(nodes, this.ledger.assertions.elections);
+  results(): Partial<UnjudgedRun> {
+    const { cluster, ledger, world } = this;
+    return {
+      cluster: cluster.facts(world!.nodes.length, ledger.assertions.elections),
+      livelockLogs: cluster.livelockLogs,
+    };
   }
 
   configure({ mayEnd = [], assertions = [] }: ProcessDeployment): void {

@@ -4,10 +4,12 @@ import type { Coverage } from '../../core/coverage/coverage.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 import type { Boot } from '../snapshots/boot.ts';
+import type { Liveness } from './liveness/liveness.ts';
 
 /** The parts of a run that depend on the test and not only on its world. Resuming a snapshot replaces them. */
 export interface RunParts {
   readonly plan: TestPlan;
+  readonly liveness: Liveness;
   readonly boot: Boot;
   readonly cues: Coverage | undefined;
   /** Whether a fail-fast checker has stopped the run. */

@@ -1,4 +1,3 @@
-import { MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
 import { aimedFaults, canSteer } from '../../../nemeses/assemble.ts';
 import type { NemesisOptions } from '../../../nemeses/nemesis.ts';
 import { duringBursts } from '../../../nemeses/shared/during-bursts.ts';
@@ -16,18 +15,29 @@ import { timeline } from '../../core/generator/timeline.ts';
 import { faultyNodes } from '../../core/spec/faulty-nodes.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { nemesisMoves, type Script } from '../../core/spec/script.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
 import { sitesOf } from '../../core/world/sites.ts';
 import { combineModels } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
-import { convergenceBound } from './convergence-rules.ts';
-import { withConvergingReads } from './converging-reads.ts';
-import { withFinalRetries } from './final-retries.ts';
-import { watchFailure, windsDown } from './wind-down.ts';
+import { convergenceBound } from './liveness/convergence-rules.ts';
+import { withConvergingReads } from './liveness/converging-reads.ts';
+import { withFinalRetries } from './liveness/final-retries.ts';
+import type { Liveness } from './liveness/liveness.ts';
+import { watchFailure, windsDown } from './liveness/wind-down.ts';
 
-/** Builds the plan of a test in a world. Operations and faults come from the spec's generators, or from its script. */
-export function planFor(resolved: SystemTest, world: World, random: RandomStream, cues?: Cues): TestPlan {
+/**
+ * Builds the plan of a test in a world. Operations and faults come from the spec's generators, or from its script. Without
+ * `liveness`, the final reads are not repeated.
+ */
+export function planFor(
+  resolved: SystemTest,
+  world: World,
+  random: RandomStream,
+  cues?: Cues,
+  liveness?: Liveness,
+): TestPlan {
   const { spec, workload, workloadOptions } = resolved;
   const { script, concurrency, timeLimit, recovery, settle, timeout } = spec;
   const operations = script?.operations;
@@ -42,12 +52,12 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
     semanticsOf(spec).guessesChanges ? (f) => !guessTraits(f).readOnly : showsProgress(spec.workload),
   );
   const load = new LoadControl();
-  const bound = () => MAX_OUTAGE;
+  const bound = (waited: Nanos) => liveness?.bound.convergenceLimit(waited) ?? 0;
   const newFinale = () =>
     workload.finale({ ...workloadOptions, convergenceBound: convergenceBound(resolved, bound) });
   const retriesFinale =
-    isSimulated(spec.world) &&
-    (spec.fewSuccesses !== true || resolved.mustRecover) &&
+    liveness !== undefined &&
+    (resolved.mustRecover || (isSimulated(spec.world) && spec.fewSuccesses !== true)) &&
     !semanticsOf(spec).missesHangs;
   return {
     world,
@@ -60,7 +70,7 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
     timeout,
     steerer,
     workload: clients.workload,
-    finale: retriesFinale ? withFinalRetries(newFinale, workload.name === 'kafka') : newFinale(),
+    finale: retriesFinale ? withFinalRetries(newFinale, workload.name === 'kafka', liveness) : newFinale(),
     aroundFinale: (finale) => withConvergingReads(resolved, finale, bound),
     nemesis:
       script === undefined

@@ -176,6 +176,11 @@ function watchStop(resolved: ResolvedSpec, { signs }: RunTask, recorder: Recorde
   const timer = blocksThread(resolved)
     ? undefined
     : setInterval(() => isStopped(signs) && controller.abort(), POLL_INTERVAL);
+  const heartbeat = (): 'stop' | undefined => {
+    Atomics.add(signs, HEARTBEAT, 1);
+    stopped ||= isStopped(signs);
+    return stopped ? 'stop' : undefined;
+  };
   return {
     listeners: {
       signal: controller.signal,
@@ -184,11 +189,9 @@ function watchStop(resolved: ResolvedSpec, { signs }: RunTask, recorder: Recorde
         // Ignore events after a stop, because a replay would not reproduce them.
         if (stopped) return;
         recorder.append(op);
-        Atomics.add(signs, HEARTBEAT, 1);
-        if (!isStopped(signs)) return;
-        stopped = true;
-        return 'stop';
+        return heartbeat();
       },
+      onRepetition: heartbeat,
     },
     stopped: () => stopped,
     end: () => clearInterval(timer),

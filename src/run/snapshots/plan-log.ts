@@ -6,6 +6,7 @@ import type { Generator, GeneratorContext, Step } from '../../core/generator/gen
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { World } from '../../core/world/world.ts';
+import type { Liveness } from '../perform/liveness/liveness.ts';
 import { planFor } from '../perform/test-plan.ts';
 
 /** One call of the generator that drives a run: either `next` with its result, or `observe`. Plain data. */
@@ -32,6 +33,7 @@ export function replayPlan(
   calls: readonly PlanCall[],
   world: World,
   cues?: Cues,
+  liveness?: Liveness,
 ): RunningPlan & { readonly agreed: number } {
   let replayedState: { readonly time: number; readonly primaries: readonly NodeId[] } | null = {
     time: 0,
@@ -39,7 +41,7 @@ export function replayPlan(
   };
   const now = () => replayedState?.time ?? world.now();
   const primaries = () => replayedState?.primaries ?? world.primaries();
-  const plan = planFor(resolved, { ...world, now, primaries }, random, cues);
+  const plan = planFor(resolved, { ...world, now, primaries }, random, cues, liveness);
   // No `wake` callback is needed: only steered plans use it, and their calls are never logged.
   const generator = calls.length === 0 ? undefined : generatorOf(plan, () => {});
   const firstMismatch = calls.findIndex((call) => {

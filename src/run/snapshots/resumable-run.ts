@@ -157,7 +157,7 @@ export class ResumableRun implements Resumable {
     parts.cues?.continueAs(steering);
     rejectUnsupportedFaults(resolved, world);
     const random = randomOf(seed, branch, steering?.branches);
-    const replayed = replayPlan(resolved, random, log.calls, world, parts.cues);
+    const replayed = replayPlan(resolved, random, log.calls, world, parts.cues, parts.liveness);
     log.current = replayed;
     parts.restartChecks(resolved, this.events);
     if (replayed.agreed < log.calls.length || parts.isStopped()) throw new Error('the runs differ');

@@ -52,7 +52,7 @@ export async function withUserParts(
     if (isPath(name))
       extended = { ...extended, checkers: { ...extended.checkers, [name]: await checkerIn(name) } };
   if (workload === undefined || !isPath(workload)) return extended;
-  const { like, ...fields } = await workloadIn(workload);
+  const { like = Object.keys(baseSystem?.serves ?? {})[0], ...fields } = await workloadIn(workload);
   const completeWorkload: Workload = {
     about: 'a workload of your own',
     parameters: {},
@@ -60,13 +60,14 @@ export async function withUserParts(
     ...fields,
     generator: (options) => withErrorLocations(workload, () => fields.generator(options)),
     name: workload,
+    like,
   };
   const systems =
     baseSystem === undefined
       ? extended.systems
       : {
           ...extended.systems,
-          [system!]: withWorkload(baseSystem, workload, like ?? Object.keys(baseSystem.serves)[0]!),
+          [system!]: withWorkload(baseSystem, workload, like!),
         };
   return { ...extended, systems, workloads: { ...extended.workloads, [workload]: completeWorkload } };
 }

@@ -12,7 +12,7 @@ import { checkIntegrity } from './integrity.ts';
 import { watchLag } from './lag.ts';
 import { watchLeaders } from './leaders.ts';
 import { Maintainer } from './maintainer.ts';
-import { Operator } from './operator.ts';
+import { Operator, type OperatorOptions } from './operator.ts';
 import { aborted, RealTimers } from './real-time.ts';
 import { recoverCluster } from './recover-cluster.ts';
 import { type ClusterDeployment, ServerCluster, type ServerNode } from './server-cluster.ts';
@@ -93,10 +93,16 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
     };
     const sync = (node: NodeId) =>
       cluster.run(node, ['sync', '-f', cluster.node(node).location.data]).catch(() => {});
-    this.operator = deployment.operator ?? (changes && new Operator({ cluster, changes, report, sync }));
+    let watcher: OperatorOptions['keepsWaiting'];
+    const keepsWaiting: typeof watcher = (change) => watcher?.(change);
+    this.operator =
+      deployment.operator ?? (changes && new Operator({ cluster, changes, report, sync, keepsWaiting }));
     this.integrity = deployment.integrity;
     this.health = {
       ...healthOf(cluster, deployment),
+      watchChanges(listener) {
+        watcher = listener;
+      },
       retestShutdowns: () => this.maintainer.retestShutdowns(),
     };
     const shutdowns = new Shutdowns({
@@ -234,7 +240,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
 function healthOf<Processes extends ServerProcesses>(
   cluster: ServerCluster<Processes>,
   { startsWithin, recover }: ClusterDeployment,
-): ServerHealth {
+): Omit<ServerHealth, 'watchChanges'> {
   return {
     startsWithin,
     needsRecovery: recover !== undefined,

@@ -23,7 +23,10 @@ export class MemberSteps {
   private readonly cluster: OperatedCluster;
   private readonly report: (observation: Observation) => void;
   /** For each node, the failures since its last successful step. */
-  private readonly failures = new Map<NodeId, { count: number; readonly reported: Set<string> }>();
+  private readonly failures = new Map<
+    NodeId,
+    { count: number; latest: string; readonly reported: Set<string> }
+  >();
 
   constructor(cluster: OperatedCluster, report: (observation: Observation) => void) {
     this.cluster = cluster;
@@ -33,6 +36,11 @@ export class MemberSteps {
   /** How many steps for this node have failed in a row. */
   failuresOf(node: NodeId): number {
     return this.failures.get(node)?.count ?? 0;
+  }
+
+  /** Why the latest step for this node has failed, if it has. */
+  latestFailureOf(node: NodeId): string | undefined {
+    return this.failures.get(node)?.latest;
   }
 
   /** Makes one attempt through a member that `isEligible` accepts. After a failure, it waits until a retry is due. */
@@ -64,9 +72,10 @@ export class MemberSteps {
   }
 
   private async fail(f: string, node: NodeId, value: string): Promise<void> {
-    const failures = this.failures.get(node) ?? { count: 0, reported: new Set() };
+    const failures = this.failures.get(node) ?? { count: 0, latest: value, reported: new Set() };
     this.failures.set(node, failures);
     failures.count++;
+    failures.latest = value;
     if (!failures.reported.has(`${f} ${value}`)) this.report({ f, node, value });
     failures.reported.add(`${f} ${value}`);
     await sleep(RETRY_DELAY_MS);

@@ -5,14 +5,20 @@ import {
   MEMBER_LEFT,
   MEMBER_UNCONFIRMED,
 } from '../../../histories/member-events.ts';
+import type { PendingChange } from '../../../histories/stuck-events.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { minMembersOf } from '../../core/world/member-rules.ts';
 import type { MemberChanges, MemberOperator, Removal } from '../../core/world/process-deployment.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { MemberSteps, type OperatedCluster, RETRY_DELAY_MS, type Step } from './member-steps.ts';
 
-/** After healing, the operator gives up if no change completes for this long, plus the time that a node needs to start. */
+/** After healing, the changes are late if no change completes for this long, plus the time that a node needs to start. */
 const PATIENCE_MS = 30_000;
+
+const KEEPS_LEADER = 'the system does not permit removing its leader';
+
+/** The step of the deployment that ends each state of a node. */
+const NEXT_STEPS = { leaving: 'leave', left: 'join', joining: 'afterStart' } as const;
 
 export interface OperatorOptions {
   readonly cluster: OperatedCluster;
@@ -20,6 +26,8 @@ export interface OperatorOptions {
   report(observation: Observation): void;
   /** Makes a stopped node's files durable. */
   sync(node: NodeId): unknown;
+  /** Decides how long healing waits for a change. Default, also for the result undefined: until the change is late. */
+  readonly keepsWaiting?: (change: PendingChange) => boolean | undefined;
 }
 
 /** `confirm` repeats a removal that may have taken effect, until it has. */
@@ -107,13 +115,24 @@ export class Operator implements MemberOperator {
       const { completed } = this;
       const limit = cluster.startLimit(PATIENCE_MS);
       const isWaiting = () => tasks.size > 0 && completed === this.completed && !this.isOver;
-      while (isWaiting() && !limit.isOver) await sleep(RETRY_DELAY_MS);
+      while (isWaiting() && this.keepsWaiting(limit.isOver)) await sleep(RETRY_DELAY_MS);
       if (!isWaiting()) continue;
       for (const node of cluster.departures.keys()) this.report(MEMBER_ABANDONED, node);
       this.hasGivenUp = true;
       // Final reads must not reach a removed node.
       await this.stopRemovedNodes();
     }
+  }
+
+  private keepsWaiting(isLate: boolean): boolean {
+    const { cluster, tasks, steps, completed } = this;
+    const node = [...tasks.keys()].find((id) => cluster.departures.has(id)) ?? [...tasks.keys()][0]!;
+    const departure = cluster.departures.get(node);
+    const response = steps.latestFailureOf(node) ?? 'none';
+    // The cluster is not to blame for a request that Momus withholds. A member that is not ready is examined after the final reads.
+    if (response === KEEPS_LEADER || cluster.departures.size === 0) return !isLate;
+    const step = departure === undefined ? 'ready' : NEXT_STEPS[departure];
+    return this.options.keepsWaiting?.({ node, step, response, completed, isLate }) ?? !isLate;
   }
 
   /** Starts the tasks that may start now. */
@@ -168,7 +187,7 @@ export class Operator implements MemberOperator {
   private readonly leave: Step = async (node, step) => {
     const { changes } = this.options;
     if (changes.removesLeader === false && (await this.cluster.leaders()).includes(node.id))
-      return 'the system does not permit removing its leader';
+      return KEEPS_LEADER;
     return changes.leave(node, step);
   };
 

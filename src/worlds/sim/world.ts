@@ -100,6 +100,7 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
     client,
     can,
     now: () => sim.now,
+    events: () => sim.events,
     after(delay: Nanos, wake: () => void) {
       // A user's generator may compute any delay.
       if (!(delay >= 0)) throw new UsageError(`invalid delay: ${delay} ns; it must be 0 or more`);

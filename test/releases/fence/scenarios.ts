@@ -88,6 +88,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./rejecting-server.mjs --world sim ${QUIET} --few-successes --seed 1`,
     fences: ['skipsRecovery'],
   },
+  'excused-outage': {
+    command: `./rejecting-server.mjs --world sim ${SHORT} --nemesis clock:kinds=bump,bump=10ms,interval=200ms --few-successes --seed 1`,
+    fences: ['untestedExcuses'],
+  },
   registers: { command: `lww-map --nodes 3 ${QUIET} --seed 1`, fences: ['fixedRegisters'] },
   'member-server': {
     command: `./member-server.mjs --world sim ${SHORT} --nemesis membership:targets=leader,interval=200ms --seed 1`,

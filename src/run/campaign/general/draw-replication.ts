@@ -30,7 +30,7 @@ export function leaderChurn(style: keyof typeof CHURN): NemesisDraw {
       .filter(
         (kind) => isPermitted({ kinds: [kind], slow }) && (kind !== 'maintenance' || operations.length > 0),
       )
-      // After a jump of a clock, a failure to recover is only a blind spot.
+      // A clock jump lengthens the wait for a stuck cluster.
       .filter((kind) => kind !== 'clock' || random.chance(1 / 2));
     const pace = {
       interval: failovers(setting, 1 / 8),

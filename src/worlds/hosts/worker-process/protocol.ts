@@ -12,6 +12,7 @@ import type { SabotageLog } from '../../../core/faults/sabotage/sabotage.ts';
 import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
 import type { Secrets } from '../../../core/secrets/redactor.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import type { OpenQuestion, Variation } from '../../../core/spec/variation.ts';
 import type { Hang, Stall } from '../../../core/watchdog/hang.ts';
 import type { CrashReport } from '../../../core/world/crash-points.ts';
 import type { DeclaredTest } from '../../../core/world/function-tests.ts';
@@ -68,6 +69,7 @@ export interface RunSpecRequest extends RunOptions {
   readonly snapshots?: SnapshotUse | undefined;
   /** The real time after which the run lowers its time limit, in ms. */
   readonly maxTime?: number | undefined;
+  readonly variation?: Variation | undefined;
 }
 
 /**
@@ -103,6 +105,7 @@ export interface SpecResult {
   readonly moments?: Moments | undefined;
   readonly sabotaged?: SabotageLog | undefined;
   readonly ledger?: readonly Verdict[] | undefined;
+  readonly questions?: readonly OpenQuestion[] | undefined;
   readonly cluster?: Verdict['cluster'];
   readonly livelockLogs?: Readonly<Record<string, string>> | undefined;
   readonly crash?: CrashReport | undefined;

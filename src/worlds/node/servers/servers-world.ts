@@ -1,4 +1,5 @@
 import { dirname, join, resolve } from 'node:path';
+import type { PendingChange } from '../../../../histories/stuck-events.ts';
 import type { Coverage } from '../../../core/coverage/coverage.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { StartError, UnsupportedStartError } from '../../../core/errors/start-error.ts';
@@ -107,6 +108,7 @@ class ServersRun {
   private clientMachine: ClientMachine | undefined;
   private exits = 0;
   private clockJumps: Nanos = 0;
+  private keepsWaiting: ((change: PendingChange) => boolean) | undefined;
   private serverListener: ServerListener | undefined;
   /** When the last exit was sent to the control process. */
   private lastExitAt: Nanos | undefined;
@@ -239,6 +241,9 @@ class ServersRun {
       isFrozen: (node) => !isStopping(node) && (machine(node).isFrozen?.() ?? false),
       probe: (node) => this.control.ask((remote, done) => remote.probe(node, done)) as Promise<string | null>,
       sample: (node, least) => machine(node).sample?.(least),
+      watchChanges: (keepsWaiting) => {
+        this.keepsWaiting = keepsWaiting;
+      },
       restart: async (node) => {
         this.tracker?.noteFault();
         await this.control.ask((remote, done) => remote.restart(node, done));
@@ -443,6 +448,7 @@ class ServersRun {
       changeLink: (node, change) => void sim.at(sim.now, () => effectOf(sim, linkFault(node, change))),
       clockJumps: () => this.clockJumps,
       stacks: (node) => JSON.stringify(machine(node).sample?.()().lines ?? []),
+      keepsWaiting: (change) => this.keepsWaiting?.(JSON.parse(change)),
       leads: (nodes) => this.setLeaders(JSON.parse(nodes)),
       report: (observation) =>
         sim.wakeAt(sim.now, () => sim.observer(JSON.parse(this.portable(observation)))),

@@ -59,7 +59,13 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
   const { members: membership } = deployment;
   const operator =
     membership &&
-    operatorFor(task.semantics, { cluster, changes: membership, report, sync: simulation.sync });
+    operatorFor(task.semantics, {
+      cluster,
+      changes: membership,
+      report,
+      sync: simulation.sync,
+      keepsWaiting: (change) => simulation.keepsWaiting(JSON.stringify(change)),
+    });
   const random = randomOf(`${task.seed}/maintenance`);
   const shutdowns = task.semantics.killsSlowShutdowns
     ? undefined

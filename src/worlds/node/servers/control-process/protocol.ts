@@ -82,6 +82,8 @@ export interface SimulationCalls {
   leads(nodes: string): void;
   /** Records an `Observation`, given as JSON. */
   report(observation: string): void;
+  /** See `ServerHealth.watchChanges`. Returns undefined if nothing watches the changes. */
+  keepsWaiting(change: string): boolean | undefined;
 }
 
 export interface EndedCommand {

@@ -1,13 +1,13 @@
-import { isReadOnly } from '../../../checkers/any-run/reads.ts';
-import { historyOf } from '../../../histories/builder.ts';
-import type { Op } from '../../../histories/op.ts';
-import { pauseBeforeRound } from '../../../workloads/shared/final-reads.ts';
-import { repeatReads } from '../../../workloads/shared/read-replicas.ts';
-import type { Generator, Planned } from '../../core/generator/generator.ts';
-import { sleep } from '../../core/generator/pace.ts';
-import { chain, phases, sequence } from '../../core/generator/sequence.ts';
-import type { SystemTest } from '../../core/spec/resolve.ts';
-import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
+import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
+import { historyOf } from '../../../../histories/builder.ts';
+import type { Op } from '../../../../histories/op.ts';
+import { pauseBeforeRound } from '../../../../workloads/shared/final-reads.ts';
+import { repeatReads } from '../../../../workloads/shared/read-replicas.ts';
+import type { Generator, Planned } from '../../../core/generator/generator.ts';
+import { sleep } from '../../../core/generator/pace.ts';
+import { chain, phases, sequence } from '../../../core/generator/sequence.ts';
+import type { SystemTest } from '../../../core/spec/resolve.ts';
+import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import { convergenceBound, divergenceTest } from './convergence-rules.ts';
 
 /** After a divergence, this many rounds in a row must agree. If reads go to random replicas, a single round may agree by chance. */
@@ -19,7 +19,11 @@ const CONFIRMATION_PAUSE: Nanos = 100 * MILLISECOND;
  * `bound` returns the time allowed from the first final read, for a system that declares no bound. The generator must observe all
  * events, including those of the nemesis.
  */
-export function withConvergingReads(test: SystemTest, finale: Generator, bound: () => Nanos): Generator {
+export function withConvergingReads(
+  test: SystemTest,
+  finale: Generator,
+  bound: (waited: Nanos) => Nanos,
+): Generator {
   const limit = convergenceBound(test, bound);
   const diverges = limit && divergenceTest(test);
   if (limit === undefined || diverges === undefined) return finale;
@@ -47,9 +51,9 @@ export function withConvergingReads(test: SystemTest, finale: Generator, bound: 
     if (reads.size === 0) return null;
     const hasDiverged = diverges(historyOf(events));
     roundsToAgree = hasDiverged ? AGREEING_ROUNDS : roundsToAgree - 1;
-    if (roundsToAgree === 0 || (hasDiverged && roundStart >= limit())) return null;
+    if (roundsToAgree === 0 || (hasDiverged && roundStart >= limit(roundStart))) return null;
     const elapsed = now - firstReadAt;
-    const pause = hasDiverged ? pauseBeforeRound(elapsed, limit()) : CONFIRMATION_PAUSE;
+    const pause = hasDiverged ? pauseBeforeRound(elapsed, limit(roundStart)) : CONFIRMATION_PAUSE;
     roundStart = elapsed + pause;
     return sequence(sleep(pause), repeatReads(test.workloadOptions, [...reads.values()]));
   });

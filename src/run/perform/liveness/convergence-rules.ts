@@ -1,15 +1,15 @@
-import { DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
-import { runChecker } from '../../../checkers/compose.ts';
-import { ANOMALIES, type AnomalyName } from '../../../checkers/glossary/anomalies.ts';
-import { MAY_HAVE_DIVERGED } from '../../../checkers/sets/set-full.ts';
-import type { History } from '../../../histories/history.ts';
-import { claimsConvergence } from '../../../workloads/guarantees/checkers-for.ts';
-import type { SystemTest } from '../../core/spec/resolve.ts';
-import { claimsLinearizability } from '../../core/world/claims-linearizability.ts';
-import type { Nanos } from '../../core/world/nanos.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
-import { isSimulated } from '../../core/world/world.ts';
-import { isPath } from '../user-files/user-module.ts';
+import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
+import { runChecker } from '../../../../checkers/compose.ts';
+import { ANOMALIES, type AnomalyName } from '../../../../checkers/glossary/anomalies.ts';
+import { MAY_HAVE_DIVERGED } from '../../../../checkers/sets/set-full.ts';
+import type { History } from '../../../../histories/history.ts';
+import { claimsConvergence } from '../../../../workloads/guarantees/checkers-for.ts';
+import type { SystemTest } from '../../../core/spec/resolve.ts';
+import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { semanticsOf } from '../../../core/world/semantics.ts';
+import { isSimulated } from '../../../core/world/world.ts';
+import { isPath } from '../../user-files/user-module.ts';
 
 /** The liveness properties that require updates to reach every replica. */
 const PROPERTIES: readonly string[] = ['convergence', 'delivery'];
@@ -33,8 +33,8 @@ const LAG_ANOMALIES: readonly string[] = [
 /** Returns how long replicas may take to converge, from the first final read. Undefined if they must have converged by then. */
 export function convergenceBound(
   { spec, system, workload, workloadOptions, liveness }: SystemTest,
-  defaultBound: () => Nanos,
-): (() => Nanos) | undefined {
+  defaultBound: (waited: Nanos) => Nanos,
+): ((waited: Nanos) => Nanos) | undefined {
   if (semanticsOf(spec).readsOnce || claimsLinearizability(workloadOptions.guarantees)) return undefined;
   if (spec.nodes === 1 && !claimsConvergence(workloadOptions)) return undefined;
   // Maelstrom's workloads define their own deadline, which is the settle time.

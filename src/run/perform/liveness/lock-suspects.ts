@@ -1,7 +1,7 @@
-import type { Stacks } from '../../../histories/stuck-events.ts';
-import type { NodeId } from '../../core/faults/fault.ts';
-import { type Nanos, SECOND } from '../../core/world/nanos.ts';
-import type { ServerHealth } from '../../core/world/world.ts';
+import type { Stacks } from '../../../../histories/stuck-events.ts';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import type { ServerHealth } from '../../../core/world/world.ts';
 
 /** A node is examined only if it has neither answered nor started for this long. */
 const SILENCE: Nanos = SECOND / 2;

@@ -1,0 +1,30 @@
+import type { Verdict } from '../../../checkers/checker.ts';
+import type { NodeId } from '../faults/fault.ts';
+import type { Symptom } from '../faults/kinds.ts';
+
+/** An operation that a node still failed at the end of a run. */
+export interface Refusal {
+  readonly kind: string;
+  readonly node: NodeId;
+  readonly error: string;
+  /** Whether no node has ever served this kind of operation. */
+  readonly isNeverServed?: boolean;
+}
+
+/** A question about a run's recovery that only another run can answer. */
+export type OpenQuestion =
+  /** Is the system also stuck without the faults that explain this symptom? */
+  | { readonly excuse: Symptom }
+  /** Does the system also refuse these operations without any fault? If so, `ifNormal` replaces the verdict on recovery. */
+  | { readonly refusals: readonly Refusal[]; readonly ifNormal: readonly Verdict[] };
+
+/** For each kind of operation, the nodes that serve it without faults. */
+export type Duties = Readonly<Record<string, 'every node' | 'some node'>>;
+
+/** How the repetition of a run differs from the run. */
+export interface Variation {
+  /** The faults that explain these symptoms have no effect. */
+  readonly without?: readonly Symptom[];
+  /** The recovery check demands these operations, whatever the run has shown before its first fault. */
+  readonly duties?: Duties;
+}

@@ -1,0 +1,98 @@
+import { blindSpot, blindSpotVerdictFields } from '../../../../checkers/blind-spot.ts';
+import type { Verdict } from '../../../../checkers/checker.ts';
+import { list } from '../../../../checkers/history/describe.ts';
+import type { OpenQuestion, Refusal } from '../../../core/spec/variation.ts';
+import { printable } from '../../../core/text/in-quotes.ts';
+import type { UnjudgedRun } from '../../judging/judge.ts';
+import type { Monitor } from '../monitor.ts';
+import type { RecoveryBound } from './recovery-bound.ts';
+import type { RunState } from './run-state.ts';
+
+/** The name of the verdict that says whether recovery was verified. */
+export const RECOVERY = 'recovery';
+
+/** Collects what the liveness monitors could not decide, and builds their verdict. Their violations are in the history instead. */
+export class Doubts implements Monitor {
+  /** Whether the recovery check has reached a result. */
+  isChecked = false;
+  /** The failures that are right only if the system has the same failures without faults. */
+  readonly refusals: Refusal[] = [];
+  private readonly state: RunState;
+  private readonly bound: RecoveryBound;
+  private readonly blindSpots = new Set<string>();
+  private reason: string | undefined;
+  private dependsOnClocks = false;
+
+  constructor(state: RunState, bound: RecoveryBound) {
+    this.state = state;
+    this.bound = bound;
+  }
+
+  /** Whether the run has ended with an outage that may be a violation. */
+  get isUndecided(): boolean {
+    return this.reason !== undefined;
+  }
+
+  /** Records why a pass does not show that the system recovers. */
+  addBlindSpot(doubt: string): void {
+    this.blindSpots.add(doubt);
+  }
+
+  /** Makes the run `unknown`. */
+  addUndecided(reason: string): void {
+    this.reason ??= reason;
+  }
+
+  /** Records an outage that a clock jump may explain. If it is not `final`, the run goes on and may still recover. */
+  addClockExcuse(outage: string, isFinal = true): void {
+    const doubt = `${outage}, but ${this.bound.clockExcuse}`;
+    this.dependsOnClocks = true;
+    if (isFinal) this.addUndecided(`${doubt}; to decide, use smaller clock jumps`);
+    else this.addBlindSpot(doubt);
+  }
+
+  verdicts(): Verdict[] {
+    const refusals = this.refusals
+      .slice(0, 1)
+      .map(
+        ({ kind, node, error }) =>
+          `a ${kind} still failed on ${node} with "${error}", and too few operations preceded the first fault to know whether that is normal`,
+      );
+    return this.verdictWith([...this.blindSpots, ...refusals]);
+  }
+
+  results(): Partial<UnjudgedRun> {
+    if (this.state.isStuck || this.state.isDown || this.state.hasCrashed) return {};
+    const questions: OpenQuestion[] = [];
+    if (this.refusals.length > 0)
+      questions.push({ refusals: this.refusals, ifNormal: this.verdictWith([...this.blindSpots]) });
+    if (this.dependsOnClocks) questions.push({ excuse: 'late-timers' });
+    // A restart also ends an outage that has nothing to do with the disk.
+    else if (this.bound.restarts.nodes.size > 0) questions.push({ excuse: 'disk-errors' });
+    return questions.length === 0 ? {} : { questions };
+  }
+
+  private verdictWith(doubts: readonly string[]): Verdict[] {
+    const { reason, isChecked } = this;
+    const { property, declared, restarts } = this.bound;
+    const hasDoubts = doubts.length > 0 || reason !== undefined;
+    if (!isChecked && !hasDoubts && restarts.nodes.size === 0) return [];
+    const spots = doubts.map((doubt) =>
+      blindSpot(`unchecked-guarantee:${property}`, printable(`recovery was not verified: ${doubt}`)),
+    );
+    const note = `Momus restarted ${list([...restarts.nodes])}, which still failed after the disk errors had ended`;
+    return [
+      {
+        checker: RECOVERY,
+        property: 'liveness',
+        valid: reason === undefined ? true : 'unknown',
+        ...(reason !== undefined && { reason: printable(reason) }),
+        anomalies: [],
+        counts: {},
+        ...blindSpotVerdictFields(spots),
+        ...(restarts.nodes.size > 0 && { notes: [note] }),
+        ...(declared && (isChecked || hasDoubts) && { guarantees: { [property]: !hasDoubts } }),
+      },
+    ];
+  }
+}

@@ -1,0 +1,128 @@
+import { DELIVERIES, isAnswer, MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
+import type { Op } from '../../../../histories/op.ts';
+import { UnpolledMessages } from '../../../../workloads/shared/unpolled.ts';
+import type { Generator } from '../../../core/generator/generator.ts';
+import { type Draft, once } from '../../../core/generator/operations.ts';
+import { sleep } from '../../../core/generator/pace.ts';
+import { chain, phases } from '../../../core/generator/sequence.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { isSimulated } from '../../../core/world/world.ts';
+import type { Liveness } from './liveness.ts';
+import { MAX_PAUSE, type Outage, type OutageStatus, type RecoveryBound } from './recovery-bound.ts';
+import type { Reading } from './work-meter.ts';
+
+/**
+ * Gives a system that fails its final reads until the recovery bound, so that the checkers can distinguish a slow recovery from none. It
+ * repeats the failed operations in turn. As soon as one succeeds, it runs the final reads again. With `hasLogs`, it also
+ * waits and reads again if acknowledged messages were not polled. A run whose final reads succeed is unchanged.
+ */
+export function withFinalRetries(
+  newFinale: () => Generator,
+  hasLogs: boolean,
+  { state, bound, doubts }: Liveness,
+): Generator {
+  const [first, second] = [newFinale(), newFinale()];
+  const unpolled = hasLogs ? new UnpolledMessages() : undefined;
+  const outage = new FailedReads(bound);
+  let status: OutageStatus = 'pending';
+  let hasBegun = false;
+  let attempts = 0;
+
+  const retry = (): Generator | null => {
+    const { operations } = outage;
+    if (operations.length === 0) return null;
+    status = bound.statusOf(outage, 'reads');
+    if (status === 'pending')
+      return phases(
+        sleep(bound.pauseIn(outage, MAX_PAUSE)),
+        once(operations[attempts++ % operations.length]!),
+        DONE,
+      );
+    if (state.excuses.reason !== undefined) return null;
+    if (status === 'undecided') doubts.addClockExcuse('the final reads kept failing');
+    else state.isDown = true;
+    return null;
+  };
+
+  const awaitDeliveries = (began: Reading): Generator => {
+    const wait = chain(() => {
+      status = bound.statusOf({ began, until: state.world.now() }, 'reads');
+      return status === 'pending' ? sleep(Math.max(MAX_OUTAGE, bound.pauseIn({ began }, 0))) : null;
+    });
+    const conclude = (): Generator => {
+      if (status === 'undecided' && unpolled!.any) doubts.addClockExcuse('some messages were not delivered');
+      return DONE;
+    };
+    return phases(wait, second, lazily(conclude));
+  };
+
+  const decide = (): Generator => {
+    // Minutes of real time are worth waiting only if they can show a violation.
+    const isFutile = state.baseline.served.length === 0 || state.excuses.reason !== undefined;
+    if (isFutile && !isSimulated(state.world.kind)) return DONE;
+    if (outage.needsRetries)
+      return phases(
+        chain(retry),
+        lazily(() => (outage.operations.length === 0 ? second : DONE)),
+      );
+    return unpolled?.any ? awaitDeliveries(bound.reading()) : DONE;
+  };
+
+  const finale = phases({ next: (context) => first.next(context) }, lazily(decide));
+  return {
+    next(context) {
+      hasBegun = true;
+      return finale.next(context);
+    },
+    observe(event, context) {
+      first.observe?.(event, context);
+      second.observe?.(event, context);
+      unpolled?.observe(event);
+      if (hasBegun && event.process !== 'nemesis') outage.observe(event);
+    },
+  };
+}
+
+const DONE: Generator = { next: () => 'done' };
+
+/** Chooses a generator when it is first polled. */
+function lazily(choose: () => Generator): Generator {
+  let chosen: Generator | undefined;
+  return { next: (context) => (chosen ??= choose()).next(context) };
+}
+
+/** The final operations since the last one that the system answered. */
+class FailedReads implements Outage {
+  /** The distinct operations. */
+  operations: Draft[] = [];
+  began: Reading = { time: 0, work: 0 };
+  until: Nanos = 0;
+  private readonly bound: RecoveryBound;
+  private readonly seen = new Set<string>();
+  private hasAnswered = false;
+
+  constructor(bound: RecoveryBound) {
+    this.bound = bound;
+  }
+
+  /** Whether no final read was answered, a queue stopped delivering, or the workload's own retries have lasted long enough to be judged. */
+  get needsRetries(): boolean {
+    const last = this.operations.at(-1);
+    const isLong = this.until - this.began.time >= MAX_OUTAGE;
+    return last !== undefined && (!this.hasAnswered || DELIVERIES.has(last.f) || isLong);
+  }
+
+  observe({ type, f, key, value, node, error, time }: Op): void {
+    if (type === 'invoke') {
+      if (this.operations.length === 0) this.began = this.bound.reading();
+      this.until = time;
+      const id = JSON.stringify([f, key, node]);
+      if (!this.seen.has(id)) this.operations.push({ f, key, value, node });
+      this.seen.add(id);
+    } else if (isAnswer(type, error)) {
+      this.hasAnswered = true;
+      this.operations = [];
+      this.seen.clear();
+    }
+  }
+}

@@ -1,0 +1,177 @@
+import { identity } from '../../../../checkers/history/identity.ts';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import type { Refusal } from '../../../core/spec/variation.ts';
+import type { Invocation } from '../../../core/world/client.ts';
+import { SECOND } from '../../../core/world/nanos.ts';
+import { patternOf, type Service, type Shortfall } from './baseline.ts';
+import type { Probe, Prober } from './probes.ts';
+import type { RunState } from './run-state.ts';
+
+/** How many keys of one kind of operation are tried: keys that the run has used, and further keys or values. */
+const MAX_KNOWN = 256;
+const MAX_NEW = { updates: 32, reads: 8 };
+
+/** The first keys of each kind are tried on every node. */
+const ON_EVERY_NODE = 4;
+
+/** The search for a further key ends after this many draws, plus twenty per known key. */
+const MIN_DRAWS = 200;
+
+/** The time for finding the other stuck keys, once one key is known to be stuck. */
+const SWEEP_TIME = 30 * SECOND;
+
+/** An operation that some node must serve. */
+export interface Target {
+  readonly kind: string;
+  op: Invocation;
+  /** The nodes that are asked even if another node serves it. */
+  nodes: readonly NodeId[];
+  /** Whether the operation has been sent before, and so may have taken effect. */
+  isSent: boolean;
+  isServed?: true;
+}
+
+/** Finds stuck shards: it tries each kind of operation on many keys, and retries the operations that have failed during the run. */
+export class KeyProbes {
+  readonly targets: readonly Target[];
+  /** The failures of nodes that may be right to leave a key to another node. */
+  readonly refusals: Refusal[] = [];
+  private readonly state: RunState;
+  private readonly prober: Prober;
+  /** For each kind of operation, the error with which the system rejects the same operation again, if it does. */
+  private readonly duplicateErrors = new Map<string, string | undefined>();
+  private lastServer: NodeId | undefined;
+
+  constructor(state: RunState, prober: Prober) {
+    this.state = state;
+    this.prober = prober;
+    this.targets = state.baseline.served.flatMap(([kind, service]) => this.targetsOf(kind, service));
+  }
+
+  /** Makes one round of attempts, and adds the failed ones to `failures`. Returns nothing if the target works. */
+  async attempt(target: Target, failures: Probe[]): Promise<Shortfall | undefined> {
+    const { baseline, liveNodes } = this.state;
+    const { kind } = target;
+    const failed: Refusal[] = [];
+    for (const node of new Set([...target.nodes, this.lastServer ?? liveNodes[0]!, ...liveNodes])) {
+      if (target.isServed && !target.nodes.includes(node)) break;
+      const error = await this.send(target, node, failures.length > 0);
+      if (error === undefined) [target.isServed, this.lastServer] = [true, node];
+      else failed.push({ kind, node, error });
+    }
+    failures.push(...failed);
+    const keys = baseline.kinds.keysOf(target.op);
+    const subject = keys.length > 0 ? { keys } : { values: [target.op.value] };
+    target.nodes = failed.map(({ node }) => node);
+    if (!target.isServed)
+      return this.isRightlyRejected(target, failed) ? undefined : { kinds: [kind], ...subject };
+    target.nodes = target.nodes.filter((node) => baseline.mustServe(node, kind, keys));
+    for (const refusal of failed) {
+      if (target.nodes.includes(refusal.node) || baseline.isExpected(refusal)) continue;
+      // One failure may be a conflict, or the last moment of an outage.
+      if ((await this.send(target, refusal.node, false)) !== undefined) this.refusals.push(refusal);
+    }
+    return target.nodes.length === 0 ? undefined : { kinds: [kind], nodes: target.nodes, ...subject };
+  }
+
+  /** Adds the keys of the later targets that fail in the same way as `stuck`. */
+  async withOtherKeys(stuck: Target, shortfall: Shortfall): Promise<Shortfall> {
+    const { world } = this.state;
+    const field = shortfall.keys ? 'keys' : 'values';
+    const [found, end] = [new Set(shortfall[field]), world.now() + SWEEP_TIME];
+    for (const target of this.targets.slice(this.targets.indexOf(stuck) + 1)) {
+      if (target.kind !== stuck.kind || world.now() >= end) break;
+      const other = await this.attempt(target, []);
+      if (String(other?.nodes) === String(shortfall.nodes))
+        for (const key of other?.[field] ?? []) found.add(key);
+    }
+    return { ...shortfall, [field]: [...found] };
+  }
+
+  private targetsOf(kind: string, { keys, failures }: Service): Target[] {
+    const { baseline, liveNodes } = this.state;
+    const covered = new Map<unknown, Target>();
+    const targets: Target[] = [];
+    const add = (target: Target): void => {
+      targets.push(target);
+      for (const subject of this.subjectsOf(target.op)) covered.set(subject, target);
+    };
+    const room = { known: MAX_KNOWN, new: MAX_NEW[baseline.kinds.isReadOnly(kind) ? 'reads' : 'updates'] };
+    const groupOf = (subject: unknown) => (keys.has(subject) ? 'known' : 'new');
+    const gainOf = (op: Invocation) =>
+      this.subjectsOf(op)
+        .filter((subject) => !covered.has(subject))
+        .map(groupOf);
+    const isUseful = (op: Invocation) => gainOf(op).some((group) => room[group] > 0);
+    for (;;) {
+      const op = this.prober.drawKind(kind, isUseful, MIN_DRAWS + 20 * Math.min(keys.size, MAX_KNOWN));
+      if (op === undefined) break;
+      for (const group of gainOf(op)) room[group]--;
+      add({ kind, op, nodes: targets.length < ON_EVERY_NODE ? liveNodes : [], isSent: false });
+    }
+    // The workload generates this kind only after earlier operations, which a retry would lack.
+    if (targets.length === 0) return [];
+    for (const { f, key, value, node } of new Set(failures.values())) {
+      const nodes = liveNodes.filter((live) => live === node);
+      const [first, ...others] = this.subjectsOf({ f, key, value }).map((subject) => covered.get(subject));
+      if (first === undefined || others.includes(undefined))
+        add({ kind, op: { f, key, value }, nodes, isSent: true });
+      else first.nodes = [...new Set([...first.nodes, ...nodes])];
+    }
+    return targets;
+  }
+
+  /** The data that may decide an operation's shard: its keys, or else its value. */
+  private subjectsOf(op: Invocation): unknown[] {
+    const keys = this.state.baseline.kinds.keysOf(op);
+    return keys.length > 0 ? keys : [identity(op.value)];
+  }
+
+  /** Sends a target to a node, and returns its error. A retry also tries the operations that the target may depend on. */
+  private async send(target: Target, node: NodeId, isRetry: boolean): Promise<string | undefined> {
+    const { prober } = this;
+    const { kind } = target;
+    if (target.isSent) this.renew(target);
+    const isRepeat = target.isSent;
+    target.isSent = true;
+    const { error } = await prober.send(node, target.op);
+    if (error === undefined || (isRepeat && (await this.isDuplicate(kind, error)))) return undefined;
+    const { key } = target.op;
+    if (!isRetry || error === 'timeout') return error;
+    return (await prober.probeInSequence(node, kind, key)) && key !== undefined ? undefined : error;
+  }
+
+  /** Gives a target a new value, if the workload still generates operations on the same keys. */
+  private renew(target: Target): void {
+    const wanted = identity(this.subjectsOf(target.op));
+    const op = this.prober.drawKind(
+      target.kind,
+      (drawn) => identity(this.subjectsOf(drawn)) === wanted,
+      MIN_DRAWS,
+    );
+    if (op !== undefined) Object.assign(target, { op, isSent: false });
+  }
+
+  /** Whether a healthy system may reject this operation because of its argument, as it has rejected others before any fault. */
+  private isRightlyRejected({ kind, op }: Target, failed: readonly Refusal[]): boolean {
+    const { baseline } = this.state;
+    return (
+      baseline.kinds.isConditional(op.f) &&
+      !baseline.kinds.keysOf(op).some((key) => baseline.services.get(kind)!.keys.has(key)) &&
+      failed.every(({ error }) => baseline.isNormalError(kind, error))
+    );
+  }
+
+  /** Whether an error is the system's response to a duplicate. That is measured once, by sending a successful operation again. */
+  private async isDuplicate(kind: string, error: string): Promise<boolean> {
+    const { prober, duplicateErrors, state } = this;
+    if (state.baseline.kinds.isReadOnly(kind) || error === 'timeout') return false;
+    for (let tries = 0; tries < 4 * state.liveNodes.length && !duplicateErrors.has(kind); tries++) {
+      const [op, node] = [prober.drawKind(kind), state.liveNodes[tries % state.liveNodes.length]!];
+      if (op === undefined || (await prober.send(node, op)).error !== undefined) continue;
+      const repeated = (await prober.send(node, op)).error;
+      duplicateErrors.set(kind, repeated && patternOf(repeated));
+    }
+    return duplicateErrors.get(kind) === patternOf(error);
+  }
+}

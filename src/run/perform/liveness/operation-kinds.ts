@@ -1,0 +1,66 @@
+import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
+import { isUnmetCondition } from '../../../../checkers/any-run/progress.ts';
+import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
+import type { Op } from '../../../../histories/op.ts';
+import { CONTRACTS } from '../../../../workloads/operations/contracts.ts';
+import type { Operation } from '../../../../workloads/operations/operation.ts';
+import type { SystemTest } from '../../../core/spec/resolve.ts';
+import type { Invocation } from '../../../core/world/client.ts';
+import { own } from '../../../core/world/own.ts';
+
+const READING = 'read-only transaction';
+const WRITING = 'writing transaction';
+
+/** Classifies the operations of a test by the contract of its workload. A function without a contract is treated as a repeatable update. */
+export class OperationKinds {
+  /** The functions that the system serves. */
+  readonly functions: readonly string[];
+  private readonly contract: Readonly<Record<string, Operation>>;
+  private readonly isUserWorkload: boolean;
+
+  constructor({ workload, workloadOptions }: SystemTest) {
+    this.functions = workloadOptions.functions;
+    this.contract = own(CONTRACTS, workload.like ?? workload.name)?.operations ?? {};
+    this.isUserWorkload = own(CONTRACTS, workload.name) === undefined;
+  }
+
+  /** Names the kind of an operation. Returns undefined if a new client cannot repeat it. */
+  kindOf(op: Invocation): string | undefined {
+    const { isUnrepeatable, isTransaction } = own(this.contract, op.f) ?? {};
+    if (isUnrepeatable) return undefined;
+    if (!isTransaction) return op.f;
+    return isReadOnly(op) ? READING : WRITING;
+  }
+
+  /** The keys that an operation reads or, if it is an update, changes. */
+  keysOf(op: Invocation): unknown[] {
+    if (op.key !== undefined) return [op.key];
+    if (!Array.isArray(op.value)) return [];
+    const steps = op.value.filter((step) => Array.isArray(step) && typeof step[1] !== 'object');
+    const updates = steps.filter((step) => !isReadOnly({ f: String(step[0]), value: null }));
+    return (updates.length > 0 ? updates : steps).map((step) => step[1]);
+  }
+
+  /** Whether a completion shows a working system. A system that aborts every transaction does not work. */
+  isServed(f: string, { type, error = '' }: Pick<Op, 'type' | 'error'>): boolean {
+    const { isTransaction, fails = [] } = own(this.contract, f) ?? {};
+    if (isTransaction) return type === 'ok';
+    return (
+      isAnswer(type, error) || isUnmetCondition(type, error) || (type === 'fail' && fails.includes(error))
+    );
+  }
+
+  isReadOnly(kind: string): boolean {
+    return kind === READING || own(this.contract, kind)?.readOnly === true;
+  }
+
+  /** Whether a healthy node often rejects this kind of operation because of concurrent ones. */
+  mayConflict(kind: string): boolean {
+    return kind === READING || kind === WRITING || own(this.contract, kind)?.mayConflict === true;
+  }
+
+  /** Whether a healthy system may reject a function because of its argument. */
+  isConditional(f: string): boolean {
+    return this.isUserWorkload || own(this.contract, f)?.fails !== undefined;
+  }
+}

@@ -1,0 +1,194 @@
+import { isUnmetCondition } from '../../../../checkers/any-run/progress.ts';
+import type { Key } from '../../../../histories/op.ts';
+import { ClientThread } from '../../../core/controller/client-thread.ts';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import type { Generator, GeneratorContext, Planned } from '../../../core/generator/generator.ts';
+import type { Completion, Invocation } from '../../../core/world/client.ts';
+import { SECOND } from '../../../core/world/nanos.ts';
+import { randomOf } from '../../../core/world/random.ts';
+import { errorOf } from './baseline.ts';
+import type { OperationKinds } from './operation-kinds.ts';
+import type { RunState } from './run-state.ts';
+
+/** One attempt of the recovery check. `error` is absent if the node served it. */
+export interface Probe {
+  readonly kind: string;
+  readonly node: NodeId;
+  readonly error?: string | undefined;
+}
+
+/** A slow response is not a failure to recover. */
+const MIN_TIMEOUT = 5 * SECOND;
+
+/** The number of operations that are drawn in search of one kind. */
+const MAX_DRAWS = 2_000;
+
+/** After this many unmet conditions, a rejection counts as a response. */
+const MAX_TRIES = 40;
+
+/** The number of consecutive operations in `probeInSequence`. */
+const SEQUENCE_LENGTH = 10;
+
+/** Sends further operations of a test's workload. They stay out of the history, where they would supersede the final reads. */
+export class Prober {
+  /** The kinds of operation that the workload no longer generates. */
+  readonly exhausted = new Set<string>();
+  /** Whether the workload generates nothing at all any more. */
+  hasEnded = false;
+  private readonly state: RunState;
+  private readonly kinds: OperationKinds;
+  private readonly generator: Generator;
+  private readonly clients = new Map<NodeId, ClientThread>();
+  private context: GeneratorContext;
+  private process: number;
+
+  constructor(state: RunState) {
+    const { workload, workloadOptions, spec } = state.test;
+    const threads = Array.from({ length: spec.concurrency }, (_, thread) => thread);
+    this.state = state;
+    this.kinds = state.baseline.kinds;
+    this.process = state.baseline.maxProcess;
+    this.generator = workload.generator(workloadOptions);
+    this.context = {
+      time: 0,
+      random: randomOf(spec.seed).fork('recovery'),
+      nodes: state.world.nodes,
+      concurrency: spec.concurrency,
+      threads,
+      free: threads,
+    };
+    // Skip the keys and values that the run has used, since a server may reject duplicates.
+    this.draw(() => false, 2 * state.baseline.invocations + 20);
+  }
+
+  /** Tries each kind of operation once on a node, with a new client. */
+  async probe(node: NodeId, kinds: readonly string[]): Promise<Probe[]> {
+    this.connect(node);
+    const probes: Probe[] = [];
+    for (const kind of kinds) {
+      const probe = await this.attempt(node, kind);
+      if (probe === undefined) this.exhausted.add(kind);
+      else probes.push(probe);
+    }
+    this.disconnect([node]);
+    return probes;
+  }
+
+  /** Sends one operation. The connection stays open until `disconnect`. */
+  async send(node: NodeId, op: Invocation): Promise<Probe> {
+    return this.probeOf(node, op, await this.perform(node, await this.prepared(node, op)));
+  }
+
+  /**
+   * Performs consecutive operations of one client thread, all on `key` if it is given. Returns whether an operation of `kind` succeeded.
+   * Such an operation may depend on earlier ones, as a commit does on its transaction, or a deletion on a write.
+   */
+  async probeInSequence(node: NodeId, kind: string, key?: Key): Promise<boolean> {
+    const { kinds } = this;
+    const thread = this.drawKind(kind)?.thread;
+    for (let i = 0; i < SEQUENCE_LENGTH && thread !== undefined; i++) {
+      const drawn = this.draw(
+        (op) => op.thread === thread && kinds.kindOf(op) !== undefined,
+        MAX_DRAWS,
+        'fail',
+      );
+      if (drawn === undefined) break;
+      const op = key === undefined || drawn.key === undefined ? drawn : { ...drawn, key };
+      const { type } = await this.perform(node, op);
+      if (type === 'info') break;
+      if (type === 'ok' && kinds.kindOf(op) === kind && op.key === (key ?? op.key)) return true;
+    }
+    return false;
+  }
+
+  /** Draws a new operation of a kind. */
+  drawKind(kind: string, isWanted = (_op: Planned) => true, maxDraws = MAX_DRAWS): Planned | undefined {
+    return this.draw((op) => this.kinds.kindOf(op) === kind && isWanted(op), maxDraws);
+  }
+
+  disconnect(nodes: readonly NodeId[] = [...this.clients.keys()]): void {
+    for (const node of nodes) {
+      this.clients.get(node)?.close();
+      this.clients.delete(node);
+    }
+  }
+
+  private connect(node: NodeId): ClientThread {
+    const { world, test } = this.state;
+    const client =
+      this.clients.get(node) ??
+      new ClientThread(world, {
+        thread: ++this.process,
+        concurrency: test.spec.concurrency,
+        timeout: Math.max(test.spec.timeout, MIN_TIMEOUT),
+        onMistake() {},
+      });
+    this.clients.set(node, client);
+    return client;
+  }
+
+  /** Repeats a conditional update until its condition holds, since only then does the node have to write. */
+  private async attempt(node: NodeId, kind: string): Promise<Probe | undefined> {
+    for (let tries = 1; ; tries++) {
+      const op = this.drawKind(kind);
+      if (op === undefined) return undefined;
+      const completion = await this.perform(node, this.needsRead(op) ? await this.prepared(node, op) : op);
+      if (tries === MAX_TRIES || !isUnmetCondition(completion.type, completion.error))
+        return this.probeOf(node, op, completion);
+    }
+  }
+
+  private needsRead({ f, value }: Invocation): boolean {
+    return f === 'cas' && this.kinds.functions.includes('read') && Array.isArray(value);
+  }
+
+  /** Makes a compare-and-set expect the current value. */
+  private async prepared(node: NodeId, op: Invocation): Promise<Invocation> {
+    if (!this.needsRead(op)) return op;
+    const { type, value = null } = await this.perform(node, { ...op, f: 'read', value: null });
+    return type === 'ok' ? { ...op, value: [value, (op.value as unknown[])[1]] } : op;
+  }
+
+  private probeOf(node: NodeId, op: Invocation, completion: Completion): Probe {
+    const { kinds } = this;
+    const error = kinds.isServed(op.f, completion) ? undefined : errorOf(completion);
+    return { kind: kinds.kindOf(op)!, node, error };
+  }
+
+  private async perform(node: NodeId, op: Invocation): Promise<Completion> {
+    const client = this.connect(node);
+    const completion = await new Promise<Completion | undefined>((resolve) =>
+      client.perform(op, node, resolve),
+    );
+    if (completion?.type === 'info') client.process = ++this.process;
+    return completion ?? { type: 'info' };
+  }
+
+  /** Draws operations until one is wanted. The generator sees none succeed, so that it does not build on a client that will be gone. */
+  private draw(
+    isWanted: (op: Planned) => boolean,
+    maxDraws: number,
+    outcome: 'fail' | 'info' = 'info',
+  ): Planned | undefined {
+    for (let i = 0; i < maxDraws; i++) {
+      const step = this.generator.next(this.context);
+      this.hasEnded = step === 'done';
+      if (step === 'done') break;
+      if ('pending' in step) {
+        this.context = { ...this.context, time: step.pending.until ?? this.context.time };
+      } else if (isWanted(step.op)) {
+        this.complete(step.op, outcome);
+        return step.op;
+      } else this.complete(step.op, 'fail');
+    }
+    return undefined;
+  }
+
+  private complete({ f, key, value, thread }: Planned, outcome: 'fail' | 'info'): void {
+    for (const type of ['invoke', outcome] as const)
+      this.generator.observe?.(
+        { index: 0, time: this.context.time, process: thread, type, f, key, value },
+        this.context,
+      );
+  }
+}

@@ -1,0 +1,251 @@
+import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
+import { NOT_REJOINED } from '../../../../checkers/any-run/outage-excuses.ts';
+import { list } from '../../../../checkers/history/describe.ts';
+import { isClientProgramError } from '../../../../histories/client-program-errors.ts';
+import type { Op } from '../../../../histories/op.ts';
+import { UNRECOVERED } from '../../../../histories/stuck-events.ts';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import type { Refusal } from '../../../core/spec/variation.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import { COMPARE } from '../../../core/world/server-api.ts';
+import type { Monitor } from '../monitor.ts';
+import { errorOf, type Shortfall } from './baseline.ts';
+import type { Doubts } from './doubts.ts';
+import { KeyProbes } from './key-probes.ts';
+import type { Liveness } from './liveness.ts';
+import { type Probe, Prober } from './probes.ts';
+import type { RecoveryBound } from './recovery-bound.ts';
+import type { RunState } from './run-state.ts';
+import { type Failures, unrecoveredOf } from './unrecovered.ts';
+
+/** The first pause between rounds of probes, which then doubles. */
+const FIRST_PAUSE: Nanos = 100 * MILLISECOND;
+
+/** How long to wait for a system that need not recover. */
+const EXCUSED_WAIT: Nanos = 5 * SECOND;
+
+const POSSIBLY_REMOVED = 'a delayed request may have removed them';
+export const EXHAUSTED = 'the workload generates no further operations';
+
+/**
+ * Checks that whatever worked during a run works again after its final reads, and ends a run whose servers are in a livelock.
+ * A failure is recorded in the history. A run that recovers by itself has the same history as without this check.
+ */
+export class RecoveryCheck implements Monitor {
+  protected readonly state: RunState;
+  protected readonly bound: RecoveryBound;
+  protected readonly doubts: Doubts;
+  protected hasServedSinceHealing = false;
+  /** The failures in the history since healing, or since the last answer after it. */
+  protected outage: Failures | undefined;
+
+  constructor({ state, bound, doubts }: Liveness) {
+    this.state = state;
+    this.bound = bound;
+    this.doubts = doubts;
+  }
+
+  onEvent(event: Op): 'stop' | undefined {
+    const { process, type, f, node = '', error } = event;
+    if (process === 'nemesis') return f === UNRECOVERED ? 'stop' : undefined;
+    if (this.state.phase !== 'healed') return undefined;
+    if (isAnswer(type, error)) [this.hasServedSinceHealing, this.outage] = [true, undefined];
+    else if (type === 'invoke') this.outage ??= { began: this.bound.reading(), failures: [] };
+    else if (this.outage !== undefined && !this.hasServedSinceHealing) {
+      this.outage.failures.push({ kind: f, node, error: errorOf(event) });
+      return this.endLivelock(f, this.outage);
+    }
+    return undefined;
+  }
+
+  /** Sends operations until everything works again, or the bound has passed. */
+  async afterFinale(disconnect: () => void): Promise<void> {
+    const { state } = this;
+    if (state.isStuck) return;
+    disconnect();
+    if (!this.isRequired || state.test.spec.workload === COMPARE || this.isDown) return;
+    if (state.baseline.served.length === 0)
+      return this.skip('no operation succeeded that a new client could repeat');
+    const prober = new Prober(state);
+    await this.check(prober);
+    prober.disconnect();
+  }
+
+  /** Waits for each kind of operation, and then for each key. */
+  protected async check(prober: Prober): Promise<void> {
+    const { baseline, liveNodes } = this.state;
+    let shortfall: Shortfall | undefined;
+    const round = async (failures: Probe[]) =>
+      (shortfall = await this.probeKinds(prober, failures, shortfall));
+    if (!(await this.awaitRecovery(prober, round))) return;
+    const keys = new KeyProbes(this.state, prober);
+    for (const target of keys.targets) {
+      const attempt = (failures: Probe[]) => keys.attempt(target, failures);
+      if (!(await this.awaitRecovery(prober, attempt, (found) => keys.withOtherKeys(target, found)))) return;
+    }
+    const served = new Map(baseline.served);
+    const neverServed = [...baseline.services].flatMap(([kind, { failing }]): Refusal[] =>
+      liveNodes
+        .filter((node) => !served.has(kind) && failing.has(node))
+        .map((node) => ({ kind, node, error: failing.get(node)!, isNeverServed: true })),
+    );
+    if (baseline.duties === undefined) this.doubts.refusals.push(...neverServed, ...keys.refusals);
+    this.doubts.isChecked = true;
+  }
+
+  /** Repeats a round of probes until it finds no shortfall, and returns whether that happened. `widen` completes the evidence. */
+  protected async awaitRecovery(
+    prober: Prober,
+    round: (failures: Probe[]) => Promise<Shortfall | undefined>,
+    widen?: (shortfall: Shortfall) => Promise<Shortfall>,
+  ): Promise<boolean> {
+    const { state, bound, doubts } = this;
+    const outage: Failures = { began: bound.reading(), failures: [] };
+    for (let backoff = FIRST_PAUSE; ; backoff *= 2) {
+      const until = state.world.now();
+      const shortfall = await round(outage.failures);
+      if (shortfall === undefined) return true;
+      const { kinds, nodes, keys = shortfall.values } = shortfall;
+      const what = `every ${list(kinds.toSorted())}${keys ? ' of some keys' : ''} still failed${nodes ? ' on some nodes' : ''}`;
+      const waited = until - outage.began.time;
+      const excuse = this.excuseFor(outage, nodes);
+      if (excuse !== undefined && this.isCertain(excuse) && waited >= EXCUSED_WAIT) {
+        doubts.addBlindSpot(`${what}, but ${excuse}`);
+        return false;
+      }
+      const isBusy = waited > 0 && this.loadIn(outage) !== undefined;
+      const current = { ...outage, until, nodes };
+      const status = isBusy ? bound.statusWhenBusy(current) : bound.statusOf(current, 'operations');
+      if (status !== 'pending') {
+        if (status === 'undecided') doubts.addClockExcuse(what);
+        else if (excuse !== undefined && !isBusy) doubts.addUndecided(`${what}, but ${excuse}`);
+        else this.fail(widen && !isBusy ? await widen(shortfall) : shortfall, outage);
+        return false;
+      }
+      prober.disconnect();
+      await state.sleep(bound.pauseIn(outage, backoff));
+    }
+  }
+
+  /** Sends operations to all nodes at once, and returns the kinds that do not work yet. */
+  protected async probeNodes(
+    prober: Prober,
+    failures: Probe[],
+    kindsFor: (node: NodeId) => string[],
+  ): Promise<Shortfall | undefined> {
+    const { baseline, liveNodes } = this.state;
+    const probes = await Promise.all(liveNodes.map((node) => prober.probe(node, kindsFor(node))));
+    for (const probe of probes.flat()) {
+      baseline.noteProbe(probe.kind, probe.node, probe.error);
+      if (probe.error !== undefined) failures.push(probe);
+    }
+    return baseline.shortfallOn(liveNodes);
+  }
+
+  /** Whether the outage already has its verdict. The checker `final-state` judges a system that failed all retries of its final reads. */
+  protected get isDown(): boolean {
+    return this.state.isDown || this.doubts.isUndecided;
+  }
+
+  /** Why a correct system may fail operations now. */
+  protected excuseFor({ failures }: Failures, nodes?: readonly NodeId[]): string | undefined {
+    const { excuses, world, test, liveNodes } = this.state;
+    if (failures.filter(({ error }) => isClientProgramError(error)).length > failures.length / 2)
+      return 'the client program failed';
+    if (excuses.mayReject) return 'a disk has failed or been full';
+    if (test.spec.timeout < SECOND && failures.some(({ error }) => /time|deadline|abort/i.test(error!)))
+      return 'clients time out in less than a second';
+    if (this.excusesExits && liveNodes.some((node) => world.health?.isUp(node) === false))
+      return 'a server has exited';
+    const mayBeRemoved = nodes?.every((node) => excuses.possiblyRemoved.has(node));
+    return excuses.reasonBesidesCrashes ?? (mayBeRemoved ? POSSIBLY_REMOVED : undefined);
+  }
+
+  /** A crash is a violation by itself. A server that keeps exiting with an excuse has not recovered. */
+  protected get excusesExits(): boolean {
+    return this.state.hasCrashed;
+  }
+
+  /** Whether an excuse lets the run pass. If Momus only lacks knowledge of the membership, the run is `unknown`. */
+  protected isCertain(excuse: string): boolean {
+    return excuse !== POSSIBLY_REMOVED && excuse !== NOT_REJOINED;
+  }
+
+  /** A check that cannot be made is a blind spot only for a system that declares progress. */
+  protected skip(reason: string): void {
+    if (this.bound.declared?.isUnbounded) this.doubts.addBlindSpot(reason);
+  }
+
+  /** One round for the kinds of operation. `previous` is the result of the previous round. */
+  private async probeKinds(
+    prober: Prober,
+    failures: Probe[],
+    previous?: Shortfall,
+  ): Promise<Shortfall | undefined> {
+    const { baseline, liveNodes } = this.state;
+    // Working nodes are asked again, since they may have served only their own shards so far.
+    const shortfall = await this.probeNodes(prober, failures, (node) =>
+      [...baseline.services].flatMap(([kind, { working }]) =>
+        working.has(node) && !previous?.kinds.includes(kind) ? [] : kind,
+      ),
+    );
+    for (const [kind, { failing }] of baseline.services) {
+      const isMissing = shortfall?.kinds.includes(kind) === true;
+      if (prober.exhausted.has(kind)) {
+        baseline.services.delete(kind);
+        if (isMissing && (prober.hasEnded || failing.size > 0)) this.skip(EXHAUSTED);
+      } else if (isMissing && previous !== undefined)
+        for (const node of shortfall.nodes ?? liveNodes)
+          if (failing.get(node) !== 'timeout' && (await prober.probeInSequence(node, kind)))
+            baseline.noteProbe(kind, node, undefined);
+    }
+    return baseline.shortfallOn(liveNodes);
+  }
+
+  /** With nodes that stay down, only a system that claims it must recover. */
+  private get isRequired(): boolean {
+    const { size } = this.state.excuses.gone;
+    const { declared } = this.bound;
+    return (
+      size === 0 ||
+      (declared !== undefined && size < this.state.liveNodes.length && size <= (declared.tolerates ?? size))
+    );
+  }
+
+  /** The servers' load, if it shows a livelock without an excuse. */
+  private loadIn(outage: Failures): number | undefined {
+    return this.isRequired && this.excuseFor(outage) === undefined ? this.bound.loadIn(outage) : undefined;
+  }
+
+  /** Ends the final reads of busy servers that serve nothing, since further retries would take many CPU minutes. */
+  private endLivelock(f: string, outage: Failures): 'stop' | undefined {
+    const { state, bound, doubts } = this;
+    const hasTriedAll = state.liveNodes.every((live) => outage.failures.some(({ node }) => node === live));
+    if (!hasTriedAll || bound.loadIn(outage) === undefined) return undefined;
+    const what = 'the servers stayed busy and failed every operation after healing';
+    const excuse = this.excuseFor(outage);
+    if (excuse !== undefined) {
+      doubts.addUndecided(
+        `${what}. That is not reported as a livelock, because ${excuse}; to decide, repeat the run without that cause`,
+      );
+      return 'stop';
+    }
+    const status = this.isRequired
+      ? bound.statusWhenBusy({ ...outage, until: state.world.now() })
+      : 'pending';
+    // The report must wait until this event has been recorded.
+    if (status === 'overdue') state.world.after(0, () => this.fail({ kinds: [f] }, outage));
+    if (status !== 'undecided') return undefined;
+    doubts.addClockExcuse(what);
+    return 'stop';
+  }
+
+  private fail(shortfall: Shortfall, outage: Failures): void {
+    const { state, bound, doubts } = this;
+    if (doubts.isChecked || doubts.isUndecided) return;
+    doubts.isChecked = true;
+    const value = unrecoveredOf({ state, bound }, shortfall, outage, this.loadIn(outage));
+    state.report({ f: UNRECOVERED, node: shortfall.nodes?.[0], value });
+    state.isStuck = true;
+  }
+}

@@ -1,0 +1,215 @@
+import { crashes } from '../../../../checkers/any-run/crashes.ts';
+import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
+import type { OutageExcuses } from '../../../../checkers/any-run/outage-excuses.ts';
+import { MEMBER_LEFT, MEMBER_UNCONFIRMED } from '../../../../histories/member-events.ts';
+import type { Op } from '../../../../histories/op.ts';
+import { HEAL } from '../../../core/controller/interpreter.ts';
+import type { Fault, NodeId } from '../../../core/faults/fault.ts';
+import { destroys, explains, findFaultDeclaration, type Symptom } from '../../../core/faults/kinds.ts';
+import { REPAIRS } from '../../../core/faults/repair.ts';
+import type { SystemTest } from '../../../core/spec/resolve.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
+import { type Semantics, semanticsOf } from '../../../core/world/semantics.ts';
+import type { Observation, World } from '../../../core/world/world.ts';
+import type { Monitor } from '../monitor.ts';
+import { Baseline, type Phase } from './baseline.ts';
+import { LockSuspects } from './lock-suspects.ts';
+import type { OperationKinds } from './operation-kinds.ts';
+
+/** The event for a start that no nemesis has asked for. */
+export const RESTART = 'process/restart';
+
+/** The events after which nodes may need time to recover, although no fault was injected. */
+const DISRUPTIONS: ReadonlySet<string> = new Set(['process/exit', 'process/crash', RESTART]);
+
+/** The responses of one node to clients and probes. */
+export interface NodeState {
+  /** The fault-free time of the run when the node last answered or started. */
+  answeredAt: Nanos;
+  /** Whether it has answered since the last fault, repair or exit. */
+  hasWorked: boolean;
+  /** When the oldest request since its last answer began. */
+  waitingSince: Nanos | null;
+  /** How long it took to reject its latest request. Undefined if that request had another outcome. */
+  rejectedAfter?: Nanos | undefined;
+}
+
+/** The state of a run: its phase, the faults in effect, their lasting effects, and what each node has served. It is the first monitor. */
+export class RunState implements Monitor {
+  readonly world: World;
+  readonly semantics: Semantics;
+  /** Resuming a snapshot replaces the test with another one of the same system and workload. */
+  test: SystemTest;
+  phase: Phase = 'before';
+  /** The number of faults, repairs and exits so far. */
+  disruptions = 0;
+  readonly excuses: OutageExcuses;
+  /** The nodes that have had disk errors, and may still need a restart. */
+  readonly failedDisks = new Set<NodeId>();
+  readonly nodes = new Map<NodeId, NodeState>();
+  readonly baseline: Baseline;
+  readonly lockSuspects: LockSuspects | undefined;
+  /** Whether a server has exited without an excuse. */
+  hasCrashed = false;
+  /** The nodes that keep crashing. */
+  readonly crashLoops = new Set<NodeId | undefined>();
+  /** Whether a failure has ended the faults early. */
+  hasFailed = false;
+  /** Whether a monitor has reported that the system is stuck. */
+  isStuck = false;
+  /** Whether the final reads have failed for the whole bound. */
+  isDown = false;
+  /** Adds an event to the history. */
+  report: (observation: Observation) => void = () => {};
+  private openFaults: Fault[] = [];
+  /** When the last fault ended, and the fault-free time before then. */
+  private faultFree: { readonly since: Nanos; readonly earlier: Nanos } | undefined;
+  private readonly invocations = new Map<Op['process'], Op>();
+  private readonly crashes = crashes().online!();
+
+  constructor(test: SystemTest, world: World, excuses: OutageExcuses, kinds: OperationKinds) {
+    this.test = test;
+    this.world = world;
+    this.excuses = excuses;
+    this.semantics = semanticsOf(test.spec);
+    this.baseline = new Baseline(kinds);
+    if (world.health && !this.semantics.erasesDeadlocks)
+      this.lockSuspects = new LockSuspects(world.health, () => world.now());
+    for (const node of world.nodes)
+      this.nodes.set(node, { answeredAt: 0, hasWorked: false, waitingSince: null });
+  }
+
+  /** The total time since the first event during which no fault was in effect. */
+  get faultFreeTime(): Nanos {
+    const { since, earlier } = this.faultFree!;
+    return this.hasOpenFaults ? earlier : earlier + this.world.now() - since;
+  }
+
+  get hasOpenFaults(): boolean {
+    return this.openFaults.length > 0;
+  }
+
+  /** Whether healing has begun. */
+  get haveFaultsEnded(): boolean {
+    return this.phase === 'healing' || this.phase === 'healed';
+  }
+
+  get liveNodes(): NodeId[] {
+    return this.world.nodes.filter((node) => !this.excuses.gone.has(node));
+  }
+
+  /** Whether a fault that is in effect on a node explains a symptom. */
+  explains(node: NodeId, symptom: Symptom): boolean {
+    return this.openFaults.some(
+      (open) => explains(open.kind, symptom) && 'node' in open && open.node === node,
+    );
+  }
+
+  sleep(time: Nanos): Promise<void> {
+    return new Promise((resolve) => this.world.after(time, resolve));
+  }
+
+  /** Returns the event that the history will record for an observation, without its index. */
+  eventOf(observation: Observation): Op {
+    return { ...observation, index: 0, time: this.world.now(), process: 'nemesis', type: 'info' };
+  }
+
+  onAttach(report: (observation: Observation) => void): void {
+    this.report = report;
+  }
+
+  onObservation(observation: Observation): void {
+    const { f } = observation;
+    if (f === PROGRAM_OUTPUT) return;
+    this.hasCrashed ||= this.crashes.observe(this.eventOf(observation)) !== null;
+    // A removal must end a probe at once.
+    if (!this.semantics.sequentialMembers && (f === MEMBER_LEFT || f === MEMBER_UNCONFIRMED)) this.disrupt();
+  }
+
+  onEvent(event: Op): void {
+    const { process, type, f, node } = event;
+    this.faultFree ??= { since: this.world.now(), earlier: 0 };
+    if (process === 'nemesis') {
+      this.excuses.observe(event);
+      if (f === HEAL) this.phase = type === 'invoke' ? 'healing' : 'healed';
+      else if (type === 'invoke') this.phase = 'faults';
+      if (DISRUPTIONS.has(f)) this.disrupt(node);
+    } else if (this.test.mustRecover || this.world.health !== undefined) this.noteOperation(event);
+  }
+
+  aroundFault(fault: Fault, inject: () => Promise<unknown>): Promise<unknown> {
+    const { kind } = fault;
+    if (kind === 'maintenance/run') return inject();
+    // The start of a spared node has no effect.
+    const isStart = kind === 'process/start' && !this.lockSuspects?.isSpared(fault.node);
+    this.disrupt((isStart || destroys(kind, 'memory')) && 'node' in fault ? fault.node : undefined);
+    if (kind in REPAIRS) this.setOpenFaults(this.openFaults.filter((open) => !repairs(fault, open)));
+    else if (findFaultDeclaration(kind)?.repair) this.setOpenFaults([...this.openFaults, fault]);
+    if (explains(kind, 'disk-errors') && 'node' in fault) this.failedDisks.add(fault.node);
+    return inject();
+  }
+
+  aroundHealing(heal: () => Promise<unknown>): Promise<unknown> {
+    this.disrupt();
+    this.setOpenFaults([]);
+    return heal();
+  }
+
+  /** Records that a node has served a client or a probe. */
+  noteAnswer(state: NodeState): void {
+    state.answeredAt = this.faultFreeTime;
+    state.hasWorked = true;
+    state.waitingSince = null;
+  }
+
+  private noteOperation(event: Op): void {
+    const { process, type, node = '', error, time } = event;
+    const state = this.nodes.get(node);
+    if (type === 'invoke') {
+      this.invocations.set(process, event);
+      this.baseline.noteInvocation(event, this.phase);
+      if (state !== undefined) state.waitingSince ??= time;
+      return;
+    }
+    const invocation = this.invocations.get(process)!;
+    this.invocations.delete(process);
+    this.baseline.noteCompletion(invocation, event, this.phase);
+    if (state === undefined) return;
+    const isRejected = type !== 'ok' && error !== 'timeout' && error !== 'no-connection';
+    state.rejectedAfter = isRejected ? time - invocation.time : undefined;
+    if (!isAnswer(type, error)) return;
+    this.noteAnswer(state);
+    this.lockSuspects?.clear(node);
+    // If the client has chosen another node, its first target may have received nothing.
+    const target = this.nodes.get(invocation.node ?? '');
+    if (target !== undefined) target.waitingSince = null;
+  }
+
+  private setOpenFaults(faults: Fault[]): void {
+    this.faultFree = { since: this.world.now(), earlier: this.faultFreeTime };
+    this.openFaults = faults;
+  }
+
+  /** Records that every node may need time to recover, and that the node `restarted` has no pending requests. */
+  private disrupt(restarted?: NodeId): void {
+    this.disruptions++;
+    for (const state of this.nodes.values()) state.hasWorked = false;
+    const state = this.nodes.get(restarted ?? '');
+    if (state === undefined) return;
+    this.lockSuspects?.clear(restarted!);
+    state.answeredAt = this.faultFreeTime;
+    state.waitingSince = null;
+  }
+}
+
+/** Whether a repair ends a fault. A repair without a node, a grudge or links applies to all. */
+function repairs(repair: Fault, fault: Fault): boolean {
+  const targetOf = (subject: Fault) => {
+    const { node, grudge, links } = subject as { node?: unknown; grudge?: unknown; links?: unknown };
+    return JSON.stringify(node ?? grudge ?? links);
+  };
+  return (
+    REPAIRS[repair.kind]!.includes(fault.kind) && (targetOf(repair) ?? targetOf(fault)) === targetOf(fault)
+  );
+}

@@ -1,0 +1,45 @@
+# formatVersion: 1
+system: ./rejecting-server.mjs
+bugs: []
+systemParameters: {}
+workload: register
+workloadParameters:
+  keys: 3
+  reads: 2
+  writes: 1
+  cas: 1
+  deletes: 0.25
+nemeses:
+  - name: clock
+    parameters:
+      kinds:
+        - bump
+      targets:
+        - one
+        - leader
+        - minority
+        - majority
+        - all
+      interval: 200ms
+      duration: 2s
+      spread: 1
+      bump: 10ms
+      strobe: 1s
+      drift: 50000
+nodes: 1
+concurrency: 1
+rate: 10
+timeLimit: 1s
+recovery: "0"
+settle: 100ms
+timeout: 5s
+seed: 1
+model:
+  network: fair-loss
+  nodes: crash-recovery
+  timing: asynchronous
+beyondModel: false
+failFast: false
+fewSuccesses: true
+world: sim
+semantics: 9
