@@ -117,6 +117,44 @@ test('a cluster that stays read-only after a full disk and a restart never recov
   expect((await run(NO_WRITES, { script: FULL_DISK })).found).toEqual(['never-recovered']);
 });
 
+test('a join whose last step keeps returning false is stuck', async () => {
+  const more = 'members: { leave: async () => true, join: async () => true, afterStart: async () => false },';
+  const { found } = await runServers(keyValueSystem({ more }), 'membership:interval=500ms', {
+    nodes: 3,
+    concurrency: 1,
+    rate: 5,
+    timeLimit: 2e9,
+  });
+  expect(found).toContain('membership-stuck');
+});
+
+/** Runs a collection, kept in its clients' process, that holds at most `capacity` elements. */
+async function runBounded(workload: string, capacity: number, input: Omit<SpecInput, 'seed'> = {}) {
+  const more = `newClient: () => ({
+    async open() {},
+    async invoke({ f, value }) {
+      if (f === 'read') return { type: 'ok', value: [...list] };
+      if (f === 'dequeue') return list.length > 0 ? { type: 'ok', value: list.shift() } : { type: 'fail', error: 'empty' };
+      return list.length < ${capacity} ? (list.push(value), { type: 'ok' }) : { type: 'fail', error: 'full' };
+    },
+    async close() {},
+  }),`;
+  const system = keyValueSystem({ more });
+  const serves = "serves: { set: ['add', 'read'], queue: ['enqueue', 'dequeue'] },";
+  writeFileSync(system, `const list = []; ${readFileSync(system, 'utf8').replace(/serves: .*/, serves)}`);
+  return (await runServers(system, '', { workload, rate: 20, timeLimit: 2e9, ...input })).outcome;
+}
+
+test('a bounded queue is not stuck', async () => {
+  expect((await runBounded('queue', 3, { workloadParameters: { enqueues: 0.9 } })).valid).toBe(true);
+});
+
+test('a store that the recovery check has filled is a blind spot', async () => {
+  const { valid, verdicts } = await runBounded('set', 55);
+  expect(valid).toBe(true);
+  expect(evidenceOf(verdicts).doubts).toContainEqual(expect.stringContaining('may have filled the store'));
+});
+
 test('stuck keys are named', async () => {
   const { anomaly } = await run(`${NO_WRITES} && key !== 'x1'`);
   expect(anomaly!.message).toContain('every write with the keys "x0" and "x2" failed');

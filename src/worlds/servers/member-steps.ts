@@ -75,7 +75,8 @@ export class MemberSteps {
     const failures = this.failures.get(node) ?? { count: 0, latest: value, reported: new Set() };
     this.failures.set(node, failures);
     failures.count++;
-    failures.latest = value;
+    // A step in JavaScript may refuse with `false`.
+    failures.latest = String(value);
     if (!failures.reported.has(`${f} ${value}`)) this.report({ f, node, value });
     failures.reported.add(`${f} ${value}`);
     await sleep(RETRY_DELAY_MS);

@@ -14,6 +14,8 @@ interface Sample {
   failed: number;
   /** For each key that it has served, the errors since then. They are normal only if it serves the key again. */
   readonly latestErrors: Map<unknown, string[]>;
+  /** The errors for other keys since its last success. They are normal if it serves any key again, or has never served one. */
+  readonly otherErrors: string[];
 }
 
 /** How the nodes have served one kind of operation. */
@@ -221,13 +223,19 @@ export function errorOf({ error }: Pick<Op, 'error'>): string {
 
 function sample(service: Service, node: NodeId, key: unknown, error: string | undefined): void {
   const { beforeFaults, normalErrors } = service;
-  const results: Sample = beforeFaults.get(node) ?? { served: 0, failed: 0, latestErrors: new Map() };
+  const results: Sample = beforeFaults.get(node) ?? {
+    served: 0,
+    failed: 0,
+    latestErrors: new Map(),
+    otherErrors: [],
+  };
   beforeFaults.set(node, results);
   results[error === undefined ? 'served' : 'failed']++;
-  const latest = results.latestErrors.get(key);
-  const normal = error === undefined ? (latest ?? []) : latest === undefined ? [error] : [];
-  if (error === undefined) results.latestErrors.set(key, []);
-  else latest?.push(error);
+  const { latestErrors, otherErrors } = results;
+  if (error !== undefined) (latestErrors.get(key) ?? otherErrors).push(error);
+  if (error !== undefined && results.served > 0) return;
+  const normal = [...otherErrors.splice(0), ...(latestErrors.get(key) ?? [])];
+  if (error === undefined) latestErrors.set(key, []);
   for (const pattern of normal.map(patternOf))
     normalErrors.set(pattern, (normalErrors.get(pattern) ?? 0) + 1);
 }

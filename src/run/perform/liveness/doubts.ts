@@ -1,6 +1,8 @@
 import { blindSpot, blindSpotVerdictFields } from '../../../../checkers/blind-spot.ts';
 import type { Verdict } from '../../../../checkers/checker.ts';
 import { list } from '../../../../checkers/history/describe.ts';
+import type { Op } from '../../../../histories/op.ts';
+import { HEAL } from '../../../core/controller/interpreter.ts';
 import type { OpenQuestion, Refusal } from '../../../core/spec/variation.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
 import type { UnjudgedRun } from '../../judging/judge.ts';
@@ -49,6 +51,11 @@ export class Doubts implements Monitor {
     this.dependsOnClocks = true;
     if (isFinal) this.addUndecided(`${doubt}; to decide, use smaller clock jumps`);
     else this.addBlindSpot(doubt);
+  }
+
+  onEvent({ process, f, error }: Op): void {
+    if (process === 'nemesis' && f === HEAL && error !== undefined && this.state.test.mustRecover)
+      this.addUndecided(`the faults could not be healed: ${error}`);
   }
 
   verdicts(): Verdict[] {

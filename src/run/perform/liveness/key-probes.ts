@@ -74,8 +74,9 @@ export class KeyProbes {
     return target.nodes.length === 0 ? undefined : { kinds: [kind], nodes: target.nodes, ...subject };
   }
 
-  /** Adds the keys of the later targets that fail in the same way as `stuck`. */
-  async withOtherKeys(stuck: Target, shortfall: Shortfall): Promise<Shortfall> {
+  /** Adds the keys of the later targets that fail in the same way as `stuck`. Returns nothing if the probes may have filled the store. */
+  async withOtherKeys(stuck: Target, shortfall: Shortfall): Promise<Shortfall | undefined> {
+    if (shortfall.nodes === undefined && (await this.isFull(stuck))) return undefined;
     const { world } = this.state;
     const field = shortfall.keys ? 'keys' : 'values';
     const [found, end] = [new Set(shortfall[field]), world.now() + SWEEP_TIME];
@@ -86,6 +87,21 @@ export class KeyProbes {
         for (const key of other?.[field] ?? []) found.add(key);
     }
     return { ...shortfall, [field]: [...found] };
+  }
+
+  /** Whether the store has accepted new data during this check, and now rejects all new data. */
+  private async isFull({ kind, op }: Target): Promise<boolean> {
+    const { baseline, liveNodes } = this.state;
+    const isNew = (drawn: Invocation) =>
+      !baseline.kinds.keysOf(drawn).some((key) => baseline.services.get(kind)!.keys.has(key));
+    const hasGrown = this.targets.some((other) => other.kind === kind && other.isServed && isNew(other.op));
+    if (!hasGrown || !isNew(op) || baseline.kinds.isReadOnly(kind)) return false;
+    for (let i = 0; i < MAX_NEW.updates; i++) {
+      const fresh = this.prober.drawKind(kind, isNew);
+      const probe = fresh && (await this.prober.send(liveNodes[i % liveNodes.length]!, fresh));
+      if (probe?.error === undefined || probe.error === 'timeout') return false;
+    }
+    return true;
   }
 
   private targetsOf(kind: string, { keys, failures }: Service): Target[] {
@@ -134,6 +150,7 @@ export class KeyProbes {
     if (target.isSent) this.renew(target);
     const isRepeat = target.isSent;
     target.isSent = true;
+    if (isRetry) await prober.makeRoom(node, kind);
     const { error } = await prober.send(node, target.op);
     if (error === undefined || (isRepeat && (await this.isDuplicate(kind, error)))) return undefined;
     const { key } = target.op;

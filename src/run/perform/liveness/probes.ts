@@ -101,6 +101,14 @@ export class Prober {
     return false;
   }
 
+  /** Performs each other kind of update once, since it may make room for `kind`, as a dequeue does in a full queue. */
+  async makeRoom(node: NodeId, kind: string): Promise<void> {
+    for (const [other] of this.state.baseline.served) {
+      const op = other === kind || this.kinds.isReadOnly(other) ? undefined : this.drawKind(other);
+      if (op !== undefined) await this.perform(node, op);
+    }
+  }
+
   /** Draws a new operation of a kind. */
   drawKind(kind: string, isWanted = (_op: Planned) => true, maxDraws = MAX_DRAWS): Planned | undefined {
     return this.draw((op) => this.kinds.kindOf(op) === kind && isWanted(op), maxDraws);

@@ -97,7 +97,7 @@ export class RecoveryCheck implements Monitor {
   protected async awaitRecovery(
     prober: Prober,
     round: (failures: Probe[]) => Promise<Shortfall | undefined>,
-    widen?: (shortfall: Shortfall) => Promise<Shortfall>,
+    widen?: (shortfall: Shortfall) => Promise<Shortfall | undefined>,
   ): Promise<boolean> {
     const { state, bound, doubts } = this;
     const outage: Failures = { began: bound.reading(), failures: [] };
@@ -119,7 +119,12 @@ export class RecoveryCheck implements Monitor {
       if (status !== 'pending') {
         if (status === 'undecided') doubts.addClockExcuse(what);
         else if (excuse !== undefined && !isBusy) doubts.addUndecided(`${what}, but ${excuse}`);
-        else this.fail(widen && !isBusy ? await widen(shortfall) : shortfall, outage);
+        else {
+          const evidence = widen && !isBusy ? await widen(shortfall) : shortfall;
+          if (evidence === undefined)
+            doubts.addBlindSpot(`${what}, but this check may have filled the store`);
+          else this.fail(evidence, outage);
+        }
         return false;
       }
       prober.disconnect();
