@@ -79,7 +79,7 @@ test('blind spots', async () => {
 test('every kind of anomaly has an example', () => {
   const shown = new Set(CHECKED.flatMap(({ verdict }) => verdict.anomalies.map(({ kind }) => kind)));
   // `corrupt-state` and `internal-error` are in the servers' own words. The other kinds need a whole run; see
-  // test/run/assertions, test/run/interleave, test/worlds/traced/stuck and test/run/final-retries.test.ts.
+  // test/run/assertions, test/run/interleave, test/worlds/traced/stuck, test/worlds/servers and test/run/final-retries.test.ts.
   expect(Object.keys(ANOMALIES).filter((kind) => !shown.has(kind))).toEqual([
     'corrupt-state',
     'disagreement',
@@ -89,11 +89,13 @@ test('every kind of anomaly has an example', () => {
     'half-done',
     'unhandled-conflict',
     'internal-error',
+    'hung-shutdown',
     'deadlock',
     'unresponsive',
     'livelock',
     'never-recovered',
     'never-delivered',
+    'membership-stuck',
   ]);
 });
 

@@ -27,10 +27,10 @@ test('a removed node is stopped if its module requires that, and healing adds it
   ]);
 });
 
-test('a node that cannot join again is a blind spot, not a violation', async () => {
-  const { outcome } = await run('never-joins', 'stopped');
-  expect(outcome.valid).toBe(true);
-  expect(outcome.verdicts.flatMap(({ vacuous }) => vacuous)).toContain(
-    'a membership change did not finish after all faults had healed; the last response was: busy',
+test('a node that cannot join again is a violation that names the step and its last refusal', async () => {
+  const { outcome, found } = await run('never-joins', 'stopped');
+  expect(found).toEqual(['membership-stuck']);
+  expect(outcome.verdicts.flatMap(({ anomalies }) => anomalies)[0]!.message).toMatch(
+    /never joined the cluster: .* the step \w+ did not succeed .* Its last response was "busy"/,
   );
 });
