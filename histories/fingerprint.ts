@@ -19,8 +19,11 @@ const NORMALIZERS: Readonly<Record<string, (event: Op) => Partial<Op>>> = {
   // Drop the stacks and the counts of system calls.
   'process/stuck': () => ({ value: null }),
   'process/shutdown-timeout': () => ({ value: null }),
+  'members/stuck': () => ({ value: null }),
   'process/livelock': () => ({ value: null }),
   'cluster/unrecovered': () => ({ value: null }),
+  // Drop the wording of the reason.
+  'process/restart': () => ({ value: null }),
   promise({ value }) {
     const { at, heldBefore, ...promise } = fieldsOf(value);
     return { value: promise };
