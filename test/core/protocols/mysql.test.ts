@@ -71,11 +71,12 @@ describe.runIf(MARIADB.isMet() && PYTHON_DRIVERS.isMet())('MySQL and MariaDB', {
     admin = (await connect(port, { password: '', database: undefined })).on('error', () => {});
     const digits =
       '(select 0 d union select 1 union select 2 union select 3 union select 4 union select 5 union select 6 union select 7 union select 8 union select 9)';
+    // Recalculated statistics would change the estimated size of `big` at any moment, and cause a scan.
     await admin.query(`alter user root@localhost identified by 'root'; drop user if exists root@'127.0.0.1'; create database shop; use shop;
       create user app identified by 'app'; grant all on shop.* to app;
       create table t (id int auto_increment primary key, v text); create table tiny (id tinyint auto_increment primary key);
       create table child (id int, exact decimal(30, 20), large bigint, raw blob, at datetime, foreign key (id) references t (id) on delete cascade);
-      create table big (i int primary key, n int);
+      create table big (i int primary key, n int) stats_auto_recalc = 0;
       insert into big select concat(a.d, b.d, c.d, d.d, e.d), 0 from ${[...'abcde'].map((name) => `${digits} ${name}`).join()}`);
   }, 60_000);
   afterAll(async () => {
