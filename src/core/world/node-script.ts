@@ -16,10 +16,19 @@ export function runsOnNode(deployment: ProcessDeployment): boolean {
   return firstCommands(deployment).every((command) => nodeScript(command) !== null);
 }
 
-/** The commands with which a deployment starts its first node. */
-export function firstCommands({ processes }: Pick<ProcessDeployment, 'processes'>): (readonly string[])[] {
-  const location = { id: 'n1', number: 1, address: '10.0.0.1', data: '/data', home: '/home' };
-  return processes(location, [location], { bootstrap: true }).map(({ command }) => command);
+/** The commands with which a deployment starts the first node of its smallest cluster. */
+export function firstCommands({
+  processes,
+  nodes,
+}: Pick<ProcessDeployment, 'processes'> & Partial<Pick<ProcessDeployment, 'nodes'>>): (readonly string[])[] {
+  const cluster = Array.from({ length: nodes?.min || 1 }, (_, i) => ({
+    id: `n${i + 1}`,
+    number: i + 1,
+    address: `10.0.0.${i + 1}`,
+    data: '/data',
+    home: '/home',
+  }));
+  return processes(cluster[0]!, cluster, { bootstrap: true }).map(({ command }) => command);
 }
 
 /** Executables that take the script's path as their first positional argument. */
