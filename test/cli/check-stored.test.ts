@@ -13,6 +13,7 @@ import { registry } from '../../src/run/registry.ts';
 import { Store } from '../../src/store/store.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
+import { nightlyUnless } from '../suite/tags.ts';
 import { momus } from './momus.ts';
 
 const temporary = temporaryFolder();
@@ -63,18 +64,25 @@ test.each(SYSTEMS)('a stored run of %s on %s gets the verdict of its test', asyn
 });
 
 const RELEASES = join(ROOT, 'test/releases/stores');
+const VERSIONS = readdirSync(RELEASES);
 
-test.each(readdirSync(RELEASES))('the runs that release %s stored get their verdicts', async (release) => {
-  const runs = join(RELEASES, release, 'store/runs');
-  const finished = readdirSync(runs).filter((id) => existsSync(join(runs, id, 'run.json')));
-  expect(finished).not.toEqual([]);
-  for (const id of finished) {
-    const { valid } = JSON.parse(readFileSync(join(runs, id, 'verdict.json'), 'utf8'));
-    const { out, err } = await momus('check', join(runs, id), '--json');
-    expect(JSON.parse(out).valid, id).toBe(valid);
-    expect(err, id).not.toContain('has changed');
-  }
-});
+// Later stores repeat the runs of earlier ones, so each commit checks the first and the last.
+for (const [i, release] of VERSIONS.entries())
+  test(
+    `the runs that release ${release} stored get their verdicts`,
+    nightlyUnless(i === 0 || i === VERSIONS.length - 1),
+    async () => {
+      const runs = join(RELEASES, release, 'store/runs');
+      const finished = readdirSync(runs).filter((id) => existsSync(join(runs, id, 'run.json')));
+      expect(finished).not.toEqual([]);
+      for (const id of finished) {
+        const { valid } = JSON.parse(readFileSync(join(runs, id, 'verdict.json'), 'utf8'));
+        const { out, err } = await momus('check', join(runs, id), '--json');
+        expect(JSON.parse(out).valid, id).toBe(valid);
+        expect(err, id).not.toContain('has changed');
+      }
+    },
+  );
 
 test('the history inside a stored run is checked as that run, unless flags choose the checker', async () => {
   const stored = await tested('eventual-kv', '--seed', '1', '--time-limit', '5s');

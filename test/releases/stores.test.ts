@@ -21,6 +21,7 @@ import { Store } from '../../src/store/store.ts';
 import { momus, momusWithPages } from '../cli/momus.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
+import { IS_GATE, nightlyUnless } from '../suite/tags.ts';
 
 const STORES = fileURLToPath(new URL('stores/', import.meta.url));
 const FAILED = 'raft-stale-leader-read-3';
@@ -55,7 +56,11 @@ function shapeOf(data: unknown, path = ''): string[] {
 /** The shape of a campaign's JSON output, by the text of the campaign file. Releases with the same file share one campaign. */
 const campaignShapes = new Map<string, Set<string>>();
 
-describe.each(readdirSync(STORES))('what %s has stored', (release) => {
+const RELEASES = readdirSync(STORES);
+
+describe.each(RELEASES)('what %s has stored', (release) => {
+  // CI compares the JSON output with the first and the last release. The gate and the nightly tier compare it with all.
+  const sampled = nightlyUnless(IS_GATE || release === RELEASES[0] || release === RELEASES.at(-1));
   const from = join(STORES, release);
   /** A new copy of the release's files. Commands add runs to its store. */
   const folder = () => {
@@ -143,7 +148,7 @@ describe.each(readdirSync(STORES))('what %s has stored', (release) => {
     expect(links.map(({ text }) => text)).toEqual(['cas("x0", [6,8])', 'read("x0") = 6']);
   });
 
-  test('is found by programs at the same places in JSON', async () => {
+  test('is found by programs at the same places in JSON', sampled, async () => {
     const told = (name: string) => linesOf(join(from, 'json', `${name}.json`)).flatMap((one) => shapeOf(one));
     const now = async (...argv: string[]) => {
       const { out } = await momusWithPages(...argv);
