@@ -1,3 +1,4 @@
+import { LEFT_OUT } from '../../histories/fault-events.ts';
 import type { History } from '../../histories/history.ts';
 import {
   MEMBER_ABANDONED,
@@ -8,9 +9,6 @@ import {
 import { type Nanos, NEMESIS, type Op } from '../../histories/op.ts';
 import { destroys, explains } from '../../src/core/faults/kinds.ts';
 import { ClockSkew } from './clock-skew.ts';
-
-/** The result of a fault that a repetition of the run omits. */
-export const LEFT_OUT = 'left out';
 
 export const DAMAGED_FILES = 'a fault has damaged files';
 export const NOT_REJOINED = 'a node has not rejoined the cluster';

@@ -32,6 +32,9 @@ export const RESPONSE_CODES: ReadonlySet<string> = new Set([
 /** Error codes for contention, such as a lock that is already held. They count as responses unless every attempt is rejected. */
 export const CONTENTION_CODES: ReadonlySet<string> = new Set(['held']);
 
+/** The error code of an update that the system rejects because it has reached its capacity. */
+export const FULL = 'full';
+
 /** Whether an operation was rejected only because of the data that it found, as a compare-and-set is by a mismatch. */
 export function isUnmetCondition(type: Op['type'], error: string | undefined): boolean {
   return type === 'fail' && (isMismatch(error) || error === 'insufficient' || error === 'empty');
@@ -57,6 +60,11 @@ export function progress(options: ProgressOptions): Checker {
   };
 }
 
+const EXCUSES = { 'disk-errors': 'a disk error', 'late-timers': 'a clock jump', capacity: 'a full store' };
+
+/** Why operations may have failed after the bound. The verdict has it in `details.excuse`. */
+export type ProgressExcuse = keyof typeof EXCUSES;
+
 /** An operation invoked on a live node after the last fault. */
 interface Attempt {
   /** The index of the invocation event in the history. */
@@ -76,9 +84,15 @@ function checkProgress(
   const late = attempts.filter(({ begin }) => history.time[begin]! >= healedAt + within);
   const excuses = hasRecoveryCheck ? new OutageExcuses().read(history) : undefined;
   const grace = excuses?.hadDiskErrors ? Number.POSITIVE_INFINITY : (excuses?.clockSkew ?? 0);
-  const dueAttempts = late.filter(
-    ({ begin, outcome }) => outcome !== 'unanswered' || history.time[begin]! >= healedAt + within + grace,
-  );
+  const isFull = ({ begin }: Attempt) =>
+    hasRecoveryCheck && history.pair[begin]! >= 0 && history.error(history.pair[begin]!) === FULL;
+  const isExcused = (attempt: Attempt) =>
+    attempt.outcome === 'unanswered' &&
+    (history.time[attempt.begin]! < healedAt + within + grace || isFull(attempt));
+  const [excused, dueAttempts] = [late.filter(isExcused), late.filter((attempt) => !isExcused(attempt))];
+  let excuse: ProgressExcuse | undefined;
+  if (excused.length > 0)
+    excuse = excused.every(isFull) ? 'capacity' : excuses!.hadDiskErrors ? 'disk-errors' : 'late-timers';
   const findings = new Findings(history);
   for (const { begin, outcome } of dueAttempts)
     if (outcome === 'unanswered')
@@ -104,9 +118,9 @@ function checkProgress(
   // Reasons why a pass would prove nothing.
   const vacuous = [];
   if (healing.faulty) vacuous.push('faults were never healed, so recovery was not checked');
-  else if (dueAttempts.length < late.length)
+  else if (excuse !== undefined)
     vacuous.push(
-      `the bound of ${formatTime(within)} was not checked: operations failed after it, but a ${excuses!.hadDiskErrors ? 'disk error' : 'clock jump'} may explain that`,
+      `the bound of ${formatTime(within)} was not checked: operations failed after it, but ${EXCUSES[excuse]} may explain that`,
     );
   else if (dueAttempts.length === 0)
     vacuous.push(
@@ -122,7 +136,7 @@ function checkProgress(
   });
   const recoveryTime = lastUnanswered === undefined ? 0 : history.time[lastUnanswered.begin]! - healedAt;
   const notes = attempts.length === 0 ? [] : [recoveryNote(attempts, recoveryTime, faultCount)];
-  const details = { recoveryTime: lastUnanswered === undefined ? 0 : recoveryTime };
+  const details = { recoveryTime, ...(excuse && { excuse, isUndecided: true }) };
   return livenessVerdict(history, 'progress', { within, tolerates }, { ...verdict, notes, details });
 }
 

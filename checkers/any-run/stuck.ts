@@ -12,9 +12,14 @@ import {
 } from '../../histories/stuck-events.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
 import { count, formatTime, formatValue, list } from '../history/describe.ts';
+import { faultsOf } from '../history/fault-spans.ts';
+import { FULL } from './progress.ts';
 import { withoutUnsupportedEffects } from './unsupported.ts';
 
 const MORE_TIME = 'If they only need more time, declare a bound for progress.';
+
+const CAPACITY_ERROR = /\b(full|capacity|quota|oom|no (room|space)|(space|limit) exceeded|out of memory)\b/i;
+const DECLARE_CAPACITY = `If the workload has filled the system, let your client report the error "${FULL}".`;
 
 /** The number of stuck keys that a message names. */
 const MAX_KEYS = 8;
@@ -88,8 +93,8 @@ function unrecovered(history: History, index: number): Anomaly {
     lines,
   } = history.value(index) as Unrecovered;
   const evidence = { ops: lastSuccess === undefined ? [index] : [lastSuccess, index], stack: lines };
-  const state =
-    gone.length === 0 ? 'After all faults had healed' : `With only a minority down (${list(gone)})`;
+  const healed = faultsOf(history).spans.length > 0 ? 'After all faults had healed' : 'At the end of the run';
+  const state = gone.length === 0 ? healed : `With only a minority down (${list(gone)})`;
   const failures = `${state}, every ${list(operations)}${keys ? scopeOf('key', keys) : scopeOf('value', values)} failed${nodes ? ' there' : ''} for ${formatTime(waited)} (${count(attempts, 'attempt')}); most often the error was "${error}".`;
   if (load !== undefined) {
     const message = `The servers are in a livelock: they do ${load} times as much work as under load, but do not recover${nodes ? ` on ${list(nodes)}` : ''}. ${failures} ${MORE_TIME}`;
@@ -105,7 +110,8 @@ function unrecovered(history: History, index: number): Anomaly {
     : gone.length > 0
       ? 'with a majority'
       : `for some ${(keys ?? values) ? 'keys' : 'operations'}`;
-  return { kind: 'never-recovered', subtype, message: `${subject}. ${failures}${last}`, ...evidence };
+  const hint = error !== FULL && CAPACITY_ERROR.test(error) ? ` ${DECLARE_CAPACITY}` : '';
+  return { kind: 'never-recovered', subtype, message: `${subject}. ${failures}${last}${hint}`, ...evidence };
 }
 
 /** Formats the stuck keys or values as ` with the keys "a" and "b"`. */

@@ -1,3 +1,4 @@
+import { RESTART } from '../../histories/fault-events.ts';
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS } from '../../histories/op.ts';
 import { withoutLinks } from '../../src/core/faults/grudge.ts';
@@ -89,7 +90,7 @@ function healedAt({ kind, node, to, end }: FaultSpan, history: History): Nanos {
   const invocation = history.pair[to]!;
   if (repair !== 'process/start') return history.time[invocation]!;
   for (let i = invocation; i < to; i++)
-    if (history.fName(i) === 'process/restart' && history.node(i) === node) return history.time[i]!;
+    if (history.fName(i) === RESTART && history.node(i) === node) return history.time[i]!;
   return end;
 }
 

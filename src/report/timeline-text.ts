@@ -1,3 +1,4 @@
+import { RESTART } from '../../histories/fault-events.ts';
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
 import { type Aim, describeCallPlace, FAULT_EVENTS } from '../core/faults/aim.ts';
@@ -34,7 +35,7 @@ function lineOf(history: History, i: number): [where: string, what: string] | nu
   if (history.type[i] !== INVOKE) {
     // Skip the test's failure and the data lost in a power loss, which the report explains elsewhere.
     if (!isNemesis || history.pair[i]! >= 0 || [FAILED, LATE_LOSS].includes(history.fName(i))) return null;
-    if (history.fName(i) === 'process/restart') return [history.node(i) ?? '', 'is started again'];
+    if (history.fName(i) === RESTART) return [history.node(i) ?? '', 'is started again'];
     return [history.node(i) ?? '', `${history.fName(i)}: ${history.error(i) ?? ''}`];
   }
   if (isNemesis) {

@@ -129,13 +129,18 @@ test('a join whose last step keeps returning false is stuck', async () => {
 });
 
 /** Runs a collection, kept in its clients' process, that holds at most `capacity` elements. */
-async function runBounded(workload: string, capacity: number, input: Omit<SpecInput, 'seed'> = {}) {
+async function runBounded(
+  workload: string,
+  capacity: number,
+  input: Omit<SpecInput, 'seed'> = {},
+  error = 'full',
+) {
   const more = `newClient: () => ({
     async open() {},
     async invoke({ f, value }) {
       if (f === 'read') return { type: 'ok', value: [...list] };
       if (f === 'dequeue') return list.length > 0 ? { type: 'ok', value: list.shift() } : { type: 'fail', error: 'empty' };
-      return list.length < ${capacity} ? (list.push(value), { type: 'ok' }) : { type: 'fail', error: 'full' };
+      return list.length < ${capacity} ? (list.push(value), { type: 'ok' }) : { type: 'fail', error: '${error}' };
     },
     async close() {},
   }),`;
@@ -149,10 +154,52 @@ test('a bounded queue is not stuck', async () => {
   expect((await runBounded('queue', 3, { workloadParameters: { enqueues: 0.9 } })).valid).toBe(true);
 });
 
-test('a store that the recovery check has filled is a blind spot', async () => {
-  const { valid, verdicts } = await runBounded('set', 55);
+test.each([
+  ['the recovery check', 55, {}, 'no room', 'may have filled the store'],
+  ['the workload', 15, pauseAt(1e9), 'full', 'the system is full'],
+])('a store that %s has filled is a blind spot', async (_, capacity, faults, error, doubt) => {
+  const { valid, verdicts } = await runBounded('set', capacity, faults, error);
   expect(valid).toBe(true);
-  expect(evidenceOf(verdicts).doubts).toContainEqual(expect.stringContaining('may have filled the store'));
+  expect(evidenceOf(verdicts).doubts).toContainEqual(expect.stringContaining(doubt));
+});
+
+/** Runs one server that rejects writes with `error` while `rejects` holds. `wasRestarted` tells whether it has found its data. */
+function runRestarted(
+  rejects: string,
+  error: string,
+  faults: typeof FULL_DISK.faults | readonly [],
+  liveness = '[]',
+) {
+  const system = keyValueSystem({ onWrite: 'fs.fsyncSync(file)' });
+  const edit = (path: string, from: string, to: string) =>
+    writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
+  const server = join(dirname(system), 'server.cjs');
+  edit(server, 'const values', 'const wasRestarted = fs.existsSync(log), values');
+  edit(server, "let value = '';", `if (${rejects}) return response.writeHead(503).end(); $&`);
+  edit(system, 'await fetch(this.url + key, {', 'const { ok } = $&');
+  edit(system, "return { type: 'ok' };", `return ok ? { type: 'ok' } : { type: 'fail', error: '${error}' };`);
+  edit(system, 'liveness: []', `liveness: ${liveness}`);
+  const kill = { at: 1.3e9, kind: 'process/kill', node: 'n1' } as const;
+  return runServers(system, '', { rate: 20, timeLimit: 1.5e9, script: { faults: [...faults, kill] } });
+}
+
+test('a store that is full only after a fault never recovered', async () => {
+  const { outcome } = await runRestarted('wasRestarted', 'full', []);
+  expect(outcome.verdicts.flatMap(({ anomalies }) => anomalies)).toMatchObject([
+    { kind: 'never-recovered', message: expect.stringContaining('did not become full') },
+  ]);
+});
+
+test('a disk error does not waive a declared bound that is also missed without it', async () => {
+  const { outcome } = await runRestarted(
+    'wasRestarted && process.uptime() < 8',
+    'unavailable',
+    FULL_DISK.faults,
+    "[{ property: 'progress', given: 'always', within: 1e9 }]",
+  );
+  expect(outcome.verdicts.find(({ valid }) => valid === false)?.anomalies[0]?.message).toContain(
+    'without its disk errors',
+  );
 });
 
 test('stuck keys are named', async () => {
@@ -197,19 +244,13 @@ const busy = (until: number, index = '40') => `let rounds = 0;
   const spin = () => { if (++rounds % 500 === 0) console.log('installing snapshot', ${index}); if (process.uptime() < ${until}) fs.stat(log, spin); };
   setTimeout(spin, 2500);`;
 
-test.each(['time > 1.5', NO_WRITES])(
-  'a busy outage (%s) ends early as a livelock, with the repeated lines',
-  async (rejects) => {
-    const { found, anomaly, counts } = await run(rejects, { server: busy(1000) });
-    expect(found).toEqual(['livelock']);
-    expect(anomaly!.stack![0]).toMatch(/^n1, \d+ times: installing snapshot/);
-    expect(counts.nanos).toBeLessThan(30e9);
-  },
-);
-
-test('a small clock jump does not excuse a livelock', async () => {
-  const { found, counts } = await run('time > 1.5', { server: busy(1000), script: jumpBy(1e9) });
+test.each([
+  ['a busy outage after a small clock jump', 'time > 1.5', { script: jumpBy(1e9) }],
+  ['a busy outage of writes', NO_WRITES, {}],
+])('%s ends early as a livelock, with the repeated lines', async (_, rejects, faults) => {
+  const { found, anomaly, counts } = await run(rejects, { server: busy(1000), ...faults });
   expect(found).toEqual(['livelock']);
+  expect(anomaly!.stack![0]).toMatch(/^n1, \d+ times: installing snapshot/);
   expect(counts.nanos).toBeLessThan(30e9);
 });
 

@@ -105,16 +105,16 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   kafka: {
     operations: {
       assign: {
-        isUnrepeatable: true,
+        needsSession: true,
         readOnly: true,
         takes: 'string[]',
         about: 'Sets the logs that the client polls from now on.',
       },
       send: { ...KAFKA_STEPS, about: 'Performs one send.' },
-      poll: { isUnrepeatable: true, readOnly: true, ...KAFKA_STEPS, about: 'Performs one poll.' },
+      poll: { needsSession: true, readOnly: true, ...KAFKA_STEPS, about: 'Performs one poll.' },
       txn: {
         isTransaction: true,
-        isUnrepeatable: true,
+        needsSession: true,
         ...KAFKA_STEPS,
         about: 'Performs sends and polls atomically. Optional.',
       },
@@ -145,13 +145,18 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   lock: {
     operations: {
       acquire: {
+        needsSession: true,
+        holds(_, result) {
+          const { token, lease } = (result ?? {}) as { token?: number; lease?: number };
+          return { lease, release: { f: 'release', value: token } };
+        },
         key: 'lock',
         returns: '{ token: number, lease?: number }',
         fails: ['held'],
         about: 'Takes the lock for `lease` ns from the invocation. Fencing tokens increase.',
       },
       write: {
-        isUnrepeatable: true,
+        needsSession: true,
         hidesLosses: true,
         key: 'lock',
         takes: '{ token: number, value: number }',
@@ -161,7 +166,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
           "Writes to the guarded resource, unless it has seen a greater token. `after` is the previous write's token.",
       },
       release: {
-        isUnrepeatable: true,
+        needsSession: true,
         key: 'lock',
         takes: 'number',
         fails: ['not-held'],
@@ -172,19 +177,23 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   lease: {
     operations: {
       grant: {
+        holds: (argument) => ({
+          lease: (argument as { ttl?: number } | null)?.ttl,
+          release: { f: 'revoke', value: null },
+        }),
         hidesLosses: true,
         key: 'lease number',
         takes: '{ ttl: number }',
         about: 'Creates a lease of `ttl` ns, and a key that is attached to it.',
       },
       renew: {
-        isUnrepeatable: true,
+        needsSession: true,
         key: 'lease number',
         fails: ['lease-over'],
         about: "Restarts the lease's time to live.",
       },
       revoke: {
-        isUnrepeatable: true,
+        needsSession: true,
         key: 'lease number',
         fails: ['lease-over'],
         about: 'Ends the lease, and deletes its key.',
@@ -196,7 +205,8 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         about: "Returns whether the lease's key exists.",
       },
       lock: {
-        isUnrepeatable: true,
+        needsSession: true,
+        mayConflict: true,
         key: 'lease number',
         returns: '{ revision: number, owner: number | null }',
         about:
@@ -242,13 +252,13 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         about: 'Reads all keys in ascending order. `count` ignores the limit. Optional.',
       },
       compact: {
-        isUnrepeatable: true,
+        needsSession: true,
         takes: 'number',
         fails: ['compacted', 'future-revision'],
         about: 'Discards the revisions before this one.',
       },
       watch: {
-        isUnrepeatable: true,
+        needsSession: true,
         readOnly: true,
         takes:
           '{ stream: number, watches: { from: number | null, key: string | null }[], slow?: boolean, previous?: boolean }',
@@ -257,7 +267,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
           "Opens a stream, which replaces the client's previous one. Each watch starts at revision `from` (null: now) and covers `key` (null: all keys). A `slow` client reads little at each poll, and `previous` requests previous values. `created` has the store's revision when each watch began. Set `consecutive` if each write raises the revision by exactly one, and `autoCompaction` if the store compacts on its own.",
       },
       poll: {
-        isUnrepeatable: true,
+        needsSession: true,
         readOnly: true,
         takes: '{ stream: number, wait: number, progress: boolean, drain?: true }',
         returns: '{ messages: Message[], closed?: true }',

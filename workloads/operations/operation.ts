@@ -8,8 +8,20 @@ export interface Traits {
   readonly isTransaction?: boolean;
   /** A healthy node often rejects it because of concurrent operations. Transactions need not declare this. */
   readonly mayConflict?: boolean;
-  /** A new client cannot repeat it, because it builds on an earlier operation, such as a lock, a lease or a subscription. */
+  /** It succeeds only in a sequence with other operations of its client, such as those on a lock, a lease or a subscription. */
+  readonly needsSession?: boolean;
+  /** Momus must not send it outside the history. */
   readonly isUnrepeatable?: boolean;
+  /** Returns what a success holds against other clients. `result` is undefined if the outcome is indeterminate. */
+  readonly holds?: (argument: unknown, result: unknown) => Hold;
+}
+
+/** A lock or a lease on the key of an operation. */
+export interface Hold {
+  /** When it expires, in ns from its invocation. Undefined if it has no known expiry. */
+  readonly lease: number | undefined;
+  /** The operation that ends it earlier. */
+  readonly release: { readonly f: string; readonly value: unknown };
 }
 
 /** The contract of one function of a workload. Shapes use the notation of `matcherOf`. */

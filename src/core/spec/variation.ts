@@ -15,6 +15,8 @@ export interface Refusal {
 export type OpenQuestion =
   /** Is the system also stuck without the faults that explain this symptom? */
   | { readonly excuse: Symptom }
+  /** Does the system also become full without any fault? */
+  | { readonly isFull: true }
   /** Does the system also refuse these operations without any fault? If so, `ifNormal` replaces the verdict on recovery. */
   | { readonly refusals: readonly Refusal[]; readonly ifNormal: readonly Verdict[] };
 
@@ -27,4 +29,6 @@ export interface Variation {
   readonly without?: readonly Symptom[];
   /** The recovery check demands these operations, whatever the run has shown before its first fault. */
   readonly duties?: Duties;
+  /** The system had room for more data in a run without faults, so it must not be full. */
+  readonly hasRoom?: true;
 }

@@ -40,6 +40,7 @@ import { isPath } from '../user-files/user-module.ts';
 import { withCheckedGuarantees } from './checked-guarantees.ts';
 import { withClientProblems } from './client-problems.ts';
 import { evidence, finalOperations } from './evidence.ts';
+import { withoutLateReplicas } from './late-replicas.ts';
 import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
 import { withoutShortTimeouts } from './short-timeouts.ts';
 import { withResultShapeCheck } from './wrong-results.ts';
@@ -159,7 +160,8 @@ export function outcomeOf(
   judged: readonly Verdict[],
 ): Outcome {
   const { workload, workloadOptions, spec } = resolved;
-  const checked = withCheckedGuarantees(resolved, checkersOf(resolved), judged, ledger);
+  const decided = withoutLateReplicas(judged, spec, history);
+  const checked = withCheckedGuarantees(resolved, checkersOf(resolved), decided, ledger);
   const checkerVerdicts = isPath(spec.system)
     ? withResultShapeCheck(checked, workload.checkers(workloadOptions).length, spec.workload, history)
     : checked;
@@ -205,7 +207,7 @@ export function programsOf({ spec, system, systemParameters }: SystemTest): read
 }
 
 /** The progress checker, if the system guarantees progress within a bound. It works with every workload. */
-function progressChecker({ workloadOptions, nemeses, spec, mustRecover }: SystemTest): Checker[] {
+export function progressChecker({ workloadOptions, nemeses, spec, mustRecover }: SystemTest): Checker[] {
   const deadline = workloadOptions.inTime.find(
     ({ property, isUnbounded }) => property === 'progress' && !isUnbounded,
   );

@@ -23,7 +23,7 @@ export interface Monitor {
   /** Called after the final reads, unless the run was stopped. `disconnect` closes the clients' connections. */
   afterFinale?(disconnect: () => void): Promise<void>;
   verdicts?(history: History): readonly Verdict[];
-  /** Further fields of the result. The `counts` of all monitors are merged. */
+  /** Further fields of the result. The `counts` and the `questions` of all monitors are merged. */
   results?(history: History): Partial<UnjudgedRun>;
 }
 
@@ -71,8 +71,10 @@ export function notify(monitors: readonly Monitor[], event: Op): 'stop' | undefi
 export function withResults(run: UnjudgedRun, monitors: readonly Monitor[]): UnjudgedRun {
   const ledger = monitors.flatMap((monitor) => monitor.verdicts?.(run.history) ?? []);
   const results = monitors.map((monitor) => monitor.results?.(run.history));
+  const questions = results.flatMap((result) => result?.questions ?? []);
   return Object.assign({}, run, ...results, {
     counts: Object.assign({}, run.counts, ...results.map((result) => result?.counts)),
+    questions: questions.length > 0 ? questions : undefined,
     ledger,
   });
 }

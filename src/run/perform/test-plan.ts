@@ -21,6 +21,7 @@ import { semanticsOf } from '../../core/world/semantics.ts';
 import { sitesOf } from '../../core/world/sites.ts';
 import { combineModels } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
+import { continuedLater } from './liveness/continued-workload.ts';
 import { convergenceBound } from './liveness/convergence-rules.ts';
 import { withConvergingReads } from './liveness/converging-reads.ts';
 import { withFinalRetries } from './liveness/final-retries.ts';
@@ -44,11 +45,10 @@ export function planFor(
   const steerer = canSteer(spec.nemeses.map(({ name }) => name))
     ? steererOf(spec, world, cues, random)
     : undefined;
+  // Keep the clients alive until the end, after the scripted operations run out.
+  const scripted = operations && any(timeline(operations), sleep(timeLimit + timeout + recovery));
   const clients = countingChanges(
-    operations === undefined
-      ? workload.generator(workloadOptions)
-      : // Keep the clients alive until the end, after the scripted operations run out.
-        any(timeline(operations), sleep(timeLimit + timeout + recovery)),
+    continuedLater(resolved, scripted, liveness?.state),
     semanticsOf(spec).guessesChanges ? (f) => !guessTraits(f).readOnly : showsProgress(spec.workload),
   );
   const load = new LoadControl();

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { RESTART } from '../../../histories/fault-events.ts';
 import { StartError, UnsupportedStartError } from '../../core/errors/start-error.ts';
 import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
@@ -156,7 +157,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
       const dead = [...nodes].filter(([, { alive, gone }]) => !alive && !gone);
       await world.healAll();
       if (!sim.semantics.delaysObservations)
-        for (const [node] of dead) sim.observer({ f: 'process/restart', node, value: null });
+        for (const [node] of dead) sim.observer({ f: RESTART, node, value: null });
       for (const why of await awaitGreetings()) sim.observer({ f: 'process/not-ready', value: why });
     },
     async start() {

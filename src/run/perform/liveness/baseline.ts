@@ -34,6 +34,10 @@ export class Service {
   readonly keys = new Map<unknown, Map<NodeId, number>>();
   /** The latest failures, by key or else by index. A later success of the same node and key removes a failure. */
   readonly failures = new Map<unknown, Op>();
+  /** Whether only a session can try it. The contract declares that, or the generator draws it only after other operations succeed. */
+  needsSession = false;
+  /** Whether it was invoked before the faults had healed, unlike a kind that only the final reads use. */
+  isInWorkload = false;
 }
 
 /** Operations that must work again, but do not. Without `nodes`, no node serves them. With `keys`, other keys work. */
@@ -43,10 +47,15 @@ export interface Shortfall {
   readonly keys?: readonly unknown[];
   /** Takes the place of `keys` for operations without a key. */
   readonly values?: readonly unknown[];
+  /** Why a correct system may fail these particular operations. */
+  readonly excuse?: string | undefined;
 }
 
 /** With fewer results per node, nodes that each serve only their own shards may all have succeeded by luck. */
 const MIN_SAMPLE = 3;
+
+/** How many of the keys that a run has used are tried again, for each kind of operation. */
+export const MAX_KEYS = 256;
 
 /** The number of failed operations of one kind that are kept for a retry. */
 const MAX_FAILURES = { withKeys: 64, withoutKeys: 16 };
@@ -58,11 +67,12 @@ export class Baseline {
   /** The nodes that have clients. */
   readonly used = new Set<NodeId>();
   /** The result of a run without faults, if there was one. */
-  duties: Duties | undefined;
+  readonly duties: Duties | undefined;
   invocations = 0;
   maxProcess = 0;
 
-  constructor(kinds: OperationKinds) {
+  constructor(kinds: OperationKinds, duties?: Duties) {
+    this.duties = duties;
     this.kinds = kinds;
   }
 
@@ -79,7 +89,13 @@ export class Baseline {
     if (kind === undefined || isUnmetCondition(completion.type, completion.error)) return;
     if (!services.has(kind)) services.set(kind, new Service());
     const service = services.get(kind)!;
+    service.isInWorkload ||= phase !== 'healed';
     const error = kinds.isServed(invocation.f, completion) ? undefined : errorOf(completion);
+    if (kinds.needsSession(invocation.f)) {
+      service.needsSession = true;
+      // Nor does a lock that is held, or a lease that is over.
+      if (error === undefined && completion.type !== 'ok') return;
+    }
     if (error === undefined) service.lastSuccess.set(node, completion.index);
     this.noteKeys(service, invocation, error === undefined ? completion.index : undefined);
     if (phase === 'before' && service.lastSuccess.size > 0)
@@ -103,9 +119,14 @@ export class Baseline {
     );
   }
 
-  /** Returns the kinds of operation that do not work yet on these nodes. */
+  /** The served kinds that a new client can try at once. */
+  get standalone(): [kind: string, service: Service][] {
+    return this.served.filter(([, { needsSession }]) => !needsSession);
+  }
+
+  /** Returns the standalone kinds of operation that do not work yet on these nodes. */
   shortfallOn(nodes: readonly NodeId[]): Shortfall | undefined {
-    const served = this.served;
+    const served = this.standalone;
     const dead = served.filter(([, { working }]) => !nodes.some((node) => working.has(node)));
     if (dead.length > 0) return { kinds: dead.map(([kind]) => kind) };
     const stuck = nodes

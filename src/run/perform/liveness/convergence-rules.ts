@@ -1,6 +1,5 @@
 import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { runChecker } from '../../../../checkers/compose.ts';
-import { ANOMALIES, type AnomalyName } from '../../../../checkers/glossary/anomalies.ts';
 import { MAY_HAVE_DIVERGED } from '../../../../checkers/sets/set-full.ts';
 import type { History } from '../../../../histories/history.ts';
 import { claimsConvergence } from '../../../../workloads/guarantees/checkers-for.ts';
@@ -9,6 +8,7 @@ import { claimsLinearizability } from '../../../core/world/claims-linearizabilit
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { semanticsOf } from '../../../core/world/semantics.ts';
 import { isSimulated } from '../../../core/world/world.ts';
+import { mayBeLag } from '../../judging/late-replicas.ts';
 import { isPath } from '../../user-files/user-module.ts';
 
 /** The liveness properties that require updates to reach every replica. */
@@ -16,19 +16,6 @@ const PROPERTIES: readonly string[] = ['convergence', 'delivery'];
 
 /** The checkers that require it whatever the system declares. */
 const CHECKERS: readonly string[] = ['convergence', 'pn-counter', 'strong-eventual', 'set-full'];
-
-/** The anomalies that a late update can cause. */
-const LAG_ANOMALIES: readonly string[] = [
-  'unconverged',
-  'missing',
-  'lost',
-  'lost-update',
-  'wrong-sum',
-  'undelivered',
-  'delivery',
-  'self-delivery',
-  'delivery-agreement',
-] satisfies AnomalyName[];
 
 /** Returns how long replicas may take to converge, from the first final read. Undefined if they must have converged by then. */
 export function convergenceBound(
@@ -72,5 +59,5 @@ export function divergenceTest(test: SystemTest): ((history: History) => boolean
 
 function mayShowLag({ valid, anomalies, vacuous }: Verdict): boolean {
   if (anomalies.length === 0) return valid === false || vacuous.includes(MAY_HAVE_DIVERGED);
-  return anomalies.some(({ kind }) => LAG_ANOMALIES.includes(kind) || !Object.hasOwn(ANOMALIES, kind));
+  return anomalies.some(mayBeLag);
 }

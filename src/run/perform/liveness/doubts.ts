@@ -1,11 +1,14 @@
+import type { ProgressExcuse } from '../../../../checkers/any-run/progress.ts';
 import { blindSpot, blindSpotVerdictFields } from '../../../../checkers/blind-spot.ts';
-import type { Verdict } from '../../../../checkers/checker.ts';
+import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { list } from '../../../../checkers/history/describe.ts';
+import type { History } from '../../../../histories/history.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { HEAL } from '../../../core/controller/interpreter.ts';
 import type { OpenQuestion, Refusal } from '../../../core/spec/variation.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
-import type { UnjudgedRun } from '../../judging/judge.ts';
+import { progressChecker, type UnjudgedRun } from '../../judging/judge.ts';
+import { mayConvergeLater } from '../../judging/late-replicas.ts';
 import type { Monitor } from '../monitor.ts';
 import type { RecoveryBound } from './recovery-bound.ts';
 import type { RunState } from './run-state.ts';
@@ -17,6 +20,8 @@ export const RECOVERY = 'recovery';
 export class Doubts implements Monitor {
   /** Whether the recovery check has reached a result. */
   isChecked = false;
+  /** Whether it has excused an outage because the system may be full. */
+  isFull = false;
   /** The failures that are right only if the system has the same failures without faults. */
   readonly refusals: Refusal[] = [];
   private readonly state: RunState;
@@ -68,14 +73,23 @@ export class Doubts implements Monitor {
     return this.verdictWith([...this.blindSpots, ...refusals]);
   }
 
-  results(): Partial<UnjudgedRun> {
-    if (this.state.isStuck || this.state.isDown || this.state.hasCrashed) return {};
+  results(history: History): Partial<UnjudgedRun> {
+    const { test, excuses, isStuck, isDown, hasCrashed } = this.state;
+    if (isStuck || isDown || hasCrashed) return {};
+    const mayExcuse = excuses.hadDiskErrors || excuses.clockSkew > 0;
+    const [progress] = mayExcuse ? progressChecker(test) : [];
+    const excuse = progress?.check(history, { budget: DEFAULT_BUDGET }).details?.excuse as
+      | ProgressExcuse
+      | undefined;
     const questions: OpenQuestion[] = [];
     if (this.refusals.length > 0)
       questions.push({ refusals: this.refusals, ifNormal: this.verdictWith([...this.blindSpots]) });
-    if (this.dependsOnClocks) questions.push({ excuse: 'late-timers' });
+    if (this.isFull) questions.push({ isFull: true });
+    if (this.dependsOnClocks || excuse === 'late-timers' || mayConvergeLater(test.spec, history))
+      questions.push({ excuse: 'late-timers' });
     // A restart also ends an outage that has nothing to do with the disk.
-    else if (this.bound.restarts.nodes.size > 0) questions.push({ excuse: 'disk-errors' });
+    else if (this.bound.restarts.nodes.size > 0 || excuse === 'disk-errors')
+      questions.push({ excuse: 'disk-errors' });
     return questions.length === 0 ? {} : { questions };
   }
 

@@ -3,12 +3,12 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Refusal } from '../../../core/spec/variation.ts';
 import type { Invocation } from '../../../core/world/client.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
-import { patternOf, type Service, type Shortfall } from './baseline.ts';
+import { MAX_KEYS, patternOf, type Service, type Shortfall } from './baseline.ts';
 import type { Probe, Prober } from './probes.ts';
 import type { RunState } from './run-state.ts';
+import type { Sessions } from './sessions.ts';
 
-/** How many keys of one kind of operation are tried: keys that the run has used, and further keys or values. */
-const MAX_KNOWN = 256;
+/** How many further keys or values of one kind of operation are tried, besides the keys that the run has used. */
 const MAX_NEW = { updates: 32, reads: 8 };
 
 /** The first keys of each kind are tried on every node. */
@@ -38,14 +38,16 @@ export class KeyProbes {
   readonly refusals: Refusal[] = [];
   private readonly state: RunState;
   private readonly prober: Prober;
+  private readonly sessions: Sessions;
   /** For each kind of operation, the error with which the system rejects the same operation again, if it does. */
   private readonly duplicateErrors = new Map<string, string | undefined>();
   private lastServer: NodeId | undefined;
 
-  constructor(state: RunState, prober: Prober) {
+  constructor(state: RunState, prober: Prober, sessions: Sessions) {
     this.state = state;
     this.prober = prober;
-    this.targets = state.baseline.served.flatMap(([kind, service]) => this.targetsOf(kind, service));
+    this.sessions = sessions;
+    this.targets = state.baseline.standalone.flatMap(([kind, service]) => this.targetsOf(kind, service));
   }
 
   /** Makes one round of attempts, and adds the failed ones to `failures`. Returns nothing if the target works. */
@@ -76,7 +78,8 @@ export class KeyProbes {
 
   /** Adds the keys of the later targets that fail in the same way as `stuck`. Returns nothing if the probes may have filled the store. */
   async withOtherKeys(stuck: Target, shortfall: Shortfall): Promise<Shortfall | undefined> {
-    if (shortfall.nodes === undefined && (await this.isFull(stuck))) return undefined;
+    if (shortfall.nodes === undefined && !this.state.variation.hasRoom && (await this.isFull(stuck)))
+      return undefined;
     const { world } = this.state;
     const field = shortfall.keys ? 'keys' : 'values';
     const [found, end] = [new Set(shortfall[field]), world.now() + SWEEP_TIME];
@@ -104,7 +107,8 @@ export class KeyProbes {
     return true;
   }
 
-  private targetsOf(kind: string, { keys, failures }: Service): Target[] {
+  private targetsOf(kind: string, service: Service): Target[] {
+    const { keys, failures } = service;
     const { baseline, liveNodes } = this.state;
     const covered = new Map<unknown, Target>();
     const targets: Target[] = [];
@@ -112,7 +116,7 @@ export class KeyProbes {
       targets.push(target);
       for (const subject of this.subjectsOf(target.op)) covered.set(subject, target);
     };
-    const room = { known: MAX_KNOWN, new: MAX_NEW[baseline.kinds.isReadOnly(kind) ? 'reads' : 'updates'] };
+    const room = { known: MAX_KEYS, new: MAX_NEW[baseline.kinds.isReadOnly(kind) ? 'reads' : 'updates'] };
     const groupOf = (subject: unknown) => (keys.has(subject) ? 'known' : 'new');
     const gainOf = (op: Invocation) =>
       this.subjectsOf(op)
@@ -120,13 +124,14 @@ export class KeyProbes {
         .map(groupOf);
     const isUseful = (op: Invocation) => gainOf(op).some((group) => room[group] > 0);
     for (;;) {
-      const op = this.prober.drawKind(kind, isUseful, MIN_DRAWS + 20 * Math.min(keys.size, MAX_KNOWN));
+      const op = this.prober.drawKind(kind, isUseful, MIN_DRAWS + 20 * Math.min(keys.size, MAX_KEYS));
       if (op === undefined) break;
       for (const group of gainOf(op)) room[group]--;
       add({ kind, op, nodes: targets.length < ON_EVERY_NODE ? liveNodes : [], isSent: false });
     }
     // The workload generates this kind only after earlier operations, which a retry would lack.
-    if (targets.length === 0) return [];
+    service.needsSession = targets.length === 0;
+    if (service.needsSession) return [];
     for (const { f, key, value, node } of new Set(failures.values())) {
       const nodes = liveNodes.filter((live) => live === node);
       const [first, ...others] = this.subjectsOf({ f, key, value }).map((subject) => covered.get(subject));
@@ -148,7 +153,8 @@ export class KeyProbes {
     const { prober } = this;
     const { kind } = target;
     if (target.isSent) this.renew(target);
-    const isRepeat = target.isSent;
+    // A generator that advances only after a success repeats the keys of the run.
+    const isRepeat = target.isSent || (isRetry && this.mayRepeatRun(target));
     target.isSent = true;
     if (isRetry) await prober.makeRoom(node, kind);
     const { error } = await prober.send(node, target.op);
@@ -166,7 +172,14 @@ export class KeyProbes {
       (drawn) => identity(this.subjectsOf(drawn)) === wanted,
       MIN_DRAWS,
     );
-    if (op !== undefined) Object.assign(target, { op, isSent: false });
+    if (op !== undefined && identity(op.value) !== identity(target.op.value))
+      Object.assign(target, { op, isSent: false });
+  }
+
+  private mayRepeatRun({ kind, op }: Target): boolean {
+    const { baseline } = this.state;
+    const { keys } = baseline.services.get(kind)!;
+    return baseline.kinds.isUserWorkload && baseline.kinds.keysOf(op).some((key) => keys.has(key));
   }
 
   /** Whether a healthy system may reject this operation because of its argument, as it has rejected others before any fault. */
@@ -184,11 +197,22 @@ export class KeyProbes {
     const { prober, duplicateErrors, state } = this;
     if (state.baseline.kinds.isReadOnly(kind) || error === 'timeout') return false;
     for (let tries = 0; tries < 4 * state.liveNodes.length && !duplicateErrors.has(kind); tries++) {
-      const [op, node] = [prober.drawKind(kind), state.liveNodes[tries % state.liveNodes.length]!];
-      if (op === undefined || (await prober.send(node, op)).error !== undefined) continue;
+      const node = state.liveNodes[tries % state.liveNodes.length]!;
+      const op = await this.succeed(node, kind);
+      if (op === undefined) continue;
       const repeated = (await prober.send(node, op)).error;
       duplicateErrors.set(kind, repeated && patternOf(repeated));
     }
     return duplicateErrors.get(kind) === patternOf(error);
+  }
+
+  /** Returns a further operation that a node has served, if it serves one. */
+  private async succeed(node: NodeId, kind: string): Promise<Invocation | undefined> {
+    const op = this.prober.drawKind(kind);
+    const { error } = op === undefined ? { error: 'timeout' } : await this.prober.send(node, op);
+    if (error === undefined) return op;
+    return error === 'timeout' || !this.state.baseline.kinds.isUserWorkload
+      ? undefined
+      : this.sessions.perform(node, kind);
   }
 }

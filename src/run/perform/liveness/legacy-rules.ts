@@ -55,6 +55,10 @@ class KindsByName extends OperationKinds {
     return f === 'txn' ? type === 'ok' : isAnswer(type, error) || isUnmetCondition(type, error);
   }
 
+  override needsSession(): boolean {
+    return false;
+  }
+
   override isReadOnly(kind: string): boolean {
     return kind.startsWith('read');
   }
@@ -113,6 +117,10 @@ class CheckWithoutKeys extends RecoveryCheck {
 
   protected override get excusesExits(): boolean {
     return true;
+  }
+
+  protected override isFull(): boolean {
+    return false;
   }
 
   protected override isCertain(): boolean {

@@ -14,12 +14,17 @@ import { WindDown, windsDown } from './wind-down.ts';
 export function livenessOf(
   test: SystemTest,
   world: World,
-  { without, duties }: Variation,
+  variation: Variation,
 ): Liveness & { readonly monitors: readonly Monitor[] } {
   const semantics = semanticsOf(test.spec);
   const rules = rulesFor(semantics);
-  const state = new RunState(test, world, new rules.OutageExcuses(), new rules.OperationKinds(test));
-  state.baseline.duties = duties;
+  const state = new RunState(
+    test,
+    world,
+    variation,
+    new rules.OutageExcuses(),
+    new rules.OperationKinds(test),
+  );
   const bound = new rules.RecoveryBound(state);
   const liveness = { state, bound, doubts: new Doubts(state, bound) };
   const health = isSimulated(world.kind) || test.mustRecover ? world.health : undefined;
@@ -30,7 +35,7 @@ export function livenessOf(
     test.mustRecover ? new rules.RecoveryCheck(liveness) : undefined,
     health && shutdownRetest(state, health),
     windsDown(test) ? new WindDown(state) : undefined,
-    without && omittingFaults(without),
+    variation.without && omittingFaults(variation.without),
     liveness.doubts,
   ];
   return { ...liveness, monitors: monitors.filter((monitor) => monitor !== undefined) };

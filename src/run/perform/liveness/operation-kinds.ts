@@ -3,7 +3,7 @@ import { isUnmetCondition } from '../../../../checkers/any-run/progress.ts';
 import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { CONTRACTS } from '../../../../workloads/operations/contracts.ts';
-import type { Operation } from '../../../../workloads/operations/operation.ts';
+import type { Hold, Operation } from '../../../../workloads/operations/operation.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import type { Invocation } from '../../../core/world/client.ts';
 import { own } from '../../../core/world/own.ts';
@@ -15,8 +15,8 @@ const WRITING = 'writing transaction';
 export class OperationKinds {
   /** The functions that the system serves. */
   readonly functions: readonly string[];
+  readonly isUserWorkload: boolean;
   private readonly contract: Readonly<Record<string, Operation>>;
-  private readonly isUserWorkload: boolean;
 
   constructor({ workload, workloadOptions }: SystemTest) {
     this.functions = workloadOptions.functions;
@@ -24,7 +24,7 @@ export class OperationKinds {
     this.isUserWorkload = own(CONTRACTS, workload.name) === undefined;
   }
 
-  /** Names the kind of an operation. Returns undefined if a new client cannot repeat it. */
+  /** Names the kind of an operation. Returns undefined if it must not be repeated. */
   kindOf(op: Invocation): string | undefined {
     const { isUnrepeatable, isTransaction } = own(this.contract, op.f) ?? {};
     if (isUnrepeatable) return undefined;
@@ -48,6 +48,16 @@ export class OperationKinds {
     return (
       isAnswer(type, error) || isUnmetCondition(type, error) || (type === 'fail' && fails.includes(error))
     );
+  }
+
+  /** Whether a function succeeds only in a sequence with other operations of its client. */
+  needsSession(f: string): boolean {
+    return own(this.contract, f)?.needsSession === true;
+  }
+
+  /** Returns what an operation holds against other clients, if it takes a lock or a lease. */
+  holdOf({ f, value }: Invocation, result: unknown): Hold | undefined {
+    return own(this.contract, f)?.holds?.(value, result);
   }
 
   isReadOnly(kind: string): boolean {

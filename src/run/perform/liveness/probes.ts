@@ -2,11 +2,11 @@ import { isUnmetCondition } from '../../../../checkers/any-run/progress.ts';
 import type { Key } from '../../../../histories/op.ts';
 import { ClientThread } from '../../../core/controller/client-thread.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
-import type { Generator, GeneratorContext, Planned } from '../../../core/generator/generator.ts';
+import type { Planned } from '../../../core/generator/generator.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
-import { randomOf } from '../../../core/world/random.ts';
 import { errorOf } from './baseline.ts';
+import { Draws, MAX_DRAWS } from './draws.ts';
 import type { OperationKinds } from './operation-kinds.ts';
 import type { RunState } from './run-state.ts';
 
@@ -20,9 +20,6 @@ export interface Probe {
 /** A slow response is not a failure to recover. */
 const MIN_TIMEOUT = 5 * SECOND;
 
-/** The number of operations that are drawn in search of one kind. */
-const MAX_DRAWS = 2_000;
-
 /** After this many unmet conditions, a rejection counts as a response. */
 const MAX_TRIES = 40;
 
@@ -33,32 +30,20 @@ const SEQUENCE_LENGTH = 10;
 export class Prober {
   /** The kinds of operation that the workload no longer generates. */
   readonly exhausted = new Set<string>();
-  /** Whether the workload generates nothing at all any more. */
-  hasEnded = false;
+  /** A new generator of the workload, which sees no operation succeed. */
+  readonly draws: Draws;
   private readonly state: RunState;
   private readonly kinds: OperationKinds;
-  private readonly generator: Generator;
   private readonly clients = new Map<NodeId, ClientThread>();
-  private context: GeneratorContext;
   private process: number;
 
   constructor(state: RunState) {
-    const { workload, workloadOptions, spec } = state.test;
-    const threads = Array.from({ length: spec.concurrency }, (_, thread) => thread);
+    const { workload, workloadOptions } = state.test;
     this.state = state;
     this.kinds = state.baseline.kinds;
     this.process = state.baseline.maxProcess;
-    this.generator = workload.generator(workloadOptions);
-    this.context = {
-      time: 0,
-      random: randomOf(spec.seed).fork('recovery'),
-      nodes: state.world.nodes,
-      concurrency: spec.concurrency,
-      threads,
-      free: threads,
-    };
-    // Skip the keys and values that the run has used, since a server may reject duplicates.
-    this.draw(() => false, 2 * state.baseline.invocations + 20);
+    this.draws = new Draws(workload.generator(workloadOptions), state.test.spec, state.world.nodes, 0);
+    this.draws.skipPast(state.baseline.invocations);
   }
 
   /** Tries each kind of operation once on a node, with a new client. */
@@ -87,7 +72,7 @@ export class Prober {
     const { kinds } = this;
     const thread = this.drawKind(kind)?.thread;
     for (let i = 0; i < SEQUENCE_LENGTH && thread !== undefined; i++) {
-      const drawn = this.draw(
+      const drawn = this.draws.draw(
         (op) => op.thread === thread && kinds.kindOf(op) !== undefined,
         MAX_DRAWS,
         'fail',
@@ -103,7 +88,7 @@ export class Prober {
 
   /** Performs each other kind of update once, since it may make room for `kind`, as a dequeue does in a full queue. */
   async makeRoom(node: NodeId, kind: string): Promise<void> {
-    for (const [other] of this.state.baseline.served) {
+    for (const [other] of this.state.baseline.standalone) {
       const op = other === kind || this.kinds.isReadOnly(other) ? undefined : this.drawKind(other);
       if (op !== undefined) await this.perform(node, op);
     }
@@ -111,7 +96,7 @@ export class Prober {
 
   /** Draws a new operation of a kind. */
   drawKind(kind: string, isWanted = (_op: Planned) => true, maxDraws = MAX_DRAWS): Planned | undefined {
-    return this.draw((op) => this.kinds.kindOf(op) === kind && isWanted(op), maxDraws);
+    return this.draws.draw((op) => this.kinds.kindOf(op) === kind && isWanted(op), maxDraws);
   }
 
   disconnect(nodes: readonly NodeId[] = [...this.clients.keys()]): void {
@@ -121,16 +106,29 @@ export class Prober {
     }
   }
 
-  private connect(node: NodeId): ClientThread {
+  /** Creates a client, for a new process by default. The caller must close it. */
+  newClient(process = ++this.process): ClientThread {
     const { world, test } = this.state;
-    const client =
-      this.clients.get(node) ??
-      new ClientThread(world, {
-        thread: ++this.process,
-        concurrency: test.spec.concurrency,
-        timeout: Math.max(test.spec.timeout, MIN_TIMEOUT),
-        onMistake() {},
-      });
+    return new ClientThread(world, {
+      thread: process,
+      concurrency: test.spec.concurrency,
+      timeout: Math.max(test.spec.timeout, MIN_TIMEOUT),
+      onMistake() {},
+    });
+  }
+
+  /** Performs an operation, by default on the open connection to the node. */
+  async perform(node: NodeId, op: Invocation, client = this.connect(node)): Promise<Completion> {
+    const completion = (await new Promise<Completion | undefined>((resolve) =>
+      client.perform(op, node, resolve),
+    )) ?? { type: 'info' };
+    this.state.holds.note(client.process, op, completion);
+    if (completion.type === 'info') client.process = ++this.process;
+    return completion;
+  }
+
+  private connect(node: NodeId): ClientThread {
+    const client = this.clients.get(node) ?? this.newClient();
     this.clients.set(node, client);
     return client;
   }
@@ -161,42 +159,5 @@ export class Prober {
     const { kinds } = this;
     const error = kinds.isServed(op.f, completion) ? undefined : errorOf(completion);
     return { kind: kinds.kindOf(op)!, node, error };
-  }
-
-  private async perform(node: NodeId, op: Invocation): Promise<Completion> {
-    const client = this.connect(node);
-    const completion = await new Promise<Completion | undefined>((resolve) =>
-      client.perform(op, node, resolve),
-    );
-    if (completion?.type === 'info') client.process = ++this.process;
-    return completion ?? { type: 'info' };
-  }
-
-  /** Draws operations until one is wanted. The generator sees none succeed, so that it does not build on a client that will be gone. */
-  private draw(
-    isWanted: (op: Planned) => boolean,
-    maxDraws: number,
-    outcome: 'fail' | 'info' = 'info',
-  ): Planned | undefined {
-    for (let i = 0; i < maxDraws; i++) {
-      const step = this.generator.next(this.context);
-      this.hasEnded = step === 'done';
-      if (step === 'done') break;
-      if ('pending' in step) {
-        this.context = { ...this.context, time: step.pending.until ?? this.context.time };
-      } else if (isWanted(step.op)) {
-        this.complete(step.op, outcome);
-        return step.op;
-      } else this.complete(step.op, 'fail');
-    }
-    return undefined;
-  }
-
-  private complete({ f, key, value, thread }: Planned, outcome: 'fail' | 'info'): void {
-    for (const type of ['invoke', outcome] as const)
-      this.generator.observe?.(
-        { index: 0, time: this.context.time, process: thread, type, f, key, value },
-        this.context,
-      );
   }
 }

@@ -1,5 +1,6 @@
 import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import { NOT_REJOINED } from '../../../../checkers/any-run/outage-excuses.ts';
+import { FULL } from '../../../../checkers/any-run/progress.ts';
 import { list } from '../../../../checkers/history/describe.ts';
 import { isClientProgramError } from '../../../../histories/client-program-errors.ts';
 import type { Op } from '../../../../histories/op.ts';
@@ -8,6 +9,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Refusal } from '../../../core/spec/variation.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { COMPARE } from '../../../core/world/server-api.ts';
+import { isSimulated } from '../../../core/world/world.ts';
 import type { Monitor } from '../monitor.ts';
 import { errorOf, type Shortfall } from './baseline.ts';
 import type { Doubts } from './doubts.ts';
@@ -16,6 +18,8 @@ import type { Liveness } from './liveness.ts';
 import { type Probe, Prober } from './probes.ts';
 import type { RecoveryBound } from './recovery-bound.ts';
 import type { RunState } from './run-state.ts';
+import { SessionProbes } from './session-probes.ts';
+import { Sessions } from './sessions.ts';
 import { type Failures, unrecoveredOf } from './unrecovered.ts';
 
 /** The first pause between rounds of probes, which then doubles. */
@@ -25,6 +29,7 @@ const FIRST_PAUSE: Nanos = 100 * MILLISECOND;
 const EXCUSED_WAIT: Nanos = 5 * SECOND;
 
 const POSSIBLY_REMOVED = 'a delayed request may have removed them';
+const FULL_STORE = 'the system is full';
 export const EXHAUSTED = 'the workload generates no further operations';
 
 /**
@@ -71,25 +76,31 @@ export class RecoveryCheck implements Monitor {
     prober.disconnect();
   }
 
-  /** Waits for each kind of operation, and then for each key. */
+  /** Waits for each kind of operation, then for each key, and then for the operations that need a session. */
   protected async check(prober: Prober): Promise<void> {
     const { baseline, liveNodes } = this.state;
+    const sessions = new Sessions(this.state, prober);
     let shortfall: Shortfall | undefined;
     const round = async (failures: Probe[]) =>
-      (shortfall = await this.probeKinds(prober, failures, shortfall));
+      (shortfall = await this.probeKinds(prober, sessions, failures, shortfall));
     if (!(await this.awaitRecovery(prober, round))) return;
-    const keys = new KeyProbes(this.state, prober);
+    const keys = new KeyProbes(this.state, prober, sessions);
     for (const target of keys.targets) {
       const attempt = (failures: Probe[]) => keys.attempt(target, failures);
       if (!(await this.awaitRecovery(prober, attempt, (found) => keys.withOtherKeys(target, found)))) return;
     }
+    prober.disconnect();
+    const sequences = new SessionProbes(this.state, prober, sessions);
+    if (!(await this.awaitRecovery(prober, (failures) => sequences.attempt(failures)))) return;
+    if (sequences.untried.length > 0) this.skip(EXHAUSTED);
     const served = new Map(baseline.served);
     const neverServed = [...baseline.services].flatMap(([kind, { failing }]): Refusal[] =>
       liveNodes
         .filter((node) => !served.has(kind) && failing.has(node))
         .map((node) => ({ kind, node, error: failing.get(node)!, isNeverServed: true })),
     );
-    if (baseline.duties === undefined) this.doubts.refusals.push(...neverServed, ...keys.refusals);
+    if (baseline.duties === undefined)
+      this.doubts.refusals.push(...neverServed, ...keys.refusals, ...sequences.refusals);
     this.doubts.isChecked = true;
   }
 
@@ -102,18 +113,22 @@ export class RecoveryCheck implements Monitor {
     const { state, bound, doubts } = this;
     const outage: Failures = { began: bound.reading(), failures: [] };
     for (let backoff = FIRST_PAUSE; ; backoff *= 2) {
-      const until = state.world.now();
+      const [until, earlier] = [state.world.now(), outage.failures.length];
       const shortfall = await round(outage.failures);
       if (shortfall === undefined) return true;
       const { kinds, nodes, keys = shortfall.values } = shortfall;
       const what = `every ${list(kinds.toSorted())}${keys ? ' of some keys' : ''} still failed${nodes ? ' on some nodes' : ''}`;
       const waited = until - outage.began.time;
-      const excuse = this.excuseFor(outage, nodes);
+      const excuse =
+        this.excuseFor(outage, nodes) ??
+        shortfall.excuse ??
+        (this.isFull(shortfall, outage.failures.slice(earlier)) ? FULL_STORE : undefined);
       if (excuse !== undefined && this.isCertain(excuse) && waited >= EXCUSED_WAIT) {
+        doubts.isFull ||= excuse === FULL_STORE;
         doubts.addBlindSpot(`${what}, but ${excuse}`);
         return false;
       }
-      const isBusy = waited > 0 && this.loadIn(outage) !== undefined;
+      const isBusy = waited > 0 && excuse === undefined && this.loadIn(outage) !== undefined;
       const current = { ...outage, until, nodes };
       const status = isBusy ? bound.statusWhenBusy(current) : bound.statusOf(current, 'operations');
       if (status !== 'pending') {
@@ -121,9 +136,11 @@ export class RecoveryCheck implements Monitor {
         else if (excuse !== undefined && !isBusy) doubts.addUndecided(`${what}, but ${excuse}`);
         else {
           const evidence = widen && !isBusy ? await widen(shortfall) : shortfall;
-          if (evidence === undefined)
+          if (evidence !== undefined) this.fail(evidence, outage);
+          else {
+            doubts.isFull = true;
             doubts.addBlindSpot(`${what}, but this check may have filled the store`);
-          else this.fail(evidence, outage);
+          }
         }
         return false;
       }
@@ -173,7 +190,18 @@ export class RecoveryCheck implements Monitor {
 
   /** Whether an excuse lets the run pass. If Momus only lacks knowledge of the membership, the run is `unknown`. */
   protected isCertain(excuse: string): boolean {
+    const { world, excuses } = this.state;
+    // No run is repeated in real time, so only a restart can show that a full disk was the cause.
+    if (excuse === FULL_STORE) return isSimulated(world.kind) || !excuses.hadDiskErrors;
     return excuse !== POSSIBLY_REMOVED && excuse !== NOT_REJOINED;
+  }
+
+  /** Whether the system rejects these updates because it has reached its capacity. */
+  protected isFull({ kinds }: Shortfall, failures: readonly Probe[]): boolean {
+    const { baseline, variation } = this.state;
+    const isRejected = (kind: string) =>
+      failures.some((probe) => probe.kind === kind && probe.error === FULL);
+    return !variation.hasRoom && kinds.every((kind) => !baseline.kinds.isReadOnly(kind) && isRejected(kind));
   }
 
   /** A check that cannot be made is a blind spot only for a system that declares progress. */
@@ -184,24 +212,27 @@ export class RecoveryCheck implements Monitor {
   /** One round for the kinds of operation. `previous` is the result of the previous round. */
   private async probeKinds(
     prober: Prober,
+    sessions: Sessions,
     failures: Probe[],
     previous?: Shortfall,
   ): Promise<Shortfall | undefined> {
     const { baseline, liveNodes } = this.state;
     // Working nodes are asked again, since they may have served only their own shards so far.
     const shortfall = await this.probeNodes(prober, failures, (node) =>
-      [...baseline.services].flatMap(([kind, { working }]) =>
-        working.has(node) && !previous?.kinds.includes(kind) ? [] : kind,
+      [...baseline.services].flatMap(([kind, { working, needsSession }]) =>
+        needsSession || (working.has(node) && !previous?.kinds.includes(kind)) ? [] : kind,
       ),
     );
-    for (const [kind, { failing }] of baseline.services) {
+    for (const [kind, service] of baseline.services) {
+      const { failing, isInWorkload } = service;
       const isMissing = shortfall?.kinds.includes(kind) === true;
       if (prober.exhausted.has(kind)) {
-        baseline.services.delete(kind);
-        if (isMissing && (prober.hasEnded || failing.size > 0)) this.skip(EXHAUSTED);
+        if (isInWorkload) service.needsSession = true;
+        else baseline.services.delete(kind);
+        if (isMissing && (prober.draws.hasEnded || (!isInWorkload && failing.size > 0))) this.skip(EXHAUSTED);
       } else if (isMissing && previous !== undefined)
         for (const node of shortfall.nodes ?? liveNodes)
-          if (failing.get(node) !== 'timeout' && (await prober.probeInSequence(node, kind)))
+          if (failing.get(node) !== 'timeout' && (await sessions.perform(node, kind)))
             baseline.noteProbe(kind, node, undefined);
     }
     return baseline.shortfallOn(liveNodes);

@@ -1,8 +1,11 @@
-import { LEFT_OUT } from '../../../../checkers/any-run/outage-excuses.ts';
-import type { Anomaly, Verdict } from '../../../../checkers/checker.ts';
+import { crashes } from '../../../../checkers/any-run/crashes.ts';
+import { type Anomaly, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
+import { faultsOf } from '../../../../checkers/history/fault-spans.ts';
+import { LEFT_OUT } from '../../../../histories/fault-events.ts';
 import { INVOKE, NEMESIS } from '../../../../histories/op.ts';
 import { explains, type Symptom } from '../../../core/faults/kinds.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Duties, Refusal, Variation } from '../../../core/spec/variation.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import { judge, type UnjudgedRun } from '../../judging/judge.ts';
@@ -26,7 +29,7 @@ export function omittingFaults(symptoms: readonly Symptom[]): Monitor {
   };
 }
 
-/** Answers a run's open questions by further runs, and adds their violations of liveness to its ledger. Its history is unchanged. */
+/** Answers a run's open questions by further runs, and adds their violations to its ledger. Its history is unchanged. */
 export async function withAnswers(
   test: SystemTest,
   run: UnjudgedRun,
@@ -37,53 +40,89 @@ export async function withAnswers(
     const varied = { ...variation, ...change };
     return judge(test, await withAnswers(test, await repeat(test, varied), repeat, varied)).verdicts;
   };
+  const tested = new Set(variation.without);
   let ledger = run.ledger ?? [];
   for (const question of run.questions ?? []) {
-    if (ledger.some(isStuck)) break;
+    if (ledger.some(isViolation)) break;
     if ('excuse' in question) {
-      if (variation.without?.includes(question.excuse)) continue;
+      if (tested.has(question.excuse)) continue;
+      tested.add(question.excuse);
       const verdicts = await vary({ without: [...(variation.without ?? []), question.excuse] });
       const faults = question.excuse === 'late-timers' ? 'clock jumps' : 'disk errors';
-      ledger = [
-        ...ledger,
-        ...adopted(verdicts, `This happened when Momus repeated the run without its ${faults}.`),
-      ];
+      ledger = withFindings(
+        ledger,
+        verdicts,
+        `This happened when Momus repeated the run without its ${faults}.`,
+      );
+    } else if ('isFull' in question) {
+      if (faultsOf(run.history).spans.length === 0) continue;
+      const control = await repeat(withoutFaults(test, doubledLoad(test, run)), { duties: {} });
+      if (control.questions?.some((other) => 'isFull' in other)) continue;
+      const origin = 'In a longer run without faults, the system did not become full.';
+      ledger = withFindings(ledger, await vary({ hasRoom: true }), origin);
     } else {
-      const duties = dutiesIn(test, await repeat(controlOf(test), { duties: {} }), question.refusals);
-      if (duties === undefined) continue;
+      const control = await repeat(withoutFaults(test, CONTROL), { duties: {} });
+      const crashed = crashes().check(control.history, { budget: DEFAULT_BUDGET });
+      ledger = withFindings(ledger, [crashed], 'This happened in a further run without faults.');
+      const duties = dutiesIn(test, control, question.refusals);
+      if (duties === undefined || ledger.some(isViolation)) continue;
       const verdicts = Object.keys(duties).length === 0 ? question.ifNormal : await vary({ duties });
-      ledger = [
+      const answered = [
         ...ledger.filter(({ checker }) => checker !== RECOVERY),
         ...verdicts.filter(({ checker }) => checker === RECOVERY),
-        ...adopted(verdicts, 'In a run without faults, these operations succeeded.'),
       ];
+      ledger = withFindings(answered, verdicts, 'In a run without faults, these operations succeeded.');
     }
   }
   return { ...run, ledger };
 }
 
-function isStuck({ valid, property }: Verdict): boolean {
-  return valid === false && property === 'liveness';
+function isViolation({ valid }: Verdict): boolean {
+  return valid === false;
 }
 
-/** Returns another run's violations of liveness, without their references to that run's history. */
-function adopted(verdicts: readonly Verdict[], origin: string): Verdict[] {
-  const adopt = ({ kind, subtype, message, stack }: Anomaly): Anomaly => ({
+function isUndecidedOutage({ valid, checker }: Verdict): boolean {
+  return valid === 'unknown' && (checker === RECOVERY || checker === 'final-state');
+}
+
+/**
+ * Adds another run's violations to a ledger, without their references to that run's history. Without a violation, it adds an
+ * outage that the other run has left undecided.
+ */
+function withFindings(
+  ledger: readonly Verdict[],
+  verdicts: readonly Verdict[],
+  origin: string,
+): readonly Verdict[] {
+  const adopt = ({ kind, subtype, message, stack, error, at }: Anomaly): Anomaly => ({
     kind,
-    ...(subtype !== undefined && { subtype }),
+    subtype,
     message: `${message} ${origin}`,
     ops: [],
-    ...(stack && { stack }),
+    stack,
+    error,
+    at,
   });
-  return verdicts
-    .filter(isStuck)
-    .map(({ cluster: _, ...verdict }) => ({ ...verdict, anomalies: verdict.anomalies.map(adopt) }));
+  const violations = verdicts.filter(isViolation).map(({ checker, property, anomalies, counts }): Verdict => {
+    return { checker, property, valid: false, anomalies: anomalies.map(adopt), counts, vacuous: [] };
+  });
+  if (violations.length > 0)
+    return [...ledger.filter((verdict) => !isUndecidedOutage(verdict)), ...violations];
+  const undecided = verdicts.find(isUndecidedOutage);
+  if (undecided === undefined || ledger.some(isUndecidedOutage)) return ledger;
+  return [...ledger, { ...undecided, checker: RECOVERY, reason: `${undecided.reason}. ${origin}` }];
 }
 
-/** A short test of the same system and workload, without faults. */
-function controlOf(test: SystemTest): SystemTest {
+/** A test of the same system and workload without faults, and with other settings. */
+function withoutFaults(test: SystemTest, settings: Partial<TestSpec>): SystemTest {
   const { script, steering, branch, crash, burst, triedSites, ...spec } = test.spec;
-  return { ...test, nemeses: [], spec: { ...spec, ...CONTROL, nemeses: [] } };
+  return { ...test, nemeses: [], spec: { ...spec, ...settings, nemeses: [] } };
+}
+
+/** The settings for at least twice as many operations as a run had. */
+function doubledLoad({ spec }: SystemTest, { history }: UnjudgedRun): Partial<TestSpec> {
+  const needed = Math.ceil((history.length / spec.rate) * SECOND);
+  return { timeLimit: Math.max(needed, 2 * spec.timeLimit), failFast: false };
 }
 
 /** Returns the duties that the refusals violate. Returns undefined if the control run has shown too little. */

@@ -1,6 +1,7 @@
+import { RESTART } from '../../../../histories/fault-events.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
-import { RESTART, type RunState } from './run-state.ts';
+import type { RunState } from './run-state.ts';
 
 /** A request or a probe that fails after at least this time has timed out. A faster failure is a response. */
 export const PROBE_TIMEOUT: Nanos = 500 * MILLISECOND;

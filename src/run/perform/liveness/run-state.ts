@@ -1,6 +1,7 @@
 import { crashes } from '../../../../checkers/any-run/crashes.ts';
 import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import type { OutageExcuses } from '../../../../checkers/any-run/outage-excuses.ts';
+import { RESTART } from '../../../../histories/fault-events.ts';
 import { MEMBER_LEFT, MEMBER_UNCONFIRMED } from '../../../../histories/member-events.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { HEAL } from '../../../core/controller/interpreter.ts';
@@ -8,17 +9,17 @@ import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { destroys, explains, findFaultDeclaration, type Symptom } from '../../../core/faults/kinds.ts';
 import { REPAIRS } from '../../../core/faults/repair.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
+import type { Variation } from '../../../core/spec/variation.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import { type Semantics, semanticsOf } from '../../../core/world/semantics.ts';
 import type { Observation, World } from '../../../core/world/world.ts';
 import type { Monitor } from '../monitor.ts';
 import { Baseline, type Phase } from './baseline.ts';
+import type { Draws } from './draws.ts';
+import { Holds } from './holds.ts';
 import { LockSuspects } from './lock-suspects.ts';
 import type { OperationKinds } from './operation-kinds.ts';
-
-/** The event for a start that no nemesis has asked for. */
-export const RESTART = 'process/restart';
 
 /** The events after which nodes may need time to recover, although no fault was injected. */
 const DISRUPTIONS: ReadonlySet<string> = new Set(['process/exit', 'process/crash', RESTART]);
@@ -39,6 +40,8 @@ export interface NodeState {
 export class RunState implements Monitor {
   readonly world: World;
   readonly semantics: Semantics;
+  /** How this run differs from a plain run of its test, if it is a repetition. */
+  readonly variation: Variation;
   /** Resuming a snapshot replaces the test with another one of the same system and workload. */
   test: SystemTest;
   phase: Phase = 'before';
@@ -49,6 +52,9 @@ export class RunState implements Monitor {
   readonly failedDisks = new Set<NodeId>();
   readonly nodes = new Map<NodeId, NodeState>();
   readonly baseline: Baseline;
+  readonly holds: Holds;
+  /** Continues the workload after the run. The plan sets it. */
+  continueWorkload!: () => Draws;
   readonly lockSuspects: LockSuspects | undefined;
   /** Whether a server has exited without an excuse. */
   hasCrashed = false;
@@ -68,12 +74,20 @@ export class RunState implements Monitor {
   private readonly invocations = new Map<Op['process'], Op>();
   private readonly crashes = crashes().online!();
 
-  constructor(test: SystemTest, world: World, excuses: OutageExcuses, kinds: OperationKinds) {
+  constructor(
+    test: SystemTest,
+    world: World,
+    variation: Variation,
+    excuses: OutageExcuses,
+    kinds: OperationKinds,
+  ) {
     this.test = test;
     this.world = world;
+    this.variation = variation;
     this.excuses = excuses;
     this.semantics = semanticsOf(test.spec);
-    this.baseline = new Baseline(kinds);
+    this.baseline = new Baseline(kinds, variation.duties);
+    this.holds = new Holds(kinds, () => world.now());
     if (world.health && !this.semantics.erasesDeadlocks)
       this.lockSuspects = new LockSuspects(world.health, () => world.now());
     for (const node of world.nodes)
@@ -175,6 +189,7 @@ export class RunState implements Monitor {
     const invocation = this.invocations.get(process)!;
     this.invocations.delete(process);
     this.baseline.noteCompletion(invocation, event, this.phase);
+    this.holds.note(process as number, invocation, event);
     if (state === undefined) return;
     const isRejected = type !== 'ok' && error !== 'timeout' && error !== 'no-connection';
     state.rejectedAfter = isRejected ? time - invocation.time : undefined;

@@ -1,4 +1,5 @@
 import { dirname, join, resolve } from 'node:path';
+import { LEFT_OUT } from '../../../../histories/fault-events.ts';
 import type { PendingChange } from '../../../../histories/stuck-events.ts';
 import type { Coverage } from '../../../core/coverage/coverage.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
@@ -266,7 +267,7 @@ class ServersRun {
 
   private async maintain(fault: MaintenanceFault & Aim): Promise<unknown> {
     const { sim, control } = this;
-    if (sim.isSpared) return 'left out';
+    if (sim.isSpared) return LEFT_OUT;
     if (fault.site !== undefined) await performAtSite(sim, fault, fault.site, () => {});
     else if (fault.on !== undefined) await performAimed(sim, fault, fault.on, () => {});
     const outcome = await control.ask((remote, done) => remote.maintain(JSON.stringify(fault), done));

@@ -1,3 +1,4 @@
+import { LEFT_OUT } from '../../../../histories/fault-events.ts';
 import type { Aim } from '../../../core/faults/aim.ts';
 import { resetClock, stepClock, strobeClock } from '../../../core/faults/clock.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
@@ -15,7 +16,7 @@ import { isTaken, methodFor } from './special-faults.ts';
 
 /** Injects a fault and records it. Returns its outcome, which the history keeps. */
 export function perform(sim: Simulation, fault: Fault): unknown {
-  if (sim.isSpared && REPAIRS[fault.kind] === undefined) return 'left out';
+  if (sim.isSpared && REPAIRS[fault.kind] === undefined) return LEFT_OUT;
   const answer = effectOf(sim, fault);
   sim.tracer?.injected(fault, answer);
   return answer;

@@ -1,0 +1,75 @@
+import { fileURLToPath } from 'node:url';
+
+const ok = (value) => ({ type: 'ok', value });
+const fail = (error) => ({ type: 'fail', error });
+
+/** Returns the operations of a correct service of locks, leases and logs. A lock expires after `lease` ms. */
+function service(lease) {
+  const [locks, fences, leases, logs] = [new Map(), new Map(), new Map(), {}];
+  const isLive = (hold) => hold?.until > Date.now();
+  let tokens = 0;
+  const grant = (key, { ttl }) => leases.set(key, { ttl, until: Date.now() + ttl / 1e6 }) && ok();
+  const entriesOf = ([log, from]) => [log, [...(logs[log] ?? []).entries()].slice(from)];
+  return {
+    acquire(key) {
+      if (isLive(locks.get(key))) return fail('held');
+      locks.set(key, { token: ++tokens, until: Date.now() + lease });
+      return ok({ token: tokens, lease: lease * 1e6 });
+    },
+    write(key, { token }) {
+      const after = fences.get(key) ?? null;
+      return after > token ? fail('fenced') : fences.set(key, token) && ok({ after });
+    },
+    release: (key, token) => (locks.get(key)?.token === token ? locks.delete(key) && ok() : fail('not-held')),
+    grant,
+    renew: (key) => (isLive(leases.get(key)) ? grant(key, leases.get(key)) : fail('lease-over')),
+    revoke: (key) => (isLive(leases.get(key)) ? leases.delete(key) && ok() : fail('lease-over')),
+    exists: (key) => ok(isLive(leases.get(key))),
+    assign: () => ok(),
+    send: (_, [[, log, value]]) => ok([['send', log, [(logs[log] ??= []).push(value) - 1, value]]]),
+    poll: (_, [[, offsets]]) => ok([['poll', Object.fromEntries(Object.entries(offsets).map(entriesOf))]]),
+  };
+}
+
+/** A service in its clients' process. From 1.5 s after its first request, it rejects the requests that match `stuck`. */
+export const system = {
+  name: 'coordinator',
+  about: 'gets stuck',
+  assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+  guarantees: { safety: ['mutual-exclusion', 'fencing'], liveness: ['progress'] },
+  serves: {
+    lock: ['acquire', 'write', 'release'],
+    lease: ['grant', 'renew', 'revoke', 'exists'],
+    kafka: ['assign', 'send', 'poll'],
+  },
+  parameters: {
+    stuck: { type: 'text', default: '^$', about: 'a pattern for the function, the key and the node' },
+    error: { type: 'text', default: 'unavailable', about: 'the error of a rejection' },
+    until: { type: 'number', default: 1e9, about: 'when it recovers, in s' },
+    lease: { type: 'number', default: 1, about: 'how long a lock lasts, in s' },
+  },
+  deploy({ parameters: { stuck, error, until, lease } }) {
+    const operations = service(lease * 1e3);
+    let began;
+    return {
+      nodes: { default: 2, min: 1, max: 3 },
+      startsWithin: 2e9,
+      processes: () => [
+        { name: 'server', command: ['node', fileURLToPath(new URL('server.cjs', import.meta.url))] },
+      ],
+      ready: async () => true,
+      newClient: () => ({
+        async open(node) {
+          this.node = node;
+        },
+        async invoke({ f, key, value }) {
+          const time = (Date.now() - (began ??= Date.now())) / 1e3;
+          const isStuck = time > 1.5 && time < until && new RegExp(stuck).test(`${f} ${key} ${this.node}`);
+          if (!isStuck) return operations[f](key, value);
+          return error === 'timeout' ? new Promise(() => {}) : fail(error);
+        },
+        async close() {},
+      }),
+    };
+  },
+};

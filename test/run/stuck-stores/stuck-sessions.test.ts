@@ -1,0 +1,49 @@
+// @module-tag slow
+// @module-tag randomized
+
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { evidenceOf } from '../../../src/core/spec/blind-spots.ts';
+import { seeds } from '../../effort.ts';
+import { runServers } from '../../worlds/node/servers/run-servers.ts';
+
+async function run(workload: string, seed: number, systemParameters: Record<string, string | number>) {
+  const { outcome } = await runServers(join(import.meta.dirname, 'coordinator.mjs'), '', {
+    workload,
+    seed,
+    systemParameters,
+    rate: 60,
+    timeLimit: 2e9,
+    fewSuccesses: true,
+    script: { faults: [{ at: 1.3e9, kind: 'process/pause', node: 'n1' }] },
+  });
+  return {
+    valid: outcome.valid,
+    message: outcome.verdicts.flatMap(({ anomalies }) => anomalies.map(({ message }) => message)).join('\n'),
+    isChecked: evidenceOf(outcome.verdicts).guarantees?.progress,
+  };
+}
+
+const RECOVERED = { valid: true, message: '', isChecked: true };
+
+const WAYS = [
+  ['lock', 'release', 'unavailable', 'every release failed'],
+  ['lock', 'write', 'timeout', 'every write failed'],
+  ['lock', 'acquire', 'held', 'every acquire failed'],
+  ['lock', 'acquire lock1', 'held', 'every acquire with the key "lock1" failed'],
+  ['lock', 'release .* n2', 'unavailable', 'n2 never recovered'],
+  ['lease', 'renew', 'unavailable', 'every renew failed'],
+  ['kafka', 'assign', 'unavailable', 'never recovered'],
+] as const;
+
+test.each(seeds(1).flatMap((seed) => WAYS.map((way) => [seed, ...way] as const)))(
+  'seed %i: a %s service whose "%s" stays %s fails, and its slow twin passes',
+  async (seed, workload, stuck, error, message) => {
+    expect((await run(workload, seed, { stuck, error })).message).toContain(message);
+    expect(await run(workload, seed, { stuck, error, until: 40 })).toEqual(RECOVERED);
+  },
+);
+
+test.each(seeds(1))('a lock whose lease outlasts the bound is not stuck (seed %i)', async (seed) => {
+  expect(await run('lock', seed, { lease: 3600 })).toEqual(RECOVERED);
+});
