@@ -5,6 +5,8 @@
 export interface Excuse {
   readonly kind: ExcuseKind;
   readonly text: string;
+  /** Set if the exit may also be a crash, which is a blind spot. */
+  readonly isDoubtful?: true;
 }
 
 export type ExcuseKind =
@@ -29,11 +31,14 @@ export type ExcuseKind =
 export interface ExcuseFields {
   readonly expected?: string;
   readonly excuse?: ExcuseKind;
+  readonly isDoubtful?: true;
 }
 
 /** Returns the event fields for an excuse, or no fields for a crash. */
 export function excuseFields(excuse: Excuse | undefined): ExcuseFields {
-  return excuse === undefined ? {} : { expected: excuse.text, excuse: excuse.kind };
+  return excuse === undefined
+    ? {}
+    : { expected: excuse.text, excuse: excuse.kind, ...(excuse.isDoubtful && { isDoubtful: true }) };
 }
 
 /** The signals whose default action is to dump core (signal(7)), by their Linux numbers. */

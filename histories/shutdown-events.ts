@@ -9,4 +9,8 @@ export interface ShutdownTimeout {
   readonly lines: readonly string[];
   /** Why a correct server might not have exited either. Without an excuse, the event is a violation. */
   readonly excuse?: string | undefined;
+  /** Set if the excuse is a clock jump, which a run without the jumps can test. */
+  readonly followsClockJump?: true;
+  /** Set if no fault excuses the timeout, so that a later shutdown of a new process does not resolve the doubt. */
+  readonly staysDoubtful?: true;
 }

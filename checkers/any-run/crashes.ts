@@ -2,7 +2,8 @@ import { crashSignalOf, type ExcuseFields, fatalSignalOf } from '../../histories
 import type { History } from '../../histories/history.ts';
 import { NEMESIS, type Op } from '../../histories/op.ts';
 import { lastLineText, programWordsIn, TOLERATED_CALLS } from '../../histories/recorded-texts.ts';
-import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
+import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
+import type { Anomaly, BlindSpot, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { errorPattern } from './errors.ts';
 import { type Explanation, explained } from './explained.ts';
 import { withLegacyExcuse } from './legacy-excuses.ts';
@@ -31,6 +32,8 @@ export interface Ends {
   readonly description: string;
   /** For an excused termination, the reason. Absent if the test itself received an ordinary failure of its command. */
   readonly excuse?: string | undefined;
+  /** Whether the excuse of any of these terminations is uncertain. */
+  readonly isDoubtful?: boolean | undefined;
   /** Whether only a child process of the program ended. */
   readonly isChild?: boolean | undefined;
   readonly stack: readonly string[];
@@ -88,7 +91,7 @@ function checkCrashes(history: History, stop: string | undefined): Verdict {
     ...(unsupported && { reason: unsupported.reason, code: UNSUPPORTED }),
     anomalies,
     counts: { crashed: total('mistake'), stopped: total('purpose'), expected: total('fault') },
-    vacuous: [],
+    ...blindSpotVerdictFields(excused.filter(({ isDoubtful }) => isDoubtful).map(doubtAbout)),
     ...(excused.length > 0 && {
       excused: excused.map(({ excuse, description }) => `${excuse}: ${description}`),
     }),
@@ -124,6 +127,17 @@ export const UNSEEN_CHILDREN: Verdict = {
   ],
 };
 
+function doubtAbout({ excuse, description, stack }: Ends): BlindSpot {
+  // Python prints the condition only in its traceback.
+  const source = stack.findLast((line) => /^\s+assert\b/.test(line))?.trim();
+  const check =
+    source === undefined || description.includes(source) ? description : `${description} (${source})`;
+  return blindSpot(
+    'excused-assertion',
+    `a program's failed assertion was excused because ${excuse}, but it may be unrelated: ${check}`,
+  );
+}
+
 function mayEndHint({ error }: Ends): string {
   const says = /child process was ended by \w+/.exec(error)?.[0] ?? 'MESSAGE';
   return `if a child process is meant to end this way, permit it in the deployment or the test's options: mayEnd: [{ says: /${says}/, because: 'REASON' }]`;
@@ -143,6 +157,7 @@ export function programEnds(history: History): readonly Ends[] {
 interface Group extends Ends {
   readonly nodes: Map<string, number>;
   count: number;
+  isDoubtful?: boolean | undefined;
 }
 
 function watchCrashes(): OnlineChecker {
@@ -202,7 +217,7 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
   if (f === STOP) return { why: 'purpose', error: String(value), description: String(value), stack: [] };
   if (f !== CRASH && f !== EXIT && f !== CLIENT) return undefined;
   const end = (value ?? {}) as TerminationValue;
-  const { at, stack = [], log = [], process = 'a server', isChild } = end;
+  const { at, stack = [], log = [], process = 'a server', isChild, isDoubtful } = end;
   const { expected, excuse: kind } = withLegacyExcuse(end, error);
   const why = isUnsupportedEnd(f, error) ? 'unsupported' : expected === undefined ? 'mistake' : 'fault';
   const excuse = kind === 'awaited' && crashSignalOf(end) === undefined ? undefined : expected;
@@ -214,6 +229,7 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
     return {
       why,
       excuse,
+      isDoubtful,
       isChild,
       hasCrashSignal: crashSignalOf(end) !== undefined,
       error: `${process}: ${programWordsIn(programError)}`,
@@ -224,6 +240,7 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
   return {
     why,
     excuse,
+    isDoubtful,
     error: programError,
     at: at ?? undefined,
     description: at ? `${description} at ${at}` : description,
@@ -275,6 +292,7 @@ function addToGroup(groups: Map<string, Group>, end: Termination, node: string, 
     groups.set(cause, group);
   }
   group.count++;
+  group.isDoubtful ||= end.isDoubtful;
   group.nodes.set(node, (group.nodes.get(node) ?? 0) + 1);
 }
 

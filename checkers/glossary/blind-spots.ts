@@ -25,6 +25,7 @@ export const BLIND_SPOT_KINDS = {
   'returned-false': { subject: null },
   'ignored-error': { subject: null },
   'excused-corruption': { subject: null },
+  'excused-assertion': { subject: null },
   'excused-shutdown': { subject: null },
   'uncaught-error': { subject: null },
   'caught-assertion': { subject: null },

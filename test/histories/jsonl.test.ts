@@ -88,6 +88,16 @@ test('an event is encoded from the columns as from its object', () => {
   );
 });
 
+test.each(['members/stuck', 'process/restart'])(
+  'the fingerprint has the node of %s, but not its evidence',
+  (f) => {
+    const of = (node: string, value: unknown) =>
+      fingerprint(historyOf([{ time: 1, process: 'nemesis', type: 'info', f, node, value }]));
+    expect(of('n1', { lines: ['a new log line'] })).toBe(of('n1', null));
+    expect(of('n2', null)).not.toBe(of('n1', null));
+  },
+);
+
 test('the fingerprint tells histories apart and is 16 hexadecimal digits', () => {
   const events = [{ time: 1, process: 0, type: 'invoke', f: 'write', value: 1 }] as const;
   const one = fingerprint(historyOf(events));

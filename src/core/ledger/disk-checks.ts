@@ -1,5 +1,6 @@
-// Distinguishes a check of a disk call from a check of the program's own state. Timing cannot do that: `assert(rc == 0)` and an
-// assertion in a faulty rollback both follow the failed call without another system call.
+// Distinguishes a check of a disk call from a check of the program's own state. System calls alone cannot do that: `assert(rc == 0)`
+// and an assertion in a faulty rollback both follow the failed call immediately.
+import type { DiskExposure } from './disk-fault-log.ts';
 import { namesDiskError, namesProgrammingError } from './error-patterns.ts';
 import { type FailedCheck, failedCheckIn } from './failed-checks.ts';
 
@@ -48,19 +49,57 @@ const COMPARES_WITH_LENGTH =
 /** The operands of a comparison whose expressions are not printed. */
 const BARE_NUMBERS = /^(-?\d+)[ !=]+(-?\d+)$/;
 
-/** Whether a failed check concerns a disk error or the call that failed. `mayWritePartly` means that the disk was full. */
-export function concernsDisk(
-  { statement, report, routine = '' }: FailedCheck,
-  mayWritePartly: boolean,
-): boolean {
-  if (namesDiskError(report) || IO_EXCEPTION.test(report)) return true;
-  if (UNCONDITIONAL.test(statement) || GIVING_UP.test(statement)) return true;
+/** Conditions that can test a result under any name: `x`, `!x`, `x >= 0` and `x == y`. */
+const RESULT_SHAPE =
+  /^(?:!|not )?[A-Za-z_]\w*(?: ?(?:===? ?\w+|(?:>=?|!==?) ?0|> ?-1))?$|^\d+ ?===? ?[A-Za-z_]\w*$/;
+const LENGTH = anyWord('count size len length');
+const STRUCTURE = anyWord('head tail queue state role leader');
+const UNDOING = anyWord('undo roll rollback revert abort cancel');
+
+/** Whether a disk error caused a stop. `possibly` excuses the stop, with a blind spot. */
+export type Causation = 'yes' | 'possibly' | 'no';
+
+/** Decides whether a failed check concerns a recent disk error or the call that failed. */
+export function concernsDisk(check: FailedCheck, { wasFull = false, reaction }: DiskExposure): Causation {
+  const { statement, report, routine = '' } = check;
+  if (namesDiskError(report) || IO_EXCEPTION.test(report)) return 'yes';
+  if (GIVING_UP.test(statement) || describesFailedWrite(statement)) return 'yes';
+  const isResult = readsAsResult(check, wasFull);
+  // A storage library may remember an error, and return it for a later write without a system call.
+  if (reaction === 'unrelated') return isResult && namesWrite(wordsOf(statement)) ? 'possibly' : 'no';
+  const isUndoing = UNDOING.test(wordsOf(routine));
+  if (isResult) return reaction === 'immediate' && !isUndoing ? 'yes' : 'possibly';
+  return !isUndoing && mayBeResult(check, reaction === 'immediate') ? 'possibly' : 'no';
+}
+
+/** Whether a check with unfamiliar names may test a result. Right after the failed call, so may fields, calls and lengths. */
+function mayBeResult({ statement, routine = '' }: FailedCheck, isImmediate: boolean): boolean {
+  let condition = statement
+    .replace(/^assert\((.*)\)$|^assert /, '$1')
+    .replace(/(?<!\w)\([\w ]+\) ?(?=\w)/g, '');
+  if (isImmediate) {
+    if (statement === '' || (!CONDITION.test(statement) && FAILURE.test(wordsOf(statement)))) return true;
+    condition = condition.replace(/(?:,| &&) ["'].*|\b\w+(?:\.|->|::)|\([^()]*\)/g, '');
+  }
+  const mayBeLength = isImmediate && (/== ?[A-Za-z_1-9]/.test(condition) || isWriteRoutine(routine));
+  const isState = (word: string): boolean =>
+    STRUCTURE.test(word) || (STATE.test(word) && !(mayBeLength && LENGTH.test(word)));
+  return (
+    RESULT_SHAPE.test(condition) &&
+    !wordsOf(condition).split(/\W+/).some(isState) &&
+    (isImmediate || !/[A-Z]{2}/.test(condition))
+  );
+}
+
+/** Whether a check is unconditional, or has the usual names for a result. `mayWritePartly` means that the disk was full. */
+function readsAsResult({ statement, routine = '' }: FailedCheck, mayWritePartly: boolean): boolean {
+  if (UNCONDITIONAL.test(statement)) return true;
   const numbers = BARE_NUMBERS.exec(statement)?.slice(1).map(Number);
   if (numbers?.some((number) => number < 0) || (mayWritePartly && numbers?.every((number) => number > 0)))
     return true;
   const mayCompareResult = numbers !== undefined || /==|^\w*$/.test(statement);
   if (mayCompareResult && isWriteRoutine(routine)) return true;
-  return describesFailedWrite(statement) || checksResult(statement);
+  return checksResult(statement);
 }
 
 /**
@@ -71,15 +110,21 @@ export function reportConcernsDisk(report: string): boolean {
   const [error = '', ...log] = report.split('\n');
   const check =
     namesProgrammingError(report) || error.includes('AssertionError') ? undefined : failedCheckIn(error, log);
-  return namesDiskError(report) || (check !== undefined && concernsDisk(check, false));
+  return (
+    namesDiskError(report) ||
+    (check !== undefined && (concernsDisk(check, {}) === 'yes' || readsAsResult(check, false)))
+  );
 }
 
 function describesFailedWrite(statement: string): boolean {
   // A compound name such as `disk_index` describes state.
   const words = wordsOf(statement.replace(/\w+/g, (name) => (STATE.test(lastWordOf(name)) ? '' : name)));
   if (DISK_CALL.test(words)) return true;
-  const namesWrite = [WRITING, STORING, DEVICE].some((names) => names.test(words));
-  return namesWrite && (FAILURE.test(words) || (/^[a-z]+$/.test(statement) && WRITING.test(words)));
+  return namesWrite(words) && (FAILURE.test(words) || (/^[a-z]+$/.test(statement) && WRITING.test(words)));
+}
+
+function namesWrite(words: string): boolean {
+  return [WRITING, STORING, DEVICE].some((names) => names.test(words));
 }
 
 function checksResult(statement: string): boolean {
@@ -101,7 +146,7 @@ function checksResult(statement: string): boolean {
 /** Whether a function writes to a file, as opposed to handling a write request or undoing a write. */
 function isWriteRoutine(name: string): boolean {
   const words = wordsOf(name);
-  return WRITING.test(words) && !/\b(?:handle|on|after|undo|roll|rollback|abort|cancel)\b/.test(words);
+  return WRITING.test(words) && !UNDOING.test(words) && !/\b(?:handle|on|after)\b/.test(words);
 }
 
 /** Splits the names in a text into lower-case words. */

@@ -1,12 +1,27 @@
 import type { Fault, NodeId } from '../faults/fault.ts';
 import type { Nanos } from '../world/nanos.ts';
 
+/**
+ * How the death of a process relates to a failed disk call. `immediate`: the thread that got the error ended the process, without
+ * blocking or communicating first. `unrelated`: that thread had gone back to serving, or no call had failed since the node started.
+ */
+export type Reaction = 'immediate' | 'unrelated';
+
+/** The evidence of a world that sees system calls. */
+export interface FailedCalls {
+  /** When a call last failed with EIO; null if none has. */
+  readonly ioErrorAt: Nanos | null;
+  /** For the process that has just died. Absent if the calls do not decide, as when another thread got the error. */
+  readonly reaction?: Reaction | undefined;
+}
+
 /** The injected disk faults that a node's programs were exposed to. Plain data. */
 export interface DiskExposure {
   /** A failing or full disk. `age` is the time since a call last failed or could have failed; null if none did. */
   readonly error?: { readonly text: string; readonly age: Nanos | null } | undefined;
   /** Whether the disk was full, so that a write may have been short. */
   readonly wasFull?: boolean | undefined;
+  readonly reaction?: Reaction | undefined;
   /** Describes the fault that has damaged its files. */
   readonly damage?: string | undefined;
 }
@@ -65,18 +80,20 @@ export class DiskFaultLog {
     return this.periodsOf(node).length > 0 || this.damaged.has(node);
   }
 
-  /**
-   * Returns the exposure of a node's programs. A world that sees system calls passes `ioErrorAt`, the time at which one last
-   * failed with EIO, or null if none did. Otherwise any call during the fault may have failed.
-   */
-  of(node: NodeId, ioErrorAt?: Nanos | null): DiskExposure {
+  /** Returns the exposure of a node's programs. Without `FailedCalls`, any call during the fault may have failed. */
+  of(node: NodeId, { ioErrorAt, reaction }: Partial<FailedCalls> = {}): DiskExposure {
     const errors = this.periodsOf(node).map(({ kind, healedAt }) => {
       const time = kind === 'disk/eio' && ioErrorAt !== undefined ? ioErrorAt : (healedAt ?? this.now());
       return { text: ERROR_TEXTS[kind], age: time === null ? null : this.now() - time };
     });
     const [error] = errors.sort((a, b) => (a.age ?? Number.MAX_VALUE) - (b.age ?? Number.MAX_VALUE));
     const wasFull = this.periodsOf(node).some(({ kind }) => kind === 'disk/enospc');
-    return { error, ...(wasFull && { wasFull }), damage: this.damaged.get(node) };
+    return {
+      error,
+      ...(wasFull && { wasFull }),
+      ...(reaction && { reaction }),
+      damage: this.damaged.get(node),
+    };
   }
 
   private heal(node: NodeId): void {

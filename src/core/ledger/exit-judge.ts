@@ -2,7 +2,7 @@ import { crashSignalOf, type Excuse } from '../../../histories/excuses.ts';
 import { lastLineText } from '../../../histories/recorded-texts.ts';
 import { type Nanos, SECOND } from '../world/nanos.ts';
 import type { PermittedEnd } from '../world/process-deployment.ts';
-import { concernsDisk } from './disk-checks.ts';
+import { type Causation, concernsDisk } from './disk-checks.ts';
 import type { DiskExposure } from './disk-fault-log.ts';
 import { namesDiskError, namesMemoryError, namesProgrammingError } from './error-patterns.ts';
 import { failedCheckIn } from './failed-checks.ts';
@@ -49,13 +49,17 @@ export function judgeExit(exit: Exit, circumstances: Circumstances): Excuse | un
   const { disk = {}, permitted = [], isAwaited = false, others = [] } = circumstances;
   if (exit.isSignalledByParent) return { kind: 'parent-signal', text: 'its parent sent the signal' };
   if (isAwaited) return { kind: 'awaited', text: 'its start was awaited' };
-  if (disk.error !== undefined && followsFromDiskError(exit, disk.error.age, circumstances))
-    return { kind: 'disk-error', text: disk.error.text };
+  const causation =
+    disk.error === undefined ? 'no' : followsFromDiskError(exit, disk.error.age, circumstances);
+  if (causation === 'yes') return { kind: 'disk-error', text: disk.error!.text };
   if (disk.damage !== undefined) return { kind: 'corruption', text: disk.damage };
   const text = textOf(exit);
   const entry = permitted.find(({ says }) => text.search(says) >= 0);
   if (entry !== undefined) return { kind: 'permitted', text: entry.because };
-  return isMemoryError(exit) ? undefined : others.find((excuse): excuse is Excuse => Boolean(excuse));
+  if (isMemoryError(exit)) return undefined;
+  const other = others.find((excuse): excuse is Excuse => Boolean(excuse));
+  if (other !== undefined || causation === 'no') return other;
+  return { kind: 'disk-error', text: disk.error!.text, isDoubtful: true };
 }
 
 /** Whether an exit shows a crash even if the process was asked to shut down, in which case its exit code means little. */
@@ -74,17 +78,23 @@ export function isDeliberate(exit: Exit): boolean {
 function followsFromDiskError(
   exit: Exit,
   age: Nanos | null,
-  { disk, ignoresFailedChecks }: Circumstances,
-): boolean {
+  { disk = {}, ignoresFailedChecks }: Circumstances,
+): Causation {
   const { error, log = [], thrown } = exit;
   const isRecent = age !== null && age <= MAX_REACTION_TIME;
   // The kernel reports a disk error in a mapped file as SIGBUS.
-  if (crashSignalOf(exit) === 'SIGBUS') return isRecent;
-  if (isMemoryError(exit)) return false;
-  if (thrown?.isDiskError) return true;
+  if (crashSignalOf(exit) === 'SIGBUS') return isRecent ? 'yes' : 'no';
+  if (isMemoryError(exit)) return 'no';
+  if (thrown?.isDiskError) return 'yes';
   const check = ignoresFailedChecks || namesProgrammingError(error) ? undefined : failedCheckIn(error, log);
   if (check !== undefined && isRecent)
-    return concernsDisk(check, disk?.wasFull ?? false) || (FATAL_LEVEL.test(error) && namesDiskError(error));
+    return FATAL_LEVEL.test(error) && namesDiskError(error) ? 'yes' : concernsDisk(check, disk);
+  return isStopOnError(exit, isRecent) ? 'yes' : 'no';
+}
+
+/** Judges an exit by its last message, and by whether a call has just failed. */
+function isStopOnError(exit: Exit, isRecent: boolean): boolean {
+  const { error, log = [], thrown } = exit;
   // An exception may wrap the disk error. Any other uncaught exception is not a deliberate stop.
   if (thrown !== undefined) return namesDiskError(error);
   if (UNCAUGHT_EXCEPTION.test(error) || namesProgrammingError(error))

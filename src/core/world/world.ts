@@ -94,9 +94,11 @@ export interface ServerHealth {
   restart(node: NodeId): Promise<void>;
   /**
    * Repeats the graceful restarts whose shutdown a fault has interrupted or may have delayed. Call it after all other checks,
-   * because a restart may repair a stuck node.
+   * because a restart may repair a stuck node. Returns whether it has restarted nodes, which must then become ready.
    */
-  retestShutdowns?(): Promise<void>;
+  retestShutdowns?(): Promise<boolean>;
+  /** Whether a node's servers are still running after their stop signal. */
+  isStopping?(node: NodeId): boolean;
   /** During healing, `keepsWaiting` is polled with an unfinished membership change. The change is abandoned when it returns false. */
   watchChanges(keepsWaiting: (change: PendingChange) => boolean): void;
 }

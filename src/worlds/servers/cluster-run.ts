@@ -246,6 +246,7 @@ function healthOf<Processes extends ServerProcesses>(
     needsRecovery: recover !== undefined,
     isUp: (node) =>
       cluster.running(node) && !cluster.node(node).processes.paused && !cluster.isStopping(node),
+    isStopping: (node) => cluster.isStopping(node),
     isFrozen: () => false,
     work: () => 0,
     probe: async (node) => (await cluster.probe(node)) ?? null,

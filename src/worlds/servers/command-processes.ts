@@ -1,9 +1,11 @@
 import { mkdirSync } from 'node:fs';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
-import type { StopSignal } from '../../core/world/stop-rules.ts';
+import { STOP_SIGNALS, type StopSignal } from '../../core/world/stop-rules.ts';
 import { lastLines } from './crash-cause.ts';
+import { OrphanShutdown, type Orphans } from './orphan-shutdown.ts';
 import { ProcessLog } from './process-log.ts';
 import { CommandError, type CommandOptions, type ServerProcesses } from './server-processes.ts';
 import { type ExitListener, unexpectedExit } from './unexpected-exit.ts';
@@ -41,6 +43,8 @@ export interface NodeCommands {
   whyNot?(server: ServerProcess): string | undefined;
   /** Sends a signal to these servers. */
   terminate(servers: readonly ServerCommand[], signal: StopSignal): unknown;
+  /** Absent if the node's processes cannot be listed. */
+  readonly orphans?: Orphans;
   /** Kills every process with SIGKILL, and resolves when none is left. */
   kill(): Promise<void>;
   /** Suspends every process. */
@@ -66,10 +70,12 @@ export class CommandProcesses implements ServerProcesses {
   private running: readonly ServerCommand[] = [];
   /** The servers that have been sent a stop signal, and have neither exited nor been killed. */
   private stopping: readonly ServerCommand[] = [];
+  private readonly orphans: OrphanShutdown | undefined;
   private readonly logs = new Map<string, ProcessLog>();
 
   constructor(options: CommandProcessesOptions) {
     this.options = options;
+    this.orphans = options.commands.orphans && new OrphanShutdown(options.commands.orphans);
     mkdirSync(options.logs, { recursive: true });
   }
 
@@ -79,7 +85,7 @@ export class CommandProcesses implements ServerProcesses {
   }
 
   get isStopping(): boolean {
-    return this.stopping.length > 0;
+    return this.stopping.length > 0 || this.orphans?.isPending === true;
   }
 
   start(processes: readonly ServerProcess[]): void {
@@ -91,6 +97,7 @@ export class CommandProcesses implements ServerProcesses {
     const wasAlive = this.alive;
     this.running = [];
     this.stopping = [];
+    this.orphans?.end();
     this.paused = false;
     await this.options.commands.kill();
     return wasAlive;
@@ -98,6 +105,7 @@ export class CommandProcesses implements ServerProcesses {
 
   async terminate(signal: StopSignal): Promise<void> {
     if (!this.isStopping) this.stopping = this.running.filter(isRunning);
+    this.orphans?.begin(STOP_SIGNALS[signal]);
     await this.options.commands.terminate(this.stopping.toReversed(), signal);
   }
 
@@ -152,6 +160,10 @@ export class CommandProcesses implements ServerProcesses {
       const wasAsked = this.stopping.includes(child);
       this.stopping = this.stopping.filter((other) => other !== child);
       if (!wasAsked && !this.running.includes(child)) return;
+      this.orphans?.noteExit(
+        exitCode ?? 128 + constants.signals[signal as NodeJS.Signals],
+        this.stopping.length === 0,
+      );
       const end = { process: server.name, code: exitCode ?? null, signal: signal ?? null };
       const didStart = end.code !== null || end.signal !== null;
       const why = commands.whyNot?.(server) ?? String(originalMessage);

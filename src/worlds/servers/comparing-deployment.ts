@@ -8,7 +8,7 @@ import type { DeployOptions, System } from '../../core/world/system.ts';
 import { ComparingClients } from './comparing-clients.ts';
 import type { ServerCluster } from './server-cluster.ts';
 
-/** The timeout for a graceful shutdown. */
+/** The timeout for a graceful shutdown with `Semantics.killsSlowShutdowns`. */
 const SHUTDOWN_TIMEOUT_MS = 10_000;
 
 /** Deploys the system for the reference node. Returns undefined if the API does not ask for one, or the system needs more nodes. */
@@ -139,7 +139,9 @@ async function restart(
     if (how !== 'restart') return cluster.kill(id);
     return processes.shutDown?.(SHUTDOWN_TIMEOUT_MS) ?? processes.stop();
   };
-  await Promise.all(nodes.map(stop));
+  if (how === 'restart' && cluster.stopTogether !== undefined)
+    await cluster.stopTogether(nodes.map(({ id }) => id));
+  else await Promise.all(nodes.map(stop));
   // The dumps that follow show whether a node has recovered.
   await cluster.recover();
   return nodes;

@@ -48,9 +48,10 @@ export class Maintainer {
   }
 
   /** See `ServerHealth.retestShutdowns`. */
-  async retestShutdowns(): Promise<void> {
+  async retestShutdowns(): Promise<boolean> {
     const { cluster, shutdowns } = this.options;
-    await shutdowns?.retest(async (node) => {
+    if (shutdowns === undefined) return false;
+    return shutdowns.retest(async (node) => {
       this.begin({ kind: 'maintenance/restart', node });
       await this.finish();
       await cluster.recover();

@@ -64,6 +64,8 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   beforeStart: ((node: NodeId) => void) | undefined;
   /** Set during healing, to report every start of a node. */
   reportStart: ((node: NodeId) => void) | undefined;
+  /** Shuts nodes down by the deployment's `StopRules`. Absent if the run does not judge shutdowns. */
+  stopTogether: ((nodes: readonly NodeId[]) => Promise<void>) | undefined;
   /** The nodes that are not full members. A node that has left is not started. */
   readonly departures = new Map<NodeId, Departure>();
   /** The nodes that an unanswered request may still remove, even after they have joined again. */

@@ -13,8 +13,13 @@ const POLL_INTERVAL_MS = 20;
 /** The interval at which a stopping server loses its clients' connections. Until then, it can finish their requests. */
 const DRAIN_MS = 2_000;
 
-/** Larger clock jumps do not extend the bound. The shutdown is retested with new processes instead. */
+/** Larger clock jumps do not extend the bound. The shutdown is retested with new processes, and in a run without the jumps. */
 const MAX_EXTENSION: Nanos = 5 * MINUTE;
+
+const CLOCK_EXCUSE = 'a clock had jumped';
+
+/** A restart of all nodes is an operation of the workload, so it must end well within the recovery bound. */
+const MAX_JOINT_BOUND: Nanos = MINUTE;
 
 export interface ShutdownsOptions {
   readonly cluster: ServerCluster;
@@ -36,13 +41,12 @@ export class Shutdowns {
   /** The kills after a timeout. A node must not start again before its kill has finished. */
   private readonly timedOut = new Map<NodeId, Promise<unknown>>();
   private hasViolation = false;
-  /** Whether all nodes have been restarted since the last clock jump. */
-  private hasNewTimers = false;
 
   constructor(options: ShutdownsOptions) {
     this.options = options;
     this.signal = options.deployment.stopSignal ?? 'SIGTERM';
     this.bound = options.deployment.stopsWithin ?? DEFAULT_STOPS_WITHIN;
+    options.cluster.stopTogether = (nodes) => this.stopTogether(nodes);
   }
 
   /** Signals a node's servers, and waits until they are gone. Returns false if `enforceBound` has killed them. */
@@ -68,6 +72,17 @@ export class Shutdowns {
     return !this.timedOut.delete(node);
   }
 
+  /** Stops nodes together. They may wait for each other, so a node that takes too long is killed, and retested alone. */
+  private async stopTogether(nodes: readonly NodeId[]): Promise<void> {
+    const { cluster } = this.options;
+    const bound = Math.min(this.bound, MAX_JOINT_BOUND);
+    const killLate = async (): Promise<void> => {
+      await this.until(bound / MILLISECOND, () => !nodes.some((node) => cluster.isStopping(node)));
+      for (const node of nodes) await this.kill(node, bound, 'the whole cluster was shutting down', true);
+    };
+    await Promise.all([...nodes.map((node) => this.stop(node)), killLate()]);
+  }
+
   /**
    * Waits for the shutdowns in progress, and kills the servers that exceed the bound. All faults must have healed. Dead nodes are
    * started first, unless the caller is restarting them.
@@ -81,23 +96,23 @@ export class Shutdowns {
     // Servers that stop together may wait for each other, so only the oldest shutdown is judged.
     await this.until(this.bound / MILLISECOND, () => stopping().length <= 1);
     const [oldest, ...others] = stopping();
-    for (const node of others) await this.kill(node, this.bound, `${oldest} was shutting down too`);
+    for (const node of others) await this.kill(node, this.bound, `${oldest} was shutting down too`, true);
     if (oldest !== undefined) await this.judge(oldest);
   }
 
   /** Calls `restart` for each doubtful node, after restarting the nodes that a disk error or a clock jump may still affect. */
-  async retest(restart: (node: NodeId) => Promise<void>): Promise<void> {
+  async retest(restart: (node: NodeId) => Promise<void>): Promise<boolean> {
     const { cluster } = this.options;
-    if (this.hasViolation || this.doubtful.size === 0) return;
+    if (this.hasViolation || this.doubtful.size === 0) return false;
     const isLate = this.extension > MAX_EXTENSION;
     for (const { id } of cluster.members) {
       if (isLate || this.hadDiskError(id)) await cluster.restart(id);
       // The kernel may report a failed write to the next process too.
       if (this.hadDiskError(id)) await cluster.restart(id);
     }
-    this.hasNewTimers = isLate;
     for (const node of [...this.doubtful])
       if (!this.hasViolation && cluster.running(node) && !cluster.departures.has(node)) await restart(node);
+    return !this.hasViolation;
   }
 
   private async judge(node: NodeId): Promise<void> {
@@ -136,7 +151,7 @@ export class Shutdowns {
       return 'a fault had damaged files';
     if (cluster.nodes.some(({ id }) => this.hadDiskError(id))) return 'a disk had failed or been full';
     if (cluster.departures.size > 0) return 'a membership change was unfinished';
-    return this.extension > MAX_EXTENSION ? 'a clock had jumped' : undefined;
+    return this.extension > MAX_EXTENSION ? CLOCK_EXCUSE : undefined;
   }
 
   private hadDiskError(node: NodeId): boolean {
@@ -144,15 +159,28 @@ export class Shutdowns {
   }
 
   private get extension(): Nanos {
-    return this.hasNewTimers ? 0 : this.options.world.clockJumps();
+    return this.options.world.clockJumps();
   }
 
-  private async kill(node: NodeId, waited: Nanos, excuse: string | undefined): Promise<void> {
+  private async kill(
+    node: NodeId,
+    waited: Nanos,
+    excuse: string | undefined,
+    staysDoubtful = false,
+  ): Promise<void> {
     const { cluster, world, report } = this.options;
     if (cluster.hasEnded || !cluster.isStopping(node)) return;
     const lines = excuse === undefined ? world.stacks(node) : [];
-    const value: ShutdownTimeout = { signal: this.signal, waited, lines, excuse };
+    const value: ShutdownTimeout = {
+      signal: this.signal,
+      waited,
+      lines,
+      excuse,
+      ...(excuse === CLOCK_EXCUSE && { followsClockJump: true }),
+      ...(staysDoubtful && { staysDoubtful }),
+    };
     report({ f: SHUTDOWN_TIMEOUT, node, value });
+    this.doubtful.add(node);
     this.hasViolation ||= excuse === undefined;
     this.timedOut.set(node, cluster.node(node).processes.kill());
     await this.timedOut.get(node);

@@ -263,7 +263,7 @@ export class TracedHost implements Machine {
           name: job.name,
           output: () => printed,
           exitCode: () => exitCode,
-          report: (crash) => listener.onChildCrash?.(host, running, crash, machine.ioErrorAt),
+          report: (crash) => listener.onChildCrash?.(host, running, crash, machine.diskErrors.failedCalls),
         });
       },
       onEnd: (code) => {
@@ -284,7 +284,7 @@ export class TracedHost implements Machine {
           listener.onEnd(host, running, {
             code,
             printed: cause,
-            ioErrorAt: machine.ioErrorAt,
+            failedCalls: machine.diskErrors.failedCalls,
             refused,
             ...why,
           });

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { Stacks } from '../../../histories/stuck-events.ts';
 import { outside } from '../../core/determinism/thread-state.ts';
 import { StartError } from '../../core/errors/start-error.ts';
-import type { Nanos } from '../../core/world/nanos.ts';
+import type { FailedCalls } from '../../core/ledger/disk-fault-log.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
 import { lineObservation } from '../../core/world/program-lines.ts';
 import type { FindCommand } from '../local/programs/required.ts';
@@ -11,6 +11,7 @@ import { pathsOf } from '../node/files/program-paths.ts';
 import type { EndedCommand } from '../node/servers/control-process/protocol.ts';
 import type { NodeServers, NodeServersOptions } from '../node/servers/node-servers.ts';
 import { ServerLog } from '../node/servers/server-log.ts';
+import { OrphanShutdown } from '../servers/orphan-shutdown.ts';
 import type { CommandOptions } from '../servers/server-processes.ts';
 import { blindSpotReporters } from './blind-spot-reporters.ts';
 import { ChildCrashes } from './child-crashes.ts';
@@ -40,6 +41,15 @@ export class TracedServers implements NodeServers {
   /** The completion callbacks of the running commands. */
   private readonly commands = new Map<Job, (ended: EndedCommand) => void>();
   private readonly childCrashes: ChildCrashes;
+  private readonly orphans = new OrphanShutdown({
+    pids: () =>
+      [...this.machine.processes.values()]
+        .filter(({ job, parent }) => job.isStopping && parent === null)
+        .map(({ id }) => id),
+    signal: (pid, signal) =>
+      outside(() => this.machine.processes.get(pid)?.signals.receive(signalFrom(null, signal))),
+    after: (delay, action) => this.machine.at(this.machine.now + delay, action),
+  });
   /** The number of servers that should be running. */
   private expected = 0;
   /** The number of commands started so far. */
@@ -119,6 +129,7 @@ export class TracedServers implements NodeServers {
         onEnd: (code) => {
           this.servers.delete(job);
           const wasAsked = this.stopping.delete(job);
+          this.orphans.noteExit(code, this.stopping.size === 0);
           if (wasAsked && sim.semantics.missesCrashes) return;
           exitCode = code;
           listener.onExit(location.id, {
@@ -181,6 +192,7 @@ export class TracedServers implements NodeServers {
   }
 
   terminate(signal: number): void {
+    if (!this.options.sim.semantics.killsSlowShutdowns) this.orphans.begin(signal);
     for (const job of this.servers) {
       this.stopping.add(job);
       job.isStopping = true;
@@ -195,12 +207,13 @@ export class TracedServers implements NodeServers {
   }
 
   get isStopping(): boolean {
-    return this.stopping.size > 0;
+    return this.stopping.size > 0 || this.orphans.isPending;
   }
 
   kill(): boolean {
     const wasAlive = this.alive;
     this.expected = 0;
+    this.orphans.end();
     this.machine.kill(true);
     return wasAlive;
   }
@@ -209,8 +222,8 @@ export class TracedServers implements NodeServers {
     return this.log.of(name);
   }
 
-  get ioErrorAt(): Nanos | null {
-    return this.machine.ioErrorAt;
+  get failedCalls(): FailedCalls {
+    return this.machine.diskErrors.failedCalls;
   }
 
   isFrozen(): boolean {

@@ -107,3 +107,25 @@ test('the check of a result is a crash unless a call has just failed', () => {
 test('on a full disk, two unequal lengths may be a short write', () => {
   expect(excuseOf(rustEquals(12, 40), 0, true)).toBe('disk-error');
 });
+
+test.each([
+  [c('fsync(fd) == 0', 'step'), 'excused', 'excused', 'excused'],
+  [go('write /data/wal: input/output error'), 'excused', 'excused', 'excused'],
+  [c('save(record) == 0', 'step'), 'excused', 'doubtful', 'doubtful'],
+  [c('rc == 0', 'step'), 'excused', 'doubtful', 'crash'],
+  [c('0', 'step'), 'excused', 'doubtful', 'crash'],
+  [c('rc == 0'), 'doubtful', 'doubtful', 'crash'],
+  [c('got == (ssize_t) wanted', 'step'), 'doubtful', 'doubtful', 'crash'],
+  [c('job->moved == size', 'step'), 'doubtful', 'crash', 'crash'],
+  [c('length > 0', 'step'), 'crash', 'crash', 'crash'],
+  [c('r->state == LEADER', 'step'), 'crash', 'crash', 'crash'],
+  [go('page 7 already freed'), 'crash', 'crash', 'crash'],
+])('%j is %s if immediate, %s if undecided, and %s if unrelated', (output, ...expected) => {
+  const exit = unexpectedExit({ process: 'server', code: 134, signal: null }, `${output}\n`);
+  const excuses = (['immediate', undefined, 'unrelated'] as const).map((reaction) =>
+    judgeExit(exit, { disk: { error: { text: 'EIO', age: 0 }, reaction } }),
+  );
+  expect(excuses.map((excuse) => (excuse ? (excuse.isDoubtful ? 'doubtful' : 'excused') : 'crash'))).toEqual(
+    expected,
+  );
+});

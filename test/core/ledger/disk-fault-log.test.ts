@@ -32,7 +32,10 @@ test('the age of a disk error counts from the last failed call if the world sees
   let now = 10;
   const log = new DiskFaultLog(() => now);
   log.inject({ kind: 'disk/eio', node: 'n1', probability: 1 });
-  const ages = () => [undefined, 12, null].map((ioErrorAt) => log.of('n1', ioErrorAt).error?.age);
+  const ages = () =>
+    [undefined, 12, null].map(
+      (ioErrorAt) => log.of('n1', ioErrorAt === undefined ? {} : { ioErrorAt }).error?.age,
+    );
   now = 20;
   expect(ages()).toEqual([0, 8, null]);
   log.healAll();

@@ -6,6 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const [log, bug, ...peers] = process.argv.slice(2);
 const counters = {};
+if (bug === 'hung-stop') process.on('SIGTERM', () => {});
+if (bug === 'slow-stop') process.on('SIGTERM', () => setTimeout(process.exit, 15e3));
 
 function apply({ command, key }) {
   if (command === 'add') counters[key] = (counters[key] ?? 0) + 1;

@@ -20,7 +20,8 @@ const FLAGS = `--param bound=4 --rate 10 --time-limit 1s --settle 1s --seed 1 --
 const hosts = noHosts === undefined ? sshHosts(2) : undefined;
 
 for (const [world, mode, isInCi] of [
-  ['linux', 'hangs', true],
+  ['linux', 'wrapped hangs', true],
+  ['linux', 'wrapped clients', false],
   ['linux', 'reconnecting', false],
   ['running', 'hangs', false],
   ['running', 'clients', false],
@@ -47,8 +48,8 @@ for (const [world, mode, isInCi] of [
               stdio: ['ignore', 'pipe', 'inherit'],
             })
           : hosts!.spawn(process.execPath, [...args, '--host', 'ssh://n1', '--host', 'ssh://n2'], cwd);
-      expect(await text(stdout)).toContain(mode === 'hangs' ? 'liveness: hung-shutdown' : '✓ valid');
+      expect(await text(stdout)).toContain(mode.endsWith('hangs') ? 'liveness: hung-shutdown' : '✓ valid');
       const history = readFileSync(join(cwd, '.momus/runs/stopping-server-1/history.jsonl'), 'utf8');
-      expect(history.includes('maintenance/done')).toBe(mode !== 'hangs');
+      expect(history.includes('maintenance/done')).toBe(!mode.endsWith('hangs'));
     },
   );

@@ -48,6 +48,7 @@ test('a shutdown that exceeds its bound before healing is a violation', async ()
 
 test.each([
   ['slow', 'a pause', ['done']],
+  ['wrapped slow', 'no fault', ['done']],
   ['clients', 'no fault', ['done']],
   ['reconnecting', 'no fault', ['done']],
   ['sigint', 'no fault', ['done']],
@@ -60,6 +61,29 @@ test.each([
   const { outcome, results, blindSpots } = await run(mode, SCRIPTS[script]);
   expect([outcome.valid, results]).toEqual([true, expected]);
   expect(blindSpots).not.toContain('excused-shutdown');
+});
+
+test('a server that hangs under a wrapper is a violation', async () => {
+  expect((await run('wrapped hangs', [RESTART])).found).toEqual(['hung-shutdown']);
+});
+
+test('a kill does not erase a hang that a new process would not repeat', async () => {
+  const { found } = await run(
+    'hangs-once',
+    [RESTART, { at: 4 * SECOND, kind: 'process/kill', node: 'n1' }],
+    5 * SECOND,
+  );
+  expect(found).toEqual(['hung-shutdown']);
+});
+
+test('a node must become ready after a repeated shutdown', async () => {
+  expect((await run('breaks-restart', SCRIPTS['a kill'])).found).toEqual(['unresponsive']);
+});
+
+test('waiting for a persisted deadline after a large clock jump is a blind spot', async () => {
+  const { outcome, blindSpots } = await run('saved-deadline', SCRIPTS['a large jump']);
+  expect(outcome.valid).toBe(true);
+  expect(blindSpots).toContain('excused-shutdown');
 });
 
 test('waiting for a peer that is gone is a blind spot', async () => {
@@ -100,4 +124,16 @@ test('events during healing keep their times, and their pairing in a file', asyn
   for (const i of noticed.keys()) decoder.push(`${encodeEdn(history, i)}\n`);
   const { pair, type } = decoder.end().history;
   expect([pair, type]).toEqual([history.pair, history.type]);
+});
+
+test.each([
+  ['hung-stop', ['hung-shutdown']],
+  ['slow-stop', []],
+])('the restart of compare judges the server "%s"', async (bug, anomalies) => {
+  const system = fileURLToPath(new URL('../../workloads/compare/system.mjs', import.meta.url));
+  const { found, outcome } = await runServers(system, '', {
+    timeLimit: SECOND / 2,
+    systemParameters: { bug },
+  });
+  expect([found, outcome.valid]).toEqual([anomalies, anomalies.length === 0]);
 });

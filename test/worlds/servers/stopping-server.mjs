@@ -11,8 +11,17 @@ const server = net.createServer((socket) => {
   socket.on('error', () => {}).on('close', () => sockets.delete(socket)).on('data', () => socket.write('.'));
 });
 let signals = 0;
+const stamp = data + '/stamp';
+const isRestarted = fs.existsSync(stamp);
+if (mode === 'hangs-once') fs.writeFileSync(stamp, '');
 const handlers = {
   hangs: () => setInterval(() => server.close(), 1e3),
+  'hangs-once': () => isRestarted && exit(),
+  'breaks-restart': () => setTimeout(() => exit(fs.writeFileSync(stamp, '')), 800),
+  'saved-deadline': () => {
+    if (!isRestarted) fs.writeFileSync(stamp, String(Date.now() + 2e3));
+    handlers['wall-clock'](Number(fs.readFileSync(stamp)));
+  },
   slow: () => setTimeout(exit, 15e3),
   'too-slow': () => setTimeout(exit, 30e3),
   clients: () => server.close(exit),
@@ -27,7 +36,11 @@ if (mode === 'slow-start') {
   fs.appendFileSync(data + '/starts', '.');
   const starts = fs.statSync(data + '/starts').size;
   setTimeout(() => (starts === 2 ? process.exit(1) : server.listen(7000)), starts === 1 ? 0 : 2e3);
-} else server.listen(7000);`;
+} else if (mode === 'breaks-restart' && isRestarted) setInterval(() => {}, 1e4);
+else server.listen(7000);`;
+
+const WRAPPER = `require('node:fs').writeFileSync('server.cjs', ${JSON.stringify(SERVER)});
+require('node:child_process').spawn(process.execPath, ['server.cjs', ...process.argv.slice(-3)], { stdio: 'inherit' });`;
 
 /** Connections outlive their clients, as in a pool. */
 function ping(address, reconnects = false) {
@@ -46,20 +59,37 @@ export const system = {
   about: 'servers that stop in different ways',
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: { safety: ['linearizable'], liveness: [] },
-  worlds: ['sim', 'linux', 'running'],
+  worlds: ['sim', 'virtual', 'linux', 'running'],
   serves: { register: ['read'] },
   parameters: {
     mode: { type: 'text', default: 'hangs', about: 'the reaction to SIGTERM' },
+    script: {
+      type: 'text',
+      default: '',
+      about: 'a shell script that runs another server, with the data directory as $0',
+    },
     bound: { type: 'text', default: '20', about: 'stopsWithin in seconds' },
   },
-  deploy: ({ parameters: { mode, bound } }) => ({
+  deploy: ({ parameters: { mode, bound, script } }) => ({
     nodes: { default: 2, min: 2, max: 2 },
     startsWithin: 10e9,
     stopsWithin: bound * 1e9,
     stopSignal: mode === 'sigint' ? 'SIGINT' : 'SIGTERM',
     repeatsStopSignal: mode === 'cancels',
     processes: ({ data, number }, nodes) => [
-      { name: 'server', command: ['node', '-e', SERVER, mode, data, nodes.at(-number).address] },
+      {
+        name: 'server',
+        command: script
+          ? ['sh', '-c', script, data]
+          : [
+              'node',
+              '-e',
+              mode.startsWith('wrapped ') ? WRAPPER : SERVER,
+              mode.split(' ').at(-1),
+              data,
+              nodes.at(-number).address,
+            ],
+      },
     ],
     ready: ({ address }) => ping(address, mode === 'reconnecting'),
     newClient({ nodes }) {

@@ -28,7 +28,8 @@ export class Doubts implements Monitor {
   private readonly bound: RecoveryBound;
   private readonly blindSpots = new Set<string>();
   private reason: string | undefined;
-  private dependsOnClocks = false;
+  /** Whether the run must be repeated without its clock jumps. */
+  dependsOnClocks = false;
 
   constructor(state: RunState, bound: RecoveryBound) {
     this.state = state;

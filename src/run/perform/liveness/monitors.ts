@@ -1,13 +1,14 @@
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import type { Variation } from '../../../core/spec/variation.ts';
 import { semanticsOf } from '../../../core/world/semantics.ts';
-import { isSimulated, type ServerHealth, type World } from '../../../core/world/world.ts';
+import { isSimulated, type World } from '../../../core/world/world.ts';
 import type { Monitor } from '../monitor.ts';
 import { Doubts } from './doubts.ts';
 import { rulesFor } from './legacy-rules.ts';
 import type { Liveness } from './liveness.ts';
 import { omittingFaults } from './repetitions.ts';
 import { RunState } from './run-state.ts';
+import { ShutdownWatch } from './shutdown-watch.ts';
 import { WindDown, windsDown } from './wind-down.ts';
 
 /** Creates the state of a run, and the monitors that decide whether its system is stuck. They must follow the state in the list. */
@@ -28,24 +29,16 @@ export function livenessOf(
   const bound = new rules.RecoveryBound(state);
   const liveness = { state, bound, doubts: new Doubts(state, bound) };
   const health = isSimulated(world.kind) || test.mustRecover ? world.health : undefined;
+  const stuckWatch = health && !semantics.missesHangs ? new rules.StuckWatch(liveness, health) : undefined;
   const monitors = [
     bound,
     health && rules.MemberWatch && new rules.MemberWatch(liveness, health),
-    health && !semantics.missesHangs ? new rules.StuckWatch(liveness, health) : undefined,
+    stuckWatch,
     test.mustRecover ? new rules.RecoveryCheck(liveness) : undefined,
-    health && shutdownRetest(state, health),
+    health && new ShutdownWatch(liveness, health, stuckWatch),
     windsDown(test) ? new WindDown(state) : undefined,
     variation.without && omittingFaults(variation.without),
     liveness.doubts,
   ];
   return { ...liveness, monitors: monitors.filter((monitor) => monitor !== undefined) };
-}
-
-/** Repeats doubtful shutdowns. It follows the other checks, because a restart may repair a stuck node. */
-function shutdownRetest(state: RunState, health: ServerHealth): Monitor {
-  return {
-    async afterFinale() {
-      if (!state.isStuck && !state.isDown) await health.retestShutdowns?.();
-    },
-  };
 }

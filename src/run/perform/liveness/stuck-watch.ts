@@ -114,7 +114,7 @@ export class StuckWatch implements Monitor {
   }
 
   /** Probes nodes until one is found stuck. */
-  private async examine(nodes: readonly NodeId[], before: string | undefined): Promise<void> {
+  async examine(nodes: readonly NodeId[], before: string | undefined): Promise<void> {
     const { state, bound, doubts } = this.liveness;
     // One deadlocked node can block the others, so it goes first.
     const isFrozen = (node: NodeId) => Number(this.health.isFrozen(node));

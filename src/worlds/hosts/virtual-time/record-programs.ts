@@ -6,8 +6,8 @@ import { messageRecorder } from '../../../core/function-test/program-messages/me
 import type { NetworkExplanations } from '../../../core/function-test/run/hosts.ts';
 import type { TestRun } from '../../../core/function-test/run/test-run.ts';
 import { isDiskError } from '../../../core/ledger/classify.ts';
+import type { FailedCalls } from '../../../core/ledger/disk-fault-log.ts';
 import { type Circumstances, judgeExit } from '../../../core/ledger/exit-judge.ts';
-import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Observation } from '../../../core/world/world.ts';
 import type { Running } from '../../node/machine/host.ts';
 import type { ProcessEnd } from '../../node/process/process-end.ts';
@@ -29,8 +29,8 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
   const recorder = messageRecorder(recording, ledger, sim.semantics);
   /** The programs whose failure counts as a crash, or has reached the test as an error. */
   const reported = new WeakSet<Running>();
-  const circumstancesOf = (host: NodeId, ioErrorAt: Nanos | null | undefined): Circumstances => ({
-    disk: ledger.diskFaults.of(host, ioErrorAt),
+  const circumstancesOf = (host: NodeId, failedCalls: FailedCalls | undefined): Circumstances => ({
+    disk: ledger.diskFaults.of(host, failedCalls),
     permitted: ledger.permitted,
     ignoresFailedChecks: sim.semantics.broadExitExcuses,
   });
@@ -47,7 +47,7 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
       recording.lose(process ?? running, name, 'its program has ended');
       if (process === tester.process) tester.onEnd(end);
       else if (end.code !== 0) {
-        const circumstances = { ...circumstancesOf(name, end.ioErrorAt), isAwaited, others: [end.excuse] };
+        const circumstances = { ...circumstancesOf(name, end.failedCalls), isAwaited, others: [end.excuse] };
         const event = crashOf({ node: name, file: program.file, end, circumstances }, run, hints);
         recording.observe(event);
         if (event.value.excuse === undefined || isAwaited) reported.add(running);
@@ -58,8 +58,8 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
           isServer && !sim.semantics.simpleDiskFaults && mayBeDiskError && ledger.diskFaults.has(name);
       }
     },
-    onChildCrash: ({ name }, running, crash, ioErrorAt) => {
-      const event = childCrashEvent(name, crash, circumstancesOf(name, ioErrorAt), reported.has(running));
+    onChildCrash: ({ name }, running, crash, failedCalls) => {
+      const event = childCrashEvent(name, crash, circumstancesOf(name, failedCalls), reported.has(running));
       if (event !== null) recording.observe(event);
     },
     onRestart: ({ name }) => ledger.assertions.noteStart(name),

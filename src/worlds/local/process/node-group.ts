@@ -74,15 +74,6 @@ export function controlGroup(path: string): NodeGroup {
  */
 export function networkGroup(namespace: string): NodeGroup {
   const pids = () => processesInNetwork(namespace);
-  const signal = (signals: NodeJS.Signals, targets: readonly number[]) => {
-    for (const pid of targets) {
-      try {
-        process.kill(pid, signals);
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-      }
-    }
-  };
   return {
     joining: (command) => command,
     pids,
@@ -91,20 +82,20 @@ export function networkGroup(namespace: string): NodeGroup {
       for (const deadline = new Deadline(TIMEOUT_MS); ; ) {
         const unstopped = pids().filter((pid) => !frozen.has(pid));
         if (unstopped.length === 0) return;
-        signal('SIGSTOP', unstopped);
+        signalAll('SIGSTOP', unstopped);
         for (const pid of unstopped) frozen.add(pid);
         if (deadline.isOver) throw timeoutError('stand still', unstopped);
         await sleep(POLL_INTERVAL_MS);
       }
     },
     async thaw() {
-      signal('SIGCONT', pids());
+      signalAll('SIGCONT', pids());
     },
     async kill() {
       const deadline = new Deadline(TIMEOUT_MS);
       for (let remaining = pids(); remaining.length > 0; remaining = pids()) {
         if (deadline.isOver) throw timeoutError('end', remaining);
-        signal('SIGKILL', remaining);
+        signalAll('SIGKILL', remaining);
         await sleep(POLL_INTERVAL_MS);
       }
     },
@@ -115,4 +106,15 @@ export function networkGroup(namespace: string): NodeGroup {
 function timeoutError(action: string, pids: readonly number[]): Error {
   const descriptions = pids.flatMap((pid) => describeProcess(pid) ?? []).join(', ');
   return new Error(`asked to ${action}, these processes have not for ${TIMEOUT_MS / 1e3} s: ${descriptions}`);
+}
+
+/** Signals those of the processes that still exist. */
+export function signalAll(signal: NodeJS.Signals | number, targets: readonly number[]): void {
+  for (const pid of targets) {
+    try {
+      process.kill(pid, signal);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    }
+  }
 }

@@ -6,7 +6,8 @@ import { CommandProcesses, type NodeCommands } from '../../servers/command-proce
 import type { ExitListener } from '../../servers/unexpected-exit.ts';
 import type { FindCommand } from '../programs/required.ts';
 import { asUser, userOf } from '../users.ts';
-import type { NodeGroup } from './node-group.ts';
+import { type NodeGroup, signalAll } from './node-group.ts';
+import { orphansAmong } from './process-table.ts';
 
 export interface NodeProcessesOptions {
   readonly location: NodeLocation;
@@ -104,6 +105,11 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
     },
     terminate(servers, signal) {
       for (const server of servers) server.kill(signal);
+    },
+    orphans: {
+      pids: () => orphansAmong(group.pids()),
+      signal: (pid, signal) => signalAll(signal, [pid]),
+      after: (delay, action) => setTimeout(action, delay / 1e6).unref(),
     },
     kill: () => group.kill(),
     freeze: () => group.freeze(),

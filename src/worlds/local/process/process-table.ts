@@ -15,6 +15,11 @@ export function processesInNetwork(namespace: string): number[] {
   return processes().filter((pid) => pid !== process.pid && networkOf(pid) === `net:[${inode}]`);
 }
 
+/** Returns the processes whose parent is neither among them nor this process. */
+export function orphansAmong(pids: readonly number[]): number[] {
+  return pids.filter((pid) => ![...pids, process.pid].includes(processStat(pid)?.parent ?? process.pid));
+}
+
 function processes(): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

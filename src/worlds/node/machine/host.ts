@@ -1,6 +1,7 @@
 import { type ClockState, driftClock, trueClock, wallAt } from '../../../core/faults/clock.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import { drawLatency, type Latency } from '../../../core/faults/latency.ts';
+import type { FailedCalls } from '../../../core/ledger/disk-fault-log.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { LINES_FILE } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
@@ -88,8 +89,8 @@ export interface HostListener {
   onRefused?(host: Host, running: Running, why: Refusal): void;
   /** Called when a program exits on its own. */
   onEnd(host: Host, running: Running, end: ProcessEnd): void;
-  /** Called when a child process of a traced program has crashed. `ioErrorAt` is as in `ProcessEnd`. */
-  onChildCrash?(host: Host, running: Running, crash: ChildCrash, ioErrorAt: Nanos | null): void;
+  /** Called when a child process of a traced program has crashed. `failedCalls` is as in `ProcessEnd`. */
+  onChildCrash?(host: Host, running: Running, crash: ChildCrash, failedCalls: FailedCalls): void;
   /** Called when a fault has killed a program. */
   onKilled(host: Host, running: Running): void;
   /** Called when a restart policy starts a program again. */
@@ -176,6 +177,12 @@ export class Host implements Machine, Kernel {
 
   private get processes(): (Running | ChildProcess)[] {
     return [...this.running, ...this.children];
+  }
+
+  /** The PIDs of the child processes whose parent has exited. */
+  get orphans(): number[] {
+    const pids = new Set<number | undefined>(this.processes.map(({ pid }) => pid));
+    return [...this.children].filter(({ program }) => !pids.has(program.parent)).map(({ pid }) => pid);
   }
 
   /** The program whose code is running. Writes by children or the thread pool are attributed to the newest program. */

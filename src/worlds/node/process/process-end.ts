@@ -1,5 +1,5 @@
 import type { Excuse } from '../../../../histories/excuses.ts';
-import type { Nanos } from '../../../core/world/nanos.ts';
+import type { FailedCalls } from '../../../core/ledger/disk-fault-log.ts';
 import type { OutputStream } from '../bindings/owner.ts';
 import type { Unhandled } from './fatal-error.ts';
 
@@ -48,8 +48,8 @@ export interface ProcessEnd {
   readonly excuse?: Excuse;
   /** For a traced program, the system calls that Momus has refused it. */
   readonly refused?: readonly string[];
-  /** For a traced program, when a system call on its machine last failed with EIO; null if none has. */
-  readonly ioErrorAt?: Nanos | null;
+  /** For a traced program, the failed disk calls on its machine. */
+  readonly failedCalls?: FailedCalls;
 }
 
 /** Observes every process and thread of a machine, however it was started. */

@@ -1,6 +1,6 @@
 import type { Stacks } from '../../../../histories/stuck-events.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
-import type { Nanos } from '../../../core/world/nanos.ts';
+import type { FailedCalls } from '../../../core/ledger/disk-fault-log.ts';
 import type { NodeLocation, ServerProcess } from '../../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Launch } from '../../servers/client-programs/launch.ts';
@@ -31,8 +31,8 @@ export interface NodeServers {
   kill(): boolean;
   /** Returns a server's output since its last start. */
   printed(name: string): string;
-  /** When a system call last failed with EIO; null if none has. Absent if system calls are not visible. */
-  readonly ioErrorAt?: Nanos | null;
+  /** Absent if system calls are not visible. */
+  readonly failedCalls?: FailedCalls;
   /** As in `ServerHealth`. Both are absent if threads are not visible. */
   isFrozen?(): boolean;
   sample?(least?: number): () => Stacks;

@@ -249,9 +249,10 @@ class ServersRun {
         this.tracker?.noteFault();
         await this.control.ask((remote, done) => remote.restart(node, done));
       },
-      retestShutdowns: async () => {
-        if (!killsSlowShutdowns) await this.control.ask((remote, done) => remote.retestShutdowns(done));
-      },
+      isStopping,
+      retestShutdowns: async () =>
+        !killsSlowShutdowns &&
+        (await this.control.ask((remote, done) => remote.retestShutdowns(done))) === true,
     };
   }
 
@@ -445,7 +446,7 @@ class ServersRun {
           onExit: (code) => control.send(() => onExit(code)),
         }),
       printed: (node, process) => machine(node).printed(process),
-      diskExposure: (node) => JSON.stringify(diskFaults.of(node, machine(node).ioErrorAt)),
+      diskExposure: (node) => JSON.stringify(diskFaults.of(node, machine(node).failedCalls)),
       changeLink: (node, change) => void sim.at(sim.now, () => effectOf(sim, linkFault(node, change))),
       clockJumps: () => this.clockJumps,
       stacks: (node) => JSON.stringify(machine(node).sample?.()().lines ?? []),

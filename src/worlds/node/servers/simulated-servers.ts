@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { nodeScript } from '../../../core/world/node-script.ts';
 import type { NodeLocation, ServerProcess } from '../../../core/world/process-deployment.ts';
 import { lineObservation } from '../../../core/world/program-lines.ts';
+import { OrphanShutdown } from '../../servers/orphan-shutdown.ts';
 import type { CommandOptions } from '../../servers/server-processes.ts';
 import type { OutputStream } from '../bindings/owner.ts';
 import type { HostFolder } from '../files/host-folder.ts';
@@ -32,6 +33,11 @@ export class SimulatedServers implements NodeServers {
   private readonly commands = new Map<Running, Command>();
   /** Whether the servers have been sent a stop signal since they were last killed. */
   private isTerminated = false;
+  private readonly orphans = new OrphanShutdown({
+    pids: () => this.host.orphans,
+    signal: (pid, signal) => this.host.signalOwn(pid, signal),
+    after: (delay, action) => this.host.at(this.host.now + delay, action),
+  });
   private hasStarted = false;
   /** Number of servers that should be running. */
   private expected = 0;
@@ -115,6 +121,7 @@ export class SimulatedServers implements NodeServers {
       return;
     }
     this.isTerminated = true;
+    this.orphans.begin(signal);
     for (const running of this.servers.keys())
       host.at(host.now, () => {
         // A program that has not begun has no signal handler.
@@ -124,12 +131,13 @@ export class SimulatedServers implements NodeServers {
   }
 
   get isStopping(): boolean {
-    return this.isTerminated && this.servers.size > 0;
+    return this.isTerminated && (this.servers.size > 0 || this.orphans.isPending);
   }
 
   kill(): boolean {
     const wasAlive = this.alive;
     this.expected = 0;
+    this.orphans.end();
     for (const running of [...this.host.running]) this.host.end(running);
     // A server that has exited may have left child processes behind.
     if (this.isTerminated) this.host.kill(true);
@@ -173,6 +181,7 @@ export class SimulatedServers implements NodeServers {
     const process = this.servers.get(running);
     this.servers.delete(running);
     if (process === undefined) return;
+    this.orphans.noteExit(code, this.servers.size === 0);
     const error = thrown === undefined ? undefined : plainError(thrown);
     this.listener.onExit(this.location.id, { process, code, error, wasAsked: this.isTerminated });
   }

@@ -317,8 +317,8 @@ export interface Kernel {
   readonly now: Nanos;
   /** The number of system calls so far. */
   readonly calls: number;
-  /** When a system call or an AIO request last failed with EIO; null if none has. */
-  ioErrorAt: Nanos | null;
+  /** Records the disk errors that a call does not return: those of AIO requests, and short writes. */
+  readonly diskErrors: { noteResult(result: number, thread?: Thread): void };
   at(time: Nanos, act: () => void): Alarm;
   /** The handlers of system calls, by number. */
   readonly handlers: ReadonlyMap<number, (thread: Thread) => Outcome>;

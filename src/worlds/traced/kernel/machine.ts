@@ -33,7 +33,7 @@ import { SharedPage } from '../trace/clock-page.ts';
 import { ALL_CLOSED, type Command, type NondeterminismSource, type ProgramSetup } from '../trace/launch.ts';
 import { SHARED_BYTES } from '../trace/shared-page-layout.ts';
 import { CpuidWindow } from './cpuid-window.ts';
-import { ERRNO } from './errno.ts';
+import { DiskErrorWatch } from './disk-error-watch.ts';
 import { MachineFiles } from './files/machine-files.ts';
 import { INIT } from './files/process-files.ts';
 import { socketFiles } from './files/socket-files.ts';
@@ -98,8 +98,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly disk: VolatileFiles;
   readonly files: MachineFiles;
   calls = 0;
-  /** When a system call last failed with EIO; null if none has. */
-  ioErrorAt: Nanos | null = null;
+  readonly diskErrors: DiskErrorWatch = new DiskErrorWatch(() => this.now);
   private readonly repetition = new Repetition();
   private callTrigger: { readonly calls: number; readonly action: () => void } | null = null;
   private readonly sim: SimulationContext;
@@ -288,8 +287,9 @@ export class VirtualKernel implements Machine, ProcessKernel {
     const fault = this.countCall();
     if (this.calls % CALLS_PER_YIELD === 0) this.sim.needsHost = true;
     if (fault !== null) this.at(this.now, fault);
+    this.diskErrors.beforeCall(thread);
     const outcome = answerCall(thread);
-    if (outcome === ERRNO.EIO) this.ioErrorAt = this.now;
+    this.diskErrors.afterCall(thread, outcome);
     this.cpuid?.afterCall(thread, outcome);
     if (this.sim.coverage) coverCall(this.sim.coverage, thread, outcome);
     this.repetition.count(thread, outcome, this.now);
@@ -356,6 +356,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     const wasRunning = this.jobs.size > 0 || all.length > 0;
     this.jobs.clear();
     endAll(all);
+    this.diskErrors.noteKill();
     if (!resets) this.sharedMemory.clear();
     if (wasRunning) this.onKill();
     return wasRunning;

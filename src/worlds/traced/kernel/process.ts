@@ -30,7 +30,7 @@ import {
 import { defaultLimitsFor } from './legacy-process-setup.ts';
 import { endAll, notifyParent, reparentChildren } from './orphans.ts';
 import { ProcessSignals } from './process-signals.ts';
-import { executableOf, scriptOf, startedAs } from './program-names.ts';
+import { executableOf, startedAs } from './program-names.ts';
 import { enforcedBy, type Limits, ResourceLimits } from './resource-limits.ts';
 import { releaseLocks } from './robust-list.ts';
 import type { Attachments } from './shared-memory.ts';
@@ -294,8 +294,9 @@ export class LinuxProcess implements Process {
     this.threads.add(leader);
     leader.hasEnded = false;
     this.hasExecuted = true;
-    this.program = startedAs(this.realId);
-    this.script = scriptOf(this.realId, this.program);
+    const { program, script } = startedAs(this.realId);
+    this.program = program;
+    this.script = script;
     this.isNew = false;
     this.machine.runState.afterExec?.();
     this.detachAll();

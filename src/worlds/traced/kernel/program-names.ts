@@ -7,22 +7,19 @@ export function executableOf(tid: number): string {
   return basename(outside(() => readlinkSync(`/proc/${tid}/exe`))).replace(/ \(deleted\)$/, '');
 }
 
-/**
- * Returns the name by which a program was started, such as `redis-server`, although that is a link to `redis-check-rdb`. Call this
- * right after execve(2), because servers overwrite their arguments.
- */
-export function startedAs(tid: number): string {
-  const [first = ''] = argumentsOf(tid);
-  // Login shells get a leading dash.
-  return basename(first).replace(/^-/, '') || executableOf(tid);
-}
-
 const INTERPRETER = /^(?:python|pypy|node|perl|ruby|php|lua|java|dotnet|(?:ba|da)?sh)[\d.]*$/;
 
-/** Returns the script, module or archive that an interpreter was started with, or an empty string for any other program. */
-export function scriptOf(tid: number, program: string): string {
-  if (!INTERPRETER.test(program)) return '';
-  return basename(argumentsOf(tid).find((argument, i) => i > 0 && !argument.startsWith('-')) ?? '');
+/**
+ * Returns the name by which a program was started, such as `redis-server`, although that is a link to `redis-check-rdb`. `script` is
+ * an interpreter's script, module or archive, and otherwise empty. Call this right after execve(2), because servers overwrite their
+ * arguments.
+ */
+export function startedAs(tid: number): { readonly program: string; readonly script: string } {
+  const [first = '', ...rest] = argumentsOf(tid);
+  // Login shells get a leading dash.
+  const program = basename(first).replace(/^-/, '') || executableOf(tid);
+  const script = INTERPRETER.test(program) ? rest.find((argument) => !argument.startsWith('-')) : undefined;
+  return { program, script: basename(script ?? '') };
 }
 
 function argumentsOf(tid: number): string[] {

@@ -34,7 +34,7 @@ describe.runIf(TRACING.isMet() && GCC.isMet())('kernel AIO', () => {
     withMachine(1, (machine, run) => {
       machine.disk.policy = { ...machine.disk.policy, eio: 1, eioShare: 1 };
       expect(run(writer).output).toBe('-5 -5 4096 -5 4096 0 ');
-      expect(machine.ioErrorAt).not.toBeNull();
+      expect(machine.diskErrors.failedCalls.ioErrorAt).not.toBeNull();
     });
   });
 

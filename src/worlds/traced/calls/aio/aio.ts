@@ -103,7 +103,7 @@ function submitOne(thread: Thread, context: AioContext, block: ControlBlock): vo
     // If the process was killed meanwhile, its writes stay unsynced, as after a kill during fsync(2).
     if (thread.process.hasEnded) return;
     const result = finish();
-    if (result === ERRNO.EIO) machine.ioErrorAt = machine.now;
+    machine.diskErrors.noteResult(result);
     context.complete(request, result);
   };
   if (duration === 0) complete();

@@ -142,6 +142,7 @@ export function writeFile(thread: Thread, from: readonly IoBuffer[], options: Wr
   const requested = totalLength(from);
   const admitted = disk.admit(file.stats, begin, requested);
   if (disk.space.writeFails(requested, admitted)) return ERRNO.ENOSPC;
+  if (admitted < requested) thread.process.machine.diskErrors.noteResult(ERRNO.ENOSPC, thread);
   if (policy.eioShare === undefined && drawIoError(thread, fd)) return ERRNO.EIO;
   if (options.at !== null && options.at < 0) return ERRNO.EINVAL;
   const total = requested === 0 ? 0 : Math.min(admitted, bytesBelowSizeLimit(thread, begin));
@@ -171,6 +172,7 @@ export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number)
   if (isMisaligned(file, begin, [{ address: 0, length: bytes.length }])) return ERRNO.EINVAL;
   const admitted = disk.admit(file.stats, begin, bytes.length);
   if (disk.space.writeFails(bytes.length, admitted)) return ERRNO.ENOSPC;
+  if (admitted < bytes.length) thread.process.machine.diskErrors.noteResult(ERRNO.ENOSPC);
   const room = Math.min(admitted, bytesBelowSizeLimit(thread, begin));
   if (room === 0 && bytes.length > 0) return ERRNO.EFBIG;
   outside(() =>
