@@ -1,19 +1,19 @@
-import { basename } from 'node:path';
-import { PROJECT } from '../../../core/runtime/path-view.ts';
+import { resolve } from 'node:path';
 import type { Outcome } from '../../../core/spec/outcome.ts';
 import { counted } from '../../../core/text/counts.ts';
-import type { FileHashes, UsedProgram } from '../../../core/world/used-program.ts';
+import type { UsedProgram } from '../../../core/world/used-program.ts';
+import { isPath } from '../../../run/user-files/user-module.ts';
 import type { RunManifest } from '../../../store/run-folder.ts';
 import { COMMIT, VERSION } from '../../../version.ts';
+import { changedFiles } from './changed-files.ts';
 
 /** Everything that a run depends on besides its spec: versions, programs and files. */
 export type RunEnvironment = Pick<RunManifest, 'momus' | 'commit' | 'node'> &
-  Pick<Outcome, 'platform' | 'servers' | 'programs' | 'files'>;
+  Pick<Outcome, 'platform' | 'servers' | 'programs' | 'files'> & {
+    /** The user's test file or module, which locates the project. */
+    readonly entry?: string | undefined;
+  };
 
-/** Maximum number of changed files to name. Further files are only counted. */
-const MAX_FILES = 5;
-
-const LIBRARY = /\.so(\.[\d.]+)?$/;
 const MACHINE_FIELDS = ['kernel', 'processor', 'cpuid'];
 
 /** The differences between the recorded run's circumstances and a replay's. */
@@ -22,6 +22,8 @@ export interface Changes {
   readonly software: readonly string[];
   /** Changes in the kernel or the CPU. */
   readonly machine: readonly string[];
+  /** See `FileChanges.readOnce`. */
+  readonly readOnce: readonly string[];
 }
 
 /** Compares the circumstances of two runs. `usesNode` means that the run has Node.js programs, which depend on Node's version. */
@@ -35,12 +37,11 @@ export function changesBetween(before: RunEnvironment, now: RunEnvironment, uses
     versions
       .filter(([name]) => MACHINE_FIELDS.includes(name) === isMachine)
       .map(([name, previous, latest]) => `it was recorded with ${name} ${previous}, and this is ${latest}`);
-  const reported = new Set(programs.map(([{ hash }]) => hash));
-  const files = before.files && now.files ? changedFiles(before.files, now.files, reported) : [];
+  const reported = new Set(programs.flat().map(({ hash }) => hash));
+  const files = before.files && now.files && changedFiles(before.files, now.files, reported, now.entry);
   const software = [
     ...programs.map(([previous, latest]) => programChange(previous, latest)),
-    ...files.slice(0, MAX_FILES),
-    ...(files.length > MAX_FILES ? [`${counted(files.length - MAX_FILES, 'more file')} changed`] : []),
+    ...(files?.changed ?? []),
     ...versionChanges(false),
     ...(usesNode && majorOf(before.node) !== majorOf(now.node)
       ? [
@@ -51,7 +52,7 @@ export function changesBetween(before: RunEnvironment, now: RunEnvironment, uses
       ? [`Momus has changed: it was recorded by ${buildOf(before)}, and this is ${buildOf(now)}`]
       : []),
   ];
-  return { software, machine: versionChanges(true) };
+  return { software, machine: versionChanges(true), readOnce: files?.readOnce ?? [] };
 }
 
 /** Names what differs from the recorded run, or says what was compared if nothing does. */
@@ -61,36 +62,13 @@ export function whatChanged(
   usesNode: boolean,
 ): string {
   if (before === undefined) return 'the run was cut short before it recorded its files and versions';
-  const { software, machine } = changesBetween(before, now, usesNode);
-  if (software.length + machine.length > 0) return [...software, ...machine].join('; ');
+  const { software, machine, readOnce } = changesBetween(before, now, usesNode);
+  const all = [...software, ...readOnce, ...machine];
+  if (all.length > 0) return all.join('; ');
   const count = Object.keys(before.files ?? {}).filter((path) => now.files?.[path] !== undefined).length;
   return count === 0
     ? 'the cause is unknown: the recorded versions match, and the run recorded no file hashes'
     : `the cause is unknown: the recorded versions and the hashes of ${counted(count, 'file')} match`;
-}
-
-/**
- * Describes the files whose hashes differ, project files first. `reported` has the old hashes of programs that are
- * already reported.
- */
-function changedFiles(before: FileHashes, now: FileHashes, reported: ReadonlySet<string>): string[] {
-  const rank = (path: string) => (path.startsWith(`${PROJECT}/`) ? 0 : LIBRARY.test(path) ? 1 : 2);
-  const displayPath = (path: string) => path.replace(`${PROJECT}/`, '').replace(/^\/_[^/]+\/_\/_\//, '');
-  const stem = (path: string) => basename(path).replace(/\.so\b.*/, '');
-  const newLibraries = Object.keys(now).filter((path) => LIBRARY.test(path) && before[path] === undefined);
-  return Object.entries(before)
-    .filter(([, hash]) => !reported.has(hash))
-    .sort(([a], [b]) => rank(a) - rank(b))
-    .flatMap(([path, previous]) => {
-      const isReplaced = now[path] === undefined && LIBRARY.test(path);
-      const currentPath = isReplaced ? newLibraries.find((other) => stem(other) === stem(path)) : path;
-      const latest = currentPath === undefined ? undefined : now[currentPath];
-      if (latest === undefined || latest === previous) return [];
-      const newPath = currentPath === path ? '' : ` (${displayPath(currentPath!)})`;
-      return [
-        `${displayPath(path)} has changed: it was sha256:${previous}, and is now sha256:${latest}${newPath}`,
-      ];
-    });
 }
 
 /** Pairs each changed program of the recorded run with its replacement of the same name. */
@@ -143,6 +121,7 @@ function majorOf(version: string): string | undefined {
 }
 
 /** Returns the circumstances of a run that this process has performed. */
-export function runEnvironmentOf({ platform, servers, programs, files }: Outcome): RunEnvironment {
-  return { momus: VERSION, commit: COMMIT, node: process.version, platform, servers, programs, files };
+export function runEnvironmentOf({ spec, platform, servers, programs, files }: Outcome): RunEnvironment {
+  const entry = isPath(spec.system) ? resolve(spec.system) : undefined;
+  return { momus: VERSION, commit: COMMIT, node: process.version, platform, servers, programs, files, entry };
 }
