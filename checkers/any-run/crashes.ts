@@ -27,6 +27,8 @@ export interface Ends {
   /** The error message that the program gave at the first of these terminations. */
   readonly error: string;
   readonly formerError?: Anomaly['formerError'];
+  /** Set for a crash without a message, whose `error` is only its last output. */
+  readonly site?: { readonly error: string; readonly frames: readonly string[] } | undefined;
   readonly at?: string | undefined;
   /** The error with its location and Momus's explanation. */
   readonly description: string;
@@ -217,7 +219,7 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
   if (f === STOP) return { why: 'purpose', error: String(value), description: String(value), stack: [] };
   if (f !== CRASH && f !== EXIT && f !== CLIENT) return undefined;
   const end = (value ?? {}) as TerminationValue;
-  const { at, stack = [], log = [], process = 'a server', isChild, isDoubtful } = end;
+  const { at, stack = [], log = [], process = 'a server', isChild, isDoubtful, frames } = end;
   const { expected, excuse: kind } = withLegacyExcuse(end, error);
   const why = isUnsupportedEnd(f, error) ? 'unsupported' : expected === undefined ? 'mistake' : 'fault';
   const excuse = kind === 'awaited' && crashSignalOf(end) === undefined ? undefined : expected;
@@ -225,6 +227,11 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
   const description = explained(programError, end);
   const signal = fatalSignalOf(end);
   const ended = signal === undefined || description.includes(signal) ? '' : ` was ended by ${signal}`;
+  const place = frames?.length ? ` in ${frames.join(' < ')}` : '';
+  const site = frames && {
+    error: isChild ? `${process}: ${error}` : `${process} was ended by ${signal}`,
+    frames,
+  };
   if (f === EXIT)
     return {
       why,
@@ -234,7 +241,9 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
       hasCrashSignal: crashSignalOf(end) !== undefined,
       error: `${process}: ${programWordsIn(programError)}`,
       ...(end.formerError !== undefined && { formerError: `${process}: ${programWordsIn(end.formerError)}` }),
-      description: `${process}${ended}: ${description}`,
+      ...(site && { site }),
+      description:
+        ended === '' ? `${process}: ${description}${place}` : `${process}${ended}${place}: ${description}`,
       stack: log,
     };
   return {
@@ -270,6 +279,7 @@ interface TerminationValue extends Explanation, ExcuseFields {
   /** For an exit, the name of the process and the log lines that explain it. */
   readonly process?: string;
   readonly formerError?: string;
+  readonly frames?: readonly string[];
   readonly log?: readonly string[];
   readonly code?: number | null;
   readonly signal?: string | null;
@@ -285,7 +295,8 @@ const FRAME = /^\s*(?:at |File ").*|^[\w./%-][\w/%-]*\.\S+(?=\(.*\)$)/;
 
 function addToGroup(groups: Map<string, Group>, end: Termination, node: string, index: number): void {
   // Different bugs can have the same message.
-  const cause = [causeOf(end), ...end.stack.flatMap((line) => FRAME.exec(line) ?? [])].join('\n');
+  const frames = end.site?.frames ?? end.stack.flatMap((line) => FRAME.exec(line) ?? []);
+  const cause = [causeOf({ ...end, ...end.site }), ...frames].join('\n');
   let group = groups.get(cause);
   if (group === undefined) {
     group = { ...end, first: index, nodes: new Map(), count: 0 };
@@ -299,6 +310,7 @@ function addToGroup(groups: Map<string, Group>, end: Termination, node: string, 
 function anomalyOf({
   error,
   formerError,
+  site,
   at,
   description,
   stack,
@@ -312,6 +324,7 @@ function anomalyOf({
     ops: [first],
     error,
     ...(formerError && { formerError }),
+    ...(site && { ...site, formerError: error }),
     ...(at && { at }),
     stack,
   };

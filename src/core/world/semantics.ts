@@ -194,6 +194,8 @@ export interface Semantics {
   readonly killsSlowShutdowns: boolean;
   /** Events during healing are recorded at its end, and the restarts of healing are not recorded. */
   readonly delaysObservations: boolean;
+  /** Traced programs map the real `/etc/ld.so.cache`, whose size shifts their addresses, and may be preempted in the dynamic loader. */
+  readonly realLoaderCache: boolean;
   /** Galera's clients count each deadlock error of a commit as a definite failure. */
   readonly trustsDeadlocks: boolean;
   /** Final reads that diverge are not repeated. */
@@ -284,6 +286,7 @@ export const NEWEST: Semantics = {
   broadExitExcuses: false,
   killsSlowShutdowns: false,
   delaysObservations: false,
+  realLoaderCache: false,
   trustsDeadlocks: false,
   readsOnce: false,
   wording: [],
@@ -402,6 +405,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     broadExitExcuses: true,
     killsSlowShutdowns: true,
     delaysObservations: true,
+    realLoaderCache: true,
     trustsDeadlocks: true,
     readsOnce: true,
   }),

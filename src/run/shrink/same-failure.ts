@@ -1,11 +1,14 @@
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
-import { symptomKeyOf } from '../campaign/findings/symptoms.ts';
+import { formerKeyOf, symptomKeyOf } from '../campaign/findings/symptoms.ts';
 
 /** A failure that other runs may show too. */
 export interface Failure {
   /** See `Symptom.key`. Undefined for the errors that releases up to 0.3.0 stored, since they lack the fields for it. */
   readonly symptom: string | undefined;
+  /** For a crash: its symptom in runs of earlier releases, and in real time, where its frames are unknown. */
+  readonly formerSymptom?: string | undefined;
+  readonly framelessSymptom?: string | undefined;
   readonly checker: string;
   /** The kind of the anomaly. */
   readonly kind: string;
@@ -22,8 +25,14 @@ export interface Reported {
  * Commands that examine one run, such as `momus shrink`, also specify the checker and the kind of anomaly.
  */
 export function isSameFailure(wanted: Partial<Failure>, seen: Partial<Failure>): boolean {
-  return (['symptom', 'checker', 'kind'] as const).every(
-    (field) => wanted[field] === undefined || wanted[field] === seen[field],
+  const hasSymptom =
+    [undefined, seen.symptom, seen.formerSymptom, seen.framelessSymptom].includes(wanted.symptom) ||
+    (seen.symptom !== undefined && seen.symptom === wanted.framelessSymptom);
+  return (
+    hasSymptom &&
+    (['checker', 'kind'] as const).every(
+      (field) => wanted[field] === undefined || wanted[field] === seen[field],
+    )
   );
 }
 
@@ -49,6 +58,10 @@ export function failureOf({ verdict, anomaly }: Reported): Failure {
   const symptom = symptomKeyOf({ ...anomaly, loss: undefined }, verdict);
   return {
     symptom: isError(kind) && error === undefined ? undefined : symptom,
+    ...(anomaly.frames && {
+      formerSymptom: formerKeyOf({ anomalies: [anomaly] }),
+      framelessSymptom: symptomKeyOf({ ...anomaly, frames: [] }, verdict),
+    }),
     checker: verdict.checker,
     kind,
   };

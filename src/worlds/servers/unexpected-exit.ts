@@ -6,7 +6,7 @@ import { type Circumstances, judgeExit } from '../../core/ledger/exit-judge.ts';
 import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { bugReportIn } from './bug-report.ts';
-import { crashCause, lastLines, lastLoggedError } from './crash-cause.ts';
+import { type CrashCause, crashCause, lastLines, lastLoggedError } from './crash-cause.ts';
 import { ownMessageIn } from './own-message.ts';
 import { diagnosisIn } from './unsupported-features.ts';
 
@@ -19,6 +19,8 @@ export interface UnexpectedExit {
   readonly error: string;
   /** The banner or signal that releases up to 0.6.0 gave as `error`. */
   readonly formerError?: string | undefined;
+  /** Set for a crash without a message, which its signal and these top frames identify. Empty if the frames are unknown. */
+  readonly frames?: readonly string[] | undefined;
   /** The log lines that show what went wrong. */
   readonly log: readonly string[];
   /** For a traced process, the system calls that Momus has refused it. */
@@ -44,13 +46,14 @@ export function exitEvent(
   circumstances: Circumstances,
   extra: object = {},
 ): Observation & { readonly value: ExcuseFields } {
-  const { process, code, signal, log, thrown, error, formerError } = exit;
+  const { process, code, signal, log, thrown, error, formerError, frames } = exit;
   const value = {
     process,
     code,
     signal,
     log,
     ...(formerError !== undefined && thrown === undefined && { formerError }),
+    ...(frames && { frames }),
     ...thrown,
     ...extra,
     ...excuseFields(judgeExit(exit, circumstances)),
@@ -78,9 +81,18 @@ const LAST_LINES = 5;
 /** Signals that end a process from outside, or before it can log anything. */
 const SILENT_SIGNALS = ['SIGKILL', 'SIGSEGV', 'SIGBUS', 'SIGTERM', 'SIGINT', 'SIGHUP', 'SIGSYS', 'SIGXCPU'];
 
+/** Signals of a faulting instruction, which give a program no occasion for a message. */
+const FAULT_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGFPE'];
+
+/** Matches the report of a shell or a signal handler, which is the same for unrelated crashes. */
+const SIGNAL_REPORT = /Segmentation fault|\bgot signal \d/;
+
+/** How a process has ended, with its top frames if the world could observe them. */
+type End = Pick<UnexpectedExit, 'process' | 'code' | 'signal' | 'frames'>;
+
 /** Determines why a process exited, from its output since its start. */
 export function unexpectedExit(
-  end: Pick<UnexpectedExit, 'process' | 'code' | 'signal'>,
+  { frames, ...end }: End,
   output: string,
   {
     ignoresStackTraces,
@@ -105,27 +117,44 @@ export function unexpectedExit(
   const report = ignoresBugReports ? undefined : bugReportIn(output);
   const cause = report ?? (ignoresStackTraces ? lastLoggedError(output) : crashCause(output));
   const signal = signalOf(end);
+  const site = report === undefined && silentCrashOf({ ...end, frames }, cause, output);
   if (cause !== undefined && (cause.fatal || !SILENT_SIGNALS.includes(signal ?? ''))) {
     const { message, lines } = cause;
     const error = quotesCrashBanners ? undefined : ownMessageIn(output, message);
-    if (error === undefined) return { ...end, error: message, log: lines };
+    if (error === undefined) return { ...end, ...site, error: message, log: lines };
     const log = lines.some((line) => line.includes(error)) ? lines : [error, ...lines];
     return { ...end, error, formerError: message, log };
   }
   const log = lastLines(output, LAST_LINES);
-  return { ...end, error: lastLineText(log.at(-1)), log };
+  return { ...end, ...site, error: lastLineText(log.at(-1)), log };
+}
+
+/** Returns the frames of a crash, unless `cause` is its message rather than an earlier error that the program survived. */
+function silentCrashOf(
+  end: End,
+  cause: CrashCause | undefined,
+  output: string,
+): Pick<End, 'frames'> | undefined {
+  const { frames = [] } = end;
+  const isFault = FAULT_SIGNALS.includes(signalOf(end) ?? '');
+  // Without frames, the last line is the best evidence of why a program has aborted.
+  if (frames.length === 0) return isFault && !cause?.fatal ? { frames } : undefined;
+  if (cause === undefined || SIGNAL_REPORT.test(cause.message)) return { frames };
+  const isLast = lastLines(output, isFault ? 1 : 2).some((line) => line.includes(cause.message));
+  const isMessage = isFault ? cause.fatal && isLast : cause.fatal || isLast;
+  return isMessage ? undefined : { frames };
 }
 
 /** Describes the crash of a server's child process. The log shows the child's last words, and what its parent says about it. */
 export function childCrash(
-  end: Pick<UnexpectedExit, 'process' | 'code' | 'signal'>,
+  { frames, ...end }: End,
   { before, after }: { readonly before: string; readonly after: string },
 ): UnexpectedExit {
   const last = lastLines(before, 3);
   const next = lastLines(after.split('\n', 2).join('\n'), 2);
   const cause = SILENT_SIGNALS.includes(signalOf(end) ?? '') ? undefined : crashCause(last.join('\n'));
   const error = `a child process ${exitText(end)}${cause?.fatal ? `: ${cause.message}` : ''}`;
-  return { ...end, error, log: [...last, ...next] };
+  return { ...end, ...(frames?.length && !cause?.fatal && { frames }), error, log: [...last, ...next] };
 }
 
 /** Formats the exit code of a traced program as `exit code 1` or `exit code 139 (SIGSEGV)`. */

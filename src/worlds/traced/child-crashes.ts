@@ -29,7 +29,7 @@ export class ChildCrashes {
     this.sim = sim;
   }
 
-  add({ signal, isSignalledByParent, unsupported }: ChildDeath, program: CrashingProgram): void {
+  add({ signal, frames, isSignalledByParent, unsupported }: ChildDeath, program: CrashingProgram): void {
     const code = 128 + signal;
     const before = program.output().slice(-CRASH_OUTPUT);
     const report = (): void => {
@@ -37,7 +37,7 @@ export class ChildCrashes {
       const [, after = ''] = before === '' ? ['', program.output()] : program.output().split(before);
       const output = { before, after: after.slice(0, CRASH_OUTPUT) };
       program.report({
-        ...childCrash({ process: program.name, code, signal: null }, output),
+        ...childCrash({ process: program.name, code, signal: null, frames }, output),
         ...(unsupported !== null && {
           error: diagnosisText({ feature: unsupported, where: 'virtual time' }),
         }),

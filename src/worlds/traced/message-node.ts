@@ -16,7 +16,7 @@ import type { NetworkStack } from '../sim/sockets/network-stack.ts';
 import { blindSpotReporters } from './blind-spot-reporters.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { environmentOf, portablePath } from './environment.ts';
-import type { Job } from './kernel/job.ts';
+import { crashFramesOf, type Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import { resetModes } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
@@ -120,7 +120,7 @@ export class MessageNode {
       input: new ChannelEnd(input, null),
       onOutput: (stream, text) => (stream === 'stdout' ? read(text) : this.log.add(NODE, text)),
       onLine: (line) => sim.observer(lineObservation(location.id, line)),
-      onEnd: (code) => this.exited(code),
+      onEnd: (code) => this.exited(code, crashFramesOf(job, code)),
     };
     this.input = input;
     const { PATH: shellPath = '', HOME = '/' } = process.env;
@@ -132,12 +132,12 @@ export class MessageNode {
   }
 
   /** Reports an unexpected exit, and schedules a restart. */
-  private exited(code: number): void {
+  private exited(code: number, frames: readonly string[] | undefined): void {
     const { sim, location } = this.options;
     this.ended();
     this.diedOfUnsupported ||= diagnosisIn(this.log.of(NODE)) !== undefined;
     const { error, ...end } = unexpectedExit(
-      { process: NODE, code, signal: null },
+      { process: NODE, code, signal: null, frames },
       this.log.of(NODE),
       sim.semantics,
     );

@@ -15,7 +15,7 @@ import { InteractiveInput } from './descriptors/interactive-input.ts';
 import { allDisks } from './disk/all-disks.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
 import { INIT } from './kernel/files/process-files.ts';
-import { type Job, refusedTo } from './kernel/job.ts';
+import { crashFramesOf, type Job, refusedTo } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions, Pace } from './kernel/machine-options.ts';
 import { SIGKILL, signalFrom } from './kernel/signals.ts';
@@ -268,8 +268,8 @@ export class TracedHost implements Machine {
       },
       onEnd: (code) => {
         exitCode = code;
-        const { error, formerError, log } = unexpectedExit(
-          { process: job.name, code, signal: null },
+        const { error, formerError, frames, log } = unexpectedExit(
+          { process: job.name, code, signal: null, frames: crashFramesOf(job, code) },
           printed,
           this.sim.semantics,
         );
@@ -280,7 +280,7 @@ export class TracedHost implements Machine {
           const diedWithContainer =
             code === 128 + SIGKILL && machine.outerId !== INIT && !machine.processes.has(INIT);
           const why = diedWithContainer && !isFirst ? { excuse: CONTAINER_ENDED } : {};
-          const cause = { error: why.excuse?.text ?? error, formerError, log };
+          const cause = { error: why.excuse?.text ?? error, formerError, frames, log };
           listener.onEnd(host, running, {
             code,
             printed: cause,

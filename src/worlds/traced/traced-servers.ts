@@ -18,7 +18,7 @@ import { ChildCrashes } from './child-crashes.ts';
 import { isFrozen, sampleStacks } from './debug/stuck-stacks.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { serverEnvironmentOf } from './environment.ts';
-import { type Job, refusedTo } from './kernel/job.ts';
+import { crashFramesOf, type Job, refusedTo } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
 import { signalFrom } from './kernel/signals.ts';
@@ -136,6 +136,7 @@ export class TracedServers implements NodeServers {
             process: name,
             code,
             wasAsked,
+            frames: crashFramesOf(job, code),
             refused: refusedTo(job, sim.semantics),
           });
         },

@@ -7,7 +7,7 @@ export interface Scenario {
   /** The scenario's run with the oldest semantics must not replay if any one of these fields is flipped. */
   readonly fences: readonly (keyof Semantics)[];
   /** `image`: a container image with the program built from `probe.c`. Otherwise the program to build from `NAME.c`. */
-  readonly needs?: 'probe' | 'image' | 'ticks' | 'chown' | 'self' | 'tracing' | 'lock';
+  readonly needs?: 'probe' | 'image' | 'ticks' | 'chown' | 'self' | 'tracing' | 'lock' | 'loader';
   /** The name of a shared library to build from the same source. */
   readonly library?: string;
   /** Environment variables of Momus. */
@@ -42,6 +42,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'loop-delays': { command: './loop-delays.test.mjs --seed 1', fences: ['omitsLoopDelays'] },
   typescript: { command: './typescript.test.mjs --seed 1', fences: ['typescriptAsModules'] },
   executable: { command: `${PROGRAMS} executable`, fences: ['writableExecutables'], needs: 'self' },
+  loader: { command: './loader.test.mjs --seed 1', fences: ['realLoaderCache'], needs: 'loader' },
   localhost: { command: `${PROGRAMS} localhost`, fences: ['ipv6Localhost'] },
   indexing: { command: './indexing.test.mjs --seed 1 --interleave=1 --threads 1', fences: ['coarseTrials'] },
   reading: { command: `${PROGRAMS} reading`, fences: ['fixedListenTimeout'] },

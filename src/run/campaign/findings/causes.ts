@@ -150,14 +150,23 @@ function inTrial(variant: Variant, { verdicts }: Outcome): Variant[] {
   return triggerIn(verdicts)?.routes.map((request) => ({ ...variant, request })) ?? [variant];
 }
 
+/** The native frames of an interpreter, which are the same wherever a script aborts. */
+const INTERPRETER_FRAME = /^(_?Py|Perl_|rb_|zend_|node::|(lib)?(python|perl|ruby|php))/;
+
+/** The error that tells apart different bugs with one finding ID, if there is any. */
+function distinguishingError({ kind, message, error, formerError, frames }: Anomaly): string | undefined {
+  if (kind === 'never-recovered') return commonestErrorIn(message);
+  const isScriptAbort = error?.endsWith('SIGABRT') && frames?.some((frame) => INTERPRETER_FRAME.test(frame));
+  return isScriptAbort ? formerError : undefined;
+}
+
 /** The first anomaly of each kind and top frame. */
 function variantsOf(symptom: Symptom, anomalies: readonly Anomaly[], sourceLine: SourceReader): Variant[] {
   const variants = new Map<string, Variant>();
   for (const anomaly of anomalies) {
     const { kind, stack = [] } = anomaly;
     const frame = kind === 'crashed' ? topFrame(stack, sourceLine) : undefined;
-    // Different bugs leave a system stuck with different errors.
-    const error = kind === 'never-recovered' ? commonestErrorIn(anomaly.message) : undefined;
+    const error = distinguishingError(anomaly);
     const key = `${kind} ${frame}`;
     if (!variants.has(key))
       variants.set(key, {

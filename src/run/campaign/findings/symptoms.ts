@@ -113,8 +113,10 @@ export function symptomKeyOf(anomaly: Anomaly, verdict: Verdict): string {
   return identityOf(anomaly, verdict, () => '').key;
 }
 
-/** The key that releases up to 0.6.0 gave a crash, if it was different. */
-export function formerKeyOf({ anomalies: [{ formerError }] }: Symptom): string | undefined {
+/** The key that earlier releases gave a crash, if it was different. */
+export function formerKeyOf({
+  anomalies: [{ formerError }],
+}: Pick<Symptom, 'anomalies'>): string | undefined {
   return formerError === undefined ? undefined : `crashed ${normalized(formerError)}`;
 }
 
@@ -128,7 +130,8 @@ type Identity = Pick<Symptom, 'key' | 'isSpecific'>;
 function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader): Identity {
   const { kind, subtype, conflict, error = '', at } = anomaly;
   if (verdict.checker === 'promises') return { key: `${INVARIANT}${kind}`, isSpecific: false };
-  if (kind === 'crashed') return { key: `crashed ${normalized(located(error, at))}`, isSpecific: true };
+  if (kind === 'crashed')
+    return { key: `crashed ${normalized(located(error, at))}${placeOf(anomaly)}`, isSpecific: true };
   if (kind === 'failed') {
     // Assertions often share a message, and line numbers change. The text of the failing line distinguishes them.
     const message = normalized(located(error.replace(/"[^"]*"|'[^']*'/g, '""'), at));
@@ -145,11 +148,17 @@ function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader
  */
 export function summaryOf({ key }: Symptom, anomaly: Anomaly): { summary: string; isQuoted?: true } {
   const { kind, subtype, message, error, at } = anomaly;
-  if (kind === 'crashed') return { summary: located(firstLine(error ?? ''), at), isQuoted: true };
+  if (kind === 'crashed')
+    return { summary: located(firstLine(error ?? ''), at) + placeOf(anomaly), isQuoted: true };
   if (kind === 'failed' || key.startsWith(INVARIANT)) return { summary: firstLine(message) };
   if (error !== undefined) return { summary: message, isQuoted: true };
   const definition = own(ANOMALIES as Readonly<Record<string, string>>, kind) ?? firstLine(message);
   return { summary: subtype === undefined ? definition : `${definition} (${subtype})` };
+}
+
+/** The frames of a crash without a message. They are not normalized: in a stripped program, only their numbers differ. */
+function placeOf({ frames = [] }: Anomaly): string {
+  return frames.length === 0 ? '' : ` in ${frames.join(' < ')}`;
 }
 
 function located(text: string, at: string | undefined): string {

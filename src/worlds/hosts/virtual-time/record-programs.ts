@@ -98,6 +98,7 @@ function crashOf(
       process,
       code,
       log,
+      ...(printed?.frames && { frames: printed.frames }),
       ...(printed?.formerError && { formerError: printed.formerError }),
       ...excuseFields(excuse),
       ...hintFor(why),

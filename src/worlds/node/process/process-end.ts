@@ -39,6 +39,7 @@ export interface ProcessEnd {
   /** The cause of the exit as parsed from the process's output, if no exception was seen. */
   readonly printed?: {
     readonly error: string;
+    readonly frames?: readonly string[] | undefined;
     readonly formerError?: string | undefined;
     readonly log: readonly string[];
   };

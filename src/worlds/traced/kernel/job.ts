@@ -26,6 +26,8 @@ export interface Job {
   refused?: Set<string>;
   /** The tail of the output, which may show why the job failed. */
   finalOutput?: FinalOutput;
+  /** The latest death of one of its processes by a crash signal, with the top frames. */
+  lastCrash?: { readonly signal: number; readonly frames: readonly string[] };
   onOutput(stream: 'stdout' | 'stderr', text: string): void;
   /** Called when a process of the job opens a file of the real machine or of an image for reading. */
   onOpen?(path: string): void;
@@ -44,9 +46,15 @@ export function refusedTo({ refused = new Set() }: Job, { terseExitErrors }: Sem
   return terseExitErrors ? [] : [...refused];
 }
 
+/** The top frames of the crash behind an exit code. A wrapper such as a shell exits with the code of its crashed child. */
+export function crashFramesOf({ lastCrash }: Job, code: number): readonly string[] | undefined {
+  return lastCrash?.signal === code - 128 ? lastCrash.frames : undefined;
+}
+
 /** The death of a child process by one of `CRASH_SIGNALS`. */
 export interface ChildDeath {
   readonly signal: number;
+  readonly frames?: readonly string[] | undefined;
   /** Whether its parent, or an earlier ancestor, sent the signal. */
   readonly isSignalledByParent: boolean;
   /** The unsupported feature that caused the death, or null. */

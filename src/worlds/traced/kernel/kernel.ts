@@ -211,6 +211,7 @@ export interface Process {
     readonly isStopping?: boolean;
     readonly isCommand?: boolean | undefined;
     readonly preload?: string | undefined;
+    lastCrash?: { readonly signal: number; readonly frames: readonly string[] };
     onOpen?(path: string): void;
   };
   /** The number of upcoming short sleeps that end on time (`short-sleeps.ts`). */

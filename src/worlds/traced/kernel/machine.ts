@@ -155,6 +155,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
         root,
         cores: options.cores,
         run,
+        padsLoaderCache: !sim.semantics.realLoaderCache,
         prefersIpv6: sim.semantics.ipv6Localhost,
       },
       () => this.processes.values(),

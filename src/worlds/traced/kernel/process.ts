@@ -17,7 +17,7 @@ import { ERRNO } from './errno.ts';
 import { INIT } from './files/process-files.ts';
 import type { Futexes } from './futexes.ts';
 import { WAITING_FOR_CHILDREN } from './interruptions.ts';
-import type { Job } from './job.ts';
+import { crashFramesOf, type Job } from './job.ts';
 import {
   HANDLED,
   type Kernel,
@@ -383,7 +383,8 @@ export class LinuxProcess implements Process {
   private reportCrash(signal: number, unsupported: string | null): void {
     if (!CRASH_SIGNALS.has(signal)) return;
     const isSignalledByParent = this.signals.fromAncestors.has(signal);
-    this.job.onChildCrash?.({ signal, isSignalledByParent, unsupported });
+    const frames = crashFramesOf(this.job, 128 + signal);
+    this.job.onChildCrash?.({ signal, frames, isSignalledByParent, unsupported });
   }
 
   private forget(thread: LinuxThread): void {

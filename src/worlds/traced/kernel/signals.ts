@@ -65,6 +65,11 @@ export function signalFrom(sender: Identity | null, number: number, code: number
   return { number, info };
 }
 
+/** The ID of the process that has sent a signal, or 0 for the kernel. */
+export function senderOf({ info }: Signal): number {
+  return info.readInt32LE(16);
+}
+
 /** Creates the signal of a POSIX timer (timer_create(2)). `value` is the 8-byte `sigval`. */
 export function signalOfTimer(timer: number, number: number, value: Uint8Array): Signal {
   const info = Buffer.alloc(SI_MAX_SIZE);

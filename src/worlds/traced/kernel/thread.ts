@@ -1,11 +1,13 @@
+import { CRASH_SIGNALS } from '../../../../histories/excuses.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { invariant } from '../../../core/faults/invariant.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { MAX_FREE_CALLS } from '../../sim/free-calls.ts';
+import { CrashSite, type SignalOrigin } from '../debug/crash-site.ts';
 import { StreamDescription } from '../descriptors/stream.ts';
 import { Registers } from '../processors/registers.ts';
-import { describePlace } from '../sites/call-stack.ts';
+import { describePlace, isInLoader } from '../sites/call-stack.ts';
 import { answerInstruction, skipPause } from '../trace/answer-instruction.ts';
 import { CALL, CALL_NAMES, numbersOf } from '../trace/calls.ts';
 import { setUpProgram } from '../trace/launch.ts';
@@ -16,7 +18,7 @@ import { endStepping, step } from '../trace/stepping.ts';
 import { SIGXCPU, type Stop } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
 import { HANDLED, type Outcome, type Thread, WAITS } from './kernel.ts';
-import { bitOf, FAULTS, type Signal } from './signals.ts';
+import { bitOf, FAULTS, type Signal, senderOf } from './signals.ts';
 import { BusyTime } from './time/busy-time.ts';
 import { endlessLoop, MAX_SPINS, SpinWatch } from './time/spin-watch.ts';
 import type { Credentials } from './users/credentials.ts';
@@ -65,6 +67,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   private freeCalls = 0;
   /** The number of clock reads in the latest time slice. */
   private clockReads = 0;
+  private readonly crashSite = new CrashSite();
   private readonly place = (): string => describePlace(this);
 
   /** Schedules the start of a new thread. */
@@ -122,7 +125,10 @@ export class LinuxThread extends WaitingThread implements Thread {
     }
     this.isInLoop = false;
     const instructions = isSignalled ? 0 : machine.scheduler.switchAfter();
-    const stop = instructions === 0 ? tracee.run() : step(tracee, instructions);
+    // The number of instructions in the loader depends on which libraries are installed.
+    const isPreempted =
+      instructions > 0 && (machine.semantics.realLoaderCache || !outside(() => isInLoader(this)));
+    const stop = isPreempted ? step(tracee, instructions) : tracee.run();
     if (stop !== null) this.follow(stop, began);
     else this.sleep(this.ranFor(began) + this.wakeTime() + machine.scheduler.awayFor(), this.goStep);
   }
@@ -208,6 +214,7 @@ export class LinuxThread extends WaitingThread implements Thread {
       if (stop === 'call') {
         if (this.activeHandlers > 0 && this.callInRegisters === CALL.rt_sigreturn) {
           this.activeHandlers--;
+          this.crashSite.onHandlerReturn();
           stop = tracee.resume('syscall');
           if (stop !== 'syscall') continue;
           this.loopPreemptions = 0;
@@ -293,7 +300,7 @@ export class LinuxThread extends WaitingThread implements Thread {
       const signal = isOurs || (bitOf(tracee.signal) & FAULTS) === 0n ? 0 : tracee.signal;
       // A blocked fault signal kills the process.
       const isCatchable = (bitOf(signal || 1) & blockedBy(tracee)) === 0n;
-      if (signal !== 0 && !this.survives(signal, isCatchable)) return;
+      if (signal !== 0 && !this.survives(signal, 'fault', isCatchable)) return;
       stop = tracee.run(signal);
     }
   }
@@ -322,20 +329,23 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.delivery = null;
     this.tracee.describeSignal(signal.info);
     const handlerMask = blocked | actions.blockedBy(signal.number);
-    if (!this.survives(signal.number)) return false;
+    if (!this.survives(signal.number, senderOf(signal) === this.process.id ? 'self' : 'other')) return false;
     // Linux sets up the frames of all pending handlers before the first handler runs.
     this.raise(handlerMask);
     return true;
   }
 
   /** Returns true if a handler catches the signal. Otherwise terminates the process. */
-  private survives(signal: number, isCatchable = true): boolean {
+  private survives(signal: number, origin: SignalOrigin, isCatchable = true): boolean {
     const { process, tracee } = this;
     if (isCatchable && process.signals.actions.effectOf(signal) === 'handler') {
       process.signals.actions.handled(signal);
       this.activeHandlers++;
+      this.crashSite.onHandler(this, signal, origin);
       return true;
     }
+    if (CRASH_SIGNALS.has(signal))
+      process.job.lastCrash = { signal, frames: this.crashSite.framesAtDeath(this, signal, origin) };
     process.machine.runState.beforeDeath?.(this, { signal });
     // The real kernel kills all threads, and reports this thread's exit only after the others have been reaped.
     process.releaseLocks();

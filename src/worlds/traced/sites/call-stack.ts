@@ -3,6 +3,7 @@ import { lastAtMost } from '../../../core/binary-search.ts';
 import { nameHash } from '../../../core/coverage/feature-hash.ts';
 import { regionsOf } from '../../../core/runtime/regions.ts';
 import type { Process, Thread } from '../kernel/kernel.ts';
+import type { Registers } from '../processors/registers.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { CodeFile } from '../symbols/code-file.ts';
 import { demangle } from '../symbols/demangle.ts';
@@ -57,19 +58,56 @@ const mappingCache = new WeakMap<
  * pointers. Stops at generated code.
  */
 export function callStack(thread: Caller): Frame[] {
-  const { registers } = thread.tracee;
+  const position = positionIn(thread.tracee.registers);
+  return unwind(thread, { ...position, pc: originalCounter(thread, position.pc) }, MAX_FRAMES, 'at');
+}
+
+/** The registers from which a stack is unwound. */
+export interface Position {
+  readonly pc: number;
+  readonly sp: number;
+  readonly fp: number;
+}
+
+/** The position of a thread at any ptrace stop. */
+export function positionOf({ tracee }: Caller): Position {
+  return positionIn(tracee.readRegisters());
+}
+
+function positionIn(registers: Registers): Position {
+  const { counter, stack } = PROCESSOR.registers;
+  return { pc: registers.get(counter), sp: registers.get(stack), fp: registers.get(FRAME_POINTER) };
+}
+
+/** Returns the frames of a thread that a signal has interrupted at a position. */
+export function stackAt(thread: Caller, { pc, sp, fp }: Position, depth: number): Frame[] {
+  return withFreshMappings(thread, () => {
+    // After a call through a bad pointer, only the return address is known.
+    if (IS_X86 && mappingAt(thread, pc, 0) === undefined)
+      return unwind(thread, { pc: stackReader(thread)(sp) ?? 0, sp: sp + 8, fp }, depth, 'search');
+    return unwind(thread, { pc: originalCounter(thread, pc) + 1, sp, fp }, depth, 'search');
+  });
+}
+
+/** Whether a stopped thread is in glibc's dynamic loader. */
+export function isInLoader(thread: Caller): boolean {
+  const pc = originalCounter(thread, positionOf(thread).pc);
+  return /^ld-(linux|\d)/.test(mappingAt(thread, pc, 0)?.module ?? '');
+}
+
+function unwind(thread: Caller, from: Position, depth: number, lookUp: 'at' | 'search'): Frame[] {
   const word = stackReader(thread);
   const frames: Frame[] = [];
-  let pc: number | null = originalCounter(thread);
-  let sp = registers.get(PROCESSOR.registers.stack);
-  let fp: number | null = registers.get(FRAME_POINTER);
-  while (pc !== null && frames.length < MAX_FRAMES) {
+  let pc: number | null = from.pc;
+  let { sp } = from;
+  let fp: number | null = from.fp;
+  while (pc !== null && frames.length < depth) {
     // Look up `pc - 1`: a return address follows its call, which may be the last instruction of a function.
     const mapping = mappingAt(thread, pc - 1, frames.length);
     if (mapping === undefined || mapping.path === '') break;
     const offset = pc - 1 - mapping.start + mapping.offset;
     mapping.file ??= CodeFile.open(mapping.path);
-    const place = mapping.file.at(offset);
+    const place = mapping.file[lookUp](offset);
     const { module } = mapping;
     frames.push({ module, moduleHash: nameHash(module), offset, function: place.function });
     const rule: FrameRule | 'unknown' = (IS_X86 ? place.rule : null) ?? BY_FRAME_POINTER;
@@ -83,21 +121,28 @@ export function callStack(thread: Caller): Frame[] {
   return frames;
 }
 
-/**
- * Describes the innermost frames of a stopped thread, as in `spin < main`. The cached mappings stay as they are, since they affect the
- * sites of later calls.
- */
+/** Describes the innermost frames of a stopped thread, as in `spin < main`. */
 export function describePlace(thread: Caller): string {
-  const cached = mappingCache.get(thread.process);
-  mappingCache.delete(thread.process);
   thread.tracee.readRegisters();
-  const frames = callStack(thread).slice(0, DESCRIBED_FRAMES);
-  if (cached === undefined) mappingCache.delete(thread.process);
-  else mappingCache.set(thread.process, cached);
-  const names = frames.map((frame) =>
-    frame.function === null ? `${frame.module}+0x${frame.offset.toString(16)}` : demangle(frame.function),
-  );
-  return names.join(' < ') || 'generated code or the vDSO';
+  const frames = withFreshMappings(thread, () => callStack(thread)).slice(0, DESCRIBED_FRAMES);
+  return frames.map(frameName).join(' < ') || 'generated code or the vDSO';
+}
+
+/** A frame's function or, in a stripped file, its offset. */
+export function frameName(frame: Frame): string {
+  return frame.function === null
+    ? `${frame.module}+0x${frame.offset.toString(16)}`
+    : demangle(frame.function);
+}
+
+/** The cached mappings stay as they are, since they affect the sites of later calls. */
+function withFreshMappings({ process }: Caller, read: () => Frame[]): Frame[] {
+  const cached = mappingCache.get(process);
+  mappingCache.delete(process);
+  const frames = read();
+  if (cached === undefined) mappingCache.delete(process);
+  else mappingCache.set(process, cached);
+  return frames;
 }
 
 const BY_FRAME_POINTER: FrameRule = { base: 'rbp', offset: 16, savedRbp: -16 };
@@ -106,8 +151,7 @@ const BY_FRAME_POINTER: FrameRule = { base: 'rbp', offset: 16, savedRbp: -16 };
  * Returns the address after the system call in the original program. In a fast-path stub, it follows the jump back, which may come
  * after a `cmp rax, imm32`.
  */
-function originalCounter(thread: Caller): number {
-  const pc = thread.tracee.registers.get(PROCESSOR.registers.counter);
+function originalCounter(thread: Caller, pc: number): number {
   if (!IS_X86 || mappingAt(thread, pc - 1, 0)?.path !== '') return pc;
   const code = thread.read(pc, 11);
   const jump = code.length === 11 && code.readUInt16LE(0) === 0x3d48 ? 6 : 0;

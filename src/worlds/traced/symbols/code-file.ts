@@ -61,13 +61,19 @@ export class CodeFile {
     return place;
   }
 
-  private lookUp(fileOffset: number): CodeInfo {
+  /** Like `at`, but slower: it also finds unwind rules that have no index. */
+  search(fileOffset: number): CodeInfo {
+    return unlessDamaged(UNKNOWN, () => this.lookUp(fileOffset, true));
+  }
+
+  private lookUp(fileOffset: number, searches = false): CodeInfo {
     const { tables } = this;
     const segment = tables?.segments.find(({ at, length }) => fileOffset >= at && fileOffset < at + length);
     if (tables === null || segment === undefined) return UNKNOWN;
     const address = fileOffset - segment.at + segment.address;
     const symbol = tables.go?.at(address) ?? tables.symbols.at(address);
-    return { function: symbol?.name ?? null, rule: tables.frames.ruleAt(address) };
+    const rule = tables.frames.ruleAt(address) ?? (searches ? tables.frames.searchRule(address) : null);
+    return { function: symbol?.name ?? null, rule };
   }
 }
 

@@ -66,7 +66,7 @@ export class FrameTable {
       elf.sections.find((section) => section.name === name),
     );
     this.index = index && frames ? elf.read(index) : Buffer.alloc(0);
-    this.frames = index && frames ? elf.read(frames) : Buffer.alloc(0);
+    this.frames = frames ? elf.read(frames) : Buffer.alloc(0);
     this.indexAddress = index?.address ?? 0;
     this.framesAddress = frames?.address ?? 0;
   }
@@ -76,13 +76,30 @@ export class FrameTable {
    * registers other than rsp and rbp.
    */
   ruleAt(address: number): FrameRule | 'unknown' | null {
-    const { index, frames, indexAddress } = this;
+    const { index, indexAddress } = this;
     if (index.length < 12 || index.readUInt32LE(0) !== HEADER_ENCODINGS) return null;
     const startOf = (i: number) => indexAddress + index.readInt32LE(12 + 8 * i);
     const entry = lastAtMost(index.readUInt32LE(8), startOf, address);
     if (entry < 0) return null;
     const fde = indexAddress + index.readInt32LE(16 + 8 * entry) - this.framesAddress;
-    const distance = address - startOf(entry);
+    return this.ruleIn(fde, address - startOf(entry));
+  }
+
+  /** Like `ruleAt`, but walks through all records. Static programs may lack the sorted index. */
+  searchRule(address: number): FrameRule | 'unknown' | null {
+    const { frames, framesAddress } = this;
+    for (let at = 0; at + 16 <= frames.length; at += 4 + frames.readUInt32LE(at)) {
+      const isFde = frames.readUInt32LE(at) > 0 && frames.readUInt32LE(at + 4) > 0;
+      const start = framesAddress + at + 8 + frames.readInt32LE(at + 8);
+      const rule = isFde && address >= start ? this.ruleIn(at, address - start) : null;
+      if (rule !== null) return rule;
+    }
+    return null;
+  }
+
+  /** The rule at `distance` bytes into the function of an FDE. */
+  private ruleIn(fde: number, distance: number): FrameRule | 'unknown' | null {
+    const { frames } = this;
     if (distance >= frames.readUInt32LE(fde + 12)) return null;
 
     const cie = fde + 4 - frames.readUInt32LE(fde + 4);

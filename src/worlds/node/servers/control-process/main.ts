@@ -103,9 +103,9 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     checkIntegrity: (done) => respond(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
     killed: (node) => cluster.noteKill(node),
     exited(node, end) {
-      const { process, code, error, wasAsked, refused }: EndedServer = JSON.parse(end);
+      const { process, code, error, wasAsked, refused, frames }: EndedServer = JSON.parse(end);
       const exit = unexpectedExit(
-        { process, code, signal: null },
+        { process, code, signal: null, frames },
         simulation.printed(node, process),
         task.semantics,
       );

@@ -98,6 +98,8 @@ export interface EndedServer {
   readonly code: number;
   /** The uncaught exception, if any. */
   readonly error?: PlainError | undefined;
+  /** The top frames, if a traced process has crashed. */
+  readonly frames?: readonly string[] | undefined;
   /** The system calls that Momus has refused it. */
   readonly refused?: readonly string[];
   /** Whether it had been sent a stop signal. */

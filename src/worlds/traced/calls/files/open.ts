@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { isWritable, tryLstat, tryStat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
+import { LOADER_CACHE } from '../../kernel/files/loader-cache.ts';
 import { O_ACCMODE, O_CREAT, O_EXCL, O_TMPFILE, O_TRUNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
 import { isBelow } from '../../kernel/files/paths.ts';
 import { isOnPseudoFs } from '../../kernel/files/private-directories.ts';
@@ -95,6 +96,9 @@ function noteOpened(thread: Thread, pathArg: number): void {
   const { files, runState, cpuid } = thread.process.machine;
   const file = resolvedFile(thread, pathArg);
   if (file?.isFile && /\.(so(\.[\d.]+)?|node)$/.test(file.real)) cpuid?.onLibrary(thread.process);
+  // Unlike the loader, `ldconfig -p` passes on the whole content of the cache.
+  if (file?.real.endsWith(LOADER_CACHE) && !files.hasRoot && thread.process.program.includes('ldconfig'))
+    runState.inputs.opened.add(LOADER_CACHE);
   if (file?.isFile !== true || isBelow(file.real, dirname(files.folder)) || isOnPseudoFs(file.real)) return;
   thread.process.job.onOpen?.(file.real);
   // Do not record the files of an image, because its digest identifies them.

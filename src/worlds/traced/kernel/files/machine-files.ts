@@ -13,6 +13,7 @@ import { FileOwners, ownedByRoot, type RealFile } from '../users/file-owners.ts'
 import type { Ownership } from '../users/permissions.ts';
 import { type FileTime, type FileTimes, VirtualFileTimes } from './file-times.ts';
 import { HostFiles } from './host-files.ts';
+import { copyLoaderCache, LOADER_CACHE } from './loader-cache.ts';
 import type { MachineFilesOptions } from './machine-files-options.ts';
 import { mountTables, REAL_MOUNTS } from './mount-tables.ts';
 import { type FoundPath, isBelow, type LookupOptions, Paths } from './paths.ts';
@@ -62,7 +63,7 @@ export class MachineFiles {
   /** The real directories that correspond to the root directory, the most specific first. */
   private readonly prefixes: readonly string[];
   private readonly isShared: boolean;
-  private readonly synthetic: ReadonlyMap<string, string>;
+  private readonly synthetic: Map<string, string>;
   private readonly inodes = new Map<string, number>();
   private lastInode = 0;
   private readonly realStart = BigInt(Math.floor(outside(() => Date.now()) / 1e3)) - 1n;
@@ -86,7 +87,19 @@ export class MachineFiles {
 
   /** `processes` lists the live processes. */
   constructor(
-    { folder, name, address, date, now, isShared, root, cores = 1, run, prefersIpv6 }: MachineFilesOptions,
+    {
+      folder,
+      name,
+      address,
+      date,
+      now,
+      isShared,
+      root,
+      cores = 1,
+      run,
+      prefersIpv6,
+      padsLoaderCache,
+    }: MachineFilesOptions,
     processes: () => Iterable<ProcessInfo & SocketHolder>,
   ) {
     this.folder = folder;
@@ -119,6 +132,9 @@ export class MachineFiles {
         mkdirSync(dirname(file), { recursive: true });
         writeFileSync(file, content);
       }
+      const cache = join(folder, SYNTHETIC, LOADER_CACHE);
+      if (padsLoaderCache && root === undefined && copyLoaderCache(cache))
+        this.synthetic.set(LOADER_CACHE, cache);
     });
     this.paths = new Paths(
       // Listing /proc generates the files of all processes. Merely traversing it must not.
