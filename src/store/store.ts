@@ -117,10 +117,13 @@ export class Store {
     });
   }
 
-  /** Stores the spec of a run that produced nothing else, and returns its ID. */
-  keepSpec(spec: TestSpec): string {
+  /** Stores the spec and the logs of a run that has no history, and returns its ID. */
+  keepSpec(spec: TestSpec, logs: Logs = {}): string {
     const folder = this.begin(spec);
-    withStoreErrors(this.folder, () => folder.close());
+    withStoreErrors(this.folder, () => {
+      folder.close();
+      writeLogs(folder.path, logs);
+    });
     return folder.id;
   }
 

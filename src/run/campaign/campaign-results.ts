@@ -3,6 +3,7 @@ import type { Campaign, Cell } from '../../core/spec/campaign/campaign.ts';
 import { cellId, plainCell } from '../../core/spec/campaign/cell-id.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
+import { MILLISECOND } from '../../core/world/nanos.ts';
 import { CampaignFolder } from '../../store/campaign-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { SiteTables } from '../explore/site-tables.ts';
@@ -60,7 +61,11 @@ export class CampaignResults {
       this.isGeneral,
       known,
     );
-    this.reductions = new ReductionQueue(this.tally.findings, store);
+    const total = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
+    this.reductions = new ReductionQueue(this.tally.findings, store, {
+      total,
+      left: () => total - this.elapsed,
+    });
     this.sites = new SiteTables(store.folder);
     // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
     this.scheduler = new Scheduler(this.cells, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
@@ -217,16 +222,16 @@ export class CampaignResults {
   }
 
   /** Stores a failing run and returns its ID. Returns undefined if the run's index line is enough to reproduce it. */
-  private keep({ line, whole }: RunReport, { spec }: Chunk): string | undefined {
+  private keep({ line, whole, logs }: RunReport, { spec }: Chunk): string | undefined {
     const changed = hasNonFlagSettings(spec);
     if (whole !== undefined)
       return this.store.keep(whole.outcome, whole.history, {
         trial: changed ? line.trial : undefined,
         logs: whole.logs,
       });
-    if (line.isHang) return this.store.keepSpec({ ...spec, seed: line.seed });
+    if (line.isHang) return this.store.keepSpec({ ...spec, seed: line.seed }, logs);
     // Store the spec of a crashed steered run, because its seed alone does not reproduce it.
-    return changed && line.valid === 'crashed' ? this.store.keepSpec(spec) : undefined;
+    return changed && line.valid === 'crashed' ? this.store.keepSpec(spec, logs) : undefined;
   }
 
   private count({ seen: _, ...line }: RunSummary): Finding[] {

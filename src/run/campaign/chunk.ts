@@ -67,6 +67,8 @@ export interface RunSummary extends Evidence {
   readonly causes?: readonly Cause[] | undefined;
   /** Set if the run is a trial of a reduction, and so does not count as a run of the campaign. */
   readonly isTrial?: true | undefined;
+  /** Set if that trial has measured the failover time. */
+  readonly isProbe?: true | undefined;
   /** The number of trials, if the run stands for a search. */
   readonly trials?: number | undefined;
   /** Set if a search was stopped before it had confirmed this finding. */
@@ -93,6 +95,8 @@ export interface RunReport {
   readonly line: RunSummary;
   /** The outcome and history, if the run did not pass. */
   readonly whole?: WholeRun | undefined;
+  /** The servers' logs of a run without a verdict. */
+  readonly logs?: Logs | undefined;
   /** The fault sites that it reached, if a nemesis watched them. */
   readonly sites?: SiteVisits | undefined;
   /** The other findings of a search of interleavings. They do not count as runs. */

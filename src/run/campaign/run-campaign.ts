@@ -244,7 +244,10 @@ export class CampaignRun extends CampaignResults {
       const chunk = { cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true, maxTime };
       const [report] = this.isStopped ? [] : await executor.perform(chunk);
       if (report?.line.valid === false || report?.line.valid === 'crashed')
-        this.announce(this.storeExtraFailures([report], chunk), listener);
+        this.announce(
+          this.storeExtraFailures([{ ...report, line: { ...report.line, isProbe: true } }], chunk),
+          listener,
+        );
       return report?.line.valid === 'crashed' ? undefined : report?.line;
     });
   }

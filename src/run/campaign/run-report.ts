@@ -22,11 +22,17 @@ export function reportsOf(chunk: Origin, results: readonly SearchResult[]): RunR
   return results.flatMap((result) => {
     if (result.state === 'stopped') return [];
     if (result.state === 'judged') return [judgedReport(chunk, result)];
-    const { seed, error, blame, isHang } = result;
+    const { seed, error, blame, isHang, logs } = result;
     if (blame === 'disk')
       throw new StoreError(`a run failed because of a disk error on ${hostname()}: ${error}`);
     const mistake = blame === 'user' ? ({ mistake: true } as const) : {};
-    return [{ line: { ...crashLine(chunk, seed, error), ...mistake, ...(isHang && { isHang }) }, took: 0 }];
+    return [
+      {
+        line: { ...crashLine(chunk, seed, error), ...mistake, ...(isHang && { isHang }) },
+        took: 0,
+        ...(logs && { logs }),
+      },
+    ];
   });
 }
 

@@ -19,9 +19,9 @@ export class StoppedRuns {
   }
 
   /** Lists a run. If the time limit has stopped it while it hung, returns the report of that failure instead. */
-  add(chunk: Chunk, { seed, stall }: StoppedRun, isOverdue: boolean): RunReport[] {
+  add(chunk: Chunk, { seed, stall, logs }: StoppedRun, isOverdue: boolean): RunReport[] {
     if (isOverdue && stall !== undefined && stall.cpuTime >= this.hangThreshold(chunk.cell))
-      return [{ line: { ...crashLine(chunk, seed, stall.error), isHang: true }, took: 0 }];
+      return [{ line: { ...crashLine(chunk, seed, stall.error), isHang: true }, took: 0, logs }];
     this.all.push({ cell: chunk.cell, seed, trial: chunk.trial });
     return [];
   }

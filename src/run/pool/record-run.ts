@@ -57,7 +57,8 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
         : snapshotUseOf(resolved, task.isTrial === true, task.lastSeed ?? task.seeds.at(-1));
     const storesLogs = keep === 'failures' && !isMutant;
     const wantsLogs =
-      (task.bringsLogs === true || storesLogs) && resolved.kind === 'system' && resolved.servers;
+      (task.bringsLogs === true || storesLogs) &&
+      (resolved.kind === 'system' ? resolved.servers : !repeatable);
     if (wantsLogs && (snapshots === undefined || snapshots === 'none')) logs = new ReturnedLogs();
     const folder = logs?.folder ?? recorder.path;
     const performed = await performTest(resolved, {
@@ -80,8 +81,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const { crash, isFromSnapshot } = performed;
     // Complete logs are not worth the cost of repeating a livelock.
     const readLogs = (maxBytes?: number) => logs?.read(maxBytes) ?? performed.livelockLogs;
-    const lacksLogs =
-      wantsLogs && logs === undefined && outcome.valid === false && performed.livelockLogs === undefined;
+    const lacksLogs = wantsLogs && logs === undefined && performed.livelockLogs === undefined;
     if ((isFromSnapshot || lacksLogs) && outcome.valid !== true && !task.isTrial)
       return await recordRun(
         seed,
@@ -121,7 +121,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     return { ...common, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {
     if (isStopped(task.signs) && !(error instanceof InvariantError))
-      return { state: 'stopped', seed, run: recorder.run, ...(stall && { stall }) };
+      return { state: 'stopped', seed, run: recorder.run, ...(stall && { stall, logs: logs?.read() }) };
     const message =
       describeError(error) + (unconfirmed === undefined ? '' : `\n${seenFromSnapshot(unconfirmed)}`);
     recorder.fail(message);
@@ -130,6 +130,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
       seed,
       error: message,
       blame: blameOf(error),
+      ...(logs && { logs: logs.read() }),
       run: recorder.run,
       ...((stall?.cpuTime ?? 0) >= LONG_STALL && { isHang: true }),
     };

@@ -11,21 +11,26 @@ const MAX_LOG_BYTES = 2 ** 20;
 export class ReturnedLogs {
   readonly folder = mkdtempSync(join(tmpdir(), 'momus-logs-'));
 
-  read(maxBytes = MAX_LOG_BYTES): Logs {
-    const root = join(this.folder, 'logs');
-    const entries = existsSync(root) ? readdirSync(root, { recursive: true, withFileTypes: true }) : [];
-    return Object.fromEntries(
-      entries
-        .filter((entry) => entry.isFile())
-        .map(({ parentPath, name }) => join(parentPath, name))
-        .map((file) => [
-          relative(root, file).replaceAll(sep, '/'),
-          readFileSync(file).subarray(-maxBytes).toString(),
-        ]),
-    );
+  read(maxBytes?: number): Logs {
+    return readLogs(this.folder, maxBytes);
   }
 
   remove(): void {
     removeTree(this.folder);
   }
+}
+
+/** Reads the end of each file below a directory's `logs/`. */
+export function readLogs(folder: string, maxBytes = MAX_LOG_BYTES): Logs {
+  const root = join(folder, 'logs');
+  const entries = existsSync(root) ? readdirSync(root, { recursive: true, withFileTypes: true }) : [];
+  return Object.fromEntries(
+    entries
+      .filter((entry) => entry.isFile())
+      .map(({ parentPath, name }) => join(parentPath, name))
+      .map((file) => [
+        relative(root, file).replaceAll(sep, '/'),
+        readFileSync(file).subarray(-maxBytes).toString(),
+      ]),
+  );
 }

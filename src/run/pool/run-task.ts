@@ -155,6 +155,7 @@ export interface CrashedRun {
   readonly blame: Blame;
   /** Whether the watchdog ended the run because it computed without progress. */
   readonly isHang?: boolean | undefined;
+  readonly logs?: Logs | undefined;
   /** The run's id in the store, if part of it was kept. */
   readonly run: string | undefined;
 }
@@ -167,6 +168,8 @@ export function isBroken(result: RunResult): result is CrashedRun {
 /** A run that the user or a time limit has stopped. */
 export interface StoppedRun {
   readonly state: 'stopped';
+  /** The servers' logs, if the run had stalled. */
+  readonly logs?: Logs | undefined;
   readonly seed: Seed;
   /** Set if it was computing without progress. */
   readonly stall?: Stall | undefined;

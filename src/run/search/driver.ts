@@ -103,7 +103,7 @@ export class Driver {
       const result = await this.pool.runOne(trial, { store, keep });
       // The seed alone does not reproduce a steered run that has crashed.
       const needsSpec = result.state === 'crashed' && trial.steering !== undefined && keep === 'failures';
-      return needsSpec ? { ...result, run: new Store(store).keepSpec(trial) } : result;
+      return needsSpec ? { ...result, run: new Store(store).keepSpec(trial, result.logs) } : result;
     });
   }
 

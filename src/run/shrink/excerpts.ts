@@ -38,10 +38,19 @@ export function excerptsOf(spec: ScriptedSpec, violation: Violation, bounds: Bou
   };
   const { operations } = spec.script;
   const counterexampleOnly = excerpt([...counterexample], first - SHORT_GAP, complete + MARGIN);
-  if (first - BEFORE - readyAt < SECOND) return [counterexampleOnly];
+  // If only a final read completes the counterexample, the faults long after its other operations rarely matter.
+  const earlyEnd = Math.max(...[...counterexample].map(({ at }) => at)) + AFTERMATH;
+  const early =
+    counterexample.size > 0 && earlyEnd + 2 * AFTERMATH < Math.min(complete, readyAt + spec.timeLimit)
+      ? [excerpt([...counterexample], first - SHORT_GAP, earlyEnd)]
+      : [];
+  if (first - BEFORE - readyAt < SECOND) return [...early, counterexampleOnly];
   const excerpts = [counterexampleOnly, excerpt(operations, first - BEFORE, complete + AFTERMATH)];
   const seeds = derivedSeeds(spec.seed).slice(0, Math.max(FEW_SEEDS, spec.nodes));
-  return seeds.flatMap((seed, i) => excerpts.map((variant) => ({ ...rotated(variant, i), seed })));
+  return [
+    ...early,
+    ...seeds.flatMap((seed, i) => excerpts.map((variant) => ({ ...rotated(variant, i), seed }))),
+  ];
 }
 
 /** Moves the operations and faults of each node n(i) to node n(i + by), wrapping around. */

@@ -21,7 +21,7 @@ export interface SmallRun {
 
 export interface ShrinkFunctionOptions extends CandidateOptions {
   /** Called after each step, with its name, the smallest run so far and the number of runs. */
-  readonly onStep: (step: string, run: SmallRun, runs: number) => void;
+  readonly onStep?: (step: string, run: SmallRun, runs: number) => void;
 }
 
 /** Number of seeds to try for each smaller parameter value, since a parameter changes the test's random choices. */
@@ -41,7 +41,7 @@ export async function shrinkFunctionTest(
   const recorded = { ...withoutSteering(spec), script: { ...spec.script, faults } };
   const reducer = new Reducer<FunctionSpec>(recorded, (candidates) => trials.firstThatFails(candidates));
   const smallest = () => ({ spec: reducer.spec, counts: trials.latest?.outcome.counts ?? counts });
-  const onStep = (step: string) => options.onStep(step, smallest(), trials.runs);
+  const onStep = (step: string) => options.onStep?.(step, smallest(), trials.runs);
   const fewerFaults = () => {
     const { spec: from } = reducer;
     return reducer.minimize(from.script.faults, (subset) => withFaults(from, subset));

@@ -2,7 +2,7 @@ import type { History } from '../../../histories/history.ts';
 import { JsonlDecoder } from '../../../histories/json/jsonl-decoder.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { RunPool } from '../pool/run-pool.ts';
+import type { JudgedRun, SeedRuns } from '../pool/run-task.ts';
 import { anomaliesShowing, type Failure, type Reported } from './same-failure.ts';
 
 /** The budget of a search, in simulated events over all runs. A time budget would give different results on each machine. */
@@ -10,8 +10,19 @@ const MAX_EVENTS = 20_000_000;
 /** Cost of starting a run, in events. */
 const STARTUP_COST = 1_000;
 
+/** The result of a candidate. `stopped` ends the search, and `rejected` means that the candidate must not be adopted. */
+export type TrialResult =
+  | Pick<JudgedRun, 'state' | 'outcome' | 'history'>
+  | { readonly state: 'crashed' | 'stopped' | 'rejected' };
+
+/** Performs candidates: a `RunPool`, or the executor of a campaign. */
+export interface TrialPool {
+  readonly threads: number;
+  runOne(spec: TestSpec, options: Pick<SeedRuns, 'isTrial' | 'skipsSnapshots'>): Promise<TrialResult>;
+}
+
 export interface CandidateOptions {
-  readonly pool: RunPool;
+  readonly pool: TrialPool;
   /** Called with each test that is the smallest so far, and the kind of its anomaly. */
   readonly onSmaller?: ((spec: TestSpec, kind: string) => void) | undefined;
 }

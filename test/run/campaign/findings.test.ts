@@ -497,13 +497,29 @@ describe('a known-findings file', () => {
   });
 });
 
-test('the reduction of a traced run waits until the campaign has made enough runs to pay for it', () => {
+test('the reduction of a traced run waits until the campaign has made enough runs to pay for it, or nears its end', () => {
   const resolved = resolveSpec({ system: 'etcd', world: 'virtual', seed: 1 }, registry);
   const found = causes([KILL], ['lost'], resolved);
-  const queue = new ReductionQueue(findingsOf([found]), undefined as never);
+  let left = 600;
+  const queue = new ReductionQueue(findingsOf([found]), undefined as never, { total: 600, left: () => left });
   queue.offer({ cell: 'c', run: 'r', events: 1, causes: found } as never, { resolved } as never);
   expect([1, 23, 24].map((runs) => queue.isDue(runs, false))).toEqual([false, false, true]);
   expect(queue.isDue(1, true)).toBe(true);
+  left = 150;
+  expect(queue.isDue(1, false)).toBe(true);
+});
+
+test('a crash without a message is one finding, and stays known under the ID of any of its last lines', () => {
+  const crash = (frame: string, line: string) =>
+    causes(
+      [],
+      [{ kind: 'crashed', error: 'db was ended by SIGSEGV', frames: [frame], formerError: `db: ${line}` }],
+    );
+  const runs = [crash('db+0x10', 'stored 7'), crash('db+0x10', 'merged 7'), crash('db+0x20', 'sealed 7')];
+  expect(statuses(findingsOf(runs))).toEqual(['new crashed 1', 'new crashed 2']);
+  const known = [{ id: idOf([], [{ kind: 'crashed', error: 'db: stored 1' }]) }];
+  for (const order of [runs, runs.toReversed()])
+    expect(statuses(findingsOf(order, known))).toEqual(['known crashed 2', 'new crashed 1']);
 });
 
 test('crashes below one banner are different findings, and stay known under the ID of the banner', () => {

@@ -12,6 +12,8 @@ import { type Sighting, type Traits, traitsOf, untriaged, type Variant } from '.
 export interface Reduction {
   /** The number of runs that the reduction took. */
   readonly trials?: number | undefined;
+  /** Whether the reduced run was also shrunk, as the first run of a new finding is. */
+  readonly isShrunk?: true | undefined;
   /** The system or test file whose run was reduced. */
   readonly system?: string | undefined;
   /** The cause of the reduced run. It lists only the faults that the symptom needs. */
@@ -53,7 +55,7 @@ export interface Finding {
    */
   readonly needs: readonly string[];
   readonly isReduced: boolean;
-  /** The number of runs that show it. */
+  /** The number of runs that show it. Failover probes count as one run, and only if no other run shows it. */
   readonly count: number;
   /** The campaign's run whose replay takes the fewest events. */
   readonly fastest: RunSummary;
@@ -94,6 +96,8 @@ export class Findings {
   private readonly knownSubjects: ReadonlySet<string | undefined>;
   private readonly groups = new Map<string, Group>();
   private readonly causes = new Map<string, Cause>();
+  /** The former IDs of each crash. Earlier releases named a crash without a message by its last output, which varies between runs. */
+  private readonly formerCrashIds = new Map<string, Set<string>>();
   private cached: readonly Finding[] | undefined;
 
   constructor(known: readonly KnownFinding[] = []) {
@@ -112,7 +116,12 @@ export class Findings {
       const group = this.groups.get(keyOf(cause, spec)) ?? { spec, count: 0, cause, fastest: line };
       this.groups.set(keyOf(cause, spec), group);
       this.causes.set(cause.id, cause);
-      group.count++;
+      if (cause.kind === 'crashed' && cause.formerIds)
+        this.formerCrashIds.set(
+          cause.id,
+          new Set([...(this.formerCrashIds.get(cause.id) ?? []), ...cause.formerIds]),
+        );
+      if (!line.isProbe) group.count++;
       if (isSmaller(line, group.fastest)) Object.assign(group, { cause, fastest: line });
     }
     this.cached = undefined;
@@ -138,6 +147,13 @@ export class Findings {
 
   needsReduction({ id, follows }: Cause): boolean {
     return follows === undefined && !this.reductions.has(id) && this.entryOf(id) === undefined;
+  }
+
+  /** Whether a reduced cause is a finding that is neither known nor documented, and to which no earlier reduction has led. */
+  isNew({ id, formerIds = [], documented }: Cause): boolean {
+    const ids = [id, ...formerIds, ...(this.formerCrashIds.get(id) ?? [])];
+    const isRepeated = [...this.reductions.values()].some(({ cause }) => cause?.id === id);
+    return documented === undefined && !isRepeated && !ids.some((one) => this.entryOf(one));
   }
 
   /** Whether a reduction could turn this cause into a known finding. */
@@ -182,6 +198,7 @@ export class Findings {
   /** The known findings of these subjects that no run has shown. */
   unseen(subjects: ReadonlySet<string>): KnownFinding[] {
     const seen = new Set(this.all.flatMap(({ id, resembles = id }) => [id, resembles]));
+    for (const ids of this.formerCrashIds.values()) for (const id of ids) seen.add(id);
     return this.known.filter(
       ({ id, subject }) => !seen.has(id) && (subject === undefined || subjects.has(subject)),
     );
@@ -206,6 +223,7 @@ export class Findings {
     const formerIds = (cause.isApart && reduced ? [reduced] : [cause, reduced]).flatMap(
       (one) => one?.formerIds ?? [],
     );
+    formerIds.unshift(...[...(this.formerCrashIds.get(cause.id) ?? [])].sort());
     const former = this.entryOf(cause.id) ? undefined : formerIds.find((id) => this.entryOf(id));
     if (former !== undefined) return former;
     const { id, subject, documented } = reduced ?? cause;
@@ -260,7 +278,12 @@ export class Findings {
     const [smallest] = counted
       .filter(({ reduction }) => reduction !== undefined)
       .map(({ reduction, variant }) => ({ ...reduction!, cause: reduction!.cause!, variant }))
-      .sort((a, b) => a.cause.faults.length - b.cause.faults.length || a.events! - b.events!);
+      .sort(
+        (a, b) =>
+          Number(!a.isShrunk) - Number(!b.isShrunk) ||
+          a.cause.faults.length - b.cause.faults.length ||
+          a.events! - b.events!,
+      );
     const { spec, fastest, cause: observed } = counted[0]!.group;
     const { subject, symptom, faults, ineffective, files = [], documented } = smallest?.cause ?? observed;
     const { kind, summary, isQuoted } = (smallest ?? counted[0]!).variant;
@@ -287,7 +310,7 @@ export class Findings {
         ...(smallest?.settings ?? []),
       ],
       isReduced: smallest !== undefined || observed.trigger !== undefined,
-      count: [...new Set(counted.map(({ group }) => group))].reduce((sum, { count }) => sum + count, 0),
+      count: [...new Set(counted.map(({ group }) => group))].reduce((sum, { count }) => sum + count, 0) || 1,
       fastest,
       smallest: smallest?.run ?? fastest.run,
       also: [...new Set(groups.map(({ cause }) => cause.id))].filter((other) => other !== id).sort(),

@@ -1,11 +1,10 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../../../histories/history.ts';
-import { REPAIRS } from '../../../core/faults/repair.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
-import type { Script, ScriptedFault } from '../../../core/spec/script.ts';
+import type { ScriptedFault } from '../../../core/spec/script.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { scriptOf } from '../../perform/script-of.ts';
+import { minimizeFaultKinds, type Scripted } from '../../shrink/fault-kinds.ts';
 import { endedAt, STEADY_MARGIN, startOf } from '../../shrink/less-time.ts';
 import { derivedSeeds, Reducer } from '../../shrink/reducer.ts';
 import { isSameFailure } from '../../shrink/same-failure.ts';
@@ -13,7 +12,7 @@ import { historyOf } from '../../shrink/trial-runs.ts';
 import { withoutSteering } from '../../shrink/without-steering.ts';
 import type { WholeRun } from '../chunk.ts';
 import { type Cause, causesOf } from './causes.ts';
-import { faultName, identifyingFaults, isDamage, KILL, PAUSE, POWER_LOSS } from './fault-names.ts';
+import { PAUSE } from './fault-names.ts';
 import { keyAfter, symptomsOf } from './symptoms.ts';
 
 /** How many seeds a smaller test gets before the removed part counts as needed. Traced runs take seconds, so they get fewer. */
@@ -21,8 +20,6 @@ const SEEDS = { simulated: 8, traced: 2 };
 
 /** How many trials lose different subsets of the unsynced data, to find which lost file a symptom needs. */
 const FILE_TRIALS = { simulated: 16, traced: 3 };
-
-type Scripted = TestSpec & { readonly script: Script };
 
 /** A failing run to reduce. */
 export interface Failing {
@@ -112,30 +109,9 @@ export async function reduce(
     const all = new Set([candidate.seed, ...derivedSeeds(whole.outcome.spec.seed)]);
     return reducer.attempt([...all].slice(0, tries).map((seed) => ({ ...candidate, seed })));
   };
-  const faultNames = () =>
-    [...new Set(reducer.spec.script.faults.flatMap((fault) => faultName(fault.kind, fault) ?? []))].sort();
-  const remove = async (removedNames: readonly string[], tries = seeds) =>
-    removedNames.length > 0 && (await attempt(withoutFaults(reducer.spec, removedNames), tries));
-
-  await remove(faultNames(), isTraced ? 1 : seeds);
-  await remove(faultNames().filter(isDamage));
-  for (const name of faultNames().filter(isDamage)) await remove([name]);
-  if (faultNames().includes(POWER_LOSS))
-    await attempt(withReplacedFaults(reducer.spec, { 'disk/lose-unsynced': 'process/kill' }));
-  if (faultNames().includes(KILL) && !faultNames().includes(POWER_LOSS))
-    await attempt(
-      withReplacedFaults(reducer.spec, {
-        'process/kill': 'process/pause',
-        'process/start': 'process/resume',
-      }),
-    );
-  for (const name of faultNames().filter((other) => !isDamage(other))) {
-    const changesId = !isDeepStrictEqual(
-      identifyingFaults(faultNames()),
-      identifyingFaults(faultNames().filter((other) => other !== name)),
-    );
-    await remove([name], isTraced && !changesId ? 1 : seeds);
-  }
+  await minimizeFaultKinds(reducer, (candidate, isMinor) =>
+    attempt(candidate, isTraced && isMinor ? 1 : seeds),
+  );
   if (drawnSettings(reducer.spec, test).length > 0)
     await attempt({ ...reducer.spec, systemParameters: test.spec.systemParameters });
   // If no smaller test showed the symptom, check that the complete script does. Only then are all its faults known to be needed.
@@ -179,26 +155,6 @@ function asScript(whole: WholeRun, cause: Cause): Scripted {
 function endOf(events: readonly number[], history: History): number {
   if (events.length === 0) return Number.POSITIVE_INFINITY;
   return events.reduce((end, i) => Math.max(end, history.time[Math.max(i, history.pair[i]!)]!), 0);
-}
-
-/** The test without these faults, and without repairs that have nothing left to repair. */
-function withoutFaults(spec: Scripted, names: readonly string[]): Scripted {
-  const kept = spec.script.faults.filter((fault) => !names.includes(faultName(fault.kind, fault) ?? ''));
-  const kinds = new Set(kept.map(({ kind }) => kind));
-  const faults = kept.filter(({ kind }) => REPAIRS[kind]?.some((repaired) => kinds.has(repaired)) ?? true);
-  return { ...spec, script: { ...spec.script, faults } };
-}
-
-/** Replaces fault kinds with milder ones, on the same nodes and at the same moments. */
-function withReplacedFaults(spec: Scripted, kinds: Readonly<Record<string, string>>): Scripted {
-  const faults = spec.script.faults.map((fault) => {
-    if (!Object.hasOwn(kinds, fault.kind) || !('node' in fault)) return fault;
-    const { at, node, on, site, nth, within, optional, after } = fault;
-    return JSON.parse(
-      JSON.stringify({ at, kind: kinds[fault.kind], node, on, site, nth, within, optional, after }),
-    ) as ScriptedFault;
-  });
-  return { ...spec, script: { ...spec.script, faults } };
 }
 
 /** The test with power losses that each lose a random subset of the unsynced data. */

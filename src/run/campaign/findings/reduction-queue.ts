@@ -6,11 +6,13 @@ import { isFile } from '../../../store/plain-file.ts';
 import { SPEC_FILE } from '../../../store/run-folder.ts';
 import type { Store } from '../../../store/store.ts';
 import { declaredCrashLimit } from '../../crash-points/search.ts';
+import { keepRecipe } from '../../stored-runs/recipe-spec.ts';
 import { resolveStoredSpec } from '../../stored-runs/resolve-stored-spec.ts';
 import { type Executor, isSmaller, type RunReport, type RunSummary, type WholeRun } from '../chunk.ts';
 import type { Cause } from './causes.ts';
 import type { Findings, Reduction } from './findings.ts';
-import { type Failing, isSlow, reduce } from './reduce.ts';
+import { type Failing, isSlow, type Reduced, reduce, type Trials } from './reduce.ts';
+import { shrinkFinding } from './shrink-finding.ts';
 
 /** A reduction may start only while the campaign has made this many runs per trial, so trials take about a quarter of the time. */
 const RUNS_PER_TRIAL = 3;
@@ -30,6 +32,18 @@ const TRACED_TRIALS = 8;
 /** Further trials that a campaign without a time limit may make after its last run. */
 const FINAL_TRIALS = { simulated: 400, traced: 30 };
 
+/** In this last share of a time limit, a symptom without any reduced run no longer waits for its trials to be earned. */
+const LATE_SHARE = 1 / 3;
+
+/** The share of a time limit for shrinking. Each finding may use half of what is left of it. */
+const SHRINK_SHARE = 1 / 3;
+
+/** A campaign's time limit and its remaining time, in ms. Both are infinite without a limit. */
+export interface TimeBudget {
+  readonly total: number;
+  left(): number;
+}
+
 /** The most failing runs that wait in memory. */
 const MAX_WAITING = 100;
 
@@ -45,8 +59,12 @@ export class ReductionQueue {
   private readonly store: Store;
   private readonly waiting = new Map<string, Waiting>();
   private current: Cause | undefined;
+  private readonly budget: TimeBudget;
+  /** The real time spent on shrinking, in ms. */
+  private shrinkTime = 0;
 
-  constructor(findings: Findings, store: Store) {
+  constructor(findings: Findings, store: Store, budget: TimeBudget) {
+    this.budget = budget;
     this.findings = findings;
     this.store = store;
   }
@@ -93,12 +111,15 @@ export class ReductionQueue {
     const extra = isTraced ? FINAL_TRIALS.traced : FINAL_TRIALS.simulated;
     const isDecisive = !next.cause.documented && this.findings.mayBeKnown(next.cause);
     const allowed = runs / (isDecisive ? RUNS_PER_DECISIVE_TRIAL : RUNS_PER_TRIAL);
-    if (isFinal) return trials <= allowed + extra;
+    const isLate = this.budget.left() < LATE_SHARE * this.budget.total;
+    const isUrgent = isLate && !next.cause.documented && !this.findings.hasExplanation(next.cause);
+    if (isFinal || isUrgent) return trials <= allowed + extra;
     return trials + (isTraced && !isDecisive ? TRACED_TRIALS : 0) <= allowed;
   }
 
   /**
-   * Reduces the next run, one trial at a time. Resolves to its cause's ID and the result, or to undefined if `isStopped` ended it.
+   * Reduces the next run, one trial at a time, and shrinks it if it is a new finding. Resolves to its cause's ID and the result, or to
+   * undefined if `isStopped` ended the reduction.
    * `onOtherFailure` receives each stored trial that has shown something which no run of the campaign has.
    */
   async perform(
@@ -128,6 +149,7 @@ export class ReductionQueue {
         logs: whole.logs,
         suffix: 'while-reducing',
       });
+      keepRecipe(this.store, line.run!, run);
       onOtherFailure({ ...latest!.line, causes, run, isTrial: true }, whole);
     };
     try {
@@ -139,14 +161,33 @@ export class ReductionQueue {
       // Discard an interrupted reduction, because its skipped trials look like passes.
       if (isStopped()) return undefined;
       if (reduced === undefined) return [cause.id, { trials }];
-      const { outcome, history, logs } = reduced.whole;
+      const small = this.findings.isNew(reduced.cause)
+        ? await this.shrink({ test, cause, whole: whole! }, reduced, perform, isStopped)
+        : reduced;
+      const { outcome, history, logs } = small.whole;
       const run = this.store.keep(outcome, history, { logs, suffix: 'reduced' });
+      keepRecipe(this.store, line.run!, run);
       const { system } = test.spec;
       const events = outcome.counts.events ?? 0;
-      return [cause.id, { trials, system, cause: reduced.cause, settings: reduced.settings, run, events }];
+      const reduction = { trials, system, cause: small.cause, settings: small.settings, run, events };
+      return [cause.id, small === reduced ? reduction : { ...reduction, isShrunk: true }];
     } finally {
       this.current = undefined;
     }
+  }
+
+  private async shrink(
+    failing: Failing,
+    reduced: Reduced,
+    perform: Trials['perform'],
+    isStopped: () => boolean,
+  ): Promise<Reduced> {
+    const began = performance.now();
+    const time = Math.min(this.budget.left(), (SHRINK_SHARE * this.budget.total - this.shrinkTime) / 2);
+    const isOver = () => isStopped() || performance.now() - began >= time;
+    const small = await shrinkFinding(failing, reduced, perform, isOver);
+    this.shrinkTime += performance.now() - began;
+    return small;
   }
 
   /** The spec of a stored run; undefined if the user has deleted it. */

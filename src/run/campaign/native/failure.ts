@@ -19,7 +19,15 @@ const RECOVERIES: Readonly<Record<NonNullable<Verification['after']>, string>> =
 export function failureOf(run: NativeRun, isPartial = true): NativeFailure {
   const symptom = symptomOf(run.test, run.events)!;
   const commands = run.steps.filter(({ f }) => f === 'request').map(commandOf);
-  return { ...symptom, commands, isPartial, spec: scriptOf(run), events: run.events, text: textOf(run) };
+  return {
+    ...symptom,
+    commands,
+    isPartial,
+    spec: scriptOf(run),
+    events: run.events,
+    logs: run.logs,
+    text: textOf(run),
+  };
 }
 
 /** The test that performs a run's steps in virtual time. Every run there ends with the integrity checks. */

@@ -4,10 +4,12 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import { removeTree } from '../../../core/runtime/remove.ts';
 import type { NodeLocation, ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import type { Observation } from '../../../core/world/world.ts';
+import type { Logs } from '../../../store/run-folder.ts';
 import type { FindCommand } from '../../../worlds/local/programs/required.ts';
 import { CommandProcesses } from '../../../worlds/servers/command-processes.ts';
 import { ServerCluster, type ServerNode } from '../../../worlds/servers/server-cluster.ts';
 import { Supervisor } from '../../../worlds/servers/supervisor.ts';
+import { readLogs } from '../../pool/returned-logs.ts';
 import { SCRATCH } from './isolate.ts';
 import { copyDirectory, LoopbackCommands } from './node-commands.ts';
 
@@ -40,11 +42,12 @@ export class LoopbackCluster extends ServerCluster<CommandProcesses> {
         data: join(directory, id, 'data'),
         home: join(directory, id, 'home'),
       };
-      for (const path of [location.data, location.home]) mkdirSync(path, { recursive: true });
+      const logs = join(directory, 'logs', id);
+      for (const path of [location.data, location.home, logs]) mkdirSync(path, { recursive: true });
       const processes = new CommandProcesses({
         node: id,
         commands: new LoopbackCommands(location, find),
-        logs: join(directory, id),
+        logs,
         onExit: (exit, wasAsked) =>
           wasAsked ? this.supervisor.stopped(id, exit) : this.supervisor.exited(server, exit),
       });
@@ -81,6 +84,10 @@ export class LoopbackCluster extends ServerCluster<CommandProcesses> {
     for (const { id } of copy.nodes) await copy.start(id);
     for (const { id } of copy.nodes) await copy.ready(id);
     return copy.nodes;
+  }
+
+  logs(): Logs {
+    return readLogs(this.directory);
   }
 
   /** Kills all processes, and deletes all files. */

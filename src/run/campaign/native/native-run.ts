@@ -10,6 +10,7 @@ import type { ProcessDeployment } from '../../../core/world/process-deployment.t
 import { randomOf } from '../../../core/world/random.ts';
 import { REFERENCE } from '../../../core/world/server-api.ts';
 import type { IntegrityResult, Observation } from '../../../core/world/world.ts';
+import type { Logs } from '../../../store/run-folder.ts';
 import { localClientPrograms } from '../../../worlds/local/client-programs.ts';
 import { comparingDeployment } from '../../../worlds/servers/comparing-deployment.ts';
 import { checkIntegrity } from '../../../worlds/servers/integrity.ts';
@@ -41,6 +42,8 @@ export class NativeRun {
   readonly events: OpEvent[] = [];
   /** Whether a step has failed or found a difference, or a server has exited. */
   hasFailed = false;
+  /** The servers' output, once a failed run has ended. */
+  logs: Logs | undefined;
   /** The number of comparisons. */
   checks = 0;
   /** Names the limit of the sandbox that was reached during this run, if any. */
@@ -91,6 +94,7 @@ export class NativeRun {
   async end(): Promise<void> {
     await Promise.resolve(this.client?.close()).catch(() => {});
     this.killPrograms();
+    if (this.hasFailed) this.logs ??= this.cluster.logs();
     await this.cluster.remove();
   }
 

@@ -4,6 +4,7 @@ import type { CommandUse } from '../../../../checkers/compared-requests/compared
 import type { OpEvent } from '../../../../histories/op.ts';
 import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import type { Logs } from '../../../store/run-folder.ts';
 
 /** A failure that the campaign has shrunk already. */
 export interface SeenFailure {
@@ -47,6 +48,7 @@ export interface NativeFailure extends SeenFailure {
   /** A script that repeats it in virtual time. */
   readonly spec: TestSpec;
   readonly events: readonly OpEvent[];
+  readonly logs?: Logs | undefined;
   /** The steps in the syntax of the server's own tools. */
   readonly text: string;
   /** Set for an error or a timeout that is no violation by itself. A run in virtual time may show its cause. */

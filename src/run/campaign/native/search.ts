@@ -123,7 +123,7 @@ async function handOver(
   return {
     ...resultOf(outcome),
     history: encodeHistory(history),
-    logs,
+    logs: { ...failure.logs, ...logs },
     native: { counts: batch.counts, notReproduced: reason },
     ...(other && { further: [other] }),
   };

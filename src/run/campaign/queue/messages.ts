@@ -148,6 +148,7 @@ const answerSchema = z.union([
           line: lineSchema,
           took: amount,
           sites: z.array(siteVisitSchema).readonly().optional(),
+          logs: z.record(z.string(), z.string()).optional(),
           hasWhole: z.boolean(),
         }),
       )
