@@ -65,7 +65,8 @@ export function shiftedEarlier(spec: ScriptedSpec, from: Nanos, by: Nanos): Scri
   const { operations, faults } = spec.script;
   return {
     ...spec,
-    timeLimit: Math.ceil((spec.timeLimit - by) / MILLISECOND) * MILLISECOND,
+    // Operations in the recovery phase can move by more than the time limit.
+    timeLimit: Math.max(1, Math.ceil((spec.timeLimit - by) / MILLISECOND)) * MILLISECOND,
     script: { ...spec.script, operations: operations.map(moved), faults: faults.map(moved) },
   };
 }
