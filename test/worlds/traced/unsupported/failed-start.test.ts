@@ -35,7 +35,7 @@ describe.runIf(TRACING.isMet() && GCC.isMet())('the failure of a traced program'
     const output = await functionTest(
       "await host('db').start('sh', '-c', 'sleep 6; kill -SEGV $$'); await sleep('3 s');",
     );
-    expect(output).toContain('db crashed once: sh was ended by SIGSEGV: it printed nothing');
+    expect(output).toMatch(/db crashed once: sh was ended by SIGSEGV in [^:]+: it printed nothing/);
     expect(output).toContain('--stacks');
   });
 

@@ -203,8 +203,8 @@ describe.runIf(canRun)('features that Momus does not support', () => {
 
   test('a server of a spec test that crashes later is a violation', async () => {
     const { records, code } = await specTest('crashes.mjs');
-    expect(records[0]?.crashes[0]?.error).toBe(
-      'server was ended by SIGABRT: it last printed: the balance is wrong',
+    expect(records[0]?.crashes[0]?.error).toMatch(
+      /server was ended by SIGABRT in [^:]+: it last printed: the balance is wrong/,
     );
     expect(code).toBe(1);
   });
