@@ -34,6 +34,7 @@ export const BLIND_SPOT_KINDS = {
   'unfinished-command': { subject: 'command' },
   'untried-crash-points': { subject: null },
   'untried-interleavings': { subject: null },
+  'low-confidence': { subject: null },
   'unrepeatable-operations': { subject: null },
   'uncompared-state': { subject: null },
   difference: { subject: 'path' },

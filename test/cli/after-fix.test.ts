@@ -57,10 +57,10 @@ test('so are saved tests, which know how often they failed', async () => {
   const saved = join(folder, 'saved');
   const text = readFileSync(join(saved, `${id}.yaml`), 'utf8');
   expect(text).toMatch(
-    /^recorded:\n {2}failed: [1-4]\n {2}runs: 4\n {2}faults:\n {4}- \{ at: .* kind: process\/kill/m,
+    /^recorded:\n {2}failed: [1-4]\n {2}runs: 4\n(.*\n)+ {2}faults:\n {4}- \{ at: .* kind: process\/kill/m,
   );
   const regressed = await momus('regress', saved, '--runs', '2', '--store', store);
-  expect(regressed.out).toMatch(/✓ .* no violation in 3 runs; the old program failed in [1-4] of 4\n/);
+  expect(regressed.out).toMatch(/✓ .* no violation in 3 runs; \d+% confidence\n/);
   expect(regressed.code).toBe(0);
   const known = await momus('regress', saved, '--known', '--runs', '2', '--store', store);
   expect(known.out).toMatch(/✗ .* no longer fails: no violation in 3 runs/);
@@ -78,7 +78,7 @@ test('a bug that only its own seed no longer shows is still found', async () => 
   expect(replayed.out).toMatch(/^ {2}6 +stale-read +\S.* replay raft-stale-leader-read-6 /m);
   expect(replayed.code).toBe(1);
   const regressed = await momus('regress', dir, '--runs', '1', '--store', store);
-  expect(regressed.out).toMatch(/✗ .* stale-read under other seeds: failed in 1 of 2 runs/);
+  expect(regressed.out).toMatch(/✗ .* stale-read in a new run of its recipe/);
   expect(regressed.code).toBe(1);
   expect(await momus('regress', dir, '--known', '--runs', '1', '--store', store)).toMatchObject({ code: 0 });
 });

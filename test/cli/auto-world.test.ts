@@ -89,7 +89,7 @@ describe.runIf(canTrace)('with traced programs', () => {
     expect(auto.spec).toMatchObject({ traced: ['env'] });
     expect(auto.fingerprint).toBe(usual.fingerprint);
     expect(specOf(auto.run)).toBe(specOf(usual.run));
-    expect((await momus('save', auto.run, 'saved')).text).toContain('it fails in 5 of 5 runs');
+    expect((await momus('save', auto.run, 'saved', '--runs', '5')).text).toContain('it fails in 5 of 5 runs');
   });
 
   test.runIf(canBuild)('auto schedules threads as the flags say, and replays that', async () => {

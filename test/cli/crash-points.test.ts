@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import type { Verdict } from '../../checkers/checker.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { CRASH_PROJECT } from './crash-project.ts';
@@ -55,7 +56,7 @@ describe('crash points of function tests', () => {
     expect((await momus('shrink', run, '--to', saved, ...store())).code).toBe(1);
     const { out } = await momus('save', run, temporary('after-shrink'), '--runs', '0', '--json', ...store());
     const [spec, recorded] = readFileSync(JSON.parse(out).file, 'utf8').split('recorded:');
-    expect(spec).toBe(readFileSync(saved, 'utf8'));
+    expect(parse(spec!)).toEqual({ ...parse(readFileSync(saved, 'utf8')), recorded: undefined });
     expect(spec).toContain('script:');
     expect(recorded).toMatch(/host: db\n +action: truncate \S*data/);
     expect((await momus('regress', temporary('regressions'), '--known', ...store())).code).toBe(0);

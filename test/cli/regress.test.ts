@@ -33,7 +33,7 @@ test('a stored run is saved once, as a spec that fails as it did', async () => {
   const file = join(dir, 'raft-stale-leader-read-6.yaml');
   expect(first).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/^saved in .*-6\.yaml\n {2}it fails in \d of 4 runs under other seeds$/),
+    out: expect.stringMatching(/^saved in .*-6\.yaml\n {2}it fails in \d of 4 runs under other seeds/),
   });
   expect((await momus('save', 'raft-stale-leader-read-6', dir, ...store)).out).toBe(
     `already saved in ${file}`,

@@ -1,22 +1,19 @@
 import { Chalk } from 'chalk';
+import { printable } from '../../../histories/text/printable.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { withStrictMode } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { isSimulated } from '../../core/world/world.ts';
 import { BLIND_SPOTS, blindSpotTexts } from '../../report/blind-spots.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from '../../report/formats/suite-case.ts';
 import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
 import { columnAfter, sanitizeName, wrap } from '../../report/layout.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
-import { declaredCrashLimit } from '../../run/crash-points/search.ts';
-import { acrossRuns } from '../../run/judging/across-runs.ts';
+import { type KnownFinding, readKnownFindings } from '../../run/campaign/findings/known-findings.ts';
 import { describeError, isUserError } from '../../run/perform/describe-error.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
-import { otherRuns, performExtraRuns } from '../../run/regress/other-runs.ts';
-import { recheck } from '../../run/regress/recheck.ts';
-import { isCrashState, searchAgain } from '../../run/regress/saved-crash.ts';
+import { type FindBugOptions, findBug } from '../../run/regress/find-bug.ts';
 import { Driver } from '../../run/search/driver.ts';
 import { savedSpecs } from '../../run/stored-runs/saved-specs.ts';
 import { Store } from '../../store/store.ts';
@@ -24,57 +21,48 @@ import { EXIT } from '../exit-codes.ts';
 import { readBudget } from '../flags/budget.ts';
 import type { RegressFlags } from '../flags/flags.ts';
 import { poolFor } from '../flags/threads.ts';
-import {
-  caseOf,
-  type Expectation,
-  NO_LONGER_FAILS,
-  type TriedTest,
-  unrunnableCase,
-} from '../reports/regression.ts';
+import { caseOf, NO_LONGER_FAILS, unrunnableCase } from '../reports/regression.ts';
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import { type PrintAbove, progressOf, withProgress } from '../terminal/progress.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { extraRunsRequested } from './replay/confirm.ts';
+import { readExtraRuns } from './replay/confirm.ts';
 import { openSaved, type SavedTest } from './replay/open-spec.ts';
+import { TestFindings } from './test/test-findings.ts';
 
 /** A saved spec, or the reason why it cannot be run. */
 type Opened = { readonly file: string } & (SavedTest | { readonly mistake: string });
 
-/** `momus regress`: runs every spec in a directory with its own seed and, if it now passes, with other seeds. Returns the exit code. */
+/** `momus regress`: runs every spec in a directory and, if it now passes, searches for its bug. Returns the exit code. */
 export async function regress(dir: string, flags: RegressFlags, terminal: Terminal): Promise<number> {
   if (flags.known && flags.fixed) throw new UsageError('--known cannot be combined with --fixed');
-  const expected = flags.known ? 'fails' : 'passes';
+  const runs = readExtraRuns(flags.runs);
+  const known = flags.knownFindings === undefined ? undefined : readKnownFindings(flags.knownFindings);
   const opened = await Promise.all(savedSpecs(dir).map((file) => open(file, flags)));
   const store = new Store(flags.store);
   store.prepare();
   const specs = opened.flatMap((test) => ('resolved' in test ? [test.resolved.spec] : []));
   const pool = poolFor(specs, flags.threads);
   const column = columnAfter(opened.map(({ file }) => file));
-  const style = { paint: new Chalk({ level: 0 }), width: terminal.width };
   const driver = new Driver(pool, {
     budget: flags.budget === undefined ? undefined : readBudget(flags.budget),
   });
-  const planned = { runs: specs.length };
+  let planned = specs.length;
+  const onPlan = (more: number): void => {
+    planned += more;
+  };
+  const options = { driver, store, runs, known, onPlan, passes: !flags.known };
   const perform = async (printAbove: PrintAbove = (print) => print()) => {
     // All tests run concurrently. Each is printed as soon as it and all earlier tests have ended.
-    const running = opened.map((test) =>
-      'resolved' in test
-        ? runSavedTest(test, extraRunsRequested(flags.runs, test.resolved), driver, store, planned)
-        : undefined,
+    const running = opened.map(async (test) =>
+      'resolved' in test ? runSavedTest(test, options, terminal) : unrunnableCase(test.file, test.mistake),
     );
     // A failed internal assertion rejects all of these promises, but only the first is awaited. Avoid unhandled rejections.
-    for (const test of running) test?.catch(() => {});
+    for (const test of running) test.catch(() => {});
     const printed: SuiteCase[] = [];
-    for (const [i, test] of opened.entries()) {
-      const suiteCase =
-        'mistake' in test
-          ? unrunnableCase(test.file, test.mistake)
-          : caseOf(test.file, (await running[i])!, wantedOf(test, expected), {
-              recordOf: recordFrom(test, store, terminal),
-              style,
-            });
+    for (const test of running) {
+      const suiteCase = await test;
       printAbove(() =>
         terminal.out(flags.json ? jsonOutput(suiteCase) : caseLine(suiteCase, column, terminal)),
       );
@@ -89,7 +77,7 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
       flags.json
         ? perform()
         : withProgress(
-            progressOf(driver, () => planned.runs),
+            progressOf(driver, () => planned),
             terminal,
             perform,
           ),
@@ -111,44 +99,41 @@ async function open(file: string, { strict }: RegressFlags): Promise<Opened> {
   }
 }
 
-function wantedOf({ past: { anomalies } }: SavedTest, expected: 'passes' | 'fails'): Expectation {
-  if (expected === 'passes') return { passes: true };
-  return { passes: false, by: anomalies.length === 0 ? undefined : anomalies };
+interface TestOptions extends Omit<FindBugOptions, 'store' | 'tolerates'> {
+  readonly store: Store;
+  readonly known: readonly KnownFinding[] | undefined;
+  /** Whether the saved bugs should be fixed. */
+  readonly passes: boolean;
 }
 
-/** Runs a saved test. If it used to fail and now passes, also runs it under other seeds, since one pass proves little. */
+/** Searches for the bug of a saved test. Each different violation becomes a remark with the ID of its finding. */
 async function runSavedTest(
-  { resolved, past }: SavedTest,
-  runs: number,
-  driver: Driver,
-  store: Store,
-  planned: { runs: number },
-): Promise<TriedTest> {
-  const { spec } = resolved;
-  const search = { driver, store: store.folder, runs };
-  if (isCrashState(spec)) return { result: await searchAgain(resolved, past.crashPoint, search) };
-  const storage = { store: store.folder, keep: 'failures' } as const;
-  // A saved failure describes one run. Any other spec stands for its whole test.
-  const crashLimit = past.anomalies.length === 0 ? declaredCrashLimit(resolved) : undefined;
-  const savedSeed = { spec, seeds: [spec.seed], crashLimit };
-  const [result] = await performExtraRuns([savedSeed], driver, storage);
-  const passesNow = past.anomalies.length > 0 && result?.state === 'judged' && result.outcome.valid === true;
-  if (!passesNow || !isSimulated(spec.world)) return { result: result && acrossRuns([result])[0] };
-  planned.runs += runs === 0 ? 0 : runs + 1;
-  const { result: moved, doubt } = await recheck(resolved, past, search);
-  if (moved !== undefined) return { result: moved, hasMoved: true };
-  if (runs === 0) return { result: acrossRuns([result])[0], doubt };
-  const all = acrossRuns(
-    await performExtraRuns([savedSeed, ...otherRuns(spec, past.faults, runs)], driver, storage),
+  test: SavedTest & { readonly file: string },
+  { store, known, passes, ...options }: TestOptions,
+  terminal: Terminal,
+): Promise<SuiteCase> {
+  const { file, resolved, past } = test;
+  const findings = new TestFindings(known);
+  const tolerates = async (run: JudgedRun): Promise<boolean> => {
+    await findings.add({ resolved, results: [run] }, store);
+    return findings.isKnown(run);
+  };
+  const search = await findBug(resolved, past, { ...options, store: store.folder, tolerates });
+  const style = { paint: new Chalk({ level: 0 }), width: terminal.width };
+  const result = caseOf(
+    file,
+    search,
+    { passes, bug: past },
+    { recordOf: recordFrom(test, store, terminal), style },
   );
-  // Ignore runs that the user stopped, since they have no verdict.
-  const ended = all.filter(({ state }) => state !== 'stopped');
-  const repeatedRun = ended.find(({ seed }) => seed === spec.seed);
-  const repeats =
-    repeatedRun === undefined ||
-    (repeatedRun.state === 'judged' && repeatedRun.outcome.fingerprint === result.outcome.fingerprint);
-  const results = ended.filter((run) => run !== repeatedRun);
-  return { result, doubt, others: { results, asked: runs, repeats, before: past.rate } };
+  const others = findings.all.map((finding) => {
+    const status = findings.isAccepted(finding) ? 'known' : 'new';
+    const { run } = findings.runOf(finding);
+    return printable(
+      `not the saved bug: ${status} finding ${finding.id}, ${findings.nameOf(finding)}${run ? `; stored as ${run}` : ''}`,
+    );
+  });
+  return others.length === 0 ? result : { ...result, remarks: [...(result.remarks ?? []), ...others] };
 }
 
 /**

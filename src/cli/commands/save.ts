@@ -1,71 +1,170 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { basename } from 'node:path';
 import { isAimedAtCall } from '../../core/faults/aim.ts';
-import { formatSpec, isSameSpec } from '../../core/spec/file/format.ts';
-import type { FailureRate, PastFailure } from '../../core/spec/past-failure.ts';
-import type { ResolvedSpec } from '../../core/spec/resolve.ts';
-import { grouped } from '../../core/text/counts.ts';
+import { formatRegression } from '../../core/spec/file/format.ts';
+import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
+import type { PastFailure } from '../../core/spec/past-failure.ts';
+import { recipeFor } from '../../core/spec/recipe.ts';
+import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import { isSimulated } from '../../core/world/world.ts';
+import { wrap } from '../../report/layout.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
+import { RunBudget } from '../../run/pool/run-budget.ts';
+import { finishShrinking } from '../../run/regress/finish-shrinking.ts';
+import { type MeasureOptions, measureBug } from '../../run/regress/measure.ts';
 import { locateFailure } from '../../run/regress/recheck.ts';
+import { errorsOf, hasBug } from '../../run/regress/same-bug.ts';
 import { isCrashState } from '../../run/regress/saved-crash.ts';
+import { recipeRateOf, recipeTestOf } from '../../run/regress/variants.ts';
+import { anomaliesIn } from '../../run/shrink/same-failure.ts';
+import { expectSearch, snapshotUseOf } from '../../run/snapshots/use.ts';
 import { pastFailureOf } from '../../run/stored-runs/past-failure-of.ts';
-import { lastBranchOf } from '../../run/stored-runs/positions.ts';
+import { lastBranchOf, positionsIn } from '../../run/stored-runs/positions.ts';
+import { chooseFile, digestOf } from '../../run/stored-runs/saved-specs.ts';
 import { shrunkFileOf } from '../../run/stored-runs/shrunk-spec.ts';
+import { registryWith } from '../../run/user-files/registry-with.ts';
+import { writeAtomically } from '../../store/atomic-write.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { openRun } from '../../store/recorded-run.ts';
 import { Store } from '../../store/store.ts';
 import { withStoreErrors } from '../../store/store-error.ts';
 import { EXIT } from '../exit-codes.ts';
+import { readBudget } from '../flags/budget.ts';
 import type { SaveFlags } from '../flags/flags.ts';
 import { poolOf } from '../flags/threads.ts';
-import { confirmationOf } from '../reports/confirmation.ts';
+import { measurementLines } from '../reports/confidence.ts';
 import { warnOfNewerRun } from '../reports/newer-run.ts';
+import { interruptible } from '../terminal/interrupt.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
+import { withLiveView } from '../terminal/live-view.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { type ExtraRuns, extraRunLimits, performConfirmationRuns } from './replay/confirm.ts';
-import { openSaved } from './replay/open-spec.ts';
+import { formatRoughDuration } from '../terminal/time-left.ts';
+import { readExtraRuns } from './replay/confirm.ts';
+import { openSaved, type SavedTest } from './replay/open-spec.ts';
 
-/** `momus save`: writes a run's spec and its failure rate to a directory of regression tests. Returns the exit code. */
+const DEFAULT_BUDGET = '5m';
+
+/** The contents of a regression file. Its opening comment quotes the first anomaly of `failure`. */
+interface Regression extends SavedTest {
+  readonly failure?: Pick<Outcome, 'verdicts'> | undefined;
+}
+
+/** `momus save`: writes a run to a directory of regression tests, shrinks it, and measures its recipe. Returns the exit code. */
 export async function save(run: string, dir: string, flags: SaveFlags, terminal: Terminal): Promise<number> {
-  const recorded = isFile(run) ? undefined : openRun(new Store(flags.store).find(run));
+  const runs = readExtraRuns(flags.runs);
+  const time = runs === undefined ? readBudget(flags.budget ?? DEFAULT_BUDGET) : Number.POSITIVE_INFINITY;
+  if (runs === undefined) expectSearch();
+  const store = new Store(flags.store);
+  const recorded = isFile(run) ? undefined : openRun(store.find(run));
   const shrunk = recorded && shrunkFileOf(recorded);
   const { resolved, past: pastFromFile } = await openSaved(shrunk ?? recorded?.specFile ?? run);
   const known = recorded === undefined || shrunk !== undefined ? pastFromFile : await pastFailureOf(recorded);
-  const past = await withPositions(resolved, known);
-  if (isSimulated(resolved.spec.world)) warnOfNewerRun(new Store(flags.store), run, terminal);
-  const extraRuns = extraRunLimits(flags, resolved);
+  const { spec } = resolved;
+  if (isSimulated(spec.world)) warnOfNewerRun(store, run, terminal);
+  const pool = poolOf(flags.threads, snapshotUseOf(resolved, true) !== undefined);
   const name = isFile(run) ? basename(run).replace(/\.ya?ml$/, '') : basename(run);
   const { file, isNew } = withStoreErrors(dir, () => {
     mkdirSync(dir, { recursive: true });
-    return chooseFile(dir, name, formatSpec(resolved.spec, { anomalies: past.anomalies }));
+    return chooseFile(dir, name, spec, known, run);
   });
-  const write = (rate: FailureRate | undefined) =>
-    withStoreErrors(dir, () => writeFileSync(file, formatSpec(resolved.spec, { ...past, rate })));
-  // Save the test before measuring its failure rate, because the user may kill the slow measurement.
-  if (isNew) write(past.rate);
-  // Each extra run of a trial is a whole search, and its fix is judged by a complete plan instead of a rate.
-  const needsRate = resolved.spec.trial === undefined || (flags.runs ?? flags.budget) !== undefined;
-  const measured =
-    isNew && needsRate && extraRuns.most > 0 ? await measure(resolved, past, extraRuns, terminal) : undefined;
-  const isStopped = measured?.interrupted === true;
-  const usesMeasurement =
-    measured !== undefined && (!isStopped || measured.rate.runs > (past.rate?.runs ?? 0));
-  const rate = usesMeasurement ? measured.rate : past.rate;
-  if (usesMeasurement) write(rate);
-  const code = isStopped ? EXIT.interrupted : EXIT.valid;
-  if (flags.json) {
-    terminal.out(
-      jsonOutput({ file, isNew, isShrunk: shrunk !== undefined, anomalies: past.anomalies, rate }),
+  let saved: Regression = isNew
+    ? { resolved, past: await withPositions(resolved, known), failure: shrunk ? undefined : recorded }
+    : await openSaved(file);
+  const write = (next: Regression): void => {
+    saved = next;
+    const message = anomaliesIn(next.failure?.verdicts ?? [])[0]?.anomaly.message;
+    withStoreErrors(dir, () =>
+      writeAtomically(file, formatRegression(next.resolved.spec, next.past, message)),
     );
-    return code;
+  };
+  // Save the test first, because the user may kill the slow steps.
+  if (isNew) write(saved);
+  // Crash points and interleavings are searched systematically, so they need no rate.
+  const needsRate =
+    (isNew || (flags.runs ?? flags.budget) !== undefined) &&
+    saved.past.anomalies.length > 0 &&
+    spec.trial === undefined &&
+    !isCrashState(spec);
+  const { result: stillFails, interrupted } =
+    needsRate && runs !== 0 && isSimulated(spec.world)
+      ? await showingProgress({ pool, runs, budget: new RunBudget(time) }, terminal, (options) =>
+          refine(saved, shrunk === undefined && runs === undefined, options, write),
+        )
+      : { result: undefined, interrupted: false };
+
+  const { anomalies, rate, source } = saved.past;
+  if (flags.json) {
+    const isShrunk = (shrunk ?? source) !== undefined;
+    terminal.out(jsonOutput({ file, isNew, isShrunk, anomalies, rate, stillFails }));
+  } else {
+    terminal.out(`${isNew ? 'saved in' : stillFails ? 'updated' : 'already saved in'} ${file}`);
+    const lines = [
+      ...(shrunk === undefined ? [] : ['it is the test that momus shrink found for this run']),
+      ...(stillFails === false
+        ? ['the run no longer shows its bug; measure it on a commit where it does']
+        : []),
+      ...(needsRate ? measurementLines(saved.past) : []),
+    ];
+    for (const line of lines) terminal.out(terminal.paint.dim(wrap(line, terminal.width, '  ')));
   }
-  terminal.out(isNew ? `saved in ${file}` : `already saved in ${file}`);
-  if (shrunk !== undefined)
-    terminal.out(`  ${terminal.paint.dim('it is the test that momus shrink found for this run')}`);
-  if (isNew && needsRate && past.anomalies.length > 0)
-    terminal.out(`  ${terminal.paint.dim(rateText(rate))}`);
-  return code;
+  return interrupted ? EXIT.interrupted : EXIT.valid;
+}
+
+/** Shrinks and measures a regression, and writes it after each step. Returns false if its run no longer shows the bug. */
+async function refine(
+  { resolved, past }: SavedTest,
+  shrinks: boolean,
+  options: MeasureOptions,
+  write: (regression: Regression) => void,
+): Promise<boolean> {
+  const failed = await runJudgedInThread(resolved, { snapshots: snapshotUseOf(resolved, true) && 'none' });
+  if (!hasBug(failed.outcome, past)) return false;
+  let saved = { resolved, past: { ...past, errors: errorsOf(failed.outcome) }, failure: failed.outcome };
+  const small = shrinks && past.source === undefined && (await finishShrinking(failed, saved.past, options));
+  if (small) {
+    const { outcome } = small.run;
+    const { spec } = outcome;
+    saved = {
+      resolved: resolveSpec(spec, await registryWith(spec)),
+      past: {
+        anomalies: anomalyKinds(outcome),
+        errors: errorsOf(outcome),
+        ...positionsIn(small.history, spec),
+        recipe: recipeFor(spec, recipeTestOf(resolved, past)),
+        rate: recipeRateOf(resolved.spec, past),
+        cost: past.cost,
+        source: digestOf(resolved.spec),
+      },
+      failure: outcome,
+    };
+    write(saved);
+  }
+  const measured = await measureBug(saved.resolved, saved.past, options);
+  const isCutShort = options.pool.signal.aborted && (measured?.rate?.runs ?? 0) <= (past.rate?.runs ?? 0);
+  if (!isCutShort) write({ ...saved, past: { ...saved.past, ...measured } });
+  return true;
+}
+
+/** Runs `body` with a progress line until it ends or is interrupted, and closes the pool. */
+function showingProgress<T>(
+  options: Omit<MeasureOptions, 'onProgress'>,
+  terminal: Terminal,
+  body: (options: MeasureOptions) => Promise<T>,
+): Promise<{ readonly result: T; readonly interrupted: boolean }> {
+  const { pool, budget } = options;
+  let step = 'replaying';
+  const onProgress = (text: string): void => {
+    step = text;
+  };
+  const line = (): string =>
+    Number.isFinite(budget.left) ? `${step}; at most ${formatRoughDuration(budget.left)} left` : step;
+  return withLiveView({ line, lines: () => [line()] }, terminal, (err) =>
+    interruptible(
+      () => pool.stop(),
+      { ...terminal, err },
+      () => body({ ...options, onProgress }),
+    ),
+  ).finally(() => pool.close());
 }
 
 /** Adds the positions that only another run can name: a crash point, and the calls, sites and branch of an older file. */
@@ -79,45 +178,4 @@ async function withPositions({ spec }: ResolvedSpec, past: PastFailure): Promise
   if (!isIncomplete || !isSimulated(spec.world)) return past;
   const pool = poolOf('1');
   return { ...past, ...(await locateFailure(spec, pool).finally(() => pool.close())) };
-}
-
-/** Picks the file for a test: the first of `name.yaml`, `name-2.yaml` ... that is unused or already holds the same test. */
-function chooseFile(
-  dir: string,
-  name: string,
-  text: string,
-): { readonly file: string; readonly isNew: boolean } {
-  for (let n = 1; ; n++) {
-    const file = join(dir, `${n === 1 ? name : `${name}-${n}`}.yaml`);
-    if (!existsSync(file)) return { file, isNew: true };
-    if (isSameSpec(readFileSync(file, 'utf8'), text)) return { file, isNew: false };
-  }
-}
-
-/** Measures how often the system under test fails now. Returns undefined if it no longer fails or the run cannot be replayed. */
-async function measure(
-  resolved: ResolvedSpec,
-  past: PastFailure,
-  extraRuns: ExtraRuns,
-  terminal: Terminal,
-): Promise<{ readonly rate: FailureRate; readonly interrupted: boolean } | undefined> {
-  if (past.anomalies.length === 0 || !isSimulated(resolved.spec.world)) return undefined;
-  if ((await runJudgedInThread(resolved)).outcome.valid !== false) return undefined;
-  // With `brought`, nothing is stored: a failed run returns its history in its result.
-  const storage = { store: '', keep: 'brought' } as const;
-  const { results, interrupted } = await performConfirmationRuns(
-    resolved,
-    past,
-    extraRuns,
-    storage,
-    terminal,
-  );
-  const { failed, runs } = confirmationOf(results, undefined);
-  return { rate: { failed, runs }, interrupted };
-}
-
-function rateText(rate: FailureRate | undefined): string {
-  return rate === undefined
-    ? 'how often it fails under other seeds was not measured'
-    : `it fails in ${grouped(rate.failed)} of ${grouped(rate.runs)} runs under other seeds`;
 }

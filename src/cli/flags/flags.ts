@@ -177,8 +177,9 @@ export const REGRESS = {
   '--budget <time>': 'real time after which the runs stop; unfinished tests give exit code 2',
   '--fixed': 'expect every spec to pass (default)',
   '--known': 'expect every spec to fail, and list the specs that no longer do',
+  '--known-findings <file.yaml>': 'ignore the violations that this file lists, unless they are the saved bug',
   '--runs <n>':
-    'number of other seeds to try for a test that no longer fails (default: 100; with traced programs: 5)',
+    'number of further runs that search for each saved bug (default: enough for 99% confidence, within about one CPU minute)',
   '--threads <n>': THREADS,
   ...STRICT,
   '--junit <file.xml>': 'write a JUnit XML report',
@@ -189,17 +190,13 @@ export const REGRESS = {
 } as const;
 export type RegressFlags = Typed<typeof REGRESS>;
 
-const EXTRA_RUNS_BUDGET = {
+export const REPLAY = {
+  '--runs <n>':
+    'after a fix: number of extra runs that confirm the fix, half with the recorded faults (default: as many as fit the budget)',
   '--budget <time>': {
     help: 'real time for the extra runs (default: 2m, and at most 100 runs; with traced programs: 5)',
     conflicts: 'runs',
   },
-} as const;
-
-export const REPLAY = {
-  '--runs <n>':
-    'after a fix: number of extra runs that confirm the fix, half with the recorded faults (default: as many as fit the budget)',
-  ...EXTRA_RUNS_BUDGET,
   ...STORE,
   '--json': ONE_LINE,
   '--report [file.html]': 'write an HTML report with the full trace (default: report.html beside the run)',
@@ -226,9 +223,12 @@ export const REPLAY = {
 export type ReplayFlags = Typed<typeof REPLAY>;
 
 export const SAVE = {
-  '--runs <n>':
-    'number of extra runs that measure the failure rate, used later to judge a fix (default: as many as fit the budget)',
-  ...EXTRA_RUNS_BUDGET,
+  '--runs <n>': 'only measure the failure rate, in this many runs; 0 saves the run as it is',
+  '--budget <time>': {
+    help: 'most real time for shrinking, choosing a recipe and measuring it (default: 5m)',
+    conflicts: 'runs',
+  },
+  '--threads <n>': THREADS,
   '--json': ONE_LINE,
   ...STORE,
   ...IN_CONTAINER,

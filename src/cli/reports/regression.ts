@@ -1,8 +1,9 @@
 import { printable } from '../../../histories/text/printable.ts';
-import { BlindSpots, evidenceOf } from '../../core/spec/blind-spots.ts';
+import { reasonFor } from '../../core/spec/accept.ts';
+import { BlindSpots, evidenceOf, strictVerdicts } from '../../core/spec/blind-spots.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
-import type { FailureRate } from '../../core/spec/past-failure.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import { remarkLines } from '../../report/blind-spots.ts';
 import { sourcePlacesOf } from '../../report/formats/source-places.ts';
 import type { SuiteCase } from '../../report/formats/suite-case.ts';
@@ -12,32 +13,16 @@ import { blindSpotFields } from '../../report/record/judged.ts';
 import type { RunRecord } from '../../report/record/record.ts';
 import type { Style } from '../../report/style.ts';
 import type { JudgedRun, RunResult } from '../../run/pool/run-task.ts';
+import { WANTED_CONFIDENCE } from '../../run/regress/confidence.ts';
+import type { Attempt, BugSearch } from '../../run/regress/find-bug.ts';
+import { isConclusive, type SavedBug, showsBug } from '../../run/regress/same-bug.ts';
 import { isUnconfirmed } from '../../run/snapshots/confirm.ts';
-import { confirmationOf, confirmationText } from './confirmation.ts';
+import { confidenceSpots, confidenceText } from './confidence.ts';
 
-/** The expected result of a saved test: it passes, or it still fails with one of the anomaly kinds in `by`, if given. */
-export type Expectation =
-  | { readonly passes: true }
-  | { readonly passes: false; readonly by: readonly string[] | undefined };
-
-/** The result of a saved test. */
-export interface TriedTest {
-  /** The result with the test's own seed. Undefined if the run never started. */
-  readonly result: RunResult | undefined;
-  /** Whether `result` is a run in which the saved fault or branch has a new position. */
-  readonly hasMoved?: boolean;
-  /** Why passing runs do not show that the bug is fixed. */
-  readonly doubt?: string | undefined;
-  /** The results under other seeds. Present if the test used to fail and now passes with its saved seed. */
-  readonly others?: {
-    readonly results: readonly RunResult[];
-    /** The number of runs requested. There are fewer results if the user stopped them. */
-    readonly asked: number;
-    /** Whether a second run with the saved seed was identical. */
-    readonly repeats: boolean;
-    /** How often the old program failed. */
-    readonly before: FailureRate | undefined;
-  };
+/** The expected result of a saved test: it passes, or it still shows its bug. */
+export interface Expectation {
+  readonly passes: boolean;
+  readonly bug: SavedBug;
 }
 
 /** Functions and style with which a case is described. */
@@ -52,74 +37,112 @@ export const NO_LONGER_FAILS = 'no-longer-fails';
 /** Maximum number of anomaly kinds in a line. */
 const MAX_KINDS = 3;
 
-/** Compares the result of a saved test with the expected result. */
-export function caseOf(file: string, tried: TriedTest, expected: Expectation, wording: Wording): SuiteCase {
-  const compared = compare(file, tried, expected, wording);
+/** How a run differs from the saved run. */
+const SOURCES: Readonly<Record<Attempt['source'], string>> = {
+  exact: '',
+  moved: ' at a new position',
+  exchanged: ' with nodes exchanged',
+  script: ' under another seed',
+  recipe: ' in a new run of its recipe',
+};
+
+/** Compares the result of a search for a saved bug with the expected result. */
+export function caseOf(file: string, search: BugSearch, expected: Expectation, wording: Wording): SuiteCase {
+  const { attempts } = search;
+  const seconds = judgedIn(attempts).reduce((sum, { took }) => sum + took / 1000, 0);
+  const totals = { runs: attempts.length, seconds };
+  const decisive = search.decisive ?? undecidedIn(search);
+  if (decisive === undefined) return { file, ...withoutBug(search, expected, wording), ...totals };
+  const { source, result } = decisive;
+  const ofRun = { ...caseOfRun(file, result, expected, wording), ...totals };
+  if (result.state === 'stopped' && attempts.length > 1)
+    return { ...ofRun, found: `stopped after ${counted(judgedIn(attempts).length, 'run')} without the bug` };
+  const spots = search.decisive ? [] : blindSpotsIn(judgedIn([decisive])).all;
+  return { ...ofRun, found: ofRun.found + SOURCES[source], ...(spots.length > 0 && blindSpotFields(spots)) };
+}
+
+function judgedIn(attempts: readonly Attempt[]): JudgedRun[] {
+  return attempts.map(({ result }) => result).filter((result) => result.state === 'judged');
+}
+
+function blindSpotsIn(runs: readonly JudgedRun[]): BlindSpots<null> {
   const spots = new BlindSpots<null>();
-  const judged = [tried.result, ...(tried.others?.results ?? [])].filter((run) => run?.state === 'judged');
-  if (judged.some(({ outcome }) => outcome.valid === false))
-    return tried.hasMoved ? { ...compared, found: `${compared.found} at a new position` } : compared;
-  if (tried.doubt !== undefined && (compared.state === 'passed' || compared.kind === NO_LONGER_FAILS)) {
-    const found = 'unknown: the saved failure was not tested';
-    const explanation = wrap(printable(tried.doubt), wording.style.width - 2);
-    return { ...compared, state: 'unknown', found, kind: 'unknown', explanation };
-  }
-  for (const { outcome } of judged) spots.add(evidenceOf(outcome.verdicts), null);
-  const remarks = remarkLines({ accepted: spots.accepted });
-  return {
-    ...compared,
-    ...(spots.all.length > 0 && blindSpotFields(spots.all)),
-    ...(remarks.length > 0 && { remarks }),
-  };
+  for (const { outcome } of runs) spots.add(evidenceOf(outcome.verdicts), null);
+  return spots;
 }
 
-function compare(
-  file: string,
-  { result, others }: TriedTest,
-  expected: Expectation,
-  wording: Wording,
-): SuiteCase {
-  const savedSeedCase = caseOfRun(file, result, expected, wording);
-  if (others === undefined) return savedSeedCase;
-  if (!others.repeats) {
-    const found = 'not deterministic: two runs with its own seed differ';
-    return { ...savedSeedCase, state: 'unknown', found, kind: 'not-deterministic', explanation: found };
-  }
-  const found = confirmationOf([result!, ...others.results], others.before);
-  const text = confirmationText(found);
-  const decisive = worstOf(others.results, expected);
-  const ended = others.results.length;
-  if (decisive === undefined && ended < others.asked) {
-    const stopped = `passes with its own seed and ${grouped(ended)} of ${counted(others.asked, 'other')}, then it was stopped`;
-    return { ...savedSeedCase, state: 'stopped', found: stopped, kind: '', explanation: '' };
-  }
-  if (decisive === undefined)
-    return { ...savedSeedCase, found: expected.passes ? text : `${savedSeedCase.found}: ${text}` };
-  const otherSeedCase = caseOfRun(file, decisive, expected, wording);
-  return { ...otherSeedCase, found: `${otherSeedCase.found} under other seeds: ${text}` };
-}
-
-/** Picks the most informative of the runs under other seeds. Returns undefined if all passed. */
-function worstOf(results: readonly RunResult[], expected: Expectation): RunResult | undefined {
-  const judged = results.filter((result) => result.state === 'judged');
-  const invalid = judged.filter(({ outcome }) => outcome.valid === false);
-  const by = expected.passes ? undefined : expected.by;
-  const isKnown = ({ outcome }: JudgedRun) => anomalyKinds(outcome).some((kind) => by?.includes(kind));
-  return (
-    invalid.find(isKnown) ??
-    invalid[0] ??
-    results.find(({ state }) => state === 'crashed') ??
-    judged.find(({ outcome }) => outcome.valid === 'unknown')
+/** The run that makes a search without a violation `unknown`. Conclusive runs of the recipe make up for runs without a verdict. */
+function undecidedIn({ attempts, confidence }: BugSearch): Attempt | undefined {
+  const { level = 0, counted: conclusive = 0 } = confidence ?? {};
+  if (level >= WANTED_CONFIDENCE) return undefined;
+  return attempts.find(
+    ({ source, result }) =>
+      result.state === 'judged' &&
+      result.outcome.valid === 'unknown' &&
+      (source === 'exact' || conclusive === 0),
   );
 }
 
+/** Describes a search that has ended without the saved bug. */
+function withoutBug(
+  { attempts, confidence, doubt, isNondeterministic }: BugSearch,
+  { passes, bug }: Expectation,
+  { style }: Wording,
+): Omit<SuiteCase, 'file' | 'seconds'> {
+  const unknown = (found: string, reason: string, kind = 'unknown') =>
+    ({ state: 'unknown', found, kind, explanation: wrap(printable(reason), style.width - 2) }) as const;
+  if (isNondeterministic) {
+    const found = 'not deterministic: two runs with its own seed differ';
+    return unknown(found, found, 'not-deterministic');
+  }
+  const runs = judgedIn(attempts);
+  const untested = 'unknown: the saved failure was not tested';
+  if (doubt !== undefined) return unknown(untested, doubt);
+  if (runs.every(({ outcome }) => outcome.valid === false))
+    return unknown(untested, 'every run ended with a different violation');
+
+  // A script that has missed its moment is often vacuous, so the pass rests on the runs that count.
+  const conclusive = judgedIn(attempts.filter(({ source }) => source === 'recipe')).filter((run) =>
+    isConclusive(run, bug),
+  );
+  const ofRuns = blindSpotsIn(confidence?.counted ? conclusive : runs);
+  const { world, strict, accept = {} } = runs[0]!.outcome.spec;
+  const weak = confidenceSpots(confidence, isSimulated(world));
+  const reason = reasonFor('low-confidence', accept);
+  const spots = [...ofRuns.all, ...(reason === undefined ? weak : [])];
+  const accepted = reason === undefined ? [] : weak.map((spot) => ({ ...spot, reason: printable(reason) }));
+  const remarks = remarkLines({ accepted: [...ofRuns.accepted, ...accepted] });
+  const evidence = {
+    ...(confidence && { confidence: confidence.rate?.failed ? confidence.level : null }),
+    ...(spots.length > 0 && blindSpotFields(spots)),
+    ...(remarks.length > 0 && { remarks }),
+  };
+  if (strict && spots.length > 0)
+    return { ...unknown('unknown: strict', strictVerdicts(spots, accept)[0]!.reason!), ...evidence };
+  const text = runs.length > 1 ? summaryOf(runs, confidence) : undefined;
+  if (passes) return { state: 'passed', found: text ?? 'valid', kind: '', explanation: '', ...evidence };
+  const found = text === undefined ? 'no longer fails' : `no longer fails: ${text}`;
+  return { state: 'failed', found, kind: NO_LONGER_FAILS, explanation: '', ...evidence };
+}
+
+function summaryOf(runs: readonly JudgedRun[], confidence: BugSearch['confidence']): string {
+  const open = runs.filter(({ outcome }) => outcome.valid === 'unknown').length;
+  return [
+    runs.some(({ outcome }) => outcome.valid === false) ? 'the saved bug did not show' : 'no violation',
+    ` in ${counted(runs.length, 'run')}`,
+    open === 0 ? '' : ` (${grouped(open)} without a verdict)`,
+    confidence === undefined ? '' : `; ${confidenceText(confidence)}`,
+  ].join('');
+}
+
+/** Describes a run that did not pass. */
 function caseOfRun(
   file: string,
-  result: RunResult | undefined,
+  result: RunResult,
   expected: Expectation,
   { recordOf, style }: Wording,
 ): SuiteCase {
-  if (result === undefined || result.state === 'stopped')
+  if (result.state === 'stopped')
     return { file, state: 'stopped', found: 'stopped', kind: '', explanation: '', seconds: 0 };
   if (result.state === 'crashed' && result.blame === 'user') {
     const found = result.error.split('\n')[0]!;
@@ -145,21 +168,22 @@ function caseOfRun(
   }
   const kinds = anomalyKinds(outcome);
   const kindsText = kinds.slice(0, MAX_KINDS).join(', ');
-  const passedCase = (found: string): SuiteCase => {
-    return { file, state: 'passed', found, kind: '', explanation: '', seconds };
-  };
-  if (outcome.valid) {
-    if (expected.passes) return passedCase('valid');
-    const found = 'no longer fails';
-    return { file, state: 'failed', found, kind: NO_LONGER_FAILS, explanation: '', seconds };
-  }
   const [kind = 'invalid'] = kinds;
-  if (expected.passes) return { file, state: 'failed', found: kindsText, kind, ...explained(), seconds };
-  const { by } = expected;
-  if (by === undefined || by.some((expectedKind) => kinds.includes(expectedKind)))
-    return passedCase(`still fails: ${kindsText}`);
-  const found = `fails differently: ${kindsText} instead of ${by.slice(0, MAX_KINDS).join(', ')}`;
-  return { file, state: 'failed', found, kind, ...explained(), seconds };
+  const isSavedBug = showsBug(result, expected.bug);
+  if (isSavedBug && !expected.passes)
+    return {
+      file,
+      state: 'passed',
+      found: `still fails: ${kindsText}`,
+      kind: '',
+      explanation: '',
+      seconds,
+      isSavedBug,
+    };
+  const savedKinds = expected.bug.anomalies.slice(0, MAX_KINDS).join(', ');
+  const difference = savedKinds === kindsText ? 'with another error' : `instead of ${savedKinds}`;
+  const found = isSavedBug ? kindsText : `fails differently: ${kindsText} ${difference}`;
+  return { file, state: 'failed', found, kind, ...explained(), seconds, isSavedBug };
 }
 
 /** Creates the case for a file that cannot be run. `message` starts with the error's location. */

@@ -1,4 +1,6 @@
+import type { Nanos } from '../world/nanos.ts';
 import { tracesPrograms } from './auto-world.ts';
+import type { Recipe } from './recipe.ts';
 import type { ScriptedFault } from './script.ts';
 import type { TestSpec } from './test-spec.ts';
 
@@ -6,6 +8,11 @@ import type { TestSpec } from './test-spec.ts';
 export interface FailureRate {
   readonly failed: number;
   readonly runs: number;
+}
+
+/** A failure rate, with the CPU time of one run. */
+export interface Measurement extends FailureRate {
+  readonly cost: Nanos;
 }
 
 /** The number of seeds that confirm a fix, for fast runs and for slow runs. */
@@ -57,8 +64,18 @@ export interface Positions {
 export interface PastFailure extends Positions {
   /** The distinct kinds of anomaly that the run showed. */
   readonly anomalies: readonly string[];
-  /** The program's failure rate at that time, if it was measured. */
+  /** The normalized errors of its crashes and failed assertions. */
+  readonly errors?: readonly string[] | undefined;
+  /** The test from which to draw new runs. Releases up to 0.7.0 did not save it. */
+  readonly recipe?: Recipe | undefined;
+  /** The program's failure rate at that time, if it was measured. With a recipe, it is the recipe's rate. */
   readonly rate?: FailureRate | undefined;
+  /** The CPU time of one run of the recipe. */
+  readonly cost?: Nanos | undefined;
+  /** How the script fared under other seeds. */
+  readonly script?: Measurement | undefined;
+  /** A digest of the spec from which `momus save` shrank this test. */
+  readonly source?: string | undefined;
   /** The injected faults, if they were recorded. */
   readonly faults?: readonly ScriptedFault[] | undefined;
 }

@@ -23,14 +23,28 @@ export function threadCpuTime(thread: number): number {
 export function isThreadOrChildBusy(thread: number): boolean {
   const self = processStat(`self/task/${thread}`);
   if (self === null || isProcessBusy(self)) return true;
+  const tasks = allProcesses();
+  return [...tasks].some(
+    ([id, task]) => isProcessBusy(task) && id !== process.pid && isDescendant(id, tasks),
+  );
+}
+
+/** Returns the CPU time (ms) of this process and its descendants, or 0 without /proc. */
+export function processTreeCpuTime(): number {
+  if (processStat('self') === null) return 0;
+  const tasks = allProcesses();
+  return [...tasks]
+    .filter(([id]) => isDescendant(id, tasks))
+    .reduce((sum, [, { cpu, childrenCpu }]) => sum + cpu + childrenCpu, 0);
+}
+
+function allProcesses(): Map<number, ProcessStat> {
   const tasks = new Map<number, ProcessStat>();
   for (const name of readdirSync('/proc')) {
     const task = /^\d+$/.test(name) ? processStat(name) : null;
     if (task !== null) tasks.set(Number(name), task);
   }
-  return [...tasks].some(
-    ([id, task]) => isProcessBusy(task) && id !== process.pid && isDescendant(id, tasks),
-  );
+  return tasks;
 }
 
 function isDescendant(id: number, tasks: ReadonlyMap<number, ProcessStat>): boolean {

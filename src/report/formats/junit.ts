@@ -44,7 +44,11 @@ function caseElement({ name }: Suite, testCase: SuiteCase): string {
   const message = sanitizeName(found);
   const resultAttributes = element === 'skipped' ? { message } : { message, type: sanitizeName(kind) };
   const text = explanation === '' ? '' : xmlText(failureText(testCase));
-  const lines = [...blindSpotTexts(testCase).map((spot) => `blind spot: ${spot}`), ...remarks].join('\n');
+  const lines = [
+    ...(testCase.confidence === undefined ? [] : [message]),
+    ...blindSpotTexts(testCase).map((spot) => `blind spot: ${spot}`),
+    ...remarks,
+  ].join('\n');
   const children = [
     ...(element === undefined ? [] : [`<${element}${attributes(resultAttributes)}>${text}</${element}>`]),
     ...(lines === '' ? [] : [`<system-out>${xmlText(lines)}</system-out>`]),

@@ -35,6 +35,11 @@ export interface SuiteCase {
   readonly finding?:
     | { readonly id: string; readonly baseline?: 'new' | 'unchanged' | 'absent' | undefined }
     | undefined;
+  /** For a saved bug that did not show: the probability that the runs would have shown it. Null if its rate is unknown. */
+  readonly confidence?: number | null | undefined;
+  /** For a saved test: the number of runs, and whether its violation is the saved bug. */
+  readonly runs?: number | undefined;
+  readonly isSavedBug?: boolean | undefined;
   /** Wall-clock duration, s. */
   readonly seconds: number;
   /** The position of an error in the file. */

@@ -1,3 +1,4 @@
+import { type Recipe, withRecipe } from '../../core/spec/recipe.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { DEFAULT_TRIALS } from '../../core/world/interleaving.ts';
@@ -12,25 +13,28 @@ export type SeededTest = Pick<SeedRuns, 'spec' | 'seeds'>;
 /**
  * Plans extra runs of a test with other seeds. One passing seed proves little, because any change to a program shifts the
  * moments at which faults hit it. Half of the runs repeat the recorded faults with different timing, and half draw new
- * faults. If the operations are scripted, or no faults were recorded, all runs use the spec unchanged.
+ * faults. Without a recipe, all runs use the spec unchanged if its operations are scripted or no faults were recorded.
  */
 export function otherRuns(
   // The other runs must not share a startup, since the failure may be a race during startup.
   { sharedStarts: _, ...spec }: TestSpec,
   recorded: readonly ScriptedFault[] | undefined,
   runs: number,
+  recipe?: Recipe,
 ): SeededTest[] {
   const seeds = (count: number): Seed[] => seedsFrom(spec.seed, count + 1).slice(1);
   // The bug may have moved to another call, so search the trial's operations again.
   if (spec.trial !== undefined)
     return [{ spec: { ...spec, interleave: DEFAULT_TRIALS }, seeds: seeds(runs) }];
   const { script, ...unscripted } = spec;
+  const drawn = recipe && script && withRecipe(spec, recipe);
   const faults = script?.faults ?? recorded ?? [];
-  if (script?.operations !== undefined || faults.length === 0) return [{ spec, seeds: seeds(runs) }];
+  if (!drawn && (script?.operations !== undefined || faults.length === 0))
+    return [{ spec, seeds: seeds(runs) }];
   const half = Math.ceil(runs / 2);
   return [
     { spec: { ...spec, script: { ...script, faults } }, seeds: seeds(half) },
-    { spec: unscripted, seeds: seeds(runs - half) },
+    { spec: drawn ?? unscripted, seeds: seeds(runs - half) },
   ];
 }
 

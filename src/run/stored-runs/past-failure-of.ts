@@ -1,8 +1,12 @@
 import type { PastFailure } from '../../core/spec/past-failure.ts';
+import { type Recipe, recipeFor, withRecipe } from '../../core/spec/recipe.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
 import { scriptOf } from '../perform/script-of.ts';
+import { errorsOf } from '../regress/same-bug.ts';
 import { positionsIn } from './positions.ts';
+import { recipeFileOf } from './recipe-spec.ts';
+import { resolveStoredSpec } from './resolve-stored-spec.ts';
 
 /** The failure of a stored run, for comparison with runs of a changed program. */
 export async function pastFailureOf(run: RecordedRun): Promise<PastFailure> {
@@ -10,10 +14,18 @@ export async function pastFailureOf(run: RecordedRun): Promise<PastFailure> {
   if (anomalies.length === 0) return { anomalies };
   const spec = run.spec();
   const history = await run.history();
-  const past = { anomalies, rate: record?.rate, ...positionsIn(history, spec) };
+  const past = { anomalies, errors: errorsOf(run), rate: record?.rate, ...positionsIn(history, spec) };
   // A scripted spec already contains its faults.
-  if (spec.script !== undefined) return past;
+  if (spec.script !== undefined) return { ...past, recipe: await storedRecipeOf(run) };
   // Use the drawn faults of a function test, since its history also has those that its code injects by itself.
   const faults = isFunctionTest(spec) ? record?.faults : scriptOf(history, spec).faults;
   return { ...past, faults };
+}
+
+/** The recipe of the run from which a campaign reduced this run. */
+export async function storedRecipeOf(run: RecordedRun): Promise<Recipe | undefined> {
+  const file = recipeFileOf(run);
+  if (file === undefined) return undefined;
+  const [reduced, original] = [await resolveStoredSpec(run.specFile), await resolveStoredSpec(file)];
+  return recipeFor(reduced.spec, withRecipe(original.spec));
 }

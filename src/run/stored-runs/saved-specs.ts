@@ -1,7 +1,11 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { statUserPath } from '../../core/runtime/stat-user-path.ts';
+import { formatRegression, formatSpec, isSameSpec } from '../../core/spec/file/format.ts';
+import type { PastFailure } from '../../core/spec/past-failure.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 
 /** The spec files in a directory, sorted by name. Throws a `UsageError` if the directory is missing or has none. */
 export function savedSpecs(dir: string): string[] {
@@ -16,4 +20,30 @@ export function savedSpecs(dir: string): string[] {
   if (files.length === 0)
     throw new UsageError(`${dir}: has no spec files (*.yaml); momus save RUN ${dir} puts one there`);
   return files.sort().map((name) => join(dir, name));
+}
+
+/** Identifies a spec in the file of the test to which it was shrunk. */
+export function digestOf(spec: TestSpec): string {
+  return `sha256:${createHash('sha256').update(formatSpec(spec)).digest('hex').slice(0, 12)}`;
+}
+
+/**
+ * Picks the file for a test: the first of `name.yaml`, `name-2.yaml` ... that is unused or already holds the test, shrunk or not.
+ * `origin` is the path from which the test was read.
+ */
+export function chooseFile(
+  dir: string,
+  name: string,
+  spec: TestSpec,
+  { anomalies }: PastFailure,
+  origin: string,
+): { readonly file: string; readonly isNew: boolean } {
+  const forms = [formatRegression, formatSpec].map((format) => format(spec, { anomalies }));
+  for (let n = 1; ; n++) {
+    const file = join(dir, `${n === 1 ? name : `${name}-${n}`}.yaml`);
+    if (!existsSync(file)) return { file, isNew: true };
+    const text = readFileSync(file, 'utf8').replace(/^(#.*\n)+/, '');
+    const isSame = text.includes(digestOf(spec)) || forms.some((form) => isSameSpec(text, form));
+    if (isSame || resolve(file) === resolve(origin)) return { file, isNew: false };
+  }
 }

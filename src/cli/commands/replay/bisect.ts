@@ -1,17 +1,21 @@
-import { anomalyKinds } from '../../../core/spec/outcome.ts';
-import { isSimulated } from '../../../core/world/world.ts';
-import { sanitizeName } from '../../../report/layout.ts';
+import { anomalyKinds, type Outcome } from '../../../core/spec/outcome.ts';
+import { blindSpotTexts } from '../../../report/blind-spots.ts';
+import { sanitizeName, wrap } from '../../../report/layout.ts';
+import { recordOf } from '../../../report/record/record.ts';
 import { describeError } from '../../../run/perform/describe-error.ts';
-import { RunPool } from '../../../run/pool/run-pool.ts';
-import type { RunResult } from '../../../run/pool/run-task.ts';
-import { recheck } from '../../../run/regress/recheck.ts';
-import { isCrashState } from '../../../run/regress/saved-crash.ts';
+import { isInvalid, type RunResult } from '../../../run/pool/run-task.ts';
+import { WANTED_CONFIDENCE } from '../../../run/regress/confidence.ts';
+import { findBug } from '../../../run/regress/find-bug.ts';
 import { Driver } from '../../../run/search/driver.ts';
 import { pastFailureOf } from '../../../run/stored-runs/past-failure-of.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
+import { readBudget } from '../../flags/budget.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
+import { poolOf } from '../../flags/threads.ts';
+import { caseOf } from '../../reports/regression.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { readExtraRuns } from './confirm.ts';
 import { openRunOrFile } from './open-spec.ts';
 
 /** Exit code with which `git bisect run` skips a commit. */
@@ -20,27 +24,46 @@ const SKIP = 125;
 /**
  * `momus replay --bisect`: tests whether this commit has the bug, with the exit codes of `git bisect run`. The code is 0
  * without the bug and 1 with it. It is 125 (skip) if the verdict is unknown, the run crashes, or the system fails to
- * load or respond. The recorded history is not compared, since it differs between commits.
+ * load or respond, or if a different violation may hide the bug. It searches for the bug as `momus regress` does.
  */
 export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
+  const runs = readExtraRuns(flags.runs);
+  const budget = flags.budget === undefined ? undefined : readBudget(flags.budget);
   // Run in a worker thread, so that a commit with an infinite loop in an actor can be stopped and skipped.
-  const pool = new RunPool({ threads: 1 });
+  const pool = poolOf(undefined);
   try {
     const store = new Store(flags.store);
     const { resolved, recorded, past } = await openRunOrFile(run, store);
-    const { spec } = resolved;
-    const result = await pool.runOne(spec);
-    const mayHaveMoved = result.state === 'judged' && (result.outcome.valid === true || isCrashState(spec));
-    if (!mayHaveMoved || !isSimulated(spec.world)) return verdictOf(run, result, terminal);
-    const failure = recorded === undefined ? past : await pastFailureOf(recorded);
-    const moved = await recheck(resolved, failure, {
-      driver: new Driver(pool),
+    const bug = recorded === undefined ? past : await pastFailureOf(recorded);
+    store.prepare();
+    const search = await findBug(resolved, bug, {
+      driver: new Driver(pool, { budget }),
       store: store.folder,
-      runs: 0,
+      runs,
+      tolerates: async ({ outcome }) => !hasOnlyCrashed(outcome),
     });
-    if (moved.doubt === undefined) return verdictOf(run, moved.result ?? result, terminal);
-    terminal.out(`? ${run}: skipped: ${moved.doubt}`);
-    return SKIP;
+    if (search.decisive !== undefined) return verdictOf(run, search.decisive.result, terminal);
+    const result = caseOf(
+      run,
+      search,
+      { passes: true, bug },
+      {
+        recordOf: ({ outcome, judged }) => recordOf(outcome, judged, { momus: terminal.momus }),
+        style: terminal,
+      },
+    );
+    const isMasked =
+      (result.confidence ?? 0) < WANTED_CONFIDENCE && search.attempts.some((one) => isInvalid(one.result));
+    if (isMasked || result.state !== 'passed') {
+      const reason = isMasked
+        ? 'a different violation may hide the saved bug'
+        : `${result.found}\n${result.explanation}`;
+      terminal.out(`? ${run}: skipped: ${reason}`);
+      return SKIP;
+    }
+    terminal.out(`✓ ${run}: ${result.found}`);
+    for (const spot of blindSpotTexts(result)) terminal.out(wrap(`! ${spot}`, terminal.width));
+    return EXIT.valid;
   } catch (error) {
     terminal.out(`? ${run}: skipped: ${describeError(error)}`);
     return SKIP;
@@ -49,7 +72,7 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
   }
 }
 
-/** Prints whether the run has the bug, and returns the exit code. */
+/** Prints the run that has ended the search, and returns the exit code. */
 function verdictOf(run: string, result: RunResult, { out }: Terminal): number {
   const skip = (reason: string): number => {
     out(`? ${run}: skipped: ${reason}`);
@@ -57,15 +80,13 @@ function verdictOf(run: string, result: RunResult, { out }: Terminal): number {
   };
   if (result.state === 'crashed') return skip(`crashed: ${result.error}`);
   if (result.state !== 'judged') return skip('stopped');
-  const { valid, verdicts, counts } = result.outcome;
-  if (valid === 'unknown') {
-    const reasons = verdicts.flatMap(({ reason }) => (reason === undefined ? [] : [reason]));
-    return skip(['unknown', ...reasons].join(': '));
-  }
-  // A program that only crashes gives no evidence about the bug.
-  const onlyCrashed = counts.ok === 0 && anomalyKinds({ verdicts }).every((kind) => kind === 'crashed');
-  if (onlyCrashed) return skip('no operation ever succeeded');
-  const [first] = verdicts.flatMap((verdict) => verdict.anomalies);
-  out(first === undefined ? `✓ ${run}: valid` : `✗ ${run}: ${sanitizeName(first.kind)}: ${first.message}`);
-  return valid ? EXIT.valid : EXIT.invalid;
+  if (hasOnlyCrashed(result.outcome)) return skip('no operation ever succeeded');
+  const [first] = result.outcome.verdicts.flatMap((verdict) => verdict.anomalies);
+  out(`✗ ${run}: ${first === undefined ? 'invalid' : `${sanitizeName(first.kind)}: ${first.message}`}`);
+  return EXIT.invalid;
+}
+
+/** A program that only crashes gives no evidence about the bug. */
+function hasOnlyCrashed(outcome: Outcome): boolean {
+  return outcome.counts.ok === 0 && anomalyKinds(outcome).every((kind) => kind === 'crashed');
 }

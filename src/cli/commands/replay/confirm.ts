@@ -25,8 +25,8 @@ import { progressOf, withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Returns the number of extra runs that `--runs` requests, which may be 0. */
-export function extraRunsRequested(runs: string | undefined, { spec }: ResolvedSpec): number {
-  if (runs === undefined) return runsToConfirm(spec);
+export function readExtraRuns(runs: string | undefined): number | undefined {
+  if (runs === undefined) return undefined;
   return runs === '0' ? 0 : readCount(runs, '--runs');
 }
 
@@ -45,14 +45,15 @@ export function extraRunLimits(
   { runs, budget }: { readonly runs?: string | undefined; readonly budget?: string | undefined },
   resolved: ResolvedSpec,
 ): ExtraRuns {
-  const most = budget === undefined ? extraRunsRequested(runs, resolved) : MAX_WITHIN_BUDGET;
+  const most =
+    budget === undefined ? (readExtraRuns(runs) ?? runsToConfirm(resolved.spec)) : MAX_WITHIN_BUDGET;
   return runs === undefined ? { most, time: readBudget(budget ?? DEFAULT_BUDGET) } : { most };
 }
 
 /** Reruns a failed run's test with other timing and other faults. `planned` is the number of runs that fit the budget. */
 export async function performConfirmationRuns(
   { spec }: ResolvedSpec,
-  { faults }: PastFailure,
+  { faults, recipe }: PastFailure,
   { most, time }: ExtraRuns,
   storage: Pick<SeedRuns, 'store' | 'keep'>,
   terminal: Terminal,
@@ -65,7 +66,7 @@ export async function performConfirmationRuns(
     planned = runs;
   };
   const perform = () =>
-    performExtraRunsWithin((runs) => otherRuns(spec, faults, runs), limit, driver, storage, onPlan);
+    performExtraRunsWithin((runs) => otherRuns(spec, faults, runs, recipe), limit, driver, storage, onPlan);
   const { result, interrupted } = await interruptible(
     () => pool.stop(),
     terminal,
@@ -135,8 +136,8 @@ function markOf({ failed, open }: Confirmation, isStopped: boolean, { paint }: T
 }
 
 /** Describes the runs that were made: how many used the recorded faults, and how many used other faults. */
-function describeRuns({ spec }: ResolvedSpec, { faults }: PastFailure, runs: number): string {
-  const [withRecordedFaults, withOtherFaults] = otherRuns(spec, faults, runs).map(
+function describeRuns({ spec }: ResolvedSpec, { faults, recipe }: PastFailure, runs: number): string {
+  const [withRecordedFaults, withOtherFaults] = otherRuns(spec, faults, runs, recipe).map(
     ({ seeds }) => seeds.length,
   );
   return withOtherFaults === undefined

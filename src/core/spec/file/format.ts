@@ -1,5 +1,6 @@
-import { Document, isCollection, isSeq, stringify } from 'yaml';
+import { Document, isCollection, stringify, visit } from 'yaml';
 import { STORED_VERSIONS } from '../../../../histories/stored-version.ts';
+import { printable } from '../../../../histories/text/printable.ts';
 import { withTimes } from '../../faults/times.ts';
 import { MICROSECOND, type Nanos, SECOND } from '../../world/nanos.ts';
 import { FIRST_SEMANTICS } from '../../world/semantics.ts';
@@ -88,16 +89,42 @@ function formatNanos(at: Nanos): string {
 export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }): string {
   const { anomalies, ...recorded } = past;
   const anomalyField = anomalies.length === 0 ? {} : { anomalies };
+  const plain = stringify({ ...storedForm(spec), ...anomalyField }, YAML_OPTIONS);
+  return `${VERSION_LINE}${STORED_VERSIONS.spec}\n${plain}${recordedBlock(recorded)}`;
+}
+
+/** Like `formatSpec`, for a file that people review: it begins with what fails, and has one line for each operation and fault. */
+export function formatRegression(
+  spec: TestSpec,
+  { anomalies, ...recorded }: PastFailure,
+  message = '',
+): string {
+  const summary = printable(message.trim().split('\n', 1)[0]!);
+  const lines = summary.match(/\S.{0,99}(?=\s|$)|\S{100}/g) ?? [];
+  const comment = lines.slice(0, MAX_COMMENT_LINES).map((line) => `# ${line}\n`);
+  const { script, ...settings } = storedForm(spec);
+  const plain = compactYaml({ ...(anomalies.length > 0 && { anomalies }), ...settings, script });
+  return `${VERSION_LINE}${STORED_VERSIONS.spec}\n${comment.join('')}${plain}${recordedBlock(recorded)}`;
+}
+
+const MAX_COMMENT_LINES = 5;
+const YAML_OPTIONS = { lineWidth: 0, aliasDuplicateObjects: false };
+
+function storedForm(spec: TestSpec): Record<string, unknown> {
   // Only the YAML form says `world: auto`. JSON output keeps `world: sim`, because other programs parse it.
   const auto = isAuto(spec) && { world: AUTO, traced: spec.traced };
-  const plain = stringify(
-    { ...plainSpec(withPortablePaths(spec)), ...auto, ...anomalyField },
-    { lineWidth: 0, aliasDuplicateObjects: false },
-  );
-  const text = `${VERSION_LINE}${STORED_VERSIONS.spec}\n${plain}`;
-  return Object.values(recorded).every((value) => value === undefined)
-    ? text
-    : text + recordedBlock(recorded);
+  return { ...plainSpec(withPortablePaths(spec)), ...auto };
+}
+
+/** Formats data with one line for each item of a list, since there may be hundreds. */
+function compactYaml(data: object): string {
+  const document = new Document(data, YAML_OPTIONS);
+  visit(document, {
+    Seq(_, { items }) {
+      for (const item of items) if (isCollection(item)) item.flow = true;
+    },
+  });
+  return document.toString(YAML_OPTIONS);
 }
 
 /** The first line of the block of recorded details, which comes last in a spec file. */
@@ -128,16 +155,24 @@ function normalize(text: string): string {
   return spec.includes('\nsemantics: ') ? spec : spec.replace(`\nworld: ${AUTO}\n`, '\nworld: sim\n');
 }
 
-/** Formats the block of recorded details. Each fault takes one line, since there may be hundreds. */
-function recordedBlock({ rate, faults = [], ...positions }: Omit<PastFailure, 'anomalies'>): string {
-  const document = new Document({
-    recorded: { ...rate, ...positions, faults: faults.map(formatFaultTimes) },
-  });
-  for (const name of ['calls', 'faults']) {
-    const list = document.getIn(['recorded', name]);
-    if (isSeq(list)) for (const item of list.items) if (isCollection(item)) item.flow = true;
-  }
-  return document.toString({ lineWidth: 0 });
+/** Formats the block of recorded details, or nothing if there are none. */
+function recordedBlock({
+  rate,
+  cost,
+  recipe,
+  script,
+  faults,
+  ...others
+}: Omit<PastFailure, 'anomalies'>): string {
+  const recorded = {
+    ...rate,
+    cost: cost && formatNanos(cost),
+    recipe: recipe && plainSettings(withPortablePaths(recipe)),
+    script: script && { ...script, cost: formatNanos(script.cost) },
+    ...others,
+    faults: faults?.map(formatFaultTimes),
+  };
+  return Object.values(recorded).every((value) => value === undefined) ? '' : compactYaml({ recorded });
 }
 
 function plainTrial(trial: NonNullable<TestSpec['trial']>): Readonly<Record<string, unknown>> {

@@ -9,6 +9,7 @@ interface WithPaths {
   readonly nemeses?: readonly { readonly name: string }[] | undefined;
   readonly checkers?: readonly string[] | undefined;
   readonly systemParameters?: Readonly<Record<string, unknown>> | undefined;
+  readonly recorded?: { readonly recipe?: WithPaths | undefined } | undefined;
   readonly variables?: Readonly<Record<string, string | null>> | undefined;
 }
 
@@ -60,7 +61,7 @@ function mapPaths<Spec extends WithPaths>(
   mapModule: (path: string) => string,
   mapText: (text: string) => string,
 ): Spec {
-  const { system, workload, nemeses, checkers, systemParameters, variables } = spec;
+  const { system, workload, nemeses, checkers, systemParameters, variables, recorded } = spec;
   const module = (name: string) => (MODULE.test(name) ? mapModule(name) : name);
   const values = (record: object) =>
     Object.fromEntries(
@@ -77,6 +78,9 @@ function mapPaths<Spec extends WithPaths>(
     ...(nemeses && { nemeses: nemeses.map((nemesis) => ({ ...nemesis, name: module(nemesis.name) })) }),
     ...(checkers && { checkers: checkers.map(module) }),
     ...(systemParameters && { systemParameters: values(systemParameters) }),
+    ...(recorded?.recipe && {
+      recorded: { ...recorded, recipe: mapPaths(recorded.recipe, mapModule, mapText) },
+    }),
     ...(variables && { variables: values(variables) }),
   };
 }

@@ -4,7 +4,7 @@ import { withTimes } from '../../faults/times.ts';
 import { TRIAL_KINDS } from '../../world/interleaving.ts';
 import { parseDuration } from '../../world/nanos.ts';
 import { NO_STEERING } from '../../world/steering.ts';
-import { duration, oneOf, seed, settings, withSchemaIssue } from './values.ts';
+import { duration, nemeses, oneOf, parameters, rate, seed, settings, withSchemaIssue } from './values.ts';
 
 const count = z.int().min(1);
 
@@ -106,4 +106,18 @@ export const steering = settings({
   strong: z.boolean().default(NO_STEERING.strong),
   cues: z.number().min(0).max(1).default(NO_STEERING.cues),
   branches: z.array(branch).readonly().default([]),
+});
+
+/** Schema of a `Recipe`. */
+export const recipe = settings({
+  systemParameters: parameters.optional(),
+  nemeses: nemeses.optional(),
+  nodes: count.max(1_000).optional(),
+  concurrency: count.max(10_000).optional(),
+  rate: rate.optional(),
+  timeLimit: duration.optional(),
+  recovery: duration.optional(),
+  settle: duration.optional(),
+  steering: steering.optional(),
+  keepsScript: z.boolean().optional(),
 });

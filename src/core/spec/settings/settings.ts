@@ -256,10 +256,15 @@ export const SETTINGS = {
   anomalies: { type: ({ z }) => z.array(z.string()).readonly(), inFunctions: true },
   /** The faults and positions of the saved run, and the failure rate of other seeds at that time. */
   recorded: {
-    type: ({ z, settings, faults }) =>
+    type: ({ z, settings, faults, recipe, duration: time }) =>
       settings({
         failed: z.int().min(0).optional(),
-        runs: z.int().min(1).optional(),
+        runs: z.int().min(1).max(10_000_000).optional(),
+        cost: time.optional(),
+        recipe: recipe.optional(),
+        script: settings({ failed: z.int().min(0), runs: z.int().min(1), cost: time }).optional(),
+        errors: z.array(z.string()).readonly().optional(),
+        source: z.string().optional(),
         crashPoint: settings({ host: z.string(), action: z.string() }).optional(),
         missedSites: z.array(z.string()).readonly().optional(),
         beforeBranch: z.string().optional(),
@@ -268,7 +273,7 @@ export const SETTINGS = {
           .readonly()
           .optional(),
         faults: faults.optional(),
-      }),
+      }).refine(({ failed = 0, runs = failed }) => failed <= runs, '"failed" cannot exceed "runs"'),
     inFunctions: true,
   },
   world: {

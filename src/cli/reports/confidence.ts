@@ -1,0 +1,59 @@
+import { blindSpot } from '../../../checkers/blind-spot.ts';
+import type { BlindSpot } from '../../../checkers/checker.ts';
+import type { PastFailure } from '../../core/spec/past-failure.ts';
+import { counted, grouped } from '../../core/text/counts.ts';
+import { runsForConfidence, WANTED_CONFIDENCE } from '../../run/regress/confidence.ts';
+import type { Confidence } from '../../run/regress/find-bug.ts';
+import { MIN_SCRIPTS, planOf } from '../../run/regress/plan.ts';
+
+const WANTED = percent(WANTED_CONFIDENCE);
+
+/** Rounds down, and never claims certainty. */
+function percent(level: number): string {
+  return `${Math.min(99, Math.floor(100 * level))}%`;
+}
+
+/** States what a pass means. */
+export function confidenceText({ level, rate }: Confidence): string {
+  return rate?.failed ? `${percent(level)} confidence` : 'confidence unknown';
+}
+
+/** The blind spot of a pass that has less than the wanted confidence. It says what would suffice. */
+export function confidenceSpots(confidence: Confidence | undefined, isSimulated: boolean): BlindSpot[] {
+  if (confidence === undefined || confidence.level >= WANTED_CONFIDENCE) return [];
+  const text = isSimulated
+    ? shortfallOf(confidence)
+    : 'a single run in real time may miss the old bug; repeat it with momus test --spec FILE --runs N';
+  return [blindSpot('low-confidence', text)];
+}
+
+function shortfallOf({ level, rate, counted: conclusive, inconclusive, sufficientRuns }: Confidence): string {
+  const remedy = 'on a commit where this test fails, run momus save FILE DIR --budget';
+  if (rate === undefined) return `the file does not say how often new runs showed the bug; ${remedy} 5m`;
+  if (rate.failed === 0)
+    return `the bug showed in none of ${counted(rate.runs, 'new run')} when it was saved; ${remedy} TIME with a larger budget`;
+  return [
+    `the old bug would have shown with only ${percent(level)} confidence`,
+    inconclusive > 0 &&
+      `${grouped(inconclusive)} of ${counted(conclusive + inconclusive, 'new run')} did not count (unknown, vacuous or with another violation)`,
+    sufficientRuns === undefined ? 'fix that first' : `${WANTED} needs --runs ${sufficientRuns}`,
+  ]
+    .filter(Boolean)
+    .join('; ');
+}
+
+/** Describes what `save` has measured, and warns if `regress` cannot reach the wanted confidence with it. */
+export function measurementLines({ rate, cost, script }: PastFailure): string[] {
+  if (rate === undefined) return ['how often it fails under other seeds was not measured'];
+  const measured = `it fails in ${grouped(rate.failed)} of ${grouped(rate.runs)} runs under other seeds`;
+  if (rate.failed === 0)
+    return [measured, 'a pass will have a blind spot; save it again with a larger --budget'];
+  if (cost === undefined) return [measured];
+  const needed = runsForConfidence(rate);
+  const plan = planOf({ rate, cost }, script && { rate: script, cost: script.cost });
+  if (plan.filter(([source]) => source === 'recipe').length >= needed) return [measured];
+  return [
+    measured,
+    `${WANTED} confidence needs momus regress --runs ${needed + MIN_SCRIPTS}; saving again with a larger --budget may lower that`,
+  ];
+}

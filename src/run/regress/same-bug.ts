@@ -1,0 +1,60 @@
+import type { BlindSpotKind } from '../../../checkers/glossary/blind-spots.ts';
+import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { PastFailure } from '../../core/spec/past-failure.ts';
+import { ISOLATION } from '../campaign/findings/symptoms.ts';
+import type { RunResult } from '../pool/run-task.ts';
+import { anomaliesIn, failureOf, isError, isSameFailure } from '../shrink/same-failure.ts';
+
+/** The fields that identify a saved bug. */
+export type SavedBug = Pick<PastFailure, 'anomalies' | 'errors'>;
+
+/** The normalized errors of a run's crashes and failed assertions, which their anomaly kind does not tell apart. */
+export function errorsOf({ verdicts }: Pick<Outcome, 'verdicts'>): string[] | undefined {
+  const errors = anomaliesIn(verdicts)
+    .filter(({ anomaly }) => isError(anomaly.kind))
+    .flatMap((reported) => failureOf(reported).symptom ?? []);
+  return errors.length === 0 ? undefined : [...new Set(errors)];
+}
+
+/** Whether a run has a symptom of the saved bug. Without saved anomalies, any violation counts. */
+export function showsBug(result: RunResult, bug: SavedBug): boolean {
+  return result.state === 'judged' && hasBug(result.outcome, bug);
+}
+
+/** Like `showsBug`, for an outcome. */
+export function hasBug({ valid, verdicts }: Outcome, { anomalies, errors }: SavedBug): boolean {
+  if (valid !== false) return false;
+  if (anomalies.length === 0) return true;
+  return anomaliesIn(verdicts).some(({ verdict, anomaly }) => {
+    const seen = failureOf({ verdict, anomaly });
+    if (anomalies.includes(seen.kind))
+      return !isError(seen.kind) || (errors?.some((symptom) => isSameFailure({ symptom }, seen)) ?? true);
+    // Stale or lost data appears as several kinds, depending on the operations that observe it.
+    return (
+      seen.symptom !== undefined &&
+      seen.symptom !== ISOLATION &&
+      anomalies.some((kind) => failureOf({ verdict, anomaly: { ...anomaly, kind } }).symptom === seen.symptom)
+    );
+  });
+}
+
+/** The blind spots of a run that had no chance to show a bug. */
+const VACUOUS: ReadonlySet<string> = new Set([
+  'vacuous-check',
+  'no-operations',
+  'client-exit',
+  'failed-operations',
+  'never-succeeded',
+  'empty-reads',
+  'missing-result',
+  'idle-nemesis',
+] satisfies BlindSpotKind[]);
+
+/** Whether a run is evidence that the bug is gone: it passed, and it has exercised the system and the violated invariant. */
+export function isConclusive(result: RunResult, { anomalies }: SavedBug): boolean {
+  if (result.state !== 'judged' || result.outcome.valid !== true) return false;
+  return !blindSpotsOf(result.outcome.verdicts).some(
+    ({ name }) => VACUOUS.has(name.split(':')[0]!) || anomalies.some((kind) => name.endsWith(`:${kind}`)),
+  );
+}

@@ -1,0 +1,110 @@
+// @module-tag slow
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { temporaryFolder } from '../histories/temporary.ts';
+import { momus } from './momus.ts';
+import { writeSystem } from './own-system.ts';
+
+const temporary = temporaryFolder();
+
+/** A register that returns `read`, an expression in which `kept` has the written values. */
+function register(name: string, read: string): string {
+  return writeSystem(temporary(`${name}.mjs`), {
+    head: 'const nodes = new WeakMap();',
+    answer: `((kept) => query.f === 'write' ? (kept[query.key] = query.value) : ${read})(nodes.get(context) ?? nodes.set(context, {}).get(context))`,
+  });
+}
+
+const run = (...args: readonly string[]) => momus(...args, '--store', temporary('store'));
+const ONE = ['--threads', '1'];
+
+let text: string;
+
+/** Copies the saved regression into a new directory, for another version of the register. */
+function regressionFor(name: string, read: string, settings: object = {}): string {
+  mkdirSync(temporary(name));
+  writeFileSync(
+    join(temporary(name), 'a.yaml'),
+    stringify({ ...parse(text), system: register(name, read), ...settings }),
+  );
+  return temporary(name);
+}
+
+beforeAll(async () => {
+  await run(
+    'test',
+    register('own', 'null'),
+    '--seed',
+    '1',
+    '--nemesis',
+    'none',
+    '--time-limit',
+    '3s',
+    '--rate',
+    '20',
+    '--no-report',
+  );
+  const saved = await run('save', 'own-1', temporary('saved'), '--json', ...ONE);
+  text = readFileSync(JSON.parse(saved.out).file, 'utf8');
+}, 120_000);
+
+test('save shrinks a run once, begins with what fails, and keeps the original recipe', async () => {
+  expect(text).toMatch(/^# formatVersion: 1\n# An acknowledged write.*\n(#.*\n)*anomalies:/);
+  const { script, recorded } = parse(text);
+  expect(script.operations.length).toBeLessThan(3);
+  expect(recorded).toMatchObject({ failed: 20, runs: 20, recipe: { timeLimit: '3s' } });
+  expect((await run('save', 'own-1', temporary('saved'))).out).toContain('already saved');
+});
+
+test('the file of momus shrink has the original recipe', async () => {
+  await run('shrink', 'own-1', '--to', temporary('small.yaml'), ...ONE);
+  const { recorded } = parse(readFileSync(temporary('small.yaml'), 'utf8'));
+  expect(recorded.recipe).toMatchObject({ timeLimit: '3s', concurrency: 10 });
+});
+
+test('bisect finds a bug that the script no longer reaches', async () => {
+  const dir = regressionFor(
+    'later',
+    '(kept.reads = (kept.reads ?? 0) + 1) > 20 ? null : kept[query.key] ?? null',
+  );
+  expect((await run('regress', dir, '--runs', '0', '--strict')).out).toContain('[low-confidence]');
+  expect((await run('replay', join(dir, 'a.yaml'), '--bisect')).code).toBe(1);
+});
+
+test('a pass states its confidence in JSON and JUnit', async () => {
+  const dir = regressionFor('fixed', 'kept[query.key] ?? null');
+  const { code, out } = await run(
+    'regress',
+    dir,
+    '--json',
+    '--strict',
+    '--junit',
+    temporary('a.xml'),
+    ...ONE,
+  );
+  expect(code).toBe(0);
+  expect(JSON.parse(out).confidence).toBeGreaterThan(0.99);
+  expect(readFileSync(temporary('a.xml'), 'utf8')).toContain('99% confidence');
+});
+
+test('a different violation fails unless it is a known finding', async () => {
+  const dir = regressionFor(
+    'other',
+    '(kept.reads = (kept.reads ?? 0) + 1) > 20 ? -1 : kept[query.key] ?? null',
+  );
+  const { code, out } = await run('regress', dir, ...ONE);
+  expect([code, out]).toEqual([1, expect.stringContaining('fails differently: thin-air-read')]);
+  const file = temporary('known.yaml');
+  writeFileSync(
+    file,
+    stringify({ findings: [{ id: /new\s+finding\s+(\w+)/.exec(out)![1], reason: 'tracked' }] }),
+  );
+  const known = await run('regress', dir, '--known-findings', file, '--runs', '4', '--json', ...ONE);
+  expect(JSON.parse(known.out)).toMatchObject({
+    state: 'passed',
+    confidence: 0,
+    remarks: [expect.stringContaining('known finding')],
+  });
+});
