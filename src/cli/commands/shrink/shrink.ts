@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { formatSpec } from '../../../core/spec/file/format.ts';
 import { anomalyKinds } from '../../../core/spec/outcome.ts';
+import { recipeFor } from '../../../core/spec/recipe.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
@@ -16,9 +17,12 @@ import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { PageRun } from '../../../run/page/page-task.ts';
 import { RunBudget } from '../../../run/pool/run-budget.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
+import { errorsOf } from '../../../run/regress/same-bug.ts';
+import { recipeTestOf } from '../../../run/regress/variants.ts';
 import { shrinkFunctionTest } from '../../../run/shrink/shrink-function-test.ts';
 import { type ConfirmedRun, shrinkRun } from '../../../run/shrink/shrink-run.ts';
 import { expectSearch, snapshotUseOf } from '../../../run/snapshots/use.ts';
+import { storedRecipeOf } from '../../../run/stored-runs/past-failure-of.ts';
 import { positionsIn } from '../../../run/stored-runs/positions.ts';
 import { keepShrunk } from '../../../run/stored-runs/shrunk-spec.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
@@ -46,7 +50,7 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const { momus, paint, out } = terminal;
   const time = readBudget(flags.budget);
   expectSearch();
-  const { resolved, recorded } = await openRunOrFile(run, new Store(flags.store));
+  const { resolved, recorded, past: saved } = await openRunOrFile(run, new Store(flags.store));
   if (!isSimulated(resolved.spec.world))
     throw new UsageError(
       `${run}: runs of the ${resolved.spec.world} world can't be shrunk, since they are not deterministic`,
@@ -63,13 +67,21 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const pool = poolOf(flags.threads, snapshots !== undefined);
   const failed =
     (await storedFailure(run, resolved, recorded, pool)) ?? (await replayedFailure(run, resolved));
-  const search = await searchWithProgress(failed, { pool, smallest, time }, terminal).finally(() =>
+  const original = recipeTestOf(resolved, {
+    recipe: recorded ? await storedRecipeOf(recorded) : saved.recipe,
+  });
+  const search = await searchWithProgress(failed, { pool, smallest, time, original }, terminal).finally(() =>
     pool.close(),
   );
   const { spec, runs, rows, interrupted, isOverBudget } = search;
   const shrunk = resolveSpec(spec, await registryWith(spec));
   const { outcome, history } = search.confirmed ?? (await runJudgedInThread(shrunk, { snapshots }));
-  const past = { anomalies: anomalyKinds(outcome), ...positionsIn(history, spec) };
+  const past = {
+    anomalies: anomalyKinds(outcome),
+    errors: errorsOf(outcome),
+    recipe: recipeFor(spec, original),
+    ...positionsIn(history, spec),
+  };
   smallest.keep(spec, past, !interrupted && !isOverBudget);
   if (recorded !== undefined && outcome.valid === false) keepShrunk(recorded, formatSpec(spec, past));
   const replay = commandForRun('replay', { momus, run: file });
@@ -116,7 +128,13 @@ async function searchWithProgress(
     pool,
     smallest,
     time,
-  }: { readonly pool: RunPool; readonly smallest: SmallestFile; readonly time: number },
+    original,
+  }: {
+    readonly original: TestSpec;
+    readonly pool: RunPool;
+    readonly smallest: SmallestFile;
+    readonly time: number;
+  },
   terminal: Terminal,
 ): Promise<Search> {
   const { paintErr } = terminal;
@@ -132,7 +150,7 @@ async function searchWithProgress(
   const progress = () =>
     `${counted(pool.runsDone, 'run')} tried${sizeNote}; at most ${formatRoughDuration(budget.left)} left`;
   const onSmaller = (spec: TestSpec, kind: string) => {
-    smallest.keep(spec, { anomalies: [kind] }, false);
+    smallest.keep(spec, { anomalies: [kind], recipe: recipeFor(spec, original) }, false);
     sizeNote = `, the smallest test so far has ${sizeOf(spec)}: ${smallest.file}`;
   };
   const view = { lines: () => [progress()], line: progress };
