@@ -2,7 +2,6 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import { type Field, KINDS } from '../../core/faults/kinds.ts';
 import { nodesOf, type ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { Script, ScriptedFault } from '../../core/spec/script.ts';
-import { tracksElections } from '../../core/spec/test-spec.ts';
 
 /** Maps nodes to the nodes that take their places. */
 export type Exchange = ReadonlyMap<NodeId, NodeId>;
@@ -16,7 +15,7 @@ export function equivalentNodes(resolved: ResolvedSpec, leaderChanges = 0): Node
   const { spec, liveness } = resolved;
   const elects =
     leaderChanges > 0 ||
-    tracksElections(spec) ||
+    spec.nemeses.some(({ name }) => name === 'churn') ||
     liveness.some(({ property }) => property === 'majority-progress');
   const words = JSON.stringify([spec.systemParameters, spec.workloadParameters, spec.nemeses]).split(/\W+/);
   return elects ? nodesOf(resolved).filter((node) => !words.includes(node)) : [];

@@ -4,9 +4,10 @@ import { recipeFor, withRecipe } from '../../core/spec/recipe.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { processTreeCpuTime } from '../../core/watchdog/cpu-time.ts';
-import { MILLISECOND } from '../../core/world/nanos.ts';
+import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
 import type { RunBudget } from '../pool/run-budget.ts';
 import type { RunPool } from '../pool/run-pool.ts';
+import type { JudgedRun } from '../pool/run-task.ts';
 import { runsForConfidence } from './confidence.ts';
 import { isSequential, narrowingsOf } from './narrow.ts';
 import { SEARCH_BUDGET } from './plan.ts';
@@ -60,9 +61,14 @@ export async function measureBug(
     const scripted = scriptTestOf(spec, past);
     const ofScript = scripted && (await rate('trying the script', scripted, sizes.script));
     if (ofScript?.runs) script = { failed: ofScript.failed, runs: ofScript.runs, cost: ofScript.cost };
-    const best = await bestRecipe(resolved, test, (candidate, n) =>
-      rate(`trying recipe ${n}`, candidate, sizes.candidate),
-    );
+    const timePerRun = (2 * reserve - options.budget.left) / Math.max(1, ofScript?.runs ?? 0);
+    // Without the time to compare two recipes, all runs go to the measurement.
+    const canCompare = options.budget.left - reserve >= 2 * sizes.candidate * timePerRun;
+    const best = canCompare
+      ? await bestRecipe(resolved, test, (candidate, n) =>
+          rate(`trying recipe ${n}`, candidate, sizes.candidate),
+        )
+      : { test, failed: 0, runs: sizes.candidate };
     test = best.test;
     // The size of the sample must not depend on its own results.
     runs = Math.ceil((sizes.failures * (best.runs + 1)) / (best.failed + 1));
@@ -118,7 +124,7 @@ async function sample(
 ): Promise<Sample> {
   const counts = { runs: 0, failed: 0, inconclusive: 0 };
   const cpuBefore = processTreeCpuTime();
-  const durations: number[] = [];
+  const timings: Timing[] = [];
   let begun = 0;
   const work = async (): Promise<void> => {
     while (begun < size && hasTime(begun)) {
@@ -126,15 +132,36 @@ async function sample(
       const result = await pool.runOne(variants(begun++), { skipsSnapshots: true });
       if (result.state === 'stopped') return;
       counts.runs++;
-      if (result.state === 'judged') durations.push(result.took);
+      if (result.state === 'judged') timings.push(timingOf(result));
       if (showsBug(result, bug)) counts.failed++;
       else if (!isConclusive(result, bug)) counts.inconclusive++;
     }
   };
   await Promise.all(Array.from({ length: pool.threads }, work));
+  return { ...counts, cost: costOf(timings, processTreeCpuTime() - cpuBefore) };
+}
+
+/** The real time of a run, and an estimate of its real time if it had passed, in ms. */
+interface Timing {
+  readonly took: number;
+  readonly ifPassed: number;
+  readonly hasPassed: boolean;
+}
+
+/** A run that waits in vain for recovery lasts much longer than planned, but is mostly idle then. */
+function timingOf({ took, outcome: { spec, valid, counts } }: JudgedRun): Timing {
+  const planned = spec.timeLimit + spec.recovery + spec.settle;
+  const share =
+    valid === true || !counts.nanos ? 1 : Math.min(1, Math.max(1 / 4, (2 * planned) / counts.nanos));
+  return { took, ifPassed: share * took, hasPassed: valid === true };
+}
+
+/** The CPU time of a passing run, since a search ends at its first failure. `cpu` is the total in ms, or 0 if it is unknown. */
+function costOf(timings: readonly Timing[], cpu: number): Nanos {
+  const passes = timings.filter(({ hasPassed }) => hasPassed);
+  const typical = passes.length > 0 ? passes : timings;
+  const mean = typical.reduce((sum, { ifPassed }) => sum + ifPassed / typical.length, 0);
   // Real time overstates the cost on a busy machine, and CPU time includes the start of the workers.
-  const real = durations.reduce((sum, took) => sum + took, 0);
-  const cpu = processTreeCpuTime() - cpuBefore;
-  const mean = (cpu > 0 ? Math.min(cpu, real) : real) / Math.max(1, durations.length);
-  return { ...counts, cost: Math.max(1, Math.round(Number(mean.toPrecision(2)))) * MILLISECOND };
+  const busy = cpu > 0 ? Math.min(1, cpu / timings.reduce((sum, { took }) => sum + took, 0)) : 1;
+  return Math.max(1, Math.round(Number((busy * mean).toPrecision(2)))) * MILLISECOND;
 }
