@@ -59,7 +59,13 @@ test('save shrinks a run once, begins with what fails, and keeps the original re
 });
 
 test('the file of momus shrink has the original recipe', async () => {
-  await run('shrink', 'own-1', '--to', temporary('small.yaml'), ...ONE);
+  await run(
+    'shrink',
+    join(temporary('store'), 'runs/own-1/spec.yaml'),
+    '--to',
+    temporary('small.yaml'),
+    ...ONE,
+  );
   const { recorded } = parse(readFileSync(temporary('small.yaml'), 'utf8'));
   expect(recorded.recipe).toMatchObject({ timeLimit: '3s', concurrency: 10 });
 });
