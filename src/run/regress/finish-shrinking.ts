@@ -1,9 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
 import { anomalyKinds } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
 import type { runJudgedInThread } from '../judging/judge-in-thread.ts';
+import { safeCandidate } from '../shrink/safe-candidate.ts';
 import { shrinkFunctionTest } from '../shrink/shrink-function-test.ts';
 import { shrinkRun } from '../shrink/shrink-run.ts';
 import type { TrialPool } from '../shrink/trial-runs.ts';
@@ -25,10 +25,7 @@ function sizeOf({ script }: TestSpec, recorded: PastFailure['faults'] = []): num
   return (script?.operations?.length ?? 0) + (script?.faults ?? recorded).length;
 }
 
-/**
- * Shrinks a failure for its regression file, and returns a run of the result, or undefined if the test should stay as it is. Nobody
- * reviews the result, so it keeps the cluster, the clients and the time to recover, without which a correct system may fail too.
- */
+/** Shrinks a failure for its regression file, and returns a run of the result, or undefined if the test should stay as it is. */
 export async function finishShrinking(
   { outcome, history, faults = [], readyAt }: Awaited<ReturnType<typeof runJudgedInThread>>,
   past: PastFailure,
@@ -38,23 +35,14 @@ export async function finishShrinking(
   const size = sizeOf(start, past.faults);
   if (size <= SMALL && (isFunctionTest(start) || start.script?.operations !== undefined)) return undefined;
   const end = (1 - SHARE) * budget.left;
-  const setupOf = ({ nodes, concurrency, systemParameters }: TestSpec) => [
-    nodes,
-    concurrency,
-    systemParameters,
-  ];
-  const withRecovery = (spec: TestSpec): TestSpec => ({
-    ...spec,
-    recovery: start.recovery,
-    settle: start.settle,
-  });
   const kinds = anomalyKinds(outcome);
   const trials: TrialPool = {
     threads: pool.threads,
     async runOne(spec, options) {
       if (budget.left <= end) return { state: 'stopped' };
-      if (!isDeepStrictEqual(setupOf(spec), setupOf(start))) return { state: 'rejected' };
-      const result = await pool.runOne(withRecovery(spec), options);
+      const safe = safeCandidate(spec, start);
+      if (safe === undefined) return { state: 'rejected' };
+      const result = await pool.runOne(safe, options);
       if (result.state !== 'judged') return result;
       const isOther =
         result.outcome.beyond.length > outcome.beyond.length ||
@@ -64,7 +52,7 @@ export async function finishShrinking(
   };
   let smallest: TestSpec | undefined;
   const onSmaller = (spec: TestSpec): void => {
-    smallest = withRecovery(spec);
+    smallest = safeCandidate(spec, start);
     onProgress(`shrinking: ${counted(sizeOf(spec), 'step')} so far`);
   };
   onProgress('shrinking');

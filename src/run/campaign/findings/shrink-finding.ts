@@ -1,7 +1,7 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { scriptOf } from '../../perform/script-of.ts';
 import { startOf } from '../../shrink/less-time.ts';
+import { safeCandidate } from '../../shrink/safe-candidate.ts';
 import { shrinkFunctionTest } from '../../shrink/shrink-function-test.ts';
 import { shrinkRun } from '../../shrink/shrink-run.ts';
 import { historyOf, type TrialResult } from '../../shrink/trial-runs.ts';
@@ -15,8 +15,7 @@ const MAX_TRIALS = { simulated: 200, traced: 30 };
 
 /**
  * Shrinks a reduced run as `momus shrink` would, until `isOver` or a limit of trials ends the search, and returns the smallest run so
- * far. Nobody reviews the result before it stands for the finding, so it must have the same ID and no further symptom. It also keeps
- * the cluster, the clients and the time to recover, without which a correct system may fail too.
+ * far. Nobody reviews the result before it stands for the finding, so it must have the same ID and no further symptom.
  */
 export async function shrinkFinding(
   { test, whole: original }: Failing,
@@ -48,11 +47,11 @@ export async function shrinkFinding(
       : undefined;
   };
   const runOne = async (candidate: TestSpec): Promise<TrialResult> => {
-    const spec = { ...candidate, recovery: start.recovery, settle: start.settle };
+    const spec = safeCandidate(candidate, start);
     const key = JSON.stringify(spec);
     if (key !== latest.key) {
       if (tried.size >= maxTrials || isOver()) return { state: 'stopped' };
-      if (tried.has(key) || !isDeepStrictEqual(setupOf(spec), setupOf(start))) return { state: 'rejected' };
+      if (spec === undefined || tried.has(key)) return { state: 'rejected' };
       tried.add(key);
       const run = asSameFinding(await perform(spec));
       if (run === undefined) return { state: 'rejected' };
@@ -78,8 +77,4 @@ export async function shrinkFinding(
     if (Number.isFinite(readyAt)) await shrinkRun(outcome, historyOf(whole), { ...options, readyAt });
   }
   return smallest;
-}
-
-function setupOf({ nodes, concurrency, systemParameters }: TestSpec): unknown[] {
-  return [nodes, concurrency, systemParameters];
 }
