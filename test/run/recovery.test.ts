@@ -150,6 +150,32 @@ async function runBounded(
   return (await runServers(system, '', { workload, rate: 20, timeLimit: 2e9, ...input })).outcome;
 }
 
+test.each([
+  [40, []],
+  [1e9, ['lost']],
+])('an eventual queue that hides its elements for %i s has the anomalies %j', async (delay, anomalies) => {
+  const more = `newClient: () => ({
+    async open() {},
+    async invoke({ f, value }) {
+      if (f === 'enqueue') return list.push({ value, due: Date.now() + (list.length > 2 ? ${delay}e3 : 0) }), { type: 'ok' };
+      return list[0]?.due <= Date.now() ? { type: 'ok', value: list.shift().value } : { type: 'fail', error: 'empty' };
+    },
+    async close() {},
+  }),`;
+  const system = keyValueSystem({ more });
+  const source = readFileSync(system, 'utf8')
+    .replace(/serves: .*/, "serves: { queue: ['enqueue', 'dequeue'] },")
+    .replace('linearizable', 'eventual');
+  writeFileSync(system, `const list = []; ${source}`);
+  const { found } = await runServers(system, '', {
+    workload: 'queue',
+    workloadParameters: { enqueues: 0.8 },
+    rate: 20,
+    timeLimit: 2e9,
+  });
+  expect([...new Set(found)]).toEqual(anomalies);
+});
+
 test('a bounded queue is not stuck', async () => {
   expect((await runBounded('queue', 3, { workloadParameters: { enqueues: 0.9 } })).valid).toBe(true);
 });

@@ -9,6 +9,8 @@ export interface Refusal {
   readonly error: string;
   /** Whether no node has ever served this kind of operation. */
   readonly isNeverServed?: boolean;
+  /** Whether every other node has failed this operation too. */
+  readonly isRefusedByAll?: boolean;
 }
 
 /** A question about a run's recovery that only another run can answer. */

@@ -21,6 +21,7 @@ import { semanticsOf } from '../../core/world/semantics.ts';
 import { sitesOf } from '../../core/world/sites.ts';
 import { combineModels } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
+import { backlogOf } from './liveness/backlog.ts';
 import { continuedLater } from './liveness/continued-workload.ts';
 import { convergenceBound } from './liveness/convergence-rules.ts';
 import { withConvergingReads } from './liveness/converging-reads.ts';
@@ -55,6 +56,8 @@ export function planFor(
   const bound = (waited: Nanos) => liveness?.bound.convergenceLimit(waited) ?? 0;
   const newFinale = () =>
     workload.finale({ ...workloadOptions, convergenceBound: convergenceBound(resolved, bound) });
+  const hasNoDeadline = convergenceBound(resolved, bound) === bound;
+  const backlog = backlogOf(workload.name, hasNoDeadline);
   const retriesFinale =
     liveness !== undefined &&
     (resolved.mustRecover || (isSimulated(spec.world) && spec.fewSuccesses !== true)) &&
@@ -70,7 +73,7 @@ export function planFor(
     timeout,
     steerer,
     workload: clients.workload,
-    finale: retriesFinale ? withFinalRetries(newFinale, workload.name === 'kafka', liveness) : newFinale(),
+    finale: retriesFinale ? withFinalRetries(newFinale, backlog, liveness) : newFinale(),
     aroundFinale: (finale) => withConvergingReads(resolved, finale, bound),
     nemesis:
       script === undefined

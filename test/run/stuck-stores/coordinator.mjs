@@ -43,7 +43,11 @@ export const system = {
     kafka: ['assign', 'send', 'poll'],
   },
   parameters: {
-    stuck: { type: 'text', default: '^$', about: 'a pattern for the function, the key and the node' },
+    stuck: {
+      type: 'text',
+      default: '^$',
+      about: 'a pattern for the function, the key, the node and the value',
+    },
     error: { type: 'text', default: 'unavailable', about: 'the error of a rejection' },
     until: { type: 'number', default: 1e9, about: 'when it recovers, in s' },
     lease: { type: 'number', default: 1, about: 'how long a lock lasts, in s' },
@@ -64,7 +68,10 @@ export const system = {
         },
         async invoke({ f, key, value }) {
           const time = (Date.now() - (began ??= Date.now())) / 1e3;
-          const isStuck = time > 1.5 && time < until && new RegExp(stuck).test(`${f} ${key} ${this.node}`);
+          const isStuck =
+            time > 1.5 &&
+            time < until &&
+            new RegExp(stuck).test(`${f} ${key} ${this.node} ${JSON.stringify(value)}`);
           if (!isStuck) return operations[f](key, value);
           return error === 'timeout' ? new Promise(() => {}) : fail(error);
         },

@@ -33,7 +33,8 @@ const WAYS = [
   ['lock', 'acquire lock1', 'held', 'every acquire with the key "lock1" failed'],
   ['lock', 'release .* n2', 'unavailable', 'n2 never recovered'],
   ['lease', 'renew', 'unavailable', 'every renew failed'],
-  ['kafka', 'assign', 'unavailable', 'never recovered'],
+  ['lease', 'revoke [0-9]*[147] ', 'unavailable', 'every revoke with the key'],
+  ['kafka', 'poll .*log2', 'unavailable', 'every poll with the key "log2" failed'],
 ] as const;
 
 test.each(seeds(1).flatMap((seed) => WAYS.map((way) => [seed, ...way] as const)))(
@@ -46,4 +47,13 @@ test.each(seeds(1).flatMap((seed) => WAYS.map((way) => [seed, ...way] as const))
 
 test.each(seeds(1))('a lock whose lease outlasts the bound is not stuck (seed %i)', async (seed) => {
   expect(await run('lock', seed, { lease: 3600 })).toEqual(RECOVERED);
+});
+
+test('a lock that stays held after its long lease is stuck', async () => {
+  const { message } = await run('lock', 1, { stuck: 'release|acquire', error: 'held', lease: 200 });
+  expect(message).toContain('never recovered');
+});
+
+test('a single lease whose renewal failed in the run, and still fails, is stuck', async () => {
+  expect((await run('lease', 1, { stuck: 'renew 1[0-4] ' })).message).toContain('every renew with the key');
 });

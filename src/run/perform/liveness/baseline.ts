@@ -32,7 +32,7 @@ export class Service {
   readonly failing = new Map<NodeId, string>();
   /** For each key, the index of each node's last success. */
   readonly keys = new Map<unknown, Map<NodeId, number>>();
-  /** The latest failures, by key or else by index. A later success of the same node and key removes a failure. */
+  /** The invocations of the latest failures with their errors, by key or else by index. A later success of the same node and key removes a failure. */
   readonly failures = new Map<unknown, Op>();
   /** Whether only a session can try it. The contract declares that, or the generator draws it only after other operations succeed. */
   needsSession = false;
@@ -97,7 +97,8 @@ export class Baseline {
       if (error === undefined && completion.type !== 'ok') return;
     }
     if (error === undefined) service.lastSuccess.set(node, completion.index);
-    this.noteKeys(service, invocation, error === undefined ? completion.index : undefined);
+    if (error === undefined) this.noteKeys(service, invocation, completion.index);
+    else this.noteKeys(service, { ...invocation, error }, undefined);
     if (phase === 'before' && service.lastSuccess.size > 0)
       sample(service, node, kinds.keysOf(invocation)[0], error);
     if (phase !== 'healed') return;
@@ -161,6 +162,15 @@ export class Baseline {
   /** Whether an error has occurred before the first fault, without being the beginning of an outage. */
   isNormalError(kind: string, error: string): boolean {
     return this.services.get(kind)!.normalErrors.has(patternOf(error));
+  }
+
+  /** Whether enough operations of a kind preceded the first fault to show its normal errors, or a run without faults has. */
+  knowsNormalErrors(kind: string): boolean {
+    const samples = [...this.services.get(kind)!.beforeFaults.values()];
+    return (
+      this.dutyFor(kind) !== undefined ||
+      samples.reduce((sum, { served }) => sum + served, 0) >= 10 * MIN_SAMPLE
+    );
   }
 
   /** Whether a refusal is certainly normal, because the nodes kept refusing in this way before the first fault. */

@@ -1,28 +1,27 @@
 import { DELIVERIES, isAnswer, MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
 import type { Op } from '../../../../histories/op.ts';
-import { UnpolledMessages } from '../../../../workloads/shared/unpolled.ts';
 import type { Generator } from '../../../core/generator/generator.ts';
 import { type Draft, once } from '../../../core/generator/operations.ts';
 import { sleep } from '../../../core/generator/pace.ts';
 import { chain, phases } from '../../../core/generator/sequence.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { isSimulated } from '../../../core/world/world.ts';
+import type { Backlog } from './backlog.ts';
 import type { Liveness } from './liveness.ts';
 import { MAX_PAUSE, type Outage, type OutageStatus, type RecoveryBound } from './recovery-bound.ts';
 import type { Reading } from './work-meter.ts';
 
 /**
  * Gives a system that fails its final reads until the recovery bound, so that the checkers can distinguish a slow recovery from none. It
- * repeats the failed operations in turn. As soon as one succeeds, it runs the final reads again. With `hasLogs`, it also
- * waits and reads again if acknowledged messages were not polled. A run whose final reads succeed is unchanged.
+ * repeats the failed operations in turn. As soon as one succeeds, it runs the final reads again. With a `backlog`, it also
+ * waits and reads again if acknowledged messages were not delivered. A run whose final reads succeed is unchanged.
  */
 export function withFinalRetries(
   newFinale: () => Generator,
-  hasLogs: boolean,
+  backlog: Backlog | undefined,
   { state, bound, doubts }: Liveness,
 ): Generator {
   const [first, second] = [newFinale(), newFinale()];
-  const unpolled = hasLogs ? new UnpolledMessages() : undefined;
   const outage = new FailedReads(bound);
   let status: OutageStatus = 'pending';
   let hasBegun = false;
@@ -50,7 +49,7 @@ export function withFinalRetries(
       return status === 'pending' ? sleep(Math.max(MAX_OUTAGE, bound.pauseIn({ began }, 0))) : null;
     });
     const conclude = (): Generator => {
-      if (status === 'undecided' && unpolled!.any) doubts.addClockExcuse('some messages were not delivered');
+      if (status === 'undecided' && backlog!.any) doubts.addClockExcuse('some messages were not delivered');
       return DONE;
     };
     return phases(wait, second, lazily(conclude));
@@ -65,7 +64,7 @@ export function withFinalRetries(
         chain(retry),
         lazily(() => (outage.operations.length === 0 ? second : DONE)),
       );
-    return unpolled?.any ? awaitDeliveries(bound.reading()) : DONE;
+    return backlog?.any ? awaitDeliveries(bound.reading()) : DONE;
   };
 
   const finale = phases({ next: (context) => first.next(context) }, lazily(decide));
@@ -77,7 +76,7 @@ export function withFinalRetries(
     observe(event, context) {
       first.observe?.(event, context);
       second.observe?.(event, context);
-      unpolled?.observe(event);
+      backlog?.observe(event);
       if (hasBegun && event.process !== 'nemesis') outage.observe(event);
     },
   };

@@ -12,6 +12,7 @@ interface Held {
   readonly release: Invocation;
   /** Whether other clients ask for the same key, which they do not for a lease. */
   readonly isLock: boolean;
+  readonly since: Nanos;
   /** When it expires. Infinite if that is too late to wait for. */
   readonly until: Nanos;
 }
@@ -23,7 +24,8 @@ export class Holds {
   private readonly held = new Map<unknown, Held>();
   /** The keys that an unknown client may hold, after an indeterminate operation or a rejected release. */
   private readonly uncertain = new Set<unknown>();
-  private hasLongLeases = false;
+  /** The longest lease above `MAX_WAIT`, or 0. It is infinite for a hold without a known expiry. */
+  longLease: Nanos = 0;
 
   constructor(kinds: OperationKinds, now: () => Nanos) {
     this.kinds = kinds;
@@ -64,10 +66,22 @@ export class Holds {
         process,
         release: { ...hold.release, key },
         isLock: this.kinds.needsSession(op.f),
+        since: this.now(),
         until,
       });
-      this.hasLongLeases ||= !isShort;
+      if (!isShort) this.longLease = Math.max(this.longLease, hold.lease ?? Number.POSITIVE_INFINITY);
     } else if (type === 'info') this.uncertain.add(key);
+  }
+
+  /** Leaves the holds that were taken before `time` to their expiry. */
+  abandonOlder(time: Nanos): void {
+    for (const [key, { since }] of this.held) if (since < time) this.held.delete(key);
+  }
+
+  /** Records that all leases have expired. */
+  clear(): void {
+    this.held.clear();
+    this.uncertain.clear();
   }
 
   /** Whether an operation uses or releases a lock that this process holds. */
@@ -78,6 +92,6 @@ export class Holds {
 
   /** Whether a correct system may keep a key locked for the whole bound. */
   mayLast(key: unknown): boolean {
-    return this.hasLongLeases && (this.uncertain.has(key) || this.held.has(key));
+    return this.longLease > 0 && (this.uncertain.has(key) || this.held.has(key));
   }
 }

@@ -64,10 +64,13 @@ export class KeyProbes {
     failures.push(...failed);
     const keys = baseline.kinds.keysOf(target.op);
     const subject = keys.length > 0 ? { keys } : { values: [target.op.value] };
-    target.nodes = failed.map(({ node }) => node);
+    // Another node goes first next time, since an indeterminate attempt may turn the following ones into duplicates.
+    target.nodes = [...failed.slice(1), ...failed.slice(0, 1)].map(({ node }) => node);
     if (!target.isServed)
       return this.isRightlyRejected(target, failed) ? undefined : { kinds: [kind], ...subject };
-    target.nodes = target.nodes.filter((node) => baseline.mustServe(node, kind, keys));
+    target.nodes = liveNodes.filter(
+      (node) => target.nodes.includes(node) && baseline.mustServe(node, kind, keys),
+    );
     for (const refusal of failed) {
       if (target.nodes.includes(refusal.node) || baseline.isExpected(refusal)) continue;
       // One failure may be a conflict, or the last moment of an outage.

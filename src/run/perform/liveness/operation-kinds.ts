@@ -36,9 +36,12 @@ export class OperationKinds {
   keysOf(op: Invocation): unknown[] {
     if (op.key !== undefined) return [op.key];
     if (!Array.isArray(op.value)) return [];
-    const steps = op.value.filter((step) => Array.isArray(step) && typeof step[1] !== 'object');
+    const steps = op.value.filter((step) => Array.isArray(step));
     const updates = steps.filter((step) => !isReadOnly({ f: String(step[0]), value: null }));
-    return (updates.length > 0 ? updates : steps).map((step) => step[1]);
+    return (updates.length > 0 ? updates : steps).flatMap(([, key]) =>
+      // A poll has an offset for each of its logs.
+      typeof key !== 'object' ? [key] : this.needsSession(op.f) ? Object.keys(key ?? {}) : [],
+    );
   }
 
   /** Whether a completion shows a working system. A system that aborts every transaction does not work. */

@@ -15,6 +15,7 @@ import { errorOf, type Shortfall } from './baseline.ts';
 import type { Doubts } from './doubts.ts';
 import { KeyProbes } from './key-probes.ts';
 import type { Liveness } from './liveness.ts';
+import { NewKeyProbes } from './new-key-probes.ts';
 import { type Probe, Prober } from './probes.ts';
 import type { RecoveryBound } from './recovery-bound.ts';
 import type { RunState } from './run-state.ts';
@@ -91,7 +92,14 @@ export class RecoveryCheck implements Monitor {
     }
     prober.disconnect();
     const sequences = new SessionProbes(this.state, prober, sessions);
+    await sequences.outlastLeases();
     if (!(await this.awaitRecovery(prober, (failures) => sequences.attempt(failures)))) return;
+    const newKeys = new NewKeyProbes(this.state, prober, sessions);
+    // The sessions above have tried each lock.
+    if (sequences.locks.size === 0) {
+      if (!(await this.awaitRecovery(prober, (failures) => newKeys.attempt(failures)))) return;
+      if (!(await this.awaitRecovery(prober, (failures) => newKeys.retry(failures)))) return;
+    }
     if (sequences.untried.length > 0) this.skip(EXHAUSTED);
     const served = new Map(baseline.served);
     const neverServed = [...baseline.services].flatMap(([kind, { failing }]): Refusal[] =>
@@ -100,7 +108,7 @@ export class RecoveryCheck implements Monitor {
         .map((node) => ({ kind, node, error: failing.get(node)!, isNeverServed: true })),
     );
     if (baseline.duties === undefined)
-      this.doubts.refusals.push(...neverServed, ...keys.refusals, ...sequences.refusals);
+      this.doubts.refusals.push(...neverServed, ...keys.refusals, ...sequences.refusals, ...newKeys.refusals);
     this.doubts.isChecked = true;
   }
 

@@ -145,7 +145,11 @@ function dutiesIn(
   for (const refusal of refusals) {
     if (!served.has(refusal.kind)) continue;
     if (baseline.isUnexpected(refusal)) duties[refusal.kind] = 'every node';
-    else if (refusal.isNeverServed) duties[refusal.kind] ??= 'some node';
+    else if (
+      refusal.isNeverServed ||
+      (refusal.isRefusedByAll && !baseline.isNormalError(refusal.kind, refusal.error))
+    )
+      duties[refusal.kind] ??= 'some node';
   }
   return Object.keys(duties).length > 0 || refusals.every(({ kind }) => served.has(kind))
     ? duties

@@ -100,6 +100,11 @@ export class RunState implements Monitor {
     return this.hasOpenFaults ? earlier : earlier + this.world.now() - since;
   }
 
+  /** When the faults in effect last changed, which at the end of a run is its healing. */
+  get healedAt(): Nanos {
+    return this.faultFree!.since;
+  }
+
   get hasOpenFaults(): boolean {
     return this.openFaults.length > 0;
   }

@@ -1,7 +1,8 @@
-import { CONTENTION_CODES } from '../../../../checkers/any-run/progress.ts';
+import { CONTENTION_CODES, isUnmetCondition } from '../../../../checkers/any-run/progress.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Refusal } from '../../../core/spec/variation.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
+import { MINUTE, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { errorOf, MAX_KEYS, type Shortfall } from './baseline.ts';
 import type { Probe, Prober } from './probes.ts';
 import type { RunState } from './run-state.ts';
@@ -9,6 +10,12 @@ import { MAX_TRIES, type Sessions } from './sessions.ts';
 
 /** A failure is forgotten if the generator has not drawn such an operation for this many rounds, plus one per node. */
 const STALE_ROUNDS = 2;
+
+/** The longest lease that the recovery check waits out. */
+const MAX_LEASE: Nanos = 5 * MINUTE;
+
+/** The last of the doubling pauses for sessions that cannot reach a kind of operation. */
+const MAX_BLOCKED_PAUSE: Nanos = 32 * SECOND;
 
 /** Something that must succeed: a kind of operation anywhere, or on one node, or with one key. */
 interface Demand {
@@ -49,7 +56,7 @@ export class SessionProbes {
   private readonly met = new Map<string, MetDemands>();
   private readonly failures = new Map<string, Failure>();
   /** The keys that the workload tries to lock. */
-  private readonly locks = new Set<unknown>();
+  readonly locks = new Set<unknown>();
   private round = 0;
 
   constructor(state: RunState, prober: Prober, sessions: Sessions) {
@@ -81,22 +88,49 @@ export class SessionProbes {
     );
   }
 
+  /** Waits for the long leases to expire, if locks stay held without a client that could release them. */
+  async outlastLeases(): Promise<void> {
+    const { holds } = this.state;
+    if (holds.longLease === 0 || holds.longLease > MAX_LEASE) return;
+    // A release would hide a lease that a fault has kept from expiring.
+    holds.abandonOlder(this.state.healedAt);
+    if ((await this.attempt([])) === undefined || (await this.attempt([])) === undefined) return;
+    await this.state.sleep(holds.longLease);
+    holds.clear();
+  }
+
   /** Makes one round of sessions, and adds the failed operations to `probes`. Returns nothing if all demands are met. */
   async attempt(probes: Probe[]): Promise<Shortfall | undefined> {
-    const { liveNodes, test } = this.state;
+    const { liveNodes } = this.state;
     if (this.met.size === 0) return undefined;
     if (++this.round > 1) await this.endHolds(probes);
+    const earlier = probes.length;
+    for (let pause = SECOND; await this.runSessions(probes); pause *= 2) {
+      if (probes.length > earlier || this.untried.length === 0) break;
+      if (pause > MAX_BLOCKED_PAUSE) return undefined;
+      await this.state.sleep(pause);
+    }
+    for (const [id, { round }] of this.failures)
+      if (this.round - round > STALE_ROUNDS + liveNodes.length) this.failures.delete(id);
+    return this.shortfall();
+  }
+
+  /** Runs a session for each client and node. Returns whether the data made an operation fail, as another client's reservation does. */
+  private async runSessions(probes: Probe[]): Promise<boolean> {
+    const { liveNodes, test } = this.state;
+    let isBlocked = false;
     for (let turn = 0; turn < Math.max(test.spec.concurrency, liveNodes.length); turn++) {
       const node = liveNodes[(turn + this.round - 1) % liveNodes.length]!;
       const tries: Tries = new Map();
       await this.sessions.run(node, {
         isWanted: (op) => this.isWanted(op, node, tries),
-        onCompletion: (op, target, completion) => this.note(op, target, completion, probes),
+        onCompletion: (op, target, completion) => {
+          isBlocked ||= isUnmetCondition(completion.type, completion.error);
+          this.note(op, target, completion, probes);
+        },
       });
     }
-    for (const [id, { round }] of this.failures)
-      if (this.round - round > STALE_ROUNDS + liveNodes.length) this.failures.delete(id);
-    return this.shortfall();
+    return isBlocked;
   }
 
   /** Waits for the short leases to expire, and releases the other holds in the name of their clients. */
@@ -125,14 +159,17 @@ export class SessionProbes {
     const mayPrepare = this.met.has(kind) || !kinds.isReadOnly(kind);
     const openKey = mayPrepare ? keys.find((key) => this.isOpenKey(key)) : undefined;
     const isNeeded =
-      openKey !== undefined ||
-      this.isOpenNode(node) ||
-      (keys.length === 0 && [...this.failures.values()].some(({ key }) => key !== undefined));
+      openKey !== undefined || this.isOpenNode(node) || (keys.length === 0 && this.hasOpenKeys);
     if (!isNeeded) return false;
     const counts = tries.get(kind) ?? new Map<unknown, number>();
     const count = counts.get(openKey) ?? 0;
     tries.set(kind, counts.set(openKey, count + 1));
     return count < MAX_TRIES;
+  }
+
+  private get hasOpenKeys(): boolean {
+    const { services } = this.state.baseline;
+    return [...this.met].some(([kind, { keys }]) => keys.size < services.get(kind)!.keys.size);
   }
 
   private isOpenKey(key: unknown): boolean {
@@ -197,7 +234,7 @@ export class SessionProbes {
     const excuse =
       unexcused.length > 0
         ? undefined
-        : 'a client that is gone may hold the lock, whose lease has not expired';
+        : 'a client that is gone may hold the lock, whose lease is too long to wait for';
     const dead = failures.filter(({ node, key }) => node === undefined && key === undefined);
     if (dead.length > 0) return { kinds: dead.map(({ kind }) => kind), excuse };
     // An operation that fails for another reason than contention is the cause, such as a release that leaves its lock held.

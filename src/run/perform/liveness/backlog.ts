@@ -1,0 +1,26 @@
+import { DEFAULT_BUDGET } from '../../../../checkers/checker.ts';
+import { runChecker } from '../../../../checkers/compose.ts';
+import { totalQueue } from '../../../../checkers/queues/total-queue.ts';
+import { historyOf } from '../../../../histories/builder.ts';
+import type { Op } from '../../../../histories/op.ts';
+import { UnpolledMessages } from '../../../../workloads/shared/unpolled.ts';
+
+/** The acknowledged messages that no client has received yet. */
+export interface Backlog {
+  readonly any: boolean;
+  observe(event: Op): void;
+}
+
+/** Returns the backlog of a workload whose messages may still arrive after its final reads. A queue has one only if it `mayLag`. */
+export function backlogOf(workload: string, mayLag: boolean): Backlog | undefined {
+  if (workload === 'kafka') return new UnpolledMessages();
+  if (workload !== 'queue' || !mayLag) return undefined;
+  const events: Op[] = [];
+  return {
+    observe: (event) => void events.push(event),
+    get any() {
+      const { anomalies } = runChecker(totalQueue(), historyOf(events), { budget: DEFAULT_BUDGET });
+      return anomalies.some(({ kind }) => kind === 'lost');
+    },
+  };
+}

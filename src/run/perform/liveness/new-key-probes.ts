@@ -1,0 +1,153 @@
+import type { Op } from '../../../../histories/op.ts';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import type { Refusal } from '../../../core/spec/variation.ts';
+import type { Invocation } from '../../../core/world/client.ts';
+import { errorOf, patternOf, type Shortfall } from './baseline.ts';
+import type { Probe, Prober } from './probes.ts';
+import type { RunState } from './run-state.ts';
+import type { Sessions } from './sessions.ts';
+
+/** How often a round tries each kind of operation, over all nodes. */
+const SAMPLE = 32;
+
+/** A session may send this multiple of its share of a kind, to prepare the other kinds. */
+const PREPARATIONS = 3;
+
+/** The number of failed operations that are kept for a retry. */
+const MAX_FAILURES = 8;
+
+/** A correct system may reject an aborted transaction for ever. So a failure counts for this many rounds, unless new ones follow. */
+const MAX_AGE = 6;
+
+/** Errors of a temporary outage. Any other error may be the final answer to an operation of an interrupted session. */
+const TEMPORARY = /unavailable|^timeout$|busy|temporar|leader|recovering|\b503\b/i;
+
+interface Failure extends Refusal {
+  readonly op: Invocation;
+  readonly round: number;
+}
+
+/**
+ * Finds stuck shards for operations that need a session and soon leave their keys behind, such as the renewal of a lease. A shard is
+ * stuck if new keys keep failing, and no node serves a retry. A single key is stuck if an operation of the run still fails.
+ */
+export class NewKeyProbes {
+  private readonly state: RunState;
+  private readonly prober: Prober;
+  private readonly sessions: Sessions;
+  private readonly kinds: readonly string[];
+  private failures: Failure[] = [];
+  /** The run's failed operations that no retry has settled yet. */
+  private unsettled: Op[];
+  private round = 0;
+
+  constructor(state: RunState, prober: Prober, sessions: Sessions) {
+    const { served, kinds } = state.baseline;
+    this.state = state;
+    this.prober = prober;
+    this.sessions = sessions;
+    this.kinds = served.flatMap(([kind, { needsSession, isInWorkload, keys }]) =>
+      needsSession && isInWorkload && keys.size > 0 && !kinds.mayConflict(kind) && !kinds.isReadOnly(kind)
+        ? kind
+        : [],
+    );
+    const failed = served.flatMap(([kind, { failures }]) =>
+      this.kinds.includes(kind) ? [...failures.values()] : [],
+    );
+    this.unsettled = [...new Set(failed)];
+  }
+
+  /** The failures that only a run without faults can judge. */
+  get refusals(): Refusal[] {
+    return this.failures.map(({ kind, node, error }) => ({ kind, node, error, isRefusedByAll: true }));
+  }
+
+  /** Makes one round of sessions and retries, and adds the failed operations to `probes`. Returns nothing if no shard is stuck. */
+  async attempt(probes: Probe[]): Promise<Shortfall | undefined> {
+    const { baseline, liveNodes } = this.state;
+    if (this.kinds.length === 0) return undefined;
+    this.round++;
+    for (const node of liveNodes) await this.sample(node, Math.ceil(SAMPLE / liveNodes.length));
+    const suspects = this.failures.splice(0).filter(({ round }) => this.round - round <= MAX_AGE);
+    for (const failure of suspects.reverse())
+      if (this.failures.length < MAX_FAILURES && (await this.persists(failure)))
+        this.failures.unshift(failure);
+    probes.push(...this.failures);
+    const kind = this.failures.find((failure) => baseline.knowsNormalErrors(failure.kind))?.kind;
+    if (kind === undefined) return undefined;
+    const keys = this.failures.flatMap((failure) =>
+      failure.kind === kind ? baseline.kinds.keysOf(failure.op) : [],
+    );
+    return { kinds: [kind], keys: [...new Set(keys)] };
+  }
+
+  /** Retries the run's failed operations, until one fails on every node. Returns nothing once all are settled. */
+  async retry(probes: Probe[]): Promise<Shortfall | undefined> {
+    const { baseline } = this.state;
+    const { kinds } = baseline;
+    const doubtful: Op[] = [];
+    for (const [i, op] of this.unsettled.entries()) {
+      const failures = (await this.failuresOf(op)).filter(
+        ({ kind, error }) => !baseline.isNormalError(kind, error!),
+      );
+      if (failures.length === 0) continue;
+      // A contract lists all final answers.
+      if (!kinds.isUserWorkload || failures.every(({ error }) => TEMPORARY.test(error!))) {
+        probes.push(...failures);
+        this.unsettled = [...this.unsettled.slice(i), ...doubtful];
+        return { kinds: [kinds.kindOf(op)!], keys: kinds.keysOf(op) };
+      }
+      if (!TEMPORARY.test(op.error!) && failures.some(({ error }) => error === op.error)) doubtful.push(op);
+    }
+    this.unsettled = doubtful;
+    const [op] = doubtful;
+    const excuse = `"${op?.error}" may be a final answer; if so, report it as "mismatch"`;
+    return op && { kinds: [kinds.kindOf(op)!], keys: kinds.keysOf(op), excuse };
+  }
+
+  /** Returns each node's failure of an operation, or nothing if a node serves it. */
+  private async failuresOf({ f, key, value }: Invocation): Promise<Probe[]> {
+    const failures: Probe[] = [];
+    for (const node of this.state.liveNodes) {
+      const probe = await this.prober.send(node, { f, key, value });
+      if (probe.error === undefined) return [];
+      failures.push(probe);
+    }
+    return failures;
+  }
+
+  /** Runs a session that tries each kind `share` times. */
+  private async sample(node: NodeId, share: number): Promise<void> {
+    const { baseline } = this.state;
+    const { kinds } = baseline;
+    const sent = new Map<string, unknown[]>();
+    await this.sessions.run(node, {
+      isWanted: (op) => {
+        const kind = kinds.kindOf(op) ?? '';
+        const keys = sent.get(kind) ?? [];
+        if (keys.length >= PREPARATIONS * share) return false;
+        // Any operation of a user's workload may prepare another.
+        if (kinds.isUserWorkload) return true;
+        const isUseful = !kinds.isReadOnly(kind) && !kinds.mayConflict(kind);
+        return isUseful && !keys.includes(op.key);
+      },
+      onCompletion: (op, target, completion) => {
+        const [kind, error] = [kinds.kindOf(op)!, errorOf(completion)];
+        sent.set(kind, [...(sent.get(kind) ?? []), op.key]);
+        if (
+          this.kinds.includes(kind) &&
+          !kinds.isServed(op.f, completion) &&
+          !baseline.isNormalError(kind, error)
+        )
+          this.failures.push({ kind, node: target, error, op, round: this.round });
+        return this.kinds.every((other) => (sent.get(other)?.length ?? 0) >= share) ? 'stop' : undefined;
+      },
+    });
+  }
+
+  /** Whether the node fails an operation in the same way again, and no other node serves it. */
+  private async persists({ op, node, error }: Failure): Promise<boolean> {
+    const failures = await this.failuresOf(op);
+    return failures.some((retry) => retry.node === node && patternOf(retry.error!) === patternOf(error));
+  }
+}
