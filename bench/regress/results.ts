@@ -1,0 +1,54 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { table } from '../../src/report/layout.ts';
+import { ROOT } from '../as-user.ts';
+import { writeResults } from '../result-file.ts';
+import { HALVES } from './mutants.ts';
+
+const COLUMNS = ['mutant', 'step', 'result', 'runs', 'seconds', 'detail'] as const;
+
+/** One command of the benchmark. `step` is `save`, `fix` or the name of an edit, and `seconds` is its CPU time. */
+export type Result = Readonly<Record<(typeof COLUMNS)[number], string>>;
+
+export function readResults(): Result[] {
+  const file = join(ROOT, 'bench/results/regress.tsv');
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : [];
+  return lines
+    .filter((line) => !line.startsWith('#'))
+    .slice(1)
+    .map((line) => Object.fromEntries(line.split('\t').map((cell, i) => [COLUMNS[i], cell])));
+}
+
+export function storeResults(results: readonly Result[]): void {
+  writeResults('regress', [COLUMNS, ...results.map((result) => COLUMNS.map((name) => result[name] ?? ''))]);
+}
+
+export function summarize(results: readonly Result[]): string {
+  const columns = Object.entries(HALVES).map(([half, mutants]) => {
+    const own = results.filter(({ mutant }) => mutants.includes(mutant));
+    const edited = own.filter(({ step }) => step !== 'save' && step !== 'fix');
+    const share = (rows: readonly Result[], pattern: RegExp): string =>
+      `${rows.filter(({ result }) => pattern.test(result)).length} of ${rows.length}`;
+    const times = edited.filter(({ result }) => result === 'red').map(({ seconds }) => Number(seconds));
+    return [
+      half,
+      `${own.filter(({ result }) => result === 'saved').length} of ${mutants.length}`,
+      share(edited, /^green$/),
+      share(edited, /^red$/),
+      share(
+        own.filter(({ step }) => step === 'fix'),
+        /^green/,
+      ),
+      times.length === 0 ? '' : `${times.sort((a, b) => a - b)[times.length >> 1]} s`,
+    ];
+  });
+  const measures = [
+    '',
+    'mutants saved',
+    'green without a blind spot, with the bug present',
+    'red, with the bug present',
+    'green after the real fix',
+    'median CPU time until red',
+  ];
+  return table(measures.map((measure, i) => [measure, ...columns.map((column) => column[i]!)]));
+}
