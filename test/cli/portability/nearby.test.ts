@@ -47,7 +47,9 @@ test('libraries and the CPU are named', () => {
     software: [
       '/lib/libz.so.1.2 has changed: it was sha256:aa, and is now sha256:dd (/lib/libz.so.1.3)',
       '/lib/libc.so.6 has changed: it was sha256:bb, and is now sha256:ee',
+      '/a is missing',
     ],
+    readOnce: ['/b is new: only the replay read it'],
     machine: ['it was recorded with processor Xeon, and this is EPYC'],
   });
 });
