@@ -54,6 +54,8 @@ const RESULT_SHAPE =
   /^(?:!|not )?[A-Za-z_]\w*(?: ?(?:===? ?\w+|(?:>=?|!==?) ?0|> ?-1))?$|^\d+ ?===? ?[A-Za-z_]\w*$/;
 const LENGTH = anyWord('count size len length');
 const STRUCTURE = anyWord('head tail queue state role leader');
+/** The names of a request that another thread has performed, and of its results. */
+const HANDED_OVER = anyWord('job task req request work op io aio cqe future outcome moved transferred bytes');
 const UNDOING = anyWord('undo roll rollback revert abort cancel');
 
 /** Whether a disk error caused a stop. `possibly` excuses the stop, with a blind spot. */
@@ -65,29 +67,31 @@ export function concernsDisk(check: FailedCheck, { wasFull = false, reaction }: 
   if (namesDiskError(report) || IO_EXCEPTION.test(report)) return 'yes';
   if (GIVING_UP.test(statement) || describesFailedWrite(statement)) return 'yes';
   const isResult = readsAsResult(check, wasFull);
-  // A storage library may remember an error, and return it for a later write without a system call.
-  if (reaction === 'unrelated') return isResult && namesWrite(wordsOf(statement)) ? 'possibly' : 'no';
+  // A program or its storage library may remember an error, and stop on it later without a system call.
+  if (reaction === 'unrelated') return isResult ? 'possibly' : 'no';
   const isUndoing = UNDOING.test(wordsOf(routine));
   if (isResult) return reaction === 'immediate' && !isUndoing ? 'yes' : 'possibly';
-  return !isUndoing && mayBeResult(check, reaction === 'immediate') ? 'possibly' : 'no';
+  return !isUndoing && mayBeResult(check, reaction === 'immediate' || HANDED_OVER.test(wordsOf(statement)))
+    ? 'possibly'
+    : 'no';
 }
 
-/** Whether a check with unfamiliar names may test a result. Right after the failed call, so may fields, calls and lengths. */
-function mayBeResult({ statement, routine = '' }: FailedCheck, isImmediate: boolean): boolean {
+/** Whether a check with unfamiliar names may test a result. If it `followsCall`, so may fields, calls and lengths. */
+function mayBeResult({ statement, routine = '' }: FailedCheck, followsCall: boolean): boolean {
   let condition = statement
     .replace(/^assert\((.*)\)$|^assert /, '$1')
     .replace(/(?<!\w)\([\w ]+\) ?(?=\w)/g, '');
-  if (isImmediate) {
+  if (followsCall) {
     if (statement === '' || (!CONDITION.test(statement) && FAILURE.test(wordsOf(statement)))) return true;
     condition = condition.replace(/(?:,| &&) ["'].*|\b\w+(?:\.|->|::)|\([^()]*\)/g, '');
   }
-  const mayBeLength = isImmediate && (/== ?[A-Za-z_1-9]/.test(condition) || isWriteRoutine(routine));
+  const mayBeLength = followsCall && (/== ?[A-Za-z_1-9]/.test(condition) || isWriteRoutine(routine));
   const isState = (word: string): boolean =>
     STRUCTURE.test(word) || (STATE.test(word) && !(mayBeLength && LENGTH.test(word)));
   return (
     RESULT_SHAPE.test(condition) &&
     !wordsOf(condition).split(/\W+/).some(isState) &&
-    (isImmediate || !/[A-Z]{2}/.test(condition))
+    (followsCall || !/[A-Z]{2}/.test(condition))
   );
 }
 

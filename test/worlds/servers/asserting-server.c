@@ -29,7 +29,9 @@ int main(int argc, char **argv) {
   for (char byte;;) {
     int client = accept(listener, NULL, NULL);
     read(client, &byte, 1);
-    if (MODE("later")) assert(rc == 0);
+    int pending = rc;
+    if (MODE("stored")) assert(rc == 0);
+    if (MODE("later")) assert(pending == 0);
     if (MODE("handed")) {
       pthread_t worker;
       pthread_create(&worker, NULL, work, NULL);
@@ -37,7 +39,7 @@ int main(int argc, char **argv) {
     } else work(NULL);
     rc = outcome;
     if (MODE("unusual")) assert(outcome == 0);
-    if (!MODE("later")) assert(rc == 0);
+    if (!MODE("later") && !MODE("stored")) assert(rc == 0);
     send(client, ".", 1, MSG_NOSIGNAL);
     close(client);
   }

@@ -35,6 +35,7 @@ test.runIf(canRun).each([
   ['immediate', 'EIO', [], []],
   ['immediate', 'ENOSPC', [], []],
   ['later', 'EIO', ['crashed'], []],
+  ['stored', 'EIO', [], ['rc == 0']],
   ['handed', 'EIO', [], ['rc == 0']],
   ['unusual', 'EIO', [], ['outcome == 0']],
 ] as const)(
