@@ -141,8 +141,18 @@ function silentCrashOf(
   if (frames.length === 0) return isFault && !cause?.fatal ? { frames } : undefined;
   if (cause === undefined || SIGNAL_REPORT.test(cause.message)) return { frames };
   const isLast = lastLines(output, isFault ? 1 : 2).some((line) => line.includes(cause.message));
-  const isMessage = isFault ? cause.fatal && isLast : cause.fatal || isLast;
+  const isMessage = isFault
+    ? cause.fatal && isLast
+    : cause.fatal || (isLast && !isSurvivable(cause.message, output));
   return isMessage ? undefined : { frames };
+}
+
+/** Whether an error says that the program goes on, or the program has gone on after logging it before. */
+function isSurvivable(message: string, output: string): boolean {
+  return (
+    /\b(?:retrying|will retry|ignoring|skipping|continuing)\b/i.test(message) ||
+    output.indexOf(message) !== output.lastIndexOf(message)
+  );
 }
 
 /** Describes the crash of a server's child process. The log shows the child's last words, and what its parent says about it. */

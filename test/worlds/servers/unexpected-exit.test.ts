@@ -51,3 +51,11 @@ test('only what a process has printed since its last start counts', () => {
   writeFileSync(file, 'ready\n', { flag: 'a' });
   expect(log.sinceStart()).toBe('ready\n');
 });
+
+test.each([
+  ['error: peer is slow, retrying\n', ['quota']],
+  ['error: no such key\nready\nerror: no such key\n', ['quota']],
+  ['ready\nerror: the index is broken\n', undefined],
+])('an abort after %j is named by the frames %j', (printed, frames) => {
+  expect(unexpectedExit({ ...end(134), frames: ['quota'] }, printed).frames).toEqual(frames);
+});
