@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { CONTRACTS } from '../../../workloads/operations/contracts.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Registry } from '../../core/spec/registry.ts';
@@ -124,8 +125,10 @@ function unknownWorkloadErrors(
   return Object.entries(serves).flatMap(([workload, functions]) => {
     if (!Object.hasOwn(workloads, workload))
       return `${locate(['serves', workload])}: unknown workload ${withSuggestions(workload, Object.keys(workloads))}`;
-    // A workload's valid functions are taken from the built-in systems that serve it.
-    const validNames = new Set(Object.values(systems).flatMap(({ serves }) => serves[workload] ?? []));
+    const validNames = new Set([
+      ...Object.values(systems).flatMap(({ serves }) => serves[workload] ?? []),
+      ...Object.keys(CONTRACTS[workload]?.operations ?? {}),
+    ]);
     return functions
       .filter((f) => !validNames.has(f))
       .map(
