@@ -13,7 +13,7 @@ import { RunBudget } from '../../run/pool/run-budget.ts';
 import { finishShrinking } from '../../run/regress/finish-shrinking.ts';
 import { type MeasureOptions, measureBug } from '../../run/regress/measure.ts';
 import { locateFailure } from '../../run/regress/recheck.ts';
-import { errorsOf, hasBug } from '../../run/regress/same-bug.ts';
+import { errorsOf, focusedOn, hasBug } from '../../run/regress/same-bug.ts';
 import { isCrashState } from '../../run/regress/saved-crash.ts';
 import { recipeRateOf, recipeTestOf } from '../../run/regress/variants.ts';
 import { anomaliesIn } from '../../run/shrink/same-failure.ts';
@@ -72,7 +72,8 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
     : await openSaved(file);
   const write = (next: Regression): void => {
     saved = next;
-    const message = anomaliesIn(next.failure?.verdicts ?? [])[0]?.anomaly.message;
+    const message = anomaliesIn(focusedOn({ verdicts: next.failure?.verdicts ?? [] }, next.past).verdicts)[0]
+      ?.anomaly.message;
     withStoreErrors(dir, () =>
       writeAtomically(file, formatRegression(next.resolved.spec, next.past, message)),
     );
@@ -103,6 +104,11 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
       ...(stillFails === false
         ? ['the run no longer shows its bug; measure it on a commit where it does']
         : []),
+      ...(stillFails && (known.errors?.length ?? 0) > 1
+        ? [
+            `the run has ${known.errors!.length} different errors; only the failure at the top of the file was shrunk and measured`,
+          ]
+        : []),
       ...(needsRate ? measurementLines(saved.past) : []),
     ];
     for (const line of lines) terminal.out(terminal.paint.dim(wrap(line, terminal.width, '  ')));
@@ -119,10 +125,14 @@ async function refine(
 ): Promise<boolean> {
   const failed = await runJudgedInThread(resolved, { snapshots: snapshotUseOf(resolved, true) && 'none' });
   if (!hasBug(failed.outcome, past)) return false;
-  let saved = { resolved, past: { ...past, errors: errorsOf(failed.outcome) }, failure: failed.outcome };
+  let saved = {
+    resolved,
+    past: { ...past, errors: errorsOf(focusedOn(failed.outcome, past)) },
+    failure: failed.outcome,
+  };
   const small = shrinks && past.source === undefined && (await finishShrinking(failed, saved.past, options));
   if (small) {
-    const { outcome } = small.run;
+    const outcome = focusedOn(small.run.outcome, saved.past);
     const { spec } = outcome;
     saved = {
       resolved: resolveSpec(spec, await registryWith(spec)),

@@ -1,3 +1,5 @@
+import { blindSpot } from '../../../checkers/blind-spot.ts';
+import type { BlindSpot } from '../../../checkers/checker.ts';
 import { printable } from '../../../histories/text/printable.ts';
 import { reasonFor } from '../../core/spec/accept.ts';
 import { BlindSpots, evidenceOf, strictVerdicts } from '../../core/spec/blind-spots.ts';
@@ -107,7 +109,7 @@ function withoutBug(
   );
   const ofRuns = blindSpotsIn(confidence?.counted ? conclusive : runs);
   const { world, strict, accept = {} } = runs[0]!.outcome.spec;
-  const weak = confidenceSpots(confidence, isSimulated(world));
+  const weak = [...renamedBugSpots(attempts, bug), ...confidenceSpots(confidence, isSimulated(world))];
   const reason = reasonFor('low-confidence', accept);
   const spots = [...ofRuns.all, ...(reason === undefined ? weak : [])];
   const accepted = reason === undefined ? [] : weak.map((spot) => ({ ...spot, reason: printable(reason) }));
@@ -123,6 +125,16 @@ function withoutBug(
   if (passes) return { state: 'passed', found: text ?? 'valid', kind: '', explanation: '', ...evidence };
   const found = text === undefined ? 'no longer fails' : `no longer fails: ${text}`;
   return { state: 'failed', found, kind: NO_LONGER_FAILS, explanation: '', ...evidence };
+}
+
+/** An edit may reword a crash or rename its function, so a known finding in the saved script may be the saved bug. */
+function renamedBugSpots(attempts: readonly Attempt[], { anomalies }: SavedBug): BlindSpot[] {
+  const kind = judgedIn(attempts.filter(({ source }) => source !== 'recipe'))
+    .flatMap(({ outcome }) => (outcome.valid === false ? anomalyKinds(outcome) : []))
+    .find((seen) => anomalies.includes(seen));
+  if (kind === undefined) return [];
+  const text = `the saved script still ends as ${printable(kind)}, with another error; check that this is not the saved bug under a new name`;
+  return [blindSpot('low-confidence', text)];
 }
 
 function summaryOf(runs: readonly JudgedRun[], confidence: BugSearch['confidence']): string {

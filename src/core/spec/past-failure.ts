@@ -72,6 +72,8 @@ export interface PastFailure extends Positions {
   readonly rate?: FailureRate | undefined;
   /** The CPU time of one run of the recipe. */
   readonly cost?: Nanos | undefined;
+  /** The fewest successful operations in a run of the recipe that showed the bug. */
+  readonly served?: number | undefined;
   /** How the script fared under other seeds. */
   readonly script?: Measurement | undefined;
   /** A digest of the spec from which `momus save` shrank this test. */

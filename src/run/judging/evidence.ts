@@ -5,7 +5,7 @@ import { blindSpotVerdictFields, goalVerdictFields } from '../../../checkers/bli
 import type { Checker } from '../../../checkers/checker.ts';
 import { healingOf } from '../../../checkers/history/final-reads.ts';
 import type { History } from '../../../histories/history.ts';
-import { INVOKE, NEMESIS } from '../../../histories/op.ts';
+import { INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 
@@ -52,4 +52,13 @@ export function finalOperations(history: History, { recovery, settle }: TestSpec
     if (isOperation && history.time[i]! >= time + recovery + settle) invocations.push(i);
   }
   return invocations;
+}
+
+/** Counts the operations that succeeded before the faults had healed. */
+export function countServed(history: History): number {
+  const { index } = healingOf(history);
+  let served = 0;
+  for (let i = 0; i < (index < 0 ? history.length : index); i++)
+    if (history.type[i] === OK && history.process[i] !== NEMESIS) served++;
+  return served;
 }

@@ -111,6 +111,8 @@ export interface JudgedRun {
   /** The history as JSON Lines. Only with `keep: 'brought'`. */
   readonly history?: string | undefined;
   readonly logs?: Logs | undefined;
+  /** For a spec test: the number of operations that succeeded before healing. */
+  readonly served?: number | undefined;
   /** The coverage, if the run was steered and found no violation. */
   readonly seen?: RunCoverage | undefined;
   /** The fault sites that it reached, if a nemesis watched them. */

@@ -9,6 +9,7 @@ import { isInvalid, type JudgedRun, type RunResult, withFurther } from '../pool/
 import type { Driver } from '../search/driver.ts';
 import { LookAhead, type SearchTask } from '../search/look-ahead.ts';
 import { confidenceAfter, runsForConfidence } from './confidence.ts';
+import { RecipeLoad } from './load.ts';
 import { otherRuns, performExtraRuns } from './other-runs.ts';
 import { MIN_SCRIPTS, planOf, type Step } from './plan.ts';
 import { recheck } from './recheck.ts';
@@ -77,6 +78,8 @@ class BugFinder {
   private readonly options: FindBugOptions;
   private readonly attempts: Attempt[] = [];
   private decisive: Attempt | undefined;
+  /** See `Confidence.counted`. */
+  private counted = 0;
 
   constructor(resolved: ResolvedSpec, past: PastFailure, options: FindBugOptions) {
     this.resolved = resolved;
@@ -160,19 +163,24 @@ class BugFinder {
       options.runs ?? (hasCost ? undefined : runsToConfirm(spec)),
     );
     const fewest = tracesPrograms(spec) ? MIN_DRAWS.traced : MIN_DRAWS.simulated;
-    let missing = options.runs ?? Math.max(fewest, runsForConfidence(rate));
-    options.onPlan?.(1 + Math.min(steps.length, missing + MIN_SCRIPTS));
+    const needed = options.runs ?? Math.max(fewest, runsForConfidence(rate));
+    options.onPlan?.(1 + Math.min(steps.length, needed + MIN_SCRIPTS));
 
     const { threads } = options.driver;
     const lookAhead = new LookAhead<RunResult>(threads);
-    const taskOf = ([source, index]: Step): SearchTask<RunResult> => ({
-      id: `${source} ${index}`,
-      perform: () => this.run(variants[source]!(index)),
-    });
+    const load = new RecipeLoad(past.served);
+    const taskOf = ([source, index]: Step): SearchTask<RunResult> => {
+      const test = source === 'recipe' ? load.apply(variants.recipe(index)) : variants.script!(index);
+      return { id: `${source} ${index} ${test.timeLimit}`, perform: () => this.run(test) };
+    };
     for (let step = steps.shift(); step !== undefined && !this.decisive; step = steps.shift()) {
       const result = await lookAhead.take(taskOf(step), steps.slice(0, threads).map(taskOf));
       await this.add(result.seed === spec.seed ? 'exchanged' : step[0], result);
-      if (step[0] === 'recipe' && isConclusive(result, past) && --missing === 0)
+      if (step[0] !== 'recipe' || result.state !== 'judged' || result.outcome.valid === false) continue;
+      const { stretch } = load;
+      if (!load.note(result.served)) {
+        if (load.stretch > stretch && options.runs === undefined) steps.unshift(step);
+      } else if (isConclusive(result, past) && ++this.counted === needed)
         steps = steps.filter(([source]) => source === 'script');
     }
     await lookAhead.drain();
@@ -181,7 +189,7 @@ class BugFinder {
   private confidence(): Confidence {
     const rate = recipeRateOf(this.resolved.spec, this.past);
     const draws = this.attempts.filter(({ source }) => source === 'recipe');
-    const counted = draws.filter(({ result }) => isConclusive(result, this.past)).length;
+    const { counted } = this;
     const needed = Math.ceil(runsForConfidence(rate) * (draws.length === 0 ? 1 : draws.length / counted));
     return {
       level: confidenceAfter(counted, rate),

@@ -10,7 +10,7 @@ import type { TrialPool } from '../shrink/trial-runs.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import type { MeasureOptions } from './measure.ts';
 import type { Probe } from './probes.ts';
-import { showsBug } from './same-bug.ts';
+import { focusedOn, showsBug } from './same-bug.ts';
 
 /** A test with at most this many operations and faults is small enough. */
 const SMALL = 8;
@@ -57,9 +57,11 @@ export async function finishShrinking(
   };
   onProgress('shrinking');
   const options = { pool: trials, onSmaller, onStep: () => {}, readyAt };
+  // The shrinkers preserve a run's first anomaly.
+  const target = focusedOn(outcome, past);
   await (isFunctionTest(start)
-    ? shrinkFunctionTest(outcome, faults, options)
-    : shrinkRun(outcome, history, options));
+    ? shrinkFunctionTest(target, faults, options)
+    : shrinkRun(target, history, options));
   if (smallest === undefined || sizeOf(smallest) > Math.max(size, SCREEN)) return undefined;
   const run = await pool.runOne(smallest, { skipsSnapshots: true });
   return run.state === 'judged' && showsBug(run, past)

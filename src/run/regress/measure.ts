@@ -35,7 +35,7 @@ export interface MeasureOptions {
 }
 
 /** `inconclusive` counts the runs that neither showed the bug nor would count towards a pass. */
-type Sample = Measurement & { readonly inconclusive: number };
+type Sample = Measurement & Pick<PastFailure, 'served'> & { readonly inconclusive: number };
 
 /**
  * Chooses the recipe that shows a bug most often per CPU second, and then measures it on other seeds. Returns undefined if the pool
@@ -45,7 +45,7 @@ export async function measureBug(
   resolved: ResolvedSpec,
   past: PastFailure,
   options: MeasureOptions,
-): Promise<Pick<PastFailure, 'recipe' | 'rate' | 'cost' | 'script'> | undefined> {
+): Promise<Pick<PastFailure, 'recipe' | 'rate' | 'cost' | 'served' | 'script'> | undefined> {
   const { spec } = resolved;
   const sizes = tracesPrograms(spec) ? SAMPLES.traced : SAMPLES.simulated;
   // A run may show several bugs. Like shrinking, the measurement follows the first.
@@ -77,7 +77,13 @@ export async function measureBug(
   const measured = await sample('measuring', drawsOf(test, 'measure'), runs, bug, options, hasTime);
   if (measured.runs === 0) return undefined;
   const rate = { failed: measured.failed, runs: measured.runs };
-  return { recipe: recipeFor(spec, test), rate, cost: measured.cost, script };
+  return {
+    recipe: recipeFor(spec, test),
+    rate,
+    cost: measured.cost,
+    served: test.script ? undefined : measured.served,
+    script,
+  };
 }
 
 /** Climbs from the original recipe, one change at a time, until a recipe fits well into the budget of a search. */
@@ -126,6 +132,7 @@ async function sample(
   const cpuBefore = processTreeCpuTime();
   const timings: Timing[] = [];
   let begun = 0;
+  let served: number | undefined;
   const work = async (): Promise<void> => {
     while (begun < size && hasTime(begun)) {
       onProgress(`${step}: ${counts.runs} of ${size} runs, ${counts.failed} with the bug`);
@@ -133,12 +140,14 @@ async function sample(
       if (result.state === 'stopped') return;
       counts.runs++;
       if (result.state === 'judged') timings.push(timingOf(result));
-      if (showsBug(result, bug)) counts.failed++;
-      else if (!isConclusive(result, bug)) counts.inconclusive++;
+      if (result.state === 'judged' && showsBug(result, bug)) {
+        counts.failed++;
+        served = result.served && Math.min(result.served, served ?? result.served);
+      } else if (!isConclusive(result, bug)) counts.inconclusive++;
     }
   };
   await Promise.all(Array.from({ length: pool.threads }, work));
-  return { ...counts, cost: costOf(timings, processTreeCpuTime() - cpuBefore) };
+  return { ...counts, served, cost: costOf(timings, processTreeCpuTime() - cpuBefore) };
 }
 
 /** The real time of a run, and an estimate of its real time if it had passed, in ms. */

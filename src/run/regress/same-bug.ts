@@ -2,7 +2,7 @@ import type { BlindSpotKind } from '../../../checkers/glossary/blind-spots.ts';
 import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
-import { ISOLATION } from '../campaign/findings/symptoms.ts';
+import { ISOLATION, keyAfter } from '../campaign/findings/symptoms.ts';
 import type { RunResult } from '../pool/run-task.ts';
 import { anomaliesIn, failureOf, isError, isSameFailure } from '../shrink/same-failure.ts';
 
@@ -15,6 +15,30 @@ export function errorsOf({ verdicts }: Pick<Outcome, 'verdicts'>): string[] | un
     .filter(({ anomaly }) => isError(anomaly.kind))
     .flatMap((reported) => failureOf(reported).symptom ?? []);
   return errors.length === 0 ? undefined : [...new Set(errors)];
+}
+
+/** Removes the crashes that are not among these symptoms, unless nothing would remain. */
+export function withoutOtherCrashes<Run extends Pick<Outcome, 'verdicts'>>(
+  run: Run,
+  symptoms: readonly string[],
+): Run {
+  const verdicts = run.verdicts.flatMap((verdict) => {
+    const anomalies = verdict.anomalies.filter(
+      (anomaly) =>
+        anomaly.kind !== 'crashed' ||
+        symptoms.some((symptom) => isSameFailure({ symptom }, failureOf({ verdict, anomaly }))),
+    );
+    return anomalies.length === 0 && verdict.anomalies.length > 0 ? [] : { ...verdict, anomalies };
+  });
+  return anomaliesIn(verdicts).length === 0 ? run : { ...run, verdicts };
+}
+
+/** Removes the crashes that are known not to be the saved bug. */
+export function focusedOn<Run extends Pick<Outcome, 'verdicts'>>(
+  run: Run,
+  { anomalies, errors }: SavedBug,
+): Run {
+  return errors === undefined && anomalies.includes('crashed') ? run : withoutOtherCrashes(run, errors ?? []);
 }
 
 /** Whether a run has a symptom of the saved bug. Without saved anomalies, any violation counts. */
@@ -37,6 +61,20 @@ export function hasBug({ valid, verdicts }: Outcome, { anomalies, errors }: Save
       anomalies.some((kind) => failureOf({ verdict, anomaly: { ...anomaly, kind } }).symptom === seen.symptom)
     );
   });
+}
+
+/** Whether a run only has stale data where the saved bug lost data, or the reverse. A later write makes a loss look like a stale read. */
+export function resemblesBug({ verdicts }: Outcome, { anomalies }: SavedBug): boolean {
+  const seen = anomaliesIn(verdicts);
+  return (
+    seen.length > 0 &&
+    seen.every(({ verdict, anomaly }) => {
+      const keyOf = (kind: string) =>
+        keyAfter({ key: failureOf({ verdict, anomaly: { ...anomaly, kind } }).symptom ?? kind }, true);
+      const key = keyOf(anomaly.kind);
+      return key === keyOf('lost') && anomalies.some((kind) => keyOf(kind) === key);
+    })
+  );
 }
 
 /** The blind spots of a run that had no chance to show a bug. */

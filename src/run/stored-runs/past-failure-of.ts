@@ -3,9 +3,10 @@ import { type Recipe, recipeFor, withRecipe } from '../../core/spec/recipe.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
 import { scriptOf } from '../perform/script-of.ts';
-import { errorsOf } from '../regress/same-bug.ts';
+import { errorsOf, withoutOtherCrashes } from '../regress/same-bug.ts';
+import { anomaliesIn } from '../shrink/same-failure.ts';
 import { positionsIn } from './positions.ts';
-import { recipeFileOf } from './recipe-spec.ts';
+import { keptSymptomsOf, recipeFileOf } from './recipe-spec.ts';
 import { resolveStoredSpec } from './resolve-stored-spec.ts';
 
 /** The failure of a stored run, for comparison with runs of a changed program. */
@@ -14,7 +15,15 @@ export async function pastFailureOf(run: RecordedRun): Promise<PastFailure> {
   if (anomalies.length === 0) return { anomalies };
   const spec = run.spec();
   const history = await run.history();
-  const past = { anomalies, errors: errorsOf(run), rate: record?.rate, ...positionsIn(history, spec) };
+  const symptoms = keptSymptomsOf(run);
+  const own = symptoms.length === 0 ? run : withoutOtherCrashes({ verdicts: run.verdicts }, symptoms);
+  const hasCrash = own === run || anomaliesIn(own.verdicts).some(({ anomaly }) => anomaly.kind === 'crashed');
+  const past = {
+    anomalies: anomalies.filter((kind) => hasCrash || kind !== 'crashed'),
+    errors: errorsOf(own),
+    rate: record?.rate,
+    ...positionsIn(history, spec),
+  };
   // A scripted spec already contains its faults.
   if (spec.script !== undefined) return { ...past, recipe: await storedRecipeOf(run) };
   // Use the drawn faults of a function test, since its history also has those that its code injects by itself.

@@ -149,3 +149,35 @@ test('a recipe is narrowed, and measured on seeds that did not select it', async
   const seeds = specs.map(({ seed }) => seed);
   expect(new Set(seeds).size).toBe(new Set(seeds.slice(0, -20)).size + 20);
 });
+
+test('a recipe that serves fewer operations than the bug needs is lengthened', async () => {
+  const searchWith = (share: number, threads = 1) => {
+    const run = async ({ spec }: { spec: TestSpec }) => {
+      const served = (100 * share * spec.timeLimit) / SAVED.spec.timeLimit;
+      return [{ ...runWith(spec, served >= 100 ? 'stale-read' : 'valid'), served }];
+    };
+    const options = {
+      driver: { threads, run } as unknown as Driver,
+      store: '',
+      runs: undefined,
+      tolerates: async () => true,
+    };
+    return findBug(SAVED, { ...PAST, served: 100 }, options);
+  };
+  const found = await searchWith(0.4);
+  expect(found.decisive?.source).toBe('recipe');
+  expect(await searchWith(0.4, 4)).toEqual(found);
+  expect((await searchWith(0.1)).confidence).toMatchObject({ level: 0 });
+});
+
+test('a known crash in the saved script may be the saved crash, so the pass has a blind spot', async () => {
+  const bug = { ...PAST, anomalies: ['crashed'], errors: ['crashed old words'] };
+  const found = await search(({ script }) => (script ? 'crashed' : 'valid'), { past: bug });
+  const wording = {
+    recordOf: () => expect.unreachable(),
+    style: { paint: new Chalk({ level: 0 }), width: 100 },
+  };
+  expect(caseOf('a.yaml', found, { passes: true, bug }, wording).blindSpots).toEqual([
+    expect.stringContaining('under a new name'),
+  ]);
+});

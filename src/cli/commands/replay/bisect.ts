@@ -53,7 +53,8 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
       },
     );
     const isMasked =
-      (result.confidence ?? 0) < WANTED_CONFIDENCE && search.attempts.some((one) => isInvalid(one.result));
+      ((result.confidence ?? 0) < WANTED_CONFIDENCE || result.blindSpotNames?.includes('low-confidence')) &&
+      search.attempts.some((one) => isInvalid(one.result));
     if (isMasked || result.state !== 'passed') {
       const reason = isMasked
         ? 'a different violation may hide the saved bug'

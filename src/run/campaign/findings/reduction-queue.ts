@@ -6,7 +6,7 @@ import { isFile } from '../../../store/plain-file.ts';
 import { SPEC_FILE } from '../../../store/run-folder.ts';
 import type { Store } from '../../../store/store.ts';
 import { declaredCrashLimit } from '../../crash-points/search.ts';
-import { keepRecipe } from '../../stored-runs/recipe-spec.ts';
+import { keepRecipe, keepSymptom } from '../../stored-runs/recipe-spec.ts';
 import { resolveStoredSpec } from '../../stored-runs/resolve-stored-spec.ts';
 import { type Executor, isSmaller, type RunReport, type RunSummary, type WholeRun } from '../chunk.ts';
 import type { Cause } from './causes.ts';
@@ -167,6 +167,7 @@ export class ReductionQueue {
       const { outcome, history, logs } = small.whole;
       const run = this.store.keep(outcome, history, { logs, suffix: 'reduced' });
       keepRecipe(this.store, line.run!, run);
+      keepSymptom(this.store, run, small.cause.symptom);
       const { system } = test.spec;
       const events = outcome.counts.events ?? 0;
       const reduction = { trials, system, cause: small.cause, settings: small.settings, run, events };
