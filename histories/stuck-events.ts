@@ -40,6 +40,8 @@ export interface Unrecovered {
   /** The keys for which they failed, if only some keys were stuck. For operations without a key, `values` lists their arguments. */
   readonly keys?: readonly unknown[];
   readonly values?: readonly unknown[];
+  /** Set if the operations succeeded, but new messages were not delivered, or reads differed between replicas after new updates. */
+  readonly lag?: 'delivery' | 'replication';
   /** The nodes that had crashed permanently. */
   readonly gone?: readonly string[];
   /** The number of failed attempts, and the time that they span, in ns. */

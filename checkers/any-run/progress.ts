@@ -35,6 +35,13 @@ export const CONTENTION_CODES: ReadonlySet<string> = new Set(['held']);
 /** The error code of an update that the system rejects because it has reached its capacity. */
 export const FULL = 'full';
 
+/** Whether an error reads like `FULL`. */
+export function mayMeanFull(error: string): boolean {
+  return /\b(full|capacity|quota|oom|no ?(room|space)|(space|limit) exceeded|out of memory)\b/i.test(
+    error.replaceAll(/[_-]/g, ' '),
+  );
+}
+
 /** Whether an operation was rejected only because of the data that it found, as a compare-and-set is by a mismatch. */
 export function isUnmetCondition(type: Op['type'], error: string | undefined): boolean {
   return type === 'fail' && (isMismatch(error) || error === 'insufficient' || error === 'empty');

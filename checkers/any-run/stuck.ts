@@ -13,12 +13,11 @@ import {
 import type { Anomaly, Verdict } from '../checker.ts';
 import { count, formatTime, formatValue, list } from '../history/describe.ts';
 import { faultsOf } from '../history/fault-spans.ts';
-import { FULL } from './progress.ts';
+import { FULL, mayMeanFull } from './progress.ts';
 import { withoutUnsupportedEffects } from './unsupported.ts';
 
 const MORE_TIME = 'If they only need more time, declare a bound for progress.';
 
-const CAPACITY_ERROR = /\b(full|capacity|quota|oom|no (room|space)|(space|limit) exceeded|out of memory)\b/i;
 const DECLARE_CAPACITY = `If the workload has filled the system, let your client report the error "${FULL}".`;
 
 /** The number of stuck keys that a message names. */
@@ -84,6 +83,7 @@ function unrecovered(history: History, index: number): Anomaly {
     nodes,
     keys,
     values,
+    lag,
     gone = [],
     attempts,
     waited,
@@ -95,6 +95,14 @@ function unrecovered(history: History, index: number): Anomaly {
   const evidence = { ops: lastSuccess === undefined ? [index] : [lastSuccess, index], stack: lines };
   const healed = faultsOf(history).spans.length > 0 ? 'After all faults had healed' : 'At the end of the run';
   const state = gone.length === 0 ? healed : `With only a minority down (${list(gone)})`;
+  if (lag !== undefined) {
+    const [subject, time] = [`${list(operations)}${scopeOf('key', keys)}`, formatTime(waited)];
+    const message =
+      lag === 'delivery'
+        ? `New data no longer arrives. ${state}, a further ${subject} was acknowledged, but no client${nodes ? ` of ${list(nodes)}` : ''} received it within ${time}.`
+        : `The replicas no longer converge. ${state}, Momus sent further updates, and a ${subject} still differed between nodes ${time} later.`;
+    return { kind: lag === 'delivery' ? 'never-delivered' : 'unconverged', message, ...evidence };
+  }
   const failures = `${state}, every ${list(operations)}${keys ? scopeOf('key', keys) : scopeOf('value', values)} failed${nodes ? ' there' : ''} for ${formatTime(waited)} (${count(attempts, 'attempt')}); most often the error was "${error}".`;
   if (load !== undefined) {
     const message = `The servers are in a livelock: they do ${load} times as much work as under load, but do not recover${nodes ? ` on ${list(nodes)}` : ''}. ${failures} ${MORE_TIME}`;
@@ -110,7 +118,7 @@ function unrecovered(history: History, index: number): Anomaly {
     : gone.length > 0
       ? 'with a majority'
       : `for some ${(keys ?? values) ? 'keys' : 'operations'}`;
-  const hint = error !== FULL && CAPACITY_ERROR.test(error) ? ` ${DECLARE_CAPACITY}` : '';
+  const hint = error !== FULL && mayMeanFull(error) ? ` ${DECLARE_CAPACITY}` : '';
   return { kind: 'never-recovered', subtype, message: `${subject}. ${failures}${last}${hint}`, ...evidence };
 }
 

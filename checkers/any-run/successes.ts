@@ -24,13 +24,17 @@ export const LEAST_SHARE_OF_SERVERS = 0.05;
  * Reports a blind spot if the fraction of successes is between `least` and `LEAST_SHARE`, or if most operations
  * failed. Failures after a node was killed permanently are not counted.
  */
-export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOptions = {}): Checker {
+export function successes({
+  least = LEAST_SHARE,
+  lenient = false,
+  finalReads,
+}: SuccessesOptions = {}): Checker {
   return {
     name: 'successes',
     about: 'returns unknown if hardly any operation succeeded, since a pass would prove nothing',
     covers: [],
     check(history) {
-      const verdict = checkSuccesses(history, least);
+      const verdict = checkSuccesses(history, least, retriesIn(history, finalReads?.(history) ?? []));
       if (!lenient || verdict.valid === true) return verdict;
       const { reason, code, ...rest } = verdict;
       const spot = blindSpot(code as BlindSpotName, reason!.replace(PROVES_NOTHING, ''));
@@ -48,15 +52,28 @@ export interface SuccessesOptions {
   readonly least?: number;
   /** If true, reports a blind spot instead of returning `unknown`. */
   readonly lenient?: boolean;
+  /** Returns the indexes of the final reads. Their failures before a successful retry are not counted. */
+  readonly finalReads?: (history: History) => readonly number[];
 }
 
 const PROVES_NOTHING = ', so this run proves nothing';
 
-function checkSuccesses(history: History, least: number): Verdict {
+/** Returns the reads that precede a successful read with the same function and key. */
+function retriesIn(history: History, reads: readonly number[]): Set<number> {
+  const [retried, succeeded] = [new Set<number>(), new Set<string>()];
+  for (const read of reads.toReversed()) {
+    const request = `${history.fName(read)} ${history.key(read)}`;
+    if (history.type[history.pair[read]!] === OK) succeeded.add(request);
+    else if (succeeded.has(request)) retried.add(read);
+  }
+  return retried;
+}
+
+function checkSuccesses(history: History, least: number, retried: ReadonlySet<number>): Verdict {
   const errors = new CommonErrors();
   let ok = 0;
   let failed = 0;
-  /** Failures after a node was killed permanently. */
+  /** Failures after a node was killed permanently, and final reads that waited for recovery. */
   let excusedFailures = 0;
   let hasLostNode = false;
   for (let i = 0; i < history.length; i++) {
@@ -68,7 +85,7 @@ function checkSuccesses(history: History, least: number): Verdict {
       continue;
     }
     failed++;
-    if (hasLostNode) excusedFailures++;
+    if (hasLostNode || retried.has(i)) excusedFailures++;
     errors.add(history, i);
   }
   const operations = ok + failed;

@@ -22,14 +22,15 @@ interface Options extends Omit<SpecInput, 'seed'> {
 
 /**
  * Runs a store of three nodes, kept in its clients' process, with a fault after about one second. It rejects a request if
- * `rejects` holds, an expression of `f`, `key`, `node`, and `time` in seconds.
+ * `rejects` holds, an expression of `f`, `key`, `node`, and `time` in seconds. It may also yield the error.
  */
 async function run(rejects: string, { liveness = [], server = '', ...input }: Options = {}) {
   const more = `newClient: () => ({
     async open(node) { this.node = node; },
     async invoke({ f, key, value }) {
       const [{ node }, time] = [this, (Date.now() - (began ??= Date.now())) / 1e3];
-      if (${rejects}) return { type: 'fail', error: 'unavailable' };
+      const error = ${rejects};
+      if (error) return { type: 'fail', error: error === true ? 'unavailable' : error };
       return { type: 'ok', value: f === 'read' ? (state[key] ?? null) : (state[key] = value) };
     },
     async close() {},
@@ -151,38 +152,41 @@ async function runBounded(
 }
 
 test.each([
-  [40, []],
+  [15, []],
   [1e9, ['lost']],
-])('an eventual queue that hides its elements for %i s has the anomalies %j', async (delay, anomalies) => {
-  const more = `newClient: () => ({
+])(
+  'an eventual queue that delivers one element every %i s has the anomalies %j',
+  async (delay, anomalies) => {
+    const more = `newClient: () => ({
     async open() {},
     async invoke({ f, value }) {
-      if (f === 'enqueue') return list.push({ value, due: Date.now() + (list.length > 2 ? ${delay}e3 : 0) }), { type: 'ok' };
+      if (f === 'enqueue') return list.push({ value, due: list.length > 2 ? list.at(-1).due + ${delay}e3 : Date.now() }), { type: 'ok' };
       return list[0]?.due <= Date.now() ? { type: 'ok', value: list.shift().value } : { type: 'fail', error: 'empty' };
     },
     async close() {},
   }),`;
-  const system = keyValueSystem({ more });
-  const source = readFileSync(system, 'utf8')
-    .replace(/serves: .*/, "serves: { queue: ['enqueue', 'dequeue'] },")
-    .replace('linearizable', 'eventual');
-  writeFileSync(system, `const list = []; ${source}`);
-  const { found } = await runServers(system, '', {
-    workload: 'queue',
-    workloadParameters: { enqueues: 0.8 },
-    rate: 20,
-    timeLimit: 2e9,
-  });
-  expect([...new Set(found)]).toEqual(anomalies);
-});
+    const system = keyValueSystem({ more });
+    const source = readFileSync(system, 'utf8')
+      .replace(/serves: .*/, "serves: { queue: ['enqueue', 'dequeue'] },")
+      .replace('linearizable', 'eventual');
+    writeFileSync(system, `const list = []; ${source}`);
+    const { found } = await runServers(system, '', {
+      workload: 'queue',
+      workloadParameters: { enqueues: 0.8 },
+      rate: 20,
+      timeLimit: 2e9,
+    });
+    expect([...new Set(found)]).toEqual(anomalies);
+  },
+);
 
 test('a bounded queue is not stuck', async () => {
   expect((await runBounded('queue', 3, { workloadParameters: { enqueues: 0.9 } })).valid).toBe(true);
 });
 
 test.each([
-  ['the recovery check', 55, {}, 'no room', 'may have filled the store'],
-  ['the workload', 15, pauseAt(1e9), 'full', 'the system is full'],
+  ['the recovery check', 55, {}, 'rejected', 'may have filled the store'],
+  ['the workload', 15, pauseAt(1e9), 'QUOTA_EXCEEDED', 'the system is full'],
 ])('a store that %s has filled is a blind spot', async (_, capacity, faults, error, doubt) => {
   const { valid, verdicts } = await runBounded('set', capacity, faults, error);
   expect(valid).toBe(true);
@@ -226,6 +230,11 @@ test('a disk error does not waive a declared bound that is also missed without i
   expect(outcome.verdicts.find(({ valid }) => valid === false)?.anomalies[0]?.message).toContain(
     'without its disk errors',
   );
+});
+
+test('a full shard does not hide a stuck one', async () => {
+  const { anomaly } = await run(`${NO_WRITES} && (key === 'x2' || 'full')`);
+  expect(anomaly!.message).toContain('every write with the key "x2" failed');
 });
 
 test('stuck keys are named', async () => {

@@ -40,8 +40,13 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   cap: { operations: { read: READ, write: WRITE } },
   set: {
     operations: {
-      add: { takes: 'number', about: 'Adds a unique element.' },
-      read: { readOnly: true, returns: 'number[]', about: 'Returns all elements, in any order.' },
+      add: { produces: (element) => element, takes: 'number', about: 'Adds a unique element.' },
+      read: {
+        delivers: elementsOf,
+        readOnly: true,
+        returns: 'number[]',
+        about: 'Returns all elements, in any order.',
+      },
     },
   },
   append: {
@@ -93,13 +98,18 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   },
   queue: {
     operations: {
-      enqueue: { takes: 'number', about: 'Adds a unique element.' },
+      enqueue: { produces: (element) => element, takes: 'number', about: 'Adds a unique element.' },
       dequeue: {
+        delivers: elementsOf,
         returns: 'number | null',
         fails: ['empty'],
         about: 'Removes and returns the first element.',
       },
-      drain: { returns: 'number[]', about: 'Removes and returns all elements. Optional.' },
+      drain: {
+        delivers: elementsOf,
+        returns: 'number[]',
+        about: 'Removes and returns all elements. Optional.',
+      },
     },
   },
   kafka: {
@@ -110,8 +120,18 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         takes: 'string[]',
         about: 'Sets the logs that the client polls from now on.',
       },
-      send: { ...KAFKA_STEPS, about: 'Performs one send.' },
-      poll: { needsSession: true, readOnly: true, ...KAFKA_STEPS, about: 'Performs one poll.' },
+      send: {
+        produces: (steps) => (steps as unknown[][])[0]![2],
+        ...KAFKA_STEPS,
+        about: 'Performs one send.',
+      },
+      poll: {
+        delivers: polledValues,
+        needsSession: true,
+        readOnly: true,
+        ...KAFKA_STEPS,
+        about: 'Performs one poll.',
+      },
       txn: {
         isTransaction: true,
         needsSession: true,
@@ -298,3 +318,13 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
     },
   },
 };
+
+/** The values in the result of a poll. A client may return a malformed result, which the checkers report. */
+function polledValues(steps: unknown): unknown[] {
+  const logs: unknown[] = Object.values((steps as object[][] | null)?.[0]?.[1] ?? {});
+  return logs.flat().map((entry) => (entry as unknown[] | null)?.[1]);
+}
+
+function elementsOf(result: unknown): unknown[] {
+  return typeof result === 'object' ? Array.from((result ?? []) as Iterable<unknown>) : [result];
+}

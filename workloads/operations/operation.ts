@@ -14,6 +14,10 @@ export interface Traits {
   readonly isUnrepeatable?: boolean;
   /** Returns what a success holds against other clients. `result` is undefined if the outcome is indeterminate. */
   readonly holds?: (argument: unknown, result: unknown) => Hold;
+  /** Returns the unique message that it adds to a queue, a log or a set. */
+  readonly produces?: (argument: unknown) => unknown;
+  /** Returns the messages that a success has received. */
+  readonly delivers?: (result: unknown) => readonly unknown[];
 }
 
 /** A lock or a lease on the key of an operation. */

@@ -118,6 +118,7 @@ export function checkersOf(resolved: SystemTest): Checker[] {
     );
   const declared = [...own, ...resolved.checkers];
   const lenient = spec.fewSuccesses === true;
+  const finalReads = (history: History) => finalOperations(history, spec);
   return [
     ...declared,
     ...progressChecker(resolved),
@@ -125,9 +126,9 @@ export function checkersOf(resolved: SystemTest): Checker[] {
     crashes({ stop: resolved.servers ? undefined : 'context.stop(reason)' }),
     ...(resolved.servers ? [serverErrors({ hasErrorCodes: true })] : []),
     ...(spec.world === 'virtual' ? [repetition()] : []),
-    successes({ least: minSuccessRate(resolved), lenient }),
+    successes({ least: minSuccessRate(resolved), lenient, finalReads }),
     finalState({
-      finalReads: (history) => finalOperations(history, spec),
+      finalReads,
       lenient,
       isHealed: !lenient || resolved.mustRecover,
       ...(semanticsOf(spec).untestedExcuses && { Excuses: LegacyOutageExcuses }),

@@ -1,14 +1,14 @@
-import { MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
+import { DELIVERIES, isAnswer, MAX_OUTAGE } from '../../../checkers/any-run/final-state.ts';
 import { OutageExcuses } from '../../../checkers/any-run/outage-excuses.ts';
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import { ANOMALIES, type AnomalyName } from '../../../checkers/glossary/anomalies.ts';
 import { formatTime } from '../../../checkers/history/describe.ts';
-import { identity } from '../../../checkers/history/identity.ts';
 import type { History } from '../../../histories/history.ts';
 import { OK } from '../../../histories/op.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
 import { finalOperations } from './evidence.ts';
+import { ReplicaReads } from './replica-reads.ts';
 
 /** The anomalies that a late update can cause. */
 const LAG_ANOMALIES: readonly string[] = [
@@ -28,14 +28,17 @@ export function mayBeLag({ kind }: Anomaly): boolean {
   return LAG_ANOMALIES.includes(kind) || !Object.hasOwn(ANOMALIES, kind);
 }
 
-/** Whether replicas still differed when Momus stopped waiting out a clock jump, which may have delayed their timers. */
+/** Whether replicas or a queue still lagged when Momus stopped waiting out a clock jump, which may have delayed their timers. */
 export function mayConvergeLater(spec: TestSpec, history: History): boolean {
   if (semanticsOf(spec).readsOnce) return false;
   const reads = finalOperations(history, spec);
   const waited = reads.length === 0 ? 0 : history.time[reads.at(-1)!]! - history.time[reads[0]!]!;
   if (waited < MAX_OUTAGE) return false;
   const { clockSkew } = new OutageExcuses().read(history);
-  return clockSkew > MAX_OUTAGE && waited < MAX_OUTAGE + clockSkew && haveDiverged(history, reads);
+  if (clockSkew <= MAX_OUTAGE || waited >= MAX_OUTAGE + clockSkew) return false;
+  // If a queue answered at once, Momus has waited for its messages.
+  const { f, type, error } = history.op(Math.max(reads[0]!, history.pair[reads[0]!]!));
+  return (DELIVERIES.has(f) && isAnswer(type, error)) || haveDiverged(history, reads);
 }
 
 /** Makes the verdicts `unknown` whose anomalies such a delay explains. */
@@ -47,7 +50,7 @@ export function withoutLateReplicas(
   if (!verdicts.some(({ anomalies }) => anomalies.some(mayBeLag)) || !mayConvergeLater(spec, history))
     return verdicts;
   const { clockSkew } = new OutageExcuses().read(history);
-  const reason = `the replicas still differed, but clocks have been ${formatTime(clockSkew)} apart, which is too long to wait`;
+  const reason = `some updates had not arrived, but clocks have been ${formatTime(clockSkew)} apart, which is too long to wait`;
   return verdicts.map((verdict) => {
     if (!verdict.anomalies.some(mayBeLag)) return verdict;
     const anomalies = verdict.anomalies.filter((anomaly) => !mayBeLag(anomaly));
@@ -57,16 +60,12 @@ export function withoutLateReplicas(
   });
 }
 
-/** Whether the latest results of one read differ between nodes, apart from the order of their elements. */
 function haveDiverged(history: History, reads: readonly number[]): boolean {
-  const results = new Map<string, Map<unknown, unknown>>();
+  const replicas = new ReplicaReads();
   for (const read of reads) {
     const end = history.pair[read]!;
-    if (end < 0 || history.type[end] !== OK) continue;
-    const request = JSON.stringify([history.fName(read), history.key(read), identity(history.value(read))]);
-    const value = history.value(end);
-    const result = identity(Array.isArray(value) ? value.map(identity).sort() : value);
-    results.set(request, (results.get(request) ?? new Map()).set(history.node(end), result));
+    if (end >= 0 && history.type[end] === OK)
+      replicas.note(history.op(read), history.node(end), history.value(end));
   }
-  return [...results.values()].some((byNode) => new Set(byNode.values()).size > 1);
+  return replicas.diverging.length > 0;
 }

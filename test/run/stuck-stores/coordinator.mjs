@@ -3,13 +3,17 @@ import { fileURLToPath } from 'node:url';
 const ok = (value) => ({ type: 'ok', value });
 const fail = (error) => ({ type: 'fail', error });
 
-/** Returns the operations of a correct service of locks, leases and logs. A lock expires after `lease` ms. */
-function service(lease) {
+/** Returns the operations of a correct service of locks, leases, logs, and a queue or a set. A lock expires after `lease` ms. */
+function service(lease, isVisible) {
   const [locks, fences, leases, logs] = [new Map(), new Map(), new Map(), {}];
   const isLive = (hold) => hold?.until > Date.now();
+  const queue = [];
   let tokens = 0;
   const grant = (key, { ttl }) => leases.set(key, { ttl, until: Date.now() + ttl / 1e6 }) && ok();
-  const entriesOf = ([log, from]) => [log, [...(logs[log] ?? []).entries()].slice(from)];
+  const entriesOf = ([log, from]) => [
+    log,
+    [...(logs[log] ?? []).entries()].slice(from).filter(([, value]) => isVisible(value)),
+  ];
   return {
     acquire(key) {
       if (isLive(locks.get(key))) return fail('held');
@@ -25,13 +29,18 @@ function service(lease) {
     renew: (key) => (isLive(leases.get(key)) ? grant(key, leases.get(key)) : fail('lease-over')),
     revoke: (key) => (isLive(leases.get(key)) ? leases.delete(key) && ok() : fail('lease-over')),
     exists: (key) => ok(isLive(leases.get(key))),
+    enqueue: (_, value) => queue.push(value) && ok(),
+    dequeue: () =>
+      queue.some(isVisible) ? ok(queue.splice(queue.findIndex(isVisible), 1)[0]) : fail('empty'),
+    add: (_, value) => queue.push(value) && ok(),
+    read: () => ok(queue.filter(isVisible)),
     assign: () => ok(),
     send: (_, [[, log, value]]) => ok([['send', log, [(logs[log] ??= []).push(value) - 1, value]]]),
     poll: (_, [[, offsets]]) => ok([['poll', Object.fromEntries(Object.entries(offsets).map(entriesOf))]]),
   };
 }
 
-/** A service in its clients' process. From 1.5 s after its first request, it rejects the requests that match `stuck`. */
+/** A service in its clients' process. For some time, it rejects the requests that match `stuck`, or withholds their messages. */
 export const system = {
   name: 'coordinator',
   about: 'gets stuck',
@@ -40,6 +49,8 @@ export const system = {
   serves: {
     lock: ['acquire', 'write', 'release'],
     lease: ['grant', 'renew', 'revoke', 'exists'],
+    queue: ['enqueue', 'dequeue'],
+    set: ['add', 'read'],
     kafka: ['assign', 'send', 'poll'],
   },
   parameters: {
@@ -48,13 +59,18 @@ export const system = {
       default: '^$',
       about: 'a pattern for the function, the key, the node and the value',
     },
-    error: { type: 'text', default: 'unavailable', about: 'the error of a rejection' },
+    error: { type: 'text', default: 'unavailable', about: 'the error of a rejection, or "withheld"' },
+    from: { type: 'number', default: 1.5, about: 'when it gets stuck, in s after its first request' },
     until: { type: 'number', default: 1e9, about: 'when it recovers, in s' },
     lease: { type: 'number', default: 1, about: 'how long a lock lasts, in s' },
   },
-  deploy({ parameters: { stuck, error, until, lease } }) {
-    const operations = service(lease * 1e3);
+  deploy({ parameters: { stuck, error, from, until, lease } }) {
     let began;
+    const withheld = new Set();
+    const operations = service(
+      lease * 1e3,
+      (value) => !withheld.has(value) || Date.now() >= began + until * 1e3,
+    );
     return {
       nodes: { default: 2, min: 1, max: 3 },
       startsWithin: 2e9,
@@ -69,10 +85,12 @@ export const system = {
         async invoke({ f, key, value }) {
           const time = (Date.now() - (began ??= Date.now())) / 1e3;
           const isStuck =
-            time > 1.5 &&
+            time > from &&
             time < until &&
             new RegExp(stuck).test(`${f} ${key} ${this.node} ${JSON.stringify(value)}`);
-          if (!isStuck) return operations[f](key, value);
+          if (isStuck && error === 'withheld' && f === 'poll') return ok([['poll', {}]]);
+          if (isStuck && error === 'withheld') withheld.add([value].flat(2).at(-1));
+          if (!isStuck || error === 'withheld') return operations[f](key, value);
           return error === 'timeout' ? new Promise(() => {}) : fail(error);
         },
         async close() {},

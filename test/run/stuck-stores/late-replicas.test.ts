@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runServers } from '../../worlds/node/servers/run-servers.ts';
 
-/** The clock of n1 is a day ahead while it gossips, and goes back when the faults heal. */
-const run = (until: number) =>
+/** The clock of n1 is ahead while it gossips, and goes back when the faults heal. */
+const run = (until: number, by = 86_400e9) =>
   runServers(join(import.meta.dirname, 'gossip.mjs'), '', {
     workload: 'set',
     systemParameters: { until },
     rate: 20,
     timeLimit: 2e9,
-    script: { faults: [{ at: 0.5e9, kind: 'clock/step', node: 'n1', by: 86_400e9 }] },
+    script: { faults: [{ at: 0.5e9, kind: 'clock/step', node: 'n1', by }] },
   });
 
 test('replicas whose timers a long clock jump has delayed are not blamed', async () => {
@@ -23,4 +23,9 @@ test('replicas that also diverge without the jump are reported', async () => {
   expect(verdicts.find(({ valid }) => valid === false)?.anomalies[0]?.message).toContain(
     'without its clock jumps',
   );
+});
+
+test('gossip that ends after the replicas have converged is reported', async () => {
+  expect((await run(19, 1e6)).found).toEqual(['unconverged']);
+  expect((await run(1e9, 1e6)).outcome.valid).toBe(true);
 });

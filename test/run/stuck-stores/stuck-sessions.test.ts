@@ -7,14 +7,19 @@ import { evidenceOf } from '../../../src/core/spec/blind-spots.ts';
 import { seeds } from '../../effort.ts';
 import { runServers } from '../../worlds/node/servers/run-servers.ts';
 
-async function run(workload: string, seed: number, systemParameters: Record<string, string | number>) {
+async function run(
+  workload: string,
+  seed: number,
+  systemParameters: Record<string, string | number>,
+  fewSuccesses = true,
+) {
   const { outcome } = await runServers(join(import.meta.dirname, 'coordinator.mjs'), '', {
     workload,
     seed,
     systemParameters,
     rate: 60,
     timeLimit: 2e9,
-    fewSuccesses: true,
+    fewSuccesses,
     script: { faults: [{ at: 1.3e9, kind: 'process/pause', node: 'n1' }] },
   });
   return {
@@ -56,4 +61,22 @@ test('a lock that stays held after its long lease is stuck', async () => {
 
 test('a single lease whose renewal failed in the run, and still fails, is stuck', async () => {
   expect((await run('lease', 1, { stuck: 'renew 1[0-4] ' })).message).toContain('every renew with the key');
+});
+
+test.each([
+  ['kafka', 'send .*log2', 'a further send with the key "log2" was acknowledged'],
+  ['kafka', 'poll .* n2', 'no client of n2 received it'],
+  ['set', 'add .*[37]$', 'a further add was acknowledged'],
+  ['queue', 'enqueue .*[37]$', 'a further enqueue was acknowledged'],
+])(
+  'a %s service that withholds "%s" after the workload fails, and its slow twin passes',
+  async (workload, stuck, message) => {
+    const way = { stuck, error: 'withheld', from: 2.5 };
+    expect((await run(workload, 1, way)).message).toContain(message);
+    expect(await run(workload, 1, { ...way, until: 100 })).toEqual(RECOVERED);
+  },
+);
+
+test('final polls that wait for recovery do not lower the success rate', async () => {
+  expect(await run('kafka', 1, { stuck: 'poll', from: 2.5, until: 50 }, false)).toEqual(RECOVERED);
 });

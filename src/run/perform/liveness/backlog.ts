@@ -1,5 +1,6 @@
 import { DEFAULT_BUDGET } from '../../../../checkers/checker.ts';
 import { runChecker } from '../../../../checkers/compose.ts';
+import { identity } from '../../../../checkers/history/identity.ts';
 import { totalQueue } from '../../../../checkers/queues/total-queue.ts';
 import { historyOf } from '../../../../histories/builder.ts';
 import type { Op } from '../../../../histories/op.ts';
@@ -8,6 +9,8 @@ import { UnpolledMessages } from '../../../../workloads/shared/unpolled.ts';
 /** The acknowledged messages that no client has received yet. */
 export interface Backlog {
   readonly any: boolean;
+  /** Set for a queue, whose empty response does not show that it has no more messages: the number that it has delivered. */
+  readonly progress?: number;
   observe(event: Op): void;
 }
 
@@ -16,8 +19,18 @@ export function backlogOf(workload: string, mayLag: boolean): Backlog | undefine
   if (workload === 'kafka') return new UnpolledMessages();
   if (workload !== 'queue' || !mayLag) return undefined;
   const events: Op[] = [];
+  const pending = new Set<unknown>();
+  let received = 0;
   return {
-    observe: (event) => void events.push(event),
+    observe(event) {
+      events.push(event);
+      if (event.type !== (event.f === 'enqueue' ? 'invoke' : 'ok')) return;
+      if (event.f === 'enqueue') pending.add(identity(event.value));
+      else for (const element of [event.value].flat()) if (pending.delete(identity(element))) received++;
+    },
+    get progress() {
+      return received;
+    },
     get any() {
       const { anomalies } = runChecker(totalQueue(), historyOf(events), { budget: DEFAULT_BUDGET });
       return anomalies.some(({ kind }) => kind === 'lost');

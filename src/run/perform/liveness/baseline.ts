@@ -1,7 +1,9 @@
 import { isUnmetCondition } from '../../../../checkers/any-run/progress.ts';
 import type { Op } from '../../../../histories/op.ts';
+import type { Unrecovered } from '../../../../histories/stuck-events.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Duties, Refusal } from '../../../core/spec/variation.ts';
+import type { Invocation } from '../../../core/world/client.ts';
 import { own } from '../../../core/world/own.ts';
 import type { OperationKinds } from './operation-kinds.ts';
 
@@ -49,6 +51,10 @@ export interface Shortfall {
   readonly values?: readonly unknown[];
   /** Why a correct system may fail these particular operations. */
   readonly excuse?: string | undefined;
+  /** Set if the operations succeed, but their effects do not arrive. */
+  readonly lag?: Unrecovered['lag'];
+  /** Whether further rounds must confirm it, even after the bound. */
+  readonly isTentative?: boolean;
 }
 
 /** With fewer results per node, nodes that each serve only their own shards may all have succeeded by luck. */
@@ -157,6 +163,12 @@ export class Baseline {
       return served >= 2 * MIN_SAMPLE && failed === 0;
     };
     return [...this.used].every(isFlawless) && keys.every((key) => service.keys.get(key)?.has(node));
+  }
+
+  /** Whether no operation of this kind has succeeded with any of its keys. */
+  isNew(op: Invocation): boolean {
+    const known = this.services.get(this.kinds.kindOf(op) ?? '')?.keys;
+    return !this.kinds.keysOf(op).some((key) => known?.has(key));
   }
 
   /** Whether an error has occurred before the first fault, without being the beginning of an outage. */

@@ -4,7 +4,7 @@ import type { Generator } from '../../../core/generator/generator.ts';
 import { type Draft, once } from '../../../core/generator/operations.ts';
 import { sleep } from '../../../core/generator/pace.ts';
 import { chain, phases } from '../../../core/generator/sequence.ts';
-import type { Nanos } from '../../../core/world/nanos.ts';
+import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import type { Backlog } from './backlog.ts';
 import type { Liveness } from './liveness.ts';
@@ -21,7 +21,8 @@ export function withFinalRetries(
   backlog: Backlog | undefined,
   { state, bound, doubts }: Liveness,
 ): Generator {
-  const [first, second] = [newFinale(), newFinale()];
+  const first = newFinale();
+  let second = newFinale();
   const outage = new FailedReads(bound);
   let status: OutageStatus = 'pending';
   let hasBegun = false;
@@ -43,16 +44,34 @@ export function withFinalRetries(
     return null;
   };
 
+  /** Empties a queue again and again, until it has delivered everything, or nothing for the whole bound. */
+  const drainAgain = (): Generator => {
+    let [began, progress] = [bound.reading(), backlog!.progress];
+    return chain(() => {
+      if (backlog!.progress !== progress) {
+        [began, progress] = [bound.reading(), backlog!.progress];
+        if (!backlog!.any) return null;
+      }
+      const until = state.world.now();
+      status = bound.statusOf({ began, until }, 'reads');
+      if (status !== 'pending') return null;
+      second = newFinale();
+      return phases(sleep(Math.max(SECOND, Math.floor((until - began.time) / 100))), second, DONE);
+    });
+  };
+
   const awaitDeliveries = (began: Reading): Generator => {
     const wait = chain(() => {
       status = bound.statusOf({ began, until: state.world.now() }, 'reads');
       return status === 'pending' ? sleep(Math.max(MAX_OUTAGE, bound.pauseIn({ began }, 0))) : null;
     });
     const conclude = (): Generator => {
-      if (status === 'undecided' && backlog!.any) doubts.addClockExcuse('some messages were not delivered');
+      state.hasBacklog = backlog!.any;
+      if (status === 'undecided' && state.hasBacklog)
+        doubts.addClockExcuse('some messages were not delivered');
       return DONE;
     };
-    return phases(wait, second, lazily(conclude));
+    return phases(...(backlog!.progress === undefined ? [wait, second] : [drainAgain()]), lazily(conclude));
   };
 
   const decide = (): Generator => {

@@ -3,10 +3,10 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Refusal } from '../../../core/spec/variation.ts';
 import type { Invocation } from '../../../core/world/client.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
-import { MAX_KEYS, patternOf, type Service, type Shortfall } from './baseline.ts';
+import { MAX_KEYS, type Service, type Shortfall } from './baseline.ts';
+import type { Duplicates } from './duplicates.ts';
 import type { Probe, Prober } from './probes.ts';
 import type { RunState } from './run-state.ts';
-import type { Sessions } from './sessions.ts';
 
 /** How many further keys or values of one kind of operation are tried, besides the keys that the run has used. */
 const MAX_NEW = { updates: 32, reads: 8 };
@@ -38,15 +38,13 @@ export class KeyProbes {
   readonly refusals: Refusal[] = [];
   private readonly state: RunState;
   private readonly prober: Prober;
-  private readonly sessions: Sessions;
-  /** For each kind of operation, the error with which the system rejects the same operation again, if it does. */
-  private readonly duplicateErrors = new Map<string, string | undefined>();
+  private readonly duplicates: Duplicates;
   private lastServer: NodeId | undefined;
 
-  constructor(state: RunState, prober: Prober, sessions: Sessions) {
+  constructor(state: RunState, prober: Prober, duplicates: Duplicates) {
     this.state = state;
     this.prober = prober;
-    this.sessions = sessions;
+    this.duplicates = duplicates;
     this.targets = state.baseline.standalone.flatMap(([kind, service]) => this.targetsOf(kind, service));
   }
 
@@ -98,10 +96,8 @@ export class KeyProbes {
   /** Whether the store has accepted new data during this check, and now rejects all new data. */
   private async isFull({ kind, op }: Target): Promise<boolean> {
     const { baseline, liveNodes } = this.state;
-    const isNew = (drawn: Invocation) =>
-      !baseline.kinds.keysOf(drawn).some((key) => baseline.services.get(kind)!.keys.has(key));
-    const hasGrown = this.targets.some((other) => other.kind === kind && other.isServed && isNew(other.op));
-    if (!hasGrown || !isNew(op) || baseline.kinds.isReadOnly(kind)) return false;
+    const isNew = (drawn: Invocation) => baseline.isNew(drawn);
+    if (!this.prober.withNewData.has(kind) || !isNew(op) || baseline.kinds.isReadOnly(kind)) return false;
     for (let i = 0; i < MAX_NEW.updates; i++) {
       const fresh = this.prober.drawKind(kind, isNew);
       const probe = fresh && (await this.prober.send(liveNodes[i % liveNodes.length]!, fresh));
@@ -161,7 +157,7 @@ export class KeyProbes {
     target.isSent = true;
     if (isRetry) await prober.makeRoom(node, kind);
     const { error } = await prober.send(node, target.op);
-    if (error === undefined || (isRepeat && (await this.isDuplicate(kind, error)))) return undefined;
+    if (error === undefined || (isRepeat && (await this.duplicates.explain(kind, error)))) return undefined;
     const { key } = target.op;
     if (!isRetry || error === 'timeout') return error;
     return (await prober.probeInSequence(node, kind, key)) && key !== undefined ? undefined : error;
@@ -179,10 +175,9 @@ export class KeyProbes {
       Object.assign(target, { op, isSent: false });
   }
 
-  private mayRepeatRun({ kind, op }: Target): boolean {
+  private mayRepeatRun({ op }: Target): boolean {
     const { baseline } = this.state;
-    const { keys } = baseline.services.get(kind)!;
-    return baseline.kinds.isUserWorkload && baseline.kinds.keysOf(op).some((key) => keys.has(key));
+    return baseline.kinds.isUserWorkload && !baseline.isNew(op);
   }
 
   /** Whether a healthy system may reject this operation because of its argument, as it has rejected others before any fault. */
@@ -190,32 +185,8 @@ export class KeyProbes {
     const { baseline } = this.state;
     return (
       baseline.kinds.isConditional(op.f) &&
-      !baseline.kinds.keysOf(op).some((key) => baseline.services.get(kind)!.keys.has(key)) &&
+      baseline.isNew(op) &&
       failed.every(({ error }) => baseline.isNormalError(kind, error))
     );
-  }
-
-  /** Whether an error is the system's response to a duplicate. That is measured once, by sending a successful operation again. */
-  private async isDuplicate(kind: string, error: string): Promise<boolean> {
-    const { prober, duplicateErrors, state } = this;
-    if (state.baseline.kinds.isReadOnly(kind) || error === 'timeout') return false;
-    for (let tries = 0; tries < 4 * state.liveNodes.length && !duplicateErrors.has(kind); tries++) {
-      const node = state.liveNodes[tries % state.liveNodes.length]!;
-      const op = await this.succeed(node, kind);
-      if (op === undefined) continue;
-      const repeated = (await prober.send(node, op)).error;
-      duplicateErrors.set(kind, repeated && patternOf(repeated));
-    }
-    return duplicateErrors.get(kind) === patternOf(error);
-  }
-
-  /** Returns a further operation that a node has served, if it serves one. */
-  private async succeed(node: NodeId, kind: string): Promise<Invocation | undefined> {
-    const op = this.prober.drawKind(kind);
-    const { error } = op === undefined ? { error: 'timeout' } : await this.prober.send(node, op);
-    if (error === undefined) return op;
-    return error === 'timeout' || !this.state.baseline.kinds.isUserWorkload
-      ? undefined
-      : this.sessions.perform(node, kind);
   }
 }

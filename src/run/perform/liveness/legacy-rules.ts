@@ -119,8 +119,8 @@ class CheckWithoutKeys extends RecoveryCheck {
     return true;
   }
 
-  protected override isFull(): boolean {
-    return false;
+  protected override capacityErrors(): string[] {
+    return [];
   }
 
   protected override isCertain(): boolean {

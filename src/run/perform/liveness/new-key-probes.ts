@@ -3,6 +3,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Refusal } from '../../../core/spec/variation.ts';
 import type { Invocation } from '../../../core/world/client.ts';
 import { errorOf, patternOf, type Shortfall } from './baseline.ts';
+import type { Duplicates } from './duplicates.ts';
 import type { Probe, Prober } from './probes.ts';
 import type { RunState } from './run-state.ts';
 import type { Sessions } from './sessions.ts';
@@ -78,11 +79,12 @@ export class NewKeyProbes {
     const keys = this.failures.flatMap((failure) =>
       failure.kind === kind ? baseline.kinds.keysOf(failure.op) : [],
     );
-    return { kinds: [kind], keys: [...new Set(keys)] };
+    const isTentative = this.failures.every(({ round }) => round < this.round);
+    return { kinds: [kind], keys: [...new Set(keys)], isTentative };
   }
 
   /** Retries the run's failed operations, until one fails on every node. Returns nothing once all are settled. */
-  async retry(probes: Probe[]): Promise<Shortfall | undefined> {
+  async retry(probes: Probe[], duplicates: Duplicates): Promise<Shortfall | undefined> {
     const { baseline } = this.state;
     const { kinds } = baseline;
     const doubtful: Op[] = [];
@@ -97,7 +99,8 @@ export class NewKeyProbes {
         this.unsettled = [...this.unsettled.slice(i), ...doubtful];
         return { kinds: [kinds.kindOf(op)!], keys: kinds.keysOf(op) };
       }
-      if (!TEMPORARY.test(op.error!) && failures.some(({ error }) => error === op.error)) doubtful.push(op);
+      const { kind, error } = failures.find((failure) => !TEMPORARY.test(failure.error!))!;
+      if (!(await duplicates.explain(kind, error!))) doubtful.push({ ...op, error });
     }
     this.unsettled = doubtful;
     const [op] = doubtful;

@@ -5,7 +5,7 @@ import type { Op } from '../../../../histories/op.ts';
 import { CONTRACTS } from '../../../../workloads/operations/contracts.ts';
 import type { Hold, Operation } from '../../../../workloads/operations/operation.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
-import type { Invocation } from '../../../core/world/client.ts';
+import type { Completion, Invocation } from '../../../core/world/client.ts';
 import { own } from '../../../core/world/own.ts';
 
 const READING = 'read-only transaction';
@@ -61,6 +61,23 @@ export class OperationKinds {
   /** Returns what an operation holds against other clients, if it takes a lock or a lease. */
   holdOf({ f, value }: Invocation, result: unknown): Hold | undefined {
     return own(this.contract, f)?.holds?.(value, result);
+  }
+
+  /** Whether a function adds a message to a queue, a log or a set. */
+  isProducer(f: string): boolean {
+    return own(this.contract, f)?.produces !== undefined;
+  }
+
+  /** Messages are compared as text, since a client may return "5" for 5. */
+  messageOf({ f, value }: Invocation): string {
+    return String(own(this.contract, f)?.produces?.(value));
+  }
+
+  deliveredBy(f: string, { type, value }: Pick<Op, 'type'> & Pick<Completion, 'value'>): string[] {
+    const messages = type === 'ok' ? own(this.contract, f)?.delivers?.(value) : undefined;
+    return (
+      messages?.flatMap((message) => (typeof (message ?? null) === 'object' ? [] : String(message))) ?? []
+    );
   }
 
   isReadOnly(kind: string): boolean {

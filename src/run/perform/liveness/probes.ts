@@ -3,9 +3,10 @@ import type { Key } from '../../../../histories/op.ts';
 import { ClientThread } from '../../../core/controller/client-thread.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Planned } from '../../../core/generator/generator.ts';
+import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
-import { errorOf } from './baseline.ts';
+import { errorOf, patternOf } from './baseline.ts';
 import { Draws, MAX_DRAWS } from './draws.ts';
 import type { OperationKinds } from './operation-kinds.ts';
 import type { RunState } from './run-state.ts';
@@ -23,6 +24,9 @@ const MIN_TIMEOUT = 5 * SECOND;
 /** After this many unmet conditions, a rejection counts as a response. */
 const MAX_TRIES = 40;
 
+/** After this many mismatches with a value that was just read, an attempt fails. Fewer may be races with other probes. */
+const MAX_MISMATCHES = 5;
+
 /** The number of consecutive operations in `probeInSequence`. */
 const SEQUENCE_LENGTH = 10;
 
@@ -32,6 +36,10 @@ export class Prober {
   readonly exhausted = new Set<string>();
   /** A new generator of the workload, which sees no operation succeed. */
   readonly draws: Draws;
+  /** The error patterns of a store that is known to be full. They count as responses, so that other failures can show. */
+  readonly capacityErrors = new Set<string>();
+  /** The kinds of operation that have succeeded without using a key of the run. */
+  readonly withNewData = new Set<string | undefined>();
   private readonly state: RunState;
   private readonly kinds: OperationKinds;
   private readonly clients = new Map<NodeId, ClientThread>();
@@ -123,6 +131,8 @@ export class Prober {
       client.perform(op, node, resolve),
     )) ?? { type: 'info' };
     this.state.holds.note(client.process, op, completion);
+    if (completion.type === 'ok' && this.state.baseline.isNew(op))
+      this.withNewData.add(this.kinds.kindOf(op));
     if (completion.type === 'info') client.process = ++this.process;
     return completion;
   }
@@ -135,12 +145,26 @@ export class Prober {
 
   /** Repeats a conditional update until its condition holds, since only then does the node have to write. */
   private async attempt(node: NodeId, kind: string): Promise<Probe | undefined> {
-    for (let tries = 1; ; tries++) {
+    const { test, semantics } = this.state;
+    const readsAreCurrent =
+      claimsLinearizability(test.workloadOptions.guarantees) &&
+      !semantics.untestedExcuses &&
+      !this.kinds.isUserWorkload;
+    for (let [tries, wrong] = [1, 0]; ; tries++) {
       const op = this.drawKind(kind);
       if (op === undefined) return undefined;
-      const completion = await this.perform(node, this.needsRead(op) ? await this.prepared(node, op) : op);
-      if (tries === MAX_TRIES || !isUnmetCondition(completion.type, completion.error))
-        return this.probeOf(node, op, completion);
+      const sent = this.needsRead(op) ? await this.prepared(node, op) : op;
+      const completion = await this.perform(node, sent);
+      if (!isUnmetCondition(completion.type, completion.error)) return this.probeOf(node, op, completion);
+      if (readsAreCurrent && sent !== op) {
+        const [current, value] = sent.value as unknown[];
+        if (current !== null && ++wrong === MAX_MISMATCHES)
+          return { kind, node, error: `${errorOf(completion)}, although it expected the current value` };
+        // A system may reject any compare-and-set of a missing key.
+        if (current === null && this.kinds.functions.includes('write'))
+          await this.perform(node, { ...op, f: 'write', value });
+      }
+      if (tries === MAX_TRIES) return this.probeOf(node, op, completion);
     }
   }
 
@@ -157,7 +181,8 @@ export class Prober {
 
   private probeOf(node: NodeId, op: Invocation, completion: Completion): Probe {
     const { kinds } = this;
-    const error = kinds.isServed(op.f, completion) ? undefined : errorOf(completion);
-    return { kind: kinds.kindOf(op)!, node, error };
+    const [kind, error] = [kinds.kindOf(op)!, errorOf(completion)];
+    const isFull = !kinds.isReadOnly(kind) && this.capacityErrors.has(patternOf(error));
+    return { kind, node, error: isFull || kinds.isServed(op.f, completion) ? undefined : error };
   }
 }

@@ -33,8 +33,8 @@ export interface Outage {
   readonly nodes?: readonly NodeId[] | undefined;
 }
 
-/** The monitor that waits: for a readiness check, the final reads, further operations, or a membership change. */
-export type Wait = 'readiness' | 'reads' | 'operations' | 'membership';
+/** The monitor that waits: for a readiness check, the final reads, further operations, their effects, or a membership change. */
+export type Wait = 'readiness' | 'reads' | 'operations' | 'effects' | 'membership';
 
 /** Decides for all monitors how long an outage may last, and tests the faults that may explain it. */
 export class RecoveryBound implements Monitor {
@@ -114,9 +114,13 @@ export class RecoveryBound implements Monitor {
   }
 
   /** The bound without any excuse. */
-  limitFor(_wait: Wait): Nanos {
-    const { health } = this.state.world;
-    return Math.max(MAX_OUTAGE, 2 * (health?.startsWithin ?? 0), this.declared?.within ?? 0);
+  limitFor(wait: Wait): Nanos {
+    const { world, test } = this.state;
+    const limit = Math.max(MAX_OUTAGE, 2 * (world.health?.startsWithin ?? 0), this.declared?.within ?? 0);
+    if (wait !== 'effects') return limit;
+    // An update gets as long as the run's first update had, and at least any declared bound.
+    const { timeLimit, recovery, settle } = test.spec;
+    return Math.max(limit + timeLimit + recovery + settle, ...test.liveness.map(({ within }) => within));
   }
 
   protected get countsLines(): boolean {

@@ -1,6 +1,6 @@
 import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import { NOT_REJOINED } from '../../../../checkers/any-run/outage-excuses.ts';
-import { FULL } from '../../../../checkers/any-run/progress.ts';
+import { FULL, mayMeanFull } from '../../../../checkers/any-run/progress.ts';
 import { list } from '../../../../checkers/history/describe.ts';
 import { isClientProgramError } from '../../../../histories/client-program-errors.ts';
 import type { Op } from '../../../../histories/op.ts';
@@ -11,13 +11,16 @@ import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { COMPARE } from '../../../core/world/server-api.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import type { Monitor } from '../monitor.ts';
-import { errorOf, type Shortfall } from './baseline.ts';
+import { errorOf, patternOf, type Shortfall } from './baseline.ts';
+import { DeliveryProbes } from './delivery-probes.ts';
 import type { Doubts } from './doubts.ts';
+import { Duplicates } from './duplicates.ts';
 import { KeyProbes } from './key-probes.ts';
 import type { Liveness } from './liveness.ts';
 import { NewKeyProbes } from './new-key-probes.ts';
 import { type Probe, Prober } from './probes.ts';
 import type { RecoveryBound } from './recovery-bound.ts';
+import { ReplicaProbes } from './replica-probes.ts';
 import type { RunState } from './run-state.ts';
 import { SessionProbes } from './session-probes.ts';
 import { Sessions } from './sessions.ts';
@@ -77,7 +80,7 @@ export class RecoveryCheck implements Monitor {
     prober.disconnect();
   }
 
-  /** Waits for each kind of operation, then for each key, and then for the operations that need a session. */
+  /** Waits in turn for each kind of operation, for the effects of updates, for each key, and for the operations that need a session. */
   protected async check(prober: Prober): Promise<void> {
     const { baseline, liveNodes } = this.state;
     const sessions = new Sessions(this.state, prober);
@@ -85,22 +88,22 @@ export class RecoveryCheck implements Monitor {
     const round = async (failures: Probe[]) =>
       (shortfall = await this.probeKinds(prober, sessions, failures, shortfall));
     if (!(await this.awaitRecovery(prober, round))) return;
-    const keys = new KeyProbes(this.state, prober, sessions);
+    // These precede the retries, whose duplicates a system need not replicate.
+    for (const probes of [
+      new DeliveryProbes(this.state, prober, sessions),
+      new ReplicaProbes(this.state, prober),
+    ])
+      if (!(await this.awaitRecovery(prober, () => probes.attempt()))) return;
+    const duplicates = new Duplicates(this.state, prober, sessions);
+    const keys = new KeyProbes(this.state, prober, duplicates);
     for (const target of keys.targets) {
       const attempt = (failures: Probe[]) => keys.attempt(target, failures);
       if (!(await this.awaitRecovery(prober, attempt, (found) => keys.withOtherKeys(target, found)))) return;
     }
     prober.disconnect();
-    const sequences = new SessionProbes(this.state, prober, sessions);
-    await sequences.outlastLeases();
-    if (!(await this.awaitRecovery(prober, (failures) => sequences.attempt(failures)))) return;
-    const newKeys = new NewKeyProbes(this.state, prober, sessions);
-    // The sessions above have tried each lock.
-    if (sequences.locks.size === 0) {
-      if (!(await this.awaitRecovery(prober, (failures) => newKeys.attempt(failures)))) return;
-      if (!(await this.awaitRecovery(prober, (failures) => newKeys.retry(failures)))) return;
-    }
-    if (sequences.untried.length > 0) this.skip(EXHAUSTED);
+    // A full store cannot begin sessions.
+    const refusals = this.doubts.isFull ? [] : await this.checkSessions(prober, sessions, duplicates);
+    if (refusals === undefined) return;
     const served = new Map(baseline.served);
     const neverServed = [...baseline.services].flatMap(([kind, { failing }]): Refusal[] =>
       liveNodes
@@ -108,11 +111,36 @@ export class RecoveryCheck implements Monitor {
         .map((node) => ({ kind, node, error: failing.get(node)!, isNeverServed: true })),
     );
     if (baseline.duties === undefined)
-      this.doubts.refusals.push(...neverServed, ...keys.refusals, ...sequences.refusals, ...newKeys.refusals);
+      this.doubts.refusals.push(...neverServed, ...keys.refusals, ...refusals);
     this.doubts.isChecked = true;
   }
 
-  /** Repeats a round of probes until it finds no shortfall, and returns whether that happened. `widen` completes the evidence. */
+  /** Returns the refusals that need a run without faults, or nothing if the check has ended. */
+  private async checkSessions(
+    prober: Prober,
+    sessions: Sessions,
+    duplicates: Duplicates,
+  ): Promise<Refusal[] | undefined> {
+    const sequences = new SessionProbes(this.state, prober, sessions);
+    await sequences.outlastLeases();
+    if (!(await this.awaitRecovery(prober, (failures) => sequences.attempt(failures)))) return undefined;
+    const newKeys = new NewKeyProbes(this.state, prober, sessions);
+    // The sessions above have tried each lock.
+    if (sequences.locks.size === 0) {
+      if (!(await this.awaitRecovery(prober, (failures) => newKeys.attempt(failures)))) return undefined;
+      if (!(await this.awaitRecovery(prober, (failures) => newKeys.retry(failures, duplicates))))
+        return undefined;
+    }
+    const { untried, isBlocked } = sequences;
+    if (untried.length > 0 && isBlocked)
+      this.doubts.addBlindSpot(
+        `no ${list(untried)} was tried, because the system kept rejecting the preceding operations`,
+      );
+    else if (untried.length > 0) this.skip(EXHAUSTED);
+    return [...sequences.refusals, ...newKeys.refusals];
+  }
+
+  /** Repeats a round of probes until it finds no shortfall, and returns whether the check can go on. `widen` completes the evidence. */
   protected async awaitRecovery(
     prober: Prober,
     round: (failures: Probe[]) => Promise<Shortfall | undefined>,
@@ -124,22 +152,26 @@ export class RecoveryCheck implements Monitor {
       const [until, earlier] = [state.world.now(), outage.failures.length];
       const shortfall = await round(outage.failures);
       if (shortfall === undefined) return true;
-      const { kinds, nodes, keys = shortfall.values } = shortfall;
-      const what = `every ${list(kinds.toSorted())}${keys ? ' of some keys' : ''} still failed${nodes ? ' on some nodes' : ''}`;
+      const { nodes, lag, isTentative } = shortfall;
+      const what = describe(shortfall);
       const waited = until - outage.began.time;
+      const full = this.capacityErrors(shortfall, outage.failures.slice(earlier));
       const excuse =
-        this.excuseFor(outage, nodes) ??
-        shortfall.excuse ??
-        (this.isFull(shortfall, outage.failures.slice(earlier)) ? FULL_STORE : undefined);
+        this.excuseFor(outage, nodes) ?? shortfall.excuse ?? (full.length > 0 ? FULL_STORE : undefined);
       if (excuse !== undefined && this.isCertain(excuse) && waited >= EXCUSED_WAIT) {
-        doubts.isFull ||= excuse === FULL_STORE;
         doubts.addBlindSpot(`${what}, but ${excuse}`);
-        return false;
+        if (excuse !== FULL_STORE) return excuse === shortfall.excuse;
+        doubts.isFull = true;
+        if (full.every((error) => prober.capacityErrors.has(error))) return false;
+        for (const error of full) prober.capacityErrors.add(error);
+        continue;
       }
-      const isBusy = waited > 0 && excuse === undefined && this.loadIn(outage) !== undefined;
+      const isBusy = waited > 0 && excuse === undefined && !lag && this.loadIn(outage) !== undefined;
       const current = { ...outage, until, nodes };
-      const status = isBusy ? bound.statusWhenBusy(current) : bound.statusOf(current, 'operations');
-      if (status !== 'pending') {
+      const status = isBusy
+        ? bound.statusWhenBusy(current)
+        : bound.statusOf(current, lag ? 'effects' : 'operations');
+      if (status !== 'pending' && !isTentative) {
         if (status === 'undecided') doubts.addClockExcuse(what);
         else if (excuse !== undefined && !isBusy) doubts.addUndecided(`${what}, but ${excuse}`);
         else {
@@ -204,12 +236,15 @@ export class RecoveryCheck implements Monitor {
     return excuse !== POSSIBLY_REMOVED && excuse !== NOT_REJOINED;
   }
 
-  /** Whether the system rejects these updates because it has reached its capacity. */
-  protected isFull({ kinds }: Shortfall, failures: readonly Probe[]): boolean {
-    const { baseline, variation } = this.state;
-    const isRejected = (kind: string) =>
-      failures.some((probe) => probe.kind === kind && probe.error === FULL);
-    return !variation.hasRoom && kinds.every((kind) => !baseline.kinds.isReadOnly(kind) && isRejected(kind));
+  /** Returns the patterns of the errors, if the system rejects these updates because it has reached its capacity. */
+  protected capacityErrors({ kinds }: Shortfall, failures: readonly Probe[]): string[] {
+    const { baseline, variation, world } = this.state;
+    // Only in virtual time can a run without faults confirm a guess.
+    const mayGuess = isSimulated(world.kind);
+    const full = failures.filter(({ error }) => error === FULL || (mayGuess && mayMeanFull(error!)));
+    const isFull = (kind: string) =>
+      !baseline.kinds.isReadOnly(kind) && full.some((probe) => probe.kind === kind);
+    return !variation.hasRoom && kinds.every(isFull) ? full.map(({ error }) => patternOf(error!)) : [];
   }
 
   /** A check that cannot be made is a blind spot only for a system that declares progress. */
@@ -292,4 +327,10 @@ export class RecoveryCheck implements Monitor {
     state.report({ f: UNRECOVERED, node: shortfall.nodes?.[0], value });
     state.isStuck = true;
   }
+}
+
+function describe({ kinds, nodes, keys, values, lag }: Shortfall): string {
+  if (lag !== undefined)
+    return `new updates still did not reach ${lag === 'delivery' ? 'the consumers' : 'all replicas'}`;
+  return `every ${list(kinds.toSorted())}${(keys ?? values) ? ' of some keys' : ''} still failed${nodes ? ' on some nodes' : ''}`;
 }

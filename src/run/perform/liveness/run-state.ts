@@ -1,6 +1,7 @@
 import { crashes } from '../../../../checkers/any-run/crashes.ts';
 import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import type { OutageExcuses } from '../../../../checkers/any-run/outage-excuses.ts';
+import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
 import { RESTART } from '../../../../histories/fault-events.ts';
 import { MEMBER_LEFT, MEMBER_UNCONFIRMED } from '../../../../histories/member-events.ts';
 import type { Op } from '../../../../histories/op.ts';
@@ -14,6 +15,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import { type Semantics, semanticsOf } from '../../../core/world/semantics.ts';
 import type { Observation, World } from '../../../core/world/world.ts';
+import { ReplicaReads } from '../../judging/replica-reads.ts';
 import type { Monitor } from '../monitor.ts';
 import { Baseline, type Phase } from './baseline.ts';
 import type { Draws } from './draws.ts';
@@ -53,6 +55,9 @@ export class RunState implements Monitor {
   readonly nodes = new Map<NodeId, NodeState>();
   readonly baseline: Baseline;
   readonly holds: Holds;
+  /** The nodes that have returned a message. */
+  readonly deliveringNodes = new Set<NodeId>();
+  readonly finalReads = new ReplicaReads();
   /** Continues the workload after the run. The plan sets it. */
   continueWorkload!: () => Draws;
   readonly lockSuspects: LockSuspects | undefined;
@@ -66,8 +71,11 @@ export class RunState implements Monitor {
   isStuck = false;
   /** Whether the final reads have failed for the whole bound. */
   isDown = false;
+  /** Whether acknowledged messages were still missing after the bound, which the checkers report. */
+  hasBacklog = false;
   /** Adds an event to the history. */
   report: (observation: Observation) => void = () => {};
+  private finalReadsFrom: Nanos = Number.POSITIVE_INFINITY;
   private openFaults: Fault[] = [];
   /** When the last fault ended, and the fault-free time before then. */
   private faultFree: { readonly since: Nanos; readonly earlier: Nanos } | undefined;
@@ -153,6 +161,8 @@ export class RunState implements Monitor {
       this.excuses.observe(event);
       if (f === HEAL) this.phase = type === 'invoke' ? 'healing' : 'healed';
       else if (type === 'invoke') this.phase = 'faults';
+      if (f === HEAL && type !== 'invoke')
+        this.finalReadsFrom = event.time + this.test.spec.recovery + this.test.spec.settle;
       if (DISRUPTIONS.has(f)) this.disrupt(node);
     } else if (this.test.mustRecover || this.world.health !== undefined) this.noteOperation(event);
   }
@@ -195,6 +205,10 @@ export class RunState implements Monitor {
     this.invocations.delete(process);
     this.baseline.noteCompletion(invocation, event, this.phase);
     this.holds.note(process as number, invocation, event);
+    if (!this.deliveringNodes.has(node) && this.baseline.kinds.deliveredBy(invocation.f, event).length > 0)
+      this.deliveringNodes.add(node);
+    if (type === 'ok' && invocation.time >= this.finalReadsFrom && isReadOnly(invocation))
+      this.finalReads.note(invocation, node, event.value);
     if (state === undefined) return;
     const isRejected = type !== 'ok' && error !== 'timeout' && error !== 'no-connection';
     state.rejectedAfter = isRejected ? time - invocation.time : undefined;

@@ -57,6 +57,8 @@ export class SessionProbes {
   private readonly failures = new Map<string, Failure>();
   /** The keys that the workload tries to lock. */
   readonly locks = new Set<unknown>();
+  /** Whether the system's data has kept the sessions from reaching the `untried` kinds. */
+  isBlocked = false;
   private round = 0;
 
   constructor(state: RunState, prober: Prober, sessions: Sessions) {
@@ -107,7 +109,8 @@ export class SessionProbes {
     const earlier = probes.length;
     for (let pause = SECOND; await this.runSessions(probes); pause *= 2) {
       if (probes.length > earlier || this.untried.length === 0) break;
-      if (pause > MAX_BLOCKED_PAUSE) return undefined;
+      this.isBlocked = pause > MAX_BLOCKED_PAUSE;
+      if (this.isBlocked) return undefined;
       await this.state.sleep(pause);
     }
     for (const [id, { round }] of this.failures)
@@ -234,7 +237,7 @@ export class SessionProbes {
     const excuse =
       unexcused.length > 0
         ? undefined
-        : 'a client that is gone may hold the lock, whose lease is too long to wait for';
+        : 'a client that is gone may hold the lock, which has no lease of at most five minutes';
     const dead = failures.filter(({ node, key }) => node === undefined && key === undefined);
     if (dead.length > 0) return { kinds: dead.map(({ kind }) => kind), excuse };
     // An operation that fails for another reason than contention is the cause, such as a release that leaves its lock held.

@@ -15,7 +15,7 @@ export interface Failures {
 /** Collects the evidence that a system has not recovered. `load` is set for a livelock. */
 export function unrecoveredOf(
   { state, bound }: Pick<Liveness, 'state' | 'bound'>,
-  { kinds, nodes, keys, values }: Shortfall,
+  { kinds, nodes, keys, values, lag }: Shortfall,
   outage: Failures,
   load: number | undefined,
 ): Unrecovered {
@@ -40,6 +40,7 @@ export function unrecoveredOf(
     ...(nodes && { nodes }),
     ...(keys && { keys }),
     ...(values && { values }),
+    ...(lag && { lag }),
     gone: [...state.excuses.gone],
     attempts: failures.length,
     waited: state.world.now() - outage.began.time,

@@ -1,0 +1,41 @@
+import { identity } from '../../../checkers/history/identity.ts';
+import type { Invocation } from '../../core/world/client.ts';
+
+/** Compares the nodes' latest results of each read, apart from the order and the repetition of their elements. */
+export class ReplicaReads {
+  private readonly reads = new Map<
+    string,
+    { readonly op: Invocation; readonly results: Map<unknown, unknown> }
+  >();
+
+  /** The reads that several nodes have served, with one result. */
+  get agreeing(): Invocation[] {
+    return this.where((results) => results.length > 1 && new Set(results).size === 1);
+  }
+
+  get diverging(): Invocation[] {
+    return this.where((results) => new Set(results).size > 1);
+  }
+
+  note({ f, key, value }: Invocation, node: string | undefined, result: unknown): void {
+    const request = JSON.stringify([f, key, String(identity(value))]);
+    const read = this.reads.get(request) ?? { op: { f, key, value }, results: new Map() };
+    this.reads.set(request, read);
+    read.results.set(node, result);
+  }
+
+  private where(test: (results: readonly unknown[]) => boolean): Invocation[] {
+    return [...this.reads.values()].flatMap(({ op, results }) =>
+      test([...results.values()].map(normalized)) ? op : [],
+    );
+  }
+}
+
+/** Nested lists are normalized too, since a map of sets has no order either. */
+function normalized(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return `${typeof (value ?? null)} ${value ?? null}`;
+  const parts = Array.isArray(value)
+    ? value.map(normalized)
+    : Object.entries(value).map(([key, field]) => `${key}: ${normalized(field)}`);
+  return `[${[...new Set(parts)].sort().join()}]`;
+}
