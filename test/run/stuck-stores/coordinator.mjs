@@ -62,10 +62,12 @@ export const system = {
     error: { type: 'text', default: 'unavailable', about: 'the error of a rejection, or "withheld"' },
     from: { type: 'number', default: 1.5, about: 'when it gets stuck, in s after its first request' },
     until: { type: 'number', default: 1e9, about: 'when it recovers, in s' },
+    except: { type: 'integer', default: 1e9, about: 'it still serves every nth of these requests' },
     lease: { type: 'number', default: 1, about: 'how long a lock lasts, in s' },
   },
-  deploy({ parameters: { stuck, error, from, until, lease } }) {
+  deploy({ parameters: { stuck, error, from, until, except, lease } }) {
     let began;
+    let matches = 0;
     const withheld = new Set();
     const operations = service(
       lease * 1e3,
@@ -87,7 +89,8 @@ export const system = {
           const isStuck =
             time > from &&
             time < until &&
-            new RegExp(stuck).test(`${f} ${key} ${this.node} ${JSON.stringify(value)}`);
+            new RegExp(stuck).test(`${f} ${key} ${this.node} ${JSON.stringify(value)}`) &&
+            ++matches % except !== 0;
           if (isStuck && error === 'withheld' && f === 'poll') return ok([['poll', {}]]);
           if (isStuck && error === 'withheld') withheld.add([value].flat(2).at(-1));
           if (!isStuck || error === 'withheld') return operations[f](key, value);

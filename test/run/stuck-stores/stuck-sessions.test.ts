@@ -80,3 +80,7 @@ test.each([
 test('final polls that wait for recovery do not lower the success rate', async () => {
   expect(await run('kafka', 1, { stuck: 'poll', from: 2.5, until: 50 }, false)).toEqual(RECOVERED);
 });
+
+test('a log whose polls are mostly empty is not stuck', async () => {
+  expect(await run('kafka', 1, { stuck: 'poll', error: 'withheld', from: 1, except: 6 })).toEqual(RECOVERED);
+});

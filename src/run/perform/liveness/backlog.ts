@@ -6,6 +6,9 @@ import { historyOf } from '../../../../histories/builder.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { UnpolledMessages } from '../../../../workloads/shared/unpolled.ts';
 
+/** A log may return nothing although it has messages, so a client that misses some believes only this many empty polls in a row. */
+export const MAX_EMPTY_POLLS = 12;
+
 /** The acknowledged messages that no client has received yet. */
 export interface Backlog {
   readonly any: boolean;

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Invocation } from '../../../core/world/client.ts';
+import { MAX_EMPTY_POLLS } from './backlog.ts';
 import type { Shortfall } from './baseline.ts';
 import { Draws, MAX_DRAWS } from './draws.ts';
 import type { Prober } from './probes.ts';
@@ -118,7 +119,7 @@ export class DeliveryProbes {
     const { workload, workloadOptions, spec } = state.test;
     const { kinds } = state.baseline;
     const finale = new Draws(workload.finale(workloadOptions), spec, state.world.nodes, 0);
-    while (this.batches.length > 0 || silent.has(node)) {
+    for (let empty = 0; this.batches.length > 0 || silent.has(node); ) {
       const op = finale.begin(() => true, MAX_DRAWS, 0);
       if (op === undefined) break;
       const completion = await prober.perform(node, op);
@@ -128,9 +129,10 @@ export class DeliveryProbes {
         silent.delete(node);
         return false;
       }
-      finale.complete(op, completion);
-      for (const message of kinds.deliveredBy(op.f, completion))
-        if (this.sent.has(message)) this.receive(node, message);
+      const messages = kinds.deliveredBy(op.f, completion);
+      empty = op.f === 'poll' && messages.length === 0 ? empty + 1 : 0;
+      finale.complete(op, empty > 0 && empty < MAX_EMPTY_POLLS ? { type: 'fail' } : completion);
+      for (const message of messages) if (this.sent.has(message)) this.receive(node, message);
     }
     return true;
   }

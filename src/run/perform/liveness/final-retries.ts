@@ -1,12 +1,13 @@
 import { DELIVERIES, isAnswer, MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
 import type { Op } from '../../../../histories/op.ts';
+import { polledNothing } from '../../../../workloads/shared/log-positions.ts';
 import type { Generator } from '../../../core/generator/generator.ts';
 import { type Draft, once } from '../../../core/generator/operations.ts';
 import { sleep } from '../../../core/generator/pace.ts';
 import { chain, phases } from '../../../core/generator/sequence.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { isSimulated } from '../../../core/world/world.ts';
-import type { Backlog } from './backlog.ts';
+import { type Backlog, MAX_EMPTY_POLLS } from './backlog.ts';
 import type { Liveness } from './liveness.ts';
 import { MAX_PAUSE, type Outage, type OutageStatus, type RecoveryBound } from './recovery-bound.ts';
 import type { Reading } from './work-meter.ts';
@@ -27,6 +28,7 @@ export function withFinalRetries(
   let status: OutageStatus = 'pending';
   let hasBegun = false;
   let attempts = 0;
+  let emptyPolls = 0;
 
   const retry = (): Generator | null => {
     const { operations } = outage;
@@ -74,6 +76,13 @@ export function withFinalRetries(
     return phases(...(backlog!.progress === undefined ? [wait, second] : [drainAgain()]), lazily(conclude));
   };
 
+  const isEarlyEmptyPoll = (event: Op, clients: number): boolean => {
+    const isPoll = event.type === 'ok' && event.f === 'poll';
+    if (!isPoll || status === 'pending' || state.semantics.untestedExcuses || !backlog?.any) return false;
+    emptyPolls = polledNothing(event) ? emptyPolls + 1 : 0;
+    return emptyPolls > 0 && emptyPolls < MAX_EMPTY_POLLS * clients;
+  };
+
   const decide = (): Generator => {
     // Minutes of real time are worth waiting only if they can show a violation.
     const isFutile = state.baseline.served.length === 0 || state.excuses.reason !== undefined;
@@ -94,7 +103,7 @@ export function withFinalRetries(
     },
     observe(event, context) {
       first.observe?.(event, context);
-      second.observe?.(event, context);
+      if (!isEarlyEmptyPoll(event, context.concurrency)) second.observe?.(event, context);
       backlog?.observe(event);
       if (hasBegun && event.process !== 'nemesis') outage.observe(event);
     },

@@ -84,6 +84,8 @@ export class ReplicaProbes {
       // The built-in workloads may have moved on to new keys, which they read in the same way.
       if (read.key !== undefined && !kinds.isUserWorkload) return { ...read, key: update.key ?? read.key };
       const subjects = kinds.keysOf(read);
+      if (subjects.length > 0 && keys.length > 0 && !kinds.isUserWorkload)
+        return keys.map((key) => ({ ...read, value: [['r', key, null]] }));
       return subjects.length === 0 || subjects.some((key) => keys.includes(key)) ? read : [];
     });
   }
