@@ -152,14 +152,17 @@ async function runBounded(
 }
 
 test.each([
-  [15, []],
-  [1e9, ['lost']],
+  [15, 0, []],
+  [15, 70, []],
+  [1e9, 0, ['lost']],
 ])(
-  'an eventual queue that delivers one element every %i s has the anomalies %j',
-  async (delay, anomalies) => {
+  'an eventual queue that delivers one element every %i s, after an outage of %i s, has the anomalies %j',
+  async (delay, outage, anomalies) => {
     const more = `newClient: () => ({
     async open() {},
     async invoke({ f, value }) {
+      const time = (Date.now() - (list.began ??= Date.now())) / 1e3;
+      if (time > 2.5 && time < ${outage}) return { type: 'fail', error: 'unavailable' };
       if (f === 'enqueue') return list.push({ value, due: list.length > 2 ? list.at(-1).due + ${delay}e3 : Date.now() }), { type: 'ok' };
       return list[0]?.due <= Date.now() ? { type: 'ok', value: list.shift().value } : { type: 'fail', error: 'empty' };
     },
@@ -230,6 +233,11 @@ test('a disk error does not waive a declared bound that is also missed without i
   expect(outcome.verdicts.find(({ valid }) => valid === false)?.anomalies[0]?.message).toContain(
     'without its disk errors',
   );
+});
+
+test('a temporary error that reads like a full store is waited out', async () => {
+  const { guarantees } = await run(`${NO_WRITES} && time < 40 && 'disk full'`, { liveness: ['progress'] });
+  expect(guarantees).toMatchObject({ progress: true });
 });
 
 test('a full shard does not hide a stuck one', async () => {

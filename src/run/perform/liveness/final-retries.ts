@@ -62,7 +62,10 @@ export function withFinalRetries(
     });
   };
 
-  const awaitDeliveries = (began: Reading): Generator => {
+  const awaitBacklog = (): Generator => {
+    if (!backlog?.any) return DONE;
+    const began = bound.reading();
+    second = newFinale();
     const wait = chain(() => {
       status = bound.statusOf({ began, until: state.world.now() }, 'reads');
       return status === 'pending' ? sleep(Math.max(MAX_OUTAGE, bound.pauseIn({ began }, 0))) : null;
@@ -91,8 +94,11 @@ export function withFinalRetries(
       return phases(
         chain(retry),
         lazily(() => (outage.operations.length === 0 ? second : DONE)),
+        lazily(() =>
+          outage.operations.length === 0 && !state.semantics.untestedExcuses ? awaitBacklog() : DONE,
+        ),
       );
-    return backlog?.any ? awaitDeliveries(bound.reading()) : DONE;
+    return awaitBacklog();
   };
 
   const finale = phases({ next: (context) => first.next(context) }, lazily(decide));

@@ -32,6 +32,9 @@ const FIRST_PAUSE: Nanos = 100 * MILLISECOND;
 /** How long to wait for a system that need not recover. */
 const EXCUSED_WAIT: Nanos = 5 * SECOND;
 
+/** The check ends if a full system has more distinct errors, since they may quote each request. */
+const MAX_CAPACITY_ERRORS = 4;
+
 const POSSIBLY_REMOVED = 'a delayed request may have removed them';
 const FULL_STORE = 'the system is full';
 export const EXHAUSTED = 'the workload generates no further operations';
@@ -157,14 +160,13 @@ export class RecoveryCheck implements Monitor {
       const waited = until - outage.began.time;
       const full = this.capacityErrors(shortfall, outage.failures.slice(earlier));
       const excuse =
-        this.excuseFor(outage, nodes) ?? shortfall.excuse ?? (full.length > 0 ? FULL_STORE : undefined);
+        this.excuseFor(outage, nodes) ?? shortfall.excuse ?? (full.includes(FULL) ? FULL_STORE : undefined);
+      const continueFull = (): false | Promise<boolean> =>
+        this.acceptFull(prober, what, full) && this.awaitRecovery(prober, round, widen);
       if (excuse !== undefined && this.isCertain(excuse) && waited >= EXCUSED_WAIT) {
+        if (excuse === FULL_STORE) return continueFull();
         doubts.addBlindSpot(`${what}, but ${excuse}`);
-        if (excuse !== FULL_STORE) return excuse === shortfall.excuse;
-        doubts.isFull = true;
-        if (full.every((error) => prober.capacityErrors.has(error))) return false;
-        for (const error of full) prober.capacityErrors.add(error);
-        continue;
+        return excuse === shortfall.excuse;
       }
       const isBusy = waited > 0 && excuse === undefined && !lag && this.loadIn(outage) !== undefined;
       const current = { ...outage, until, nodes };
@@ -174,6 +176,8 @@ export class RecoveryCheck implements Monitor {
       if (status !== 'pending' && !isTentative) {
         if (status === 'undecided') doubts.addClockExcuse(what);
         else if (excuse !== undefined && !isBusy) doubts.addUndecided(`${what}, but ${excuse}`);
+        // An error such as "disk full" may also be temporary, so it gets the whole bound and a restart first.
+        else if (full.length > 0 && !isBusy) return continueFull();
         else {
           const evidence = widen && !isBusy ? await widen(shortfall) : shortfall;
           if (evidence !== undefined) this.fail(evidence, outage);
@@ -250,6 +254,15 @@ export class RecoveryCheck implements Monitor {
   /** A check that cannot be made is a blind spot only for a system that declares progress. */
   protected skip(reason: string): void {
     if (this.bound.declared?.isUnbounded) this.doubts.addBlindSpot(reason);
+  }
+
+  /** Records that the system is full. Returns whether it has new errors, which later probes then accept. */
+  private acceptFull({ capacityErrors }: Prober, what: string, errors: readonly string[]): boolean {
+    this.doubts.addBlindSpot(`${what}, but ${FULL_STORE}`);
+    this.doubts.isFull = true;
+    const known = capacityErrors.size;
+    for (const error of errors) capacityErrors.add(error);
+    return known < capacityErrors.size && capacityErrors.size <= MAX_CAPACITY_ERRORS;
   }
 
   /** One round for the kinds of operation. `previous` is the result of the previous round. */
