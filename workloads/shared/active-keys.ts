@@ -66,7 +66,8 @@ export function readUsedKeys(read: (keys: readonly Key[]) => Generator): Generat
   };
 }
 
-function transactionsReading(keys: readonly Key[]): Draft[] {
+/** Returns transactions that together read all of `keys`. */
+export function transactionsReading(keys: readonly Key[]): Draft[] {
   const drafts = [];
   for (let i = 0; i < keys.length; i += KEYS_PER_READ)
     drafts.push({ f: 'txn', value: keys.slice(i, i + KEYS_PER_READ).map((key) => ['r', key, null]) });

@@ -18,10 +18,16 @@ export class ReplicaReads {
   }
 
   note({ f, key, value }: Invocation, node: string | undefined, result: unknown): void {
-    const request = JSON.stringify([f, key, String(identity(value))]);
+    const request = idOf({ f, key, value });
     const read = this.reads.get(request) ?? { op: { f, key, value }, results: new Map() };
     this.reads.set(request, read);
     read.results.set(node, result);
+  }
+
+  /** Whether a node has served a read or, if the read is new, every other read. */
+  isReplica(node: string, op: Invocation): boolean {
+    const read = this.reads.get(idOf(op));
+    return (read ? [read] : [...this.reads.values()]).every(({ results }) => results.has(node));
   }
 
   private where(test: (results: readonly unknown[]) => boolean): Invocation[] {
@@ -29,6 +35,10 @@ export class ReplicaReads {
       test([...results.values()].map(normalized)) ? op : [],
     );
   }
+}
+
+function idOf({ f, key, value }: Invocation): string {
+  return JSON.stringify([f, key, String(identity(value))]);
 }
 
 /** Nested lists are normalized too, since a map of sets has no order either. */

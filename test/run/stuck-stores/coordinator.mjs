@@ -63,11 +63,22 @@ export const system = {
     from: { type: 'number', default: 1.5, about: 'when it gets stuck, in s after its first request' },
     until: { type: 'number', default: 1e9, about: 'when it recovers, in s' },
     except: { type: 'integer', default: 1e9, about: 'it still serves every nth of these requests' },
+    flaky: {
+      type: 'text',
+      default: '^$',
+      about: 'a pattern for requests that sometimes have an unknown result',
+    },
+    period: {
+      type: 'integer',
+      default: 2,
+      about: 'every nth flaky request fails, for 20 s after it gets stuck',
+    },
     lease: { type: 'number', default: 1, about: 'how long a lock lasts, in s' },
   },
-  deploy({ parameters: { stuck, error, from, until, except, lease } }) {
+  deploy({ parameters: { stuck, error, from, until, except, flaky, period, lease } }) {
     let began;
     let matches = 0;
+    let flakes = 0;
     const withheld = new Set();
     const operations = service(
       lease * 1e3,
@@ -86,11 +97,11 @@ export const system = {
         },
         async invoke({ f, key, value }) {
           const time = (Date.now() - (began ??= Date.now())) / 1e3;
+          const request = `${f} ${key} ${this.node} ${JSON.stringify(value)}`;
+          if (time > from && time < from + 20 && new RegExp(flaky).test(request) && ++flakes % period === 0)
+            return { type: f === 'poll' || f === 'read' ? 'fail' : 'info', error: 'reset' };
           const isStuck =
-            time > from &&
-            time < until &&
-            new RegExp(stuck).test(`${f} ${key} ${this.node} ${JSON.stringify(value)}`) &&
-            ++matches % except !== 0;
+            time > from && time < until && new RegExp(stuck).test(request) && ++matches % except !== 0;
           if (isStuck && error === 'withheld' && f === 'poll') return ok([['poll', {}]]);
           if (isStuck && error === 'withheld') withheld.add([value].flat(2).at(-1));
           if (!isStuck || error === 'withheld') return operations[f](key, value);

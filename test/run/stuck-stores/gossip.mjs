@@ -16,8 +16,11 @@ export const system = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: { safety: ['eventual'], liveness: [] },
   serves: { set: ['add', 'read'] },
-  parameters: { until: { type: 'number', default: 1e9, about: 'when the gossip ends, in s' } },
-  deploy: ({ parameters: { until } }) => ({
+  parameters: {
+    until: { type: 'number', default: 1e9, about: 'when the gossip ends, in s' },
+    flaky: { type: 'boolean', default: false, about: 'n2 rejects every second read' },
+  },
+  deploy: ({ parameters: { until, flaky } }, reads = 0) => ({
     nodes: { default: 2, min: 2, max: 2 },
     startsWithin: 2e9,
     processes: (node, nodes) => [
@@ -33,6 +36,8 @@ export const system = {
         this.node = nodes.find((node) => node.id === id);
       },
       async invoke({ f, value }) {
+        if (flaky && f === 'read' && this.node.id === 'n2' && ++reads % 2 === 0)
+          return { type: 'fail', error: 'busy' };
         const elements = await merge(this.node, f === 'add' ? [value] : []);
         return { type: 'ok', value: f === 'add' ? value : elements };
       },

@@ -5,10 +5,10 @@ import { expect, test } from 'vitest';
 import { runServers } from '../../worlds/node/servers/run-servers.ts';
 
 /** The clock of n1 is ahead while it gossips, and goes back when the faults heal. */
-const run = (until: number, by = 86_400e9) =>
+const run = (until: number, by = 86_400e9, flaky = false) =>
   runServers(join(import.meta.dirname, 'gossip.mjs'), '', {
     workload: 'set',
-    systemParameters: { until },
+    systemParameters: { until, flaky },
     rate: 20,
     timeLimit: 2e9,
     script: { faults: [{ at: 0.5e9, kind: 'clock/step', node: 'n1', by }] },
@@ -25,7 +25,10 @@ test('replicas that also diverge without the jump are reported', async () => {
   );
 });
 
-test('gossip that ends after the replicas have converged is reported', async () => {
-  expect((await run(19, 1e6)).found).toEqual(['unconverged']);
-  expect((await run(1e9, 1e6)).outcome.valid).toBe(true);
-});
+test.each([false, true])(
+  'gossip that ends after the replicas have converged is reported (failing reads: %s)',
+  async (flaky) => {
+    expect((await run(19, 1e6, flaky)).found).toEqual(['unconverged']);
+    expect((await run(1e9, 1e6, flaky)).outcome.valid).toBe(true);
+  },
+);

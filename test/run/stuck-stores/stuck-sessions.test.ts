@@ -77,6 +77,20 @@ test.each([
   },
 );
 
+test.each([
+  ['queue', 'enqueue', 'dequeue', 2],
+  ['kafka', 'poll .* n2', 'poll .* n2', 2],
+  ['kafka', 'send', 'send', 1],
+  ['set', 'add .* n2', 'add .* n2', 2],
+])(
+  'a %s service that withholds "%s" fails although "%s" is unreliable',
+  async (workload, stuck, flaky, period) => {
+    const way = { stuck, flaky, period, error: 'withheld', from: 2.5 };
+    expect((await run(workload, 1, way)).message).toContain('New data no longer arrives');
+    expect(await run(workload, 1, { ...way, until: 100 })).toEqual(RECOVERED);
+  },
+);
+
 test('final polls that wait for recovery do not lower the success rate', async () => {
   expect(await run('kafka', 1, { stuck: 'poll', from: 2.5, until: 50 }, false)).toEqual(RECOVERED);
 });

@@ -68,6 +68,11 @@ export class OperationKinds {
     return own(this.contract, f)?.produces !== undefined;
   }
 
+  /** Whether a function removes the messages that it returns. */
+  removesMessages(f: string): boolean {
+    return own(this.contract, f)?.delivers !== undefined && !this.isReadOnly(f);
+  }
+
   /** Messages are compared as text, since a client may return "5" for 5. */
   messageOf({ f, value }: Invocation): string {
     return String(own(this.contract, f)?.produces?.(value));

@@ -6,7 +6,7 @@ import type { Planned } from '../../../core/generator/generator.ts';
 import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
-import { errorOf, patternOf } from './baseline.ts';
+import { errorOf, patternOf, type Shortfall } from './baseline.ts';
 import { Draws, MAX_DRAWS } from './draws.ts';
 import type { OperationKinds } from './operation-kinds.ts';
 import type { RunState } from './run-state.ts';
@@ -17,6 +17,9 @@ export interface Probe {
   readonly node: NodeId;
   readonly error?: string | undefined;
 }
+
+/** One round of a stage of the recovery check. It adds its failed attempts to `failures`, and is repeated until it returns nothing. */
+export type Round = (failures: Probe[]) => Promise<Shortfall | undefined>;
 
 /** A slow response is not a failure to recover. */
 const MIN_TIMEOUT = 5 * SECOND;
@@ -43,6 +46,7 @@ export class Prober {
   private readonly state: RunState;
   private readonly kinds: OperationKinds;
   private readonly clients = new Map<NodeId, ClientThread>();
+  private readonly successes = new Set<string>();
   private process: number;
 
   constructor(state: RunState) {
@@ -107,6 +111,11 @@ export class Prober {
     return this.draws.draw((op) => this.kinds.kindOf(op) === kind && isWanted(op), maxDraws);
   }
 
+  /** Whether a function has succeeded on a node during this check. */
+  hasServed(node: NodeId, f: string): boolean {
+    return this.successes.has(`${node} ${f}`);
+  }
+
   disconnect(nodes: readonly NodeId[] = [...this.clients.keys()]): void {
     for (const node of nodes) {
       this.clients.get(node)?.close();
@@ -131,6 +140,7 @@ export class Prober {
       client.perform(op, node, resolve),
     )) ?? { type: 'info' };
     this.state.holds.note(client.process, op, completion);
+    if (completion.type === 'ok') this.successes.add(`${node} ${op.f}`);
     if (completion.type === 'ok' && this.state.baseline.isNew(op))
       this.withNewData.add(this.kinds.kindOf(op));
     if (completion.type === 'info') client.process = ++this.process;

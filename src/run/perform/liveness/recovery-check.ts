@@ -18,7 +18,7 @@ import { Duplicates } from './duplicates.ts';
 import { KeyProbes } from './key-probes.ts';
 import type { Liveness } from './liveness.ts';
 import { NewKeyProbes } from './new-key-probes.ts';
-import { type Probe, Prober } from './probes.ts';
+import { type Probe, Prober, type Round } from './probes.ts';
 import type { RecoveryBound } from './recovery-bound.ts';
 import { ReplicaProbes } from './replica-probes.ts';
 import type { RunState } from './run-state.ts';
@@ -92,11 +92,9 @@ export class RecoveryCheck implements Monitor {
       (shortfall = await this.probeKinds(prober, sessions, failures, shortfall));
     if (!(await this.awaitRecovery(prober, round))) return;
     // These precede the retries, whose duplicates a system need not replicate.
-    for (const probes of [
-      new DeliveryProbes(this.state, prober, sessions),
-      new ReplicaProbes(this.state, prober),
-    ])
-      if (!(await this.awaitRecovery(prober, () => probes.attempt()))) return;
+    if (!(await this.awaitEach(prober, new DeliveryProbes(this.state, prober, sessions).collectionStages())))
+      return;
+    if (!(await this.awaitEach(prober, new ReplicaProbes(this.state, prober).stages()))) return;
     const duplicates = new Duplicates(this.state, prober, sessions);
     const keys = new KeyProbes(this.state, prober, duplicates);
     for (const target of keys.targets) {
@@ -127,6 +125,8 @@ export class RecoveryCheck implements Monitor {
     const sequences = new SessionProbes(this.state, prober, sessions);
     await sequences.outlastLeases();
     if (!(await this.awaitRecovery(prober, (failures) => sequences.attempt(failures)))) return undefined;
+    if (!(await this.awaitEach(prober, new DeliveryProbes(this.state, prober, sessions).logStages())))
+      return undefined;
     const newKeys = new NewKeyProbes(this.state, prober, sessions);
     // The sessions above have tried each lock.
     if (sequences.locks.size === 0) {
@@ -143,10 +143,16 @@ export class RecoveryCheck implements Monitor {
     return [...sequences.refusals, ...newKeys.refusals];
   }
 
+  /** Gives each stage the whole bound. Returns whether the check can go on. */
+  private async awaitEach(prober: Prober, stages: Iterable<Round>): Promise<boolean> {
+    for (const round of stages) if (!(await this.awaitRecovery(prober, round))) return false;
+    return true;
+  }
+
   /** Repeats a round of probes until it finds no shortfall, and returns whether the check can go on. `widen` completes the evidence. */
   protected async awaitRecovery(
     prober: Prober,
-    round: (failures: Probe[]) => Promise<Shortfall | undefined>,
+    round: Round,
     widen?: (shortfall: Shortfall) => Promise<Shortfall | undefined>,
   ): Promise<boolean> {
     const { state, bound, doubts } = this;
@@ -155,7 +161,7 @@ export class RecoveryCheck implements Monitor {
       const [until, earlier] = [state.world.now(), outage.failures.length];
       const shortfall = await round(outage.failures);
       if (shortfall === undefined) return true;
-      const { nodes, lag, isTentative } = shortfall;
+      const { nodes, lag, untested, isTentative } = shortfall;
       const what = describe(shortfall);
       const waited = until - outage.began.time;
       const full = this.capacityErrors(shortfall, outage.failures.slice(earlier));
@@ -173,19 +179,17 @@ export class RecoveryCheck implements Monitor {
       const status = isBusy
         ? bound.statusWhenBusy(current)
         : bound.statusOf(current, lag ? 'effects' : 'operations');
+      if (untested !== undefined && (status !== 'pending' || doubts.isFull)) {
+        // The later stages judge the failures themselves.
+        if (!doubts.isFull) doubts.addBlindSpot(`${what}, so ${untested} was not tested`);
+        return true;
+      }
       if (status !== 'pending' && !isTentative) {
         if (status === 'undecided') doubts.addClockExcuse(what);
         else if (excuse !== undefined && !isBusy) doubts.addUndecided(`${what}, but ${excuse}`);
         // An error such as "disk full" may also be temporary, so it gets the whole bound and a restart first.
         else if (full.length > 0 && !isBusy) return continueFull();
-        else {
-          const evidence = widen && !isBusy ? await widen(shortfall) : shortfall;
-          if (evidence !== undefined) this.fail(evidence, outage);
-          else {
-            doubts.isFull = true;
-            doubts.addBlindSpot(`${what}, but this check may have filled the store`);
-          }
-        }
+        else this.conclude(widen && !isBusy ? await widen(shortfall) : shortfall, outage, what);
         return false;
       }
       prober.disconnect();
@@ -330,6 +334,13 @@ export class RecoveryCheck implements Monitor {
     if (status !== 'undecided') return undefined;
     doubts.addClockExcuse(what);
     return 'stop';
+  }
+
+  /** Ends an overdue outage. It has no evidence if the probes themselves may have caused it. */
+  private conclude(evidence: Shortfall | undefined, outage: Failures, what: string): void {
+    this.doubts.isFull ||= evidence === undefined;
+    if (evidence === undefined) this.doubts.addBlindSpot(`${what}, but this check may have filled the store`);
+    else this.fail(evidence, outage);
   }
 
   private fail(shortfall: Shortfall, outage: Failures): void {
