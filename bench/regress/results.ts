@@ -27,6 +27,7 @@ export function summarize(results: readonly Result[]): string {
   const columns = Object.entries(HALVES).map(([half, mutants]) => {
     const own = results.filter(({ mutant }) => mutants.includes(mutant));
     const edited = own.filter(({ step }) => step !== 'save' && step !== 'fix');
+    const fixed = own.filter(({ step }) => step === 'fix');
     const share = (rows: readonly Result[], pattern: RegExp): string =>
       `${rows.filter(({ result }) => pattern.test(result)).length} of ${rows.length}`;
     const times = edited.filter(({ result }) => result === 'red').map(({ seconds }) => Number(seconds));
@@ -35,10 +36,9 @@ export function summarize(results: readonly Result[]): string {
       `${own.filter(({ result }) => result === 'saved').length} of ${mutants.length}`,
       share(edited, /^green$/),
       share(edited, /^red$/),
-      share(
-        own.filter(({ step }) => step === 'fix'),
-        /^green/,
-      ),
+      `${edited.filter(({ result, runs }) => result === 'red' && Number(runs) > 1).length}`,
+      share(fixed, /^green/),
+      share(fixed, /^green$/),
       times.length === 0 ? '' : `${times.sort((a, b) => a - b)[times.length >> 1]} s`,
     ];
   });
@@ -47,7 +47,9 @@ export function summarize(results: readonly Result[]): string {
     'mutants saved',
     'green without a blind spot, with the bug present',
     'red, with the bug present',
+    'red only after more than the saved run',
     'green after the real fix',
+    'green with 99% confidence',
     'median CPU time until red',
   ];
   return table(measures.map((measure, i) => [measure, ...columns.map((column) => column[i]!)]));

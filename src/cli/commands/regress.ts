@@ -14,7 +14,6 @@ import { type KnownFinding, readKnownFindings } from '../../run/campaign/finding
 import { describeError, isUserError } from '../../run/perform/describe-error.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
 import { type FindBugOptions, findBug } from '../../run/regress/find-bug.ts';
-import { resemblesBug } from '../../run/regress/same-bug.ts';
 import { Driver } from '../../run/search/driver.ts';
 import { savedSpecs } from '../../run/stored-runs/saved-specs.ts';
 import { Store } from '../../store/store.ts';
@@ -117,10 +116,7 @@ async function runSavedTest(
   const findings = new TestFindings(known);
   const tolerates = async (run: JudgedRun): Promise<boolean> => {
     await findings.add({ resolved, results: [run] }, store);
-    // The test passes only if a later run shows the saved bug itself.
-    return (
-      findings.isKnown(run) || (!passes && run.seed !== resolved.spec.seed && resemblesBug(run.outcome, past))
-    );
+    return findings.isKnown(run);
   };
   const search = await findBug(resolved, past, { ...options, store: store.folder, tolerates });
   const style = { paint: new Chalk({ level: 0 }), width: terminal.width };

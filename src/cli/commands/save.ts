@@ -143,6 +143,7 @@ async function refine(
         recipe: recipeFor(spec, recipeTestOf(resolved, past)),
         rate: recipeRateOf(resolved.spec, past),
         cost: past.cost,
+        served: past.served,
         source: digestOf(resolved.spec),
       },
       failure: outcome,

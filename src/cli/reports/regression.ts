@@ -127,13 +127,13 @@ function withoutBug(
   return { state: 'failed', found, kind: NO_LONGER_FAILS, explanation: '', ...evidence };
 }
 
-/** An edit may reword a crash or rename its function, so a known finding in the saved script may be the saved bug. */
+/** An edit may reword a crash or rename its function, so a known finding of the same kind may be the saved bug. */
 function renamedBugSpots(attempts: readonly Attempt[], { anomalies }: SavedBug): BlindSpot[] {
-  const kind = judgedIn(attempts.filter(({ source }) => source !== 'recipe'))
+  const kind = judgedIn(attempts)
     .flatMap(({ outcome }) => (outcome.valid === false ? anomalyKinds(outcome) : []))
     .find((seen) => anomalies.includes(seen));
   if (kind === undefined) return [];
-  const text = `the saved script still ends as ${printable(kind)}, with another error; check that this is not the saved bug under a new name`;
+  const text = `a run still ends as ${printable(kind)}, with another error; check that this is not the saved bug under a new name`;
   return [blindSpot('low-confidence', text)];
 }
 

@@ -169,6 +169,7 @@ class BugFinder {
     const { threads } = options.driver;
     const lookAhead = new LookAhead<RunResult>(threads);
     const load = new RecipeLoad(past.served);
+    let unusedIndex = steps.length;
     const taskOf = ([source, index]: Step): SearchTask<RunResult> => {
       const test = source === 'recipe' ? load.apply(variants.recipe(index)) : variants.script!(index);
       return { id: `${source} ${index} ${test.timeLimit}`, perform: () => this.run(test) };
@@ -179,7 +180,7 @@ class BugFinder {
       if (step[0] !== 'recipe' || result.state !== 'judged' || result.outcome.valid === false) continue;
       const { stretch } = load;
       if (!load.note(result.served)) {
-        if (load.stretch > stretch && options.runs === undefined) steps.unshift(step);
+        if (load.stretch > stretch && options.runs === undefined) steps.unshift(['recipe', unusedIndex++]);
       } else if (isConclusive(result, past) && ++this.counted === needed)
         steps = steps.filter(([source]) => source === 'script');
     }

@@ -6,6 +6,9 @@ import { runsForConfidence } from './confidence.ts';
 /** The CPU time for one test. */
 export const SEARCH_BUDGET: Nanos = 60 * SECOND;
 
+/** The share by which a plan with a script may exceed the budget, if it then reaches the wanted confidence. */
+const MAX_OVERRUN = 1 / 3;
+
 /** The fewest and the most runs that the budget gives. */
 const MIN_RUNS = 5;
 const MAX_RUNS = 5_000;
@@ -52,7 +55,9 @@ function countsOf(
   const drawsAfter = (scripts: number): number =>
     Math.floor((budget - scripts * costOf(script)) / costOf(recipe));
   const few = Math.min(MIN_SCRIPTS, scriptsFor(MIN_SHARE));
-  if (drawsAfter(few) >= runsForConfidence(recipe.rate)) return [drawsAfter(few), few];
+  const needed = runsForConfidence(recipe.rate);
+  const overrun = runs === undefined ? (MAX_OVERRUN * budget) / Math.max(recipe.cost, costOf(recipe)) : 0;
+  if (drawsAfter(few) + overrun >= needed) return [Math.max(drawsAfter(few), needed), few];
   // The wanted confidence is out of reach, so spend the budget where the bug is most likely to show.
   const share = yieldOf(script) / (yieldOf(script) + yieldOf(recipe));
   const scripts = scriptsFor(Math.min(Math.max(share, MIN_SHARE), 1 - MIN_SHARE));

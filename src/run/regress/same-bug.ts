@@ -2,7 +2,7 @@ import type { BlindSpotKind } from '../../../checkers/glossary/blind-spots.ts';
 import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
-import { ISOLATION, keyAfter } from '../campaign/findings/symptoms.ts';
+import { ISOLATION } from '../campaign/findings/symptoms.ts';
 import type { RunResult } from '../pool/run-task.ts';
 import { anomaliesIn, failureOf, isError, isSameFailure } from '../shrink/same-failure.ts';
 
@@ -61,20 +61,6 @@ export function hasBug({ valid, verdicts }: Outcome, { anomalies, errors }: Save
       anomalies.some((kind) => failureOf({ verdict, anomaly: { ...anomaly, kind } }).symptom === seen.symptom)
     );
   });
-}
-
-/** Whether a run only has stale data where the saved bug lost data, or the reverse. A later write makes a loss look like a stale read. */
-export function resemblesBug({ verdicts }: Outcome, { anomalies }: SavedBug): boolean {
-  const seen = anomaliesIn(verdicts);
-  return (
-    seen.length > 0 &&
-    seen.every(({ verdict, anomaly }) => {
-      const keyOf = (kind: string) =>
-        keyAfter({ key: failureOf({ verdict, anomaly: { ...anomaly, kind } }).symptom ?? kind }, true);
-      const key = keyOf(anomaly.kind);
-      return key === keyOf('lost') && anomalies.some((kind) => keyOf(kind) === key);
-    })
-  );
 }
 
 /** The blind spots of a run that had no chance to show a bug. */

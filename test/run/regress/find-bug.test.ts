@@ -167,17 +167,23 @@ test('a recipe that serves fewer operations than the bug needs is lengthened', a
   const found = await searchWith(0.4);
   expect(found.decisive?.source).toBe('recipe');
   expect(await searchWith(0.4, 4)).toEqual(found);
+  expect((await searchWith(0.98)).decisive?.source).toBe('recipe');
   expect((await searchWith(0.1)).confidence).toMatchObject({ level: 0 });
 });
 
-test('a known crash in the saved script may be the saved crash, so the pass has a blind spot', async () => {
-  const bug = { ...PAST, anomalies: ['crashed'], errors: ['crashed old words'] };
-  const found = await search(({ script }) => (script ? 'crashed' : 'valid'), { past: bug });
-  const wording = {
-    recordOf: () => expect.unreachable(),
-    style: { paint: new Chalk({ level: 0 }), width: 100 },
-  };
-  expect(caseOf('a.yaml', found, { passes: true, bug }, wording).blindSpots).toEqual([
-    expect.stringContaining('under a new name'),
-  ]);
-});
+test.each(['script', 'recipe'])(
+  'a known crash in a run of the %s may be the saved crash, so the pass has a blind spot',
+  async (source) => {
+    const bug = { ...PAST, anomalies: ['crashed'], errors: ['crashed old words'] };
+    const crashes = ({ script, seed }: TestSpec) =>
+      source === 'script' ? script : String(seed).endsWith('draw1');
+    const found = await search((spec) => (crashes(spec) ? 'crashed' : 'valid'), { past: bug });
+    const wording = {
+      recordOf: () => expect.unreachable(),
+      style: { paint: new Chalk({ level: 0 }), width: 100 },
+    };
+    expect(caseOf('a.yaml', found, { passes: true, bug }, wording).blindSpots).toEqual([
+      expect.stringContaining('under a new name'),
+    ]);
+  },
+);
