@@ -196,6 +196,8 @@ export interface Semantics {
   readonly delaysObservations: boolean;
   /** Traced programs map the real `/etc/ld.so.cache`, whose size shifts their addresses, and may be preempted in the dynamic loader. */
   readonly realLoaderCache: boolean;
+  /** In virtual time, the clients of a user's workload are deployed for its path instead of its `like`. */
+  readonly deploysWorkloadPath: boolean;
   /** Galera's clients count each deadlock error of a commit as a definite failure. */
   readonly trustsDeadlocks: boolean;
   /** Final reads that diverge are not repeated. */
@@ -287,6 +289,7 @@ export const NEWEST: Semantics = {
   killsSlowShutdowns: false,
   delaysObservations: false,
   realLoaderCache: false,
+  deploysWorkloadPath: false,
   trustsDeadlocks: false,
   readsOnce: false,
   wording: [],
@@ -406,6 +409,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     killsSlowShutdowns: true,
     delaysObservations: true,
     realLoaderCache: true,
+    deploysWorkloadPath: true,
     trustsDeadlocks: true,
     readsOnce: true,
   }),

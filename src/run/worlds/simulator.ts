@@ -56,7 +56,7 @@ export function serversOptions(
     module: moduleOf(resolved),
     isOfUser: !Object.values(registry.systems).includes(system),
     system: system.name,
-    workload: spec.workload,
+    workload: (!semanticsOf(spec).deploysWorkloadPath && resolved.workload.like) || spec.workload,
     bugs: spec.bugs,
     parameters: systemParameters,
     watchesLeaders: spec.nemeses.length > 0 || !semanticsOf(spec).unwatchedLeaders,

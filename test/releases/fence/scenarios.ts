@@ -37,6 +37,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   diverging: { command: `./diverging-server.mjs --world sim ${QUIET} --seed 1`, fences: ['readsOnce'] },
   shell: { command: `${FUNCTIONS} shell`, fences: ['ignoresShell'] },
+  like: {
+    command: `./like-server.mjs --workload ./like-server.mjs --world sim ${QUIET} --seed 1`,
+    fences: ['deploysWorkloadPath'],
+  },
   kills: { command: `${FUNCTIONS} kills`, fences: ['partialKills'] },
   details: { command: './details.test.mjs --seed 1', fences: ['omitsWatchDetails'] },
   'loop-delays': { command: './loop-delays.test.mjs --seed 1', fences: ['omitsLoopDelays'] },

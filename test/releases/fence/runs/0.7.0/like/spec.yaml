@@ -1,0 +1,23 @@
+# formatVersion: 1
+system: ./like-server.mjs
+bugs: []
+systemParameters: {}
+workload: ./like-server.mjs
+workloadParameters: {}
+nemeses: []
+nodes: 1
+concurrency: 1
+rate: 10
+timeLimit: 1s
+recovery: "0"
+settle: 100ms
+timeout: 5s
+seed: 1
+model:
+  network: fair-loss
+  nodes: crash-recovery
+  timing: asynchronous
+beyondModel: false
+failFast: false
+world: sim
+semantics: 9
