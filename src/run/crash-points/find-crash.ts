@@ -37,7 +37,10 @@ export async function findCrash(
     return run && { run, verdict: verdictOf(search) };
   }
   const { spec, point, trial } = failure;
-  const failed = point && trial?.history ? { outcome: trial.outcome, history: trial.history } : undefined;
+  const failed =
+    point && trial?.history
+      ? { outcome: trial.outcome, history: trial.history, logs: trial.logs }
+      : undefined;
   const run = await (failed ? host.confirm(failed, { spec }) : host.run(spec));
   if (run.state !== 'judged') return void host.report(run);
   const verdict = verdictOf({ ...search, failure: { ...failure, trial: run } }, failed && historyOf(failed));

@@ -23,10 +23,10 @@ export async function findRaces(
   const redactor = new Redactor(secretsOf(test.spec));
   const perform = interleavedRunsOf(test, host.signal);
   const redacted = (result: TestResult, original: Outcome) => {
-    const { history, printed, redaction } = redactResult(result, redactor);
+    const { history, printed, logs, redaction } = redactResult(result, redactor);
     const outcome = redaction!.redactOutcome(original);
     const judged = summarizeVerdicts(outcome.verdicts, history);
-    return { outcome, judged, printed, history: encodeHistory(history) };
+    return { outcome, judged, printed, logs, history: encodeHistory(history) };
   };
   let variables: TestSpec['variables'];
   const search = await searchInterleavings(redactor.restore(test.spec), {

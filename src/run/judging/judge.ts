@@ -69,8 +69,8 @@ export interface UnjudgedRun {
   /** The questions about the system's recovery that further runs must answer. */
   readonly questions?: readonly OpenQuestion[] | undefined;
   readonly cluster?: Verdict['cluster'];
-  /** The servers' recent output, if the run ended in a livelock. */
-  readonly livelockLogs?: Readonly<Record<string, string>> | undefined;
+  /** The output of a function test's hosts, or of servers in a livelock, by path below `logs/`. */
+  readonly logs?: Readonly<Record<string, string>> | undefined;
   /** The effects of the sabotage, in a mutation test. */
   readonly sabotaged?: SabotageLog | undefined;
   /** The last output of the hosts of a function test. */

@@ -109,7 +109,7 @@ export class ProgramLedger implements Monitor {
     const { cluster, ledger, world } = this;
     return {
       cluster: cluster.facts(world!.nodes.length, ledger.assertions.elections),
-      livelockLogs: cluster.livelockLogs,
+      logs: cluster.livelockLogs,
     };
   }
 

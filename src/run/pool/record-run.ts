@@ -58,8 +58,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
         : snapshotUseOf(resolved, task.isTrial === true, task.lastSeed ?? task.seeds.at(-1));
     const storesLogs = keep === 'failures' && !isMutant;
     const wantsLogs =
-      (task.bringsLogs === true || storesLogs) &&
-      (resolved.kind === 'system' ? resolved.servers : !repeatable);
+      (task.bringsLogs === true || storesLogs) && resolved.kind === 'system' && resolved.servers;
     if (wantsLogs && (snapshots === undefined || snapshots === 'none')) logs = new ReturnedLogs();
     const folder = logs?.folder ?? recorder.path;
     const performed = await performTest(resolved, {
@@ -81,8 +80,8 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const outcome = unconfirmed === undefined ? judgedOutcome : confirmedOutcome(judgedOutcome, unconfirmed);
     const { crash, isFromSnapshot } = performed;
     // Complete logs are not worth the cost of repeating a livelock.
-    const readLogs = (maxBytes?: number) => logs?.read(maxBytes) ?? performed.livelockLogs;
-    const lacksLogs = wantsLogs && logs === undefined && performed.livelockLogs === undefined;
+    const readLogs = (maxBytes?: number) => logs?.read(maxBytes) ?? performed.logs;
+    const lacksLogs = wantsLogs && logs === undefined && performed.logs === undefined;
     if ((isFromSnapshot || lacksLogs) && outcome.valid !== true && !task.isTrial)
       return await recordRun(
         seed,
@@ -118,6 +117,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
       const judged = summarizeFindings(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
       return { ...common, ...attachments, judged, run: undefined, notKept: undefined };
     }
+    if (resolved.kind === 'function') recorder.addLogs(performed.logs ?? {});
     if (!isMutant) recorder.finish(outcome, history, readLogs);
     const judged = summarizeVerdicts(outcome.verdicts, history);
     return { ...common, judged, run: recorder.run, notKept: recorder.problem };

@@ -2,8 +2,9 @@ import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { Logs, RunFolder } from '../../store/run-folder.ts';
+import { type Logs, type RunFolder, writeLogs } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
+import { withStoreErrors } from '../../store/store-error.ts';
 import { describeError, isUserError } from '../perform/describe-error.ts';
 import type { Keep } from './run-task.ts';
 
@@ -49,6 +50,11 @@ export class Recorder {
   /** Discards the recorded events, because the run starts over. */
   restart(): void {
     this.attempt(() => this.folder?.restart());
+  }
+
+  /** Adds logs that were kept in memory to a run that is being written. */
+  addLogs(logs: Logs): void {
+    this.attempt(() => this.folder && withStoreErrors(this.folder.path, () => writeLogs(this.path!, logs)));
   }
 
   finish(outcome: Outcome, history: History, readLogs?: (maxBytes: number) => Logs | undefined): void {

@@ -28,13 +28,14 @@ export function keepUnconfirmed(trial: FailedTrial, { store, keep }: SeedRuns): 
   const outcome = { ...trial.outcome, verdicts: [...trial.outcome.verdicts, UNCONFIRMED] };
   const history = historyOf(trial);
   const recorder = new Recorder(new Store(store), 'failures');
-  if (keep !== 'brought') recorder.finish(outcome, history);
+  if (keep !== 'brought') recorder.finish(outcome, history, () => trial.logs);
   return {
     state: 'judged',
     seed: outcome.spec.seed,
     outcome,
     judged: summarizeVerdicts(outcome.verdicts, history),
     history: trial.history,
+    logs: trial.logs,
     took: 0,
     run: recorder.run,
     notKept: recorder.problem,

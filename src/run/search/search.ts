@@ -11,6 +11,7 @@ export type SearchResult = RunResult & { readonly native?: NativeSummary | undef
 export interface FailedTrial {
   readonly outcome: Outcome;
   readonly history: string;
+  readonly logs?: JudgedRun['logs'];
 }
 
 /** The services of the driver for one search. The search only chooses trials, and says which of them are findings. */

@@ -21,7 +21,7 @@ const MAX_WORKERS = 4;
 const PROGRESS_INTERVAL = 30_000;
 
 export interface PerformedTest {
-  readonly performed: Pick<TestResult, 'history' | 'printed' | 'thrown'>;
+  readonly performed: Pick<TestResult, 'history' | 'printed' | 'thrown' | 'logs'>;
   readonly outcome: Outcome;
   readonly further: readonly string[];
 }
@@ -53,15 +53,20 @@ export async function driveTest(test: FunctionTest, signal?: AbortSignal): Promi
   if (first?.state === 'crashed')
     throw first.blame === 'user' ? new UsageError(first.error.split('\n')) : new Error(first.error);
   if (first?.state !== 'judged') throw new Error('the test was stopped');
-  const { outcome, history = '', printed, thrown, searched } = first;
+  const { outcome, history = '', printed, thrown, logs, searched } = first;
   const outcomes = [first, ...others].flatMap((one) => (one.state === 'judged' ? one.outcome : []));
   const further = [suggestionFor(outcome, outcomes).join('\n')].filter(Boolean);
   for (const other of others) {
     if (other.state === 'crashed') further.push(`another trial has no verdict: ${other.error}`);
     if (other.state !== 'judged') continue;
-    const { run } = await keepFailure(other.outcome, historyOf({ history: other.history! }));
+    const { run } = await keepFailure(
+      other.outcome,
+      historyOf({ history: other.history! }),
+      undefined,
+      other.logs,
+    );
     further.push(`also found ${titleOf(other.outcome)}${run ? `\n  npx momus replay ${run}` : ''}`);
   }
   for (const note of searched?.notes ?? []) announce(note);
-  return { outcome, further, performed: { history: historyOf({ history }), printed, thrown } };
+  return { outcome, further, performed: { history: historyOf({ history }), printed, thrown, logs } };
 }

@@ -83,8 +83,8 @@ export async function runAsTest(
       await context.onBlindSpot?.(escapeForOutput(blindSpotText(spot)));
     return;
   }
-  const { history, thrown } = performed;
-  const place = { replay: replayOf(spec), ...(await keepFailure(outcome, history)) };
+  const { history, thrown, logs } = performed;
+  const place = { replay: replayOf(spec), ...(await keepFailure(outcome, history, undefined, logs)) };
   const record = recordOf(outcome, summarizeVerdicts(outcome.verdicts, history), {
     momus: 'npx momus',
     ...place,

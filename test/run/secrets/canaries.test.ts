@@ -97,7 +97,12 @@ await (await fetch('http://api:3000/count?key=' + process.env.LATE_KEY)).text();
   expect(await momus('regress regressions --runs 0 --junit junit.xml --sarif out.sarif')).toMatch(
     /race.*exit 1$/s,
   );
-  for (const file of ['junit.xml', 'out.sarif', `.momus/runs/${id}/report.html`])
+  for (const file of [
+    'junit.xml',
+    'out.sarif',
+    `.momus/runs/${id}/report.html`,
+    `.momus/runs/${id}/logs/api/output.log`,
+  ])
     expect(textOf(file)).toContain('secret:API_TOKEN');
   expect(leaks()).toEqual([]);
 }, 300_000);

@@ -2,6 +2,7 @@ import type { NodeId } from '../../faults/fault.ts';
 import type { ProgramOutput } from '../../spec/outcome.ts';
 import { lastToShow } from '../../text/last-lines.ts';
 import { inSeconds, type Nanos } from '../../world/nanos.ts';
+import type { Hosts } from './hosts.ts';
 
 /** Characters of output kept per host. The buffer grows to twice this size before it is trimmed, since trimming copies it. */
 const MAX_OUTPUT_LENGTH = 1_000_000;
@@ -22,6 +23,17 @@ interface Line {
   readonly at: Nanos;
   text: string;
   isWhole: boolean;
+}
+
+/** Returns a log file for each host that has output. A long log loses its first line, which may begin within a secret. */
+export function logsOf(hosts: Pick<Hosts, 'names' | 'outputOf'>): Record<string, string> {
+  return Object.fromEntries(
+    hosts.names.flatMap((host) => {
+      const text = hosts.outputOf(host).slice(-MAX_OUTPUT_LENGTH);
+      const log = text.length < MAX_OUTPUT_LENGTH ? text : text.replace(/^.*\n?/, '');
+      return log === '' ? [] : [[`${host}/output.log`, log]];
+    }),
+  );
 }
 
 /** Collects the output of all programs, by host. */

@@ -123,6 +123,8 @@ export interface TestResult {
   readonly output: LastOutput;
   /** The output of all hosts, if it was kept. */
   readonly printed?: ProgramOutput | undefined;
+  /** The end of each host's output, by path below a stored run's `logs/`. */
+  readonly logs?: Readonly<Record<string, string>> | undefined;
   /** The violation that ended the run early. */
   readonly endedBy?: EarlyEnd | undefined;
   /** The reason why a connection was last refused, if the world knows it. */

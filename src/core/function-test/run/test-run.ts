@@ -36,7 +36,7 @@ import { drawsFrom } from './draws.ts';
 import { failedEvent, failureOf, type TestFailure, type ThrownInside, thrownInside } from './failure.ts';
 import type { Caller, Hosts } from './hosts.ts';
 import { OperationCounts } from './operation-counts.ts';
-import { Outputs } from './outputs.ts';
+import { logsOf, Outputs } from './outputs.ts';
 import { awaitPendingWork } from './pending-work.ts';
 import { recordedWhenTriggered } from './recorded-when-triggered.ts';
 import { Recording } from './recording.ts';
@@ -161,11 +161,13 @@ export class TestRun {
   private async performUnchecked(): Promise<TestResult> {
     const { hosts, recording, outputs, ledger } = this;
     let output: TestResult['output'] = {};
+    let logs: TestResult['logs'];
     let counts: TestResult['counts'] = {};
     let atReturn: AtReturn | undefined;
     try {
       await hosts.play(this.ended.then(async () => void (atReturn = await this.finishPendingWork())));
       output = atReturn?.output ?? this.lastOutput();
+      logs = logsOf(hosts);
       if (this.failure === undefined && this.misuse === undefined)
         for (const host of hosts.names) ledger.addOutput(host, hosts.outputOf(host));
     } catch (error) {
@@ -176,6 +178,7 @@ export class TestRun {
       this.lateEvents = null;
       recording.observe(error.event);
       output = this.lastOutput();
+      logs = logsOf(hosts);
     } finally {
       this.isOver = true;
       counts = await hosts.stop().catch((error) => {
@@ -218,6 +221,7 @@ export class TestRun {
       refused: hosts.hints?.whyRefused(undefined, true),
       thrown: this.thrown,
       moments: this.coverage?.moments,
+      logs,
     };
   }
 

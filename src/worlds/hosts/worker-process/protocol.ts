@@ -107,7 +107,7 @@ export interface SpecResult {
   readonly ledger?: readonly Verdict[] | undefined;
   readonly questions?: readonly OpenQuestion[] | undefined;
   readonly cluster?: Verdict['cluster'];
-  readonly livelockLogs?: Readonly<Record<string, string>> | undefined;
+  readonly logs?: Readonly<Record<string, string>> | undefined;
   readonly crash?: CrashReport | undefined;
   readonly hints?: readonly string[] | undefined;
   readonly sites?: SiteVisits | undefined;
