@@ -10,6 +10,9 @@ import { GUARANTEE_TABLE, IMPLIES, type Row, SESSION_BASED } from './table.ts';
 
 type Claims = Pick<WorkloadOptions, 'guarantees' | 'inTime'>;
 
+/** Beside an isolation level, these guarantees describe only operations on single objects. */
+const SINGLE_OBJECT: readonly Guarantee[] = ['linearizable', 'sequential', 'regular'];
+
 /**
  * Returns a workload's checkers for a system's guarantees. Each checker names the guarantees that it verifies. For a guarantee that
  * the workload cannot test, it checks the strongest implied guarantees that it can.
@@ -17,22 +20,34 @@ type Claims = Pick<WorkloadOptions, 'guarantees' | 'inTime'>;
 export function checkersFor(workload: keyof typeof GUARANTEE_TABLE, claims: Claims): Checker[] {
   const { applies, cells, coversWeaker, besides }: Row = GUARANTEE_TABLE[workload];
   const testable = Object.keys(cells) as Guarantee[];
-  const wanted = declaredIn(claims).flatMap((name) =>
+  const guarantees = guaranteesFor(workload, claims.guarantees);
+  const wanted = declaredIn({ ...claims, guarantees }).flatMap((name) =>
     strongest(testable.filter((other) => impliedBy(name).has(other))),
   );
   const candidates = testable.filter((name) => wanted.includes(name));
   const used = coversWeaker ? strongest(candidates) : candidates;
   const checkers = used.flatMap((name) => {
-    const guarantees = [
+    const verified = [
       ...applies.filter((other) => impliedBy(name).has(other)),
       ...(name === 'eventual' ? ['convergence'] : []),
     ];
     return cells[name]!(claims).map((checker) => ({
       ...(isSessionBased(name) ? onOwnNodes(checker) : checker),
-      guarantees,
+      guarantees: verified,
     }));
   });
   return [...checkers, ...(besides?.(used) ?? [])];
+}
+
+/**
+ * Returns the declared guarantees that bind a workload. A system with linearizable keys and snapshot isolation does not claim strict
+ * serializability, so its transactions are checked only against the isolation level.
+ */
+export function guaranteesFor(workload: string, declared: readonly Guarantee[]): readonly Guarantee[] {
+  const isolationLevels = impliedBy('serializable');
+  return appliesTo(workload, 'serializable') && declared.some((name) => isolationLevels.has(name))
+    ? declared.filter((name) => !SINGLE_OBJECT.includes(name))
+    : declared;
 }
 
 /** Whether a guarantee applies to the operations of a workload in the table. */

@@ -1,6 +1,6 @@
 import { blindSpot, blindSpotsIn, blindSpotVerdictFields } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../../../checkers/checker.ts';
-import { appliesTo } from '../../../workloads/guarantees/checkers-for.ts';
+import { appliesTo, guaranteesFor } from '../../../workloads/guarantees/checkers-for.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { LIVENESS, promisesInTime } from '../../core/world/liveness.ts';
@@ -18,7 +18,8 @@ export function withCheckedGuarantees(
   ledger: readonly Verdict[] = [],
 ): readonly Verdict[] {
   const verdictsOn = (name: string) => verdicts.filter((_, i) => checkers[i]?.guarantees?.includes(name));
-  const all = [...new Set([...workloadOptions.guarantees, ...liveness.map(({ property }) => property)])];
+  const properties = liveness.map(({ property }) => property);
+  const all = [...new Set([...workloadOptions.guarantees, ...properties])];
   // Nothing is known about the checkers of a user's workload, unless it says what they check.
   const declared =
     isPath(workload.name) && !workload.checks ? all.filter((name) => verdictsOn(name).length > 0) : all;
@@ -26,7 +27,7 @@ export function withCheckedGuarantees(
   const guarantees = Object.fromEntries(
     declared.map((name) => [name, isDecided(verdictsOn(name)) && !isDoubted(name)]),
   );
-  const spots = declared
+  const spots = [...new Set([...guaranteesFor(workload.name, workloadOptions.guarantees), ...properties])]
     .filter((name) => appliesTo(workload.name, name) && verdictsOn(name).length === 0)
     .map((name) =>
       blindSpot(
