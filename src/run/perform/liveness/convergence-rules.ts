@@ -2,7 +2,7 @@ import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { runChecker } from '../../../../checkers/compose.ts';
 import { MAY_HAVE_DIVERGED } from '../../../../checkers/sets/set-full.ts';
 import type { History } from '../../../../histories/history.ts';
-import { claimsConvergence } from '../../../../workloads/guarantees/checkers-for.ts';
+import { claimsConvergence, guaranteesFor } from '../../../../workloads/guarantees/checkers-for.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
@@ -22,7 +22,8 @@ export function convergenceBound(
   { spec, system, workload, workloadOptions, liveness }: SystemTest,
   defaultBound: (waited: Nanos) => Nanos,
 ): ((waited: Nanos) => Nanos) | undefined {
-  if (semanticsOf(spec).readsOnce || claimsLinearizability(workloadOptions.guarantees)) return undefined;
+  const guarantees = guaranteesFor(workload.like ?? workload.name, workloadOptions.guarantees);
+  if (semanticsOf(spec).readsOnce || claimsLinearizability(guarantees)) return undefined;
   if (spec.nodes === 1 && !claimsConvergence(workloadOptions)) return undefined;
   // Maelstrom's workloads define their own deadline, which is the settle time.
   if (system.name === 'maelstrom') return undefined;
