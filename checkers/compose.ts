@@ -8,6 +8,7 @@ import { formatValue, list } from './history/describe.ts';
 import type { Part } from './history/phrase.ts';
 import { judgedWithoutRequests } from './history/without-requests.ts';
 import { checkDespiteMalformedResults } from './malformed-results.ts';
+import { transactionModelsOf } from './suited/transaction-models.ts';
 
 /**
  * Combines results: false if any is false, otherwise `unknown` if any is, otherwise true (also for an empty
@@ -35,7 +36,7 @@ function verdictOf(checker: Checker, history: History, options: CheckOptions): V
   const unhandled = unhandledFunctions(checker, history);
   if (unhandled.length > 0) {
     const [expected, actual] = [checker.looksAt!, unhandled].map((names) => list(names.map(formatValue)));
-    const reason = `${checker.name} looks at ${expected}, but the clients did only ${actual}`;
+    const reason = `${checker.name} looks at ${expected}, but the clients did only ${actual}${unhandled.includes('txn') ? modelAdvice(checker) : ''}`;
     return { ...undecided(checker, reason), code: 'unchecked-operations' };
   }
   try {
@@ -47,6 +48,11 @@ function verdictOf(checker: Checker, history: History, options: CheckOptions): V
       ...(error instanceof Error ? { details: { stack: error.stack } } : {}),
     };
   }
+}
+
+function modelAdvice({ name }: Checker): string {
+  const [model = 'serializable'] = transactionModelsOf(name);
+  return `; transactions need a model: declare it as a guarantee, or use momus check --model ${model} or serializable({ model: '${model}' })`;
 }
 
 /** Adds a blind spot to a passing verdict that compared nothing, unless the checker already reported a blind spot. */

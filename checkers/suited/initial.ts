@@ -116,5 +116,11 @@ export function linearizableFrom(model: ModelName, values: InitialValues): Check
   const { initial = null, initialKeys } = values;
   if (initialKeys !== undefined && model !== 'multi-register') return undefined;
   if (model === 'set' && !isEmpty(initial)) return forCollections(() => linearizable({ model }))(values);
-  return initial === null || SUPPORTS[model](initial) ? linearizable({ model, ...values }) : undefined;
+  return supportsInitial(model, values) ? linearizable({ model, ...values }) : undefined;
+}
+
+/** Whether a model can start with these initial values. */
+export function supportsInitial(model: ModelName, { initial = null, initialKeys }: InitialValues): boolean {
+  if (initialKeys !== undefined && model !== 'multi-register') return false;
+  return initial === null || SUPPORTS[model](initial);
 }

@@ -117,3 +117,39 @@ test('diverged final reads are a blind spot of a model that allows them', async 
   expect(await checked(history('1'), '--checker', 'causal', '--strict')).toEqual([0]);
   expect(await checked(history('2'), '--checker', 'causal', '--strict')).toEqual([2]);
 });
+
+test.each([
+  'read-your-writes',
+  'session-guarantees',
+  'causal',
+  'PRAM',
+  'sequential',
+  'linearizable',
+  'strict-serializable',
+])('--checker %s selects its model for transactions', async (checker) => {
+  const history = (list: string): Call[] => [APPEND, [0, 'txn', '[[:r 0 nil]]', `[[:r 0 ${list}]]`]];
+  expect(await checked(history('[1]'), '--checker', checker)).toEqual([0]);
+  const [code, ...kinds] = await checked(history('[]'), '--checker', checker);
+  expect([code, kinds]).toEqual([1, expect.arrayContaining(['read-your-writes-violation'])]);
+});
+
+test('--model causal checks registers like the declared guarantee, and --checker causal checks CC', async () => {
+  const history: Call[] = [
+    [0, 'write', '1'],
+    [1, 'write', '2'],
+    [0, 'read', 'nil', '2'],
+    [1, 'read', 'nil', '1'],
+  ];
+  expect(await checked(history, '--model', 'causal')).toEqual([1, 'CyclicCF']);
+  expect(await checked(history, '--checker', 'causal')).toEqual([0]);
+});
+
+test.each([[[]], [['--model', 'queue']]])('--checker sequential checks a queue, with %j', async (flags) => {
+  const history = (process: number): Call[] => [
+    [0, 'enqueue', '1'],
+    [process, 'enqueue', '2'],
+    [2, 'dequeue', 'nil', '2'],
+  ];
+  expect(await checked(history(1), '--checker', 'sequential', ...flags)).toEqual([0]);
+  expect(await checked(history(0), '--checker', 'sequential', ...flags)).toEqual([1, 'nonsequential']);
+});

@@ -5,17 +5,20 @@ import { CATALOGUE } from '../../../../checkers/catalogue.ts';
 import type { Checker } from '../../../../checkers/checker.ts';
 import { list } from '../../../../checkers/history/describe.ts';
 import { MODEL_NAMES, type ModelName } from '../../../../checkers/linearizable/models/named.ts';
+import { sequential } from '../../../../checkers/sequential/sequential.ts';
 import { sqlTransactions } from '../../../../checkers/sql/sql.ts';
 import { SQL_MICROS } from '../../../../checkers/sql/steps.ts';
-import { linearizableFrom, WITH_INITIAL } from '../../../../checkers/suited/initial.ts';
+import { linearizableFrom, supportsInitial, WITH_INITIAL } from '../../../../checkers/suited/initial.ts';
+import {
+  objectCheckerOf,
+  TRANSACTION_MODEL_NAMES,
+  transactionModelsOf,
+} from '../../../../checkers/suited/transaction-models.ts';
+import { only } from '../../../../checkers/suited/vocabulary.ts';
 import { inWords, suitedModel, suitedTo, vocabularyOf } from '../../../../checkers/suited.ts';
 import type { InitialValues } from '../../../../checkers/transactions/input/initial-values.ts';
 import { listAppend } from '../../../../checkers/transactions/list-append.ts';
-import {
-  CONSISTENCY_MODELS,
-  type ConsistencyModel,
-  MODEL_ALIASES,
-} from '../../../../checkers/transactions/models.ts';
+import { type ConsistencyModel, MODEL_ALIASES } from '../../../../checkers/transactions/models.ts';
 import { rwRegister } from '../../../../checkers/transactions/rw-register.ts';
 import { serializable } from '../../../../checkers/transactions/serializable.ts';
 import type { History } from '../../../../histories/history.ts';
@@ -37,7 +40,7 @@ export interface Chosen {
 export type CheckerChooser = (history: History, file: string) => Chosen;
 
 const LINEARIZABLE = 'linearizable';
-const CONSISTENCY = [...CONSISTENCY_MODELS, ...Object.keys(MODEL_ALIASES)];
+const SEQUENTIAL = 'sequential';
 
 /** The transaction checkers that take a consistency model. */
 const TRANSACTION_CHECKERS: Readonly<
@@ -46,28 +49,62 @@ const TRANSACTION_CHECKERS: Readonly<
 
 /** Parses the flags that select checkers. Throws a `UsageError` for invalid values and conflicting flags. */
 export function checkerChooser({ checker, model, initial, initialKeys }: CheckFlags): CheckerChooser {
-  const name =
-    checker === undefined ? undefined : choose(checker.toLowerCase(), Object.keys(CATALOGUE), '--checker');
   const initialValues: InitialValues = {
     ...(initial === undefined ? {} : { initial: readJson('--initial', initial) }),
     ...(initialKeys === undefined ? {} : { initialKeys: readKeys(initialKeys) }),
   };
-  if (model !== undefined) {
-    const requested = checkerForModel(name, model, initialValues);
-    const maySwitchToSql = name === undefined && !isObjectModel(model);
-    return (history) => {
-      const micros = maySwitchToSql ? vocabularyOf(history).micros : undefined;
-      const isSql = SQL_MICROS.some((f) => micros?.has(f));
-      return { checkers: [isSql ? checkerForModel('sql', model, initialValues) : requested] };
-    };
-  }
-  if (name === LINEARIZABLE) return (history, file) => inferLinearizable(history, file, initialValues);
-  const hasInitial = Object.keys(initialValues).length > 0;
-  if (name === undefined)
+  if (checker === undefined) {
+    if (model !== undefined) return chooserForModel(model, initialValues);
+    const hasInitial = Object.keys(initialValues).length > 0;
     return (history, file) => inferCheckers(history, file, hasInitial ? initialValues : undefined);
+  }
+  if (
+    model === undefined &&
+    TRANSACTION_MODEL_NAMES.includes(checker) &&
+    !own(CATALOGUE, checker.toLowerCase())
+  )
+    return chooserForModel(checker, initialValues);
+  const name = choose(checker.toLowerCase(), Object.keys(CATALOGUE), '--checker');
+  if (model === undefined) return chooserForChecker(name, initialValues);
+  const requested = checkerForModel(name, model, initialValues);
+  return () => ({ checkers: [requested] });
+}
+
+/** For `--model` alone. The history decides between the checkers of SQL, of other transactions, and of single operations. */
+function chooserForModel(model: string, initialValues: InitialValues): CheckerChooser {
+  const requested = checkerForModel(undefined, model, initialValues);
+  if (isObjectModel(model)) return () => ({ checkers: [requested] });
+  const counterpart = objectCheckerOf(consistencyModel(model));
+  return (history, file) => {
+    const { functions, micros } = vocabularyOf(history);
+    if (counterpart !== undefined && functions.size > 0 && !functions.has('txn'))
+      return chooserForChecker(counterpart, initialValues)(history, file);
+    const isSql = SQL_MICROS.some((f) => micros.has(f));
+    return { checkers: [isSql ? checkerForModel('sql', model, initialValues) : requested] };
+  };
+}
+
+/** For `--checker` alone. If the checker needs a model for this history, the history selects it. */
+function chooserForChecker(name: string, initialValues: InitialValues): CheckerChooser {
+  const hasInitial = name !== LINEARIZABLE && Object.keys(initialValues).length > 0;
   const requested = hasInitial ? own(WITH_INITIAL, name)?.(initialValues) : CATALOGUE[name]!.create();
   if (requested === undefined) throw unsupportedInitialValues(`--checker ${name}`, initialValues);
-  return () => ({ checkers: [requested] });
+  const models = transactionModelsOf(name);
+  if (models.length === 0) return () => ({ checkers: [requested] });
+  return (history, file) => {
+    const vocabulary = vocabularyOf(history);
+    const object = suitedModel(vocabulary);
+    if (only('txn')(vocabulary) && (name !== LINEARIZABLE || object === undefined))
+      return {
+        checkers: models.flatMap((model) => chooserForModel(model, initialValues)(history, file).checkers),
+        takenFor: `transactions, with --model ${list(models)}`,
+      };
+    if (name === LINEARIZABLE) return inferLinearizable(history, file, initialValues);
+    const needsModel = object === 'counter' || !only(...(requested.looksAt ?? []))(vocabulary);
+    return name === SEQUENTIAL && object !== undefined && needsModel
+      ? { checkers: [sequentialWith(object, initialValues)], takenFor: inWords(object) }
+      : { checkers: [requested] };
+  };
 }
 
 /** Creates the error for initial values that a checker would ignore. */
@@ -87,6 +124,11 @@ function linearizableWith(model: ModelName, initialValues: InitialValues): Check
   return checker;
 }
 
+function sequentialWith(model: ModelName, initialValues: InitialValues): Checker {
+  if (!supportsInitial(model, initialValues)) throw unsupportedInitialValues(inWords(model), initialValues);
+  return sequential({ ...initialValues, model });
+}
+
 /** Creates the checker for `--model`: linearizability for a data type (`queue`), or a transaction checker (`snapshot-isolation`). */
 function checkerForModel(checker: string | undefined, model: string, initialValues: InitialValues): Checker {
   const transactions = checker === undefined ? undefined : TRANSACTION_CHECKERS[checker];
@@ -94,17 +136,18 @@ function checkerForModel(checker: string | undefined, model: string, initialValu
     const create = Object.keys(initialValues).length > 0 ? own(WITH_INITIAL, checker!) : transactions;
     const created = create?.({
       ...initialValues,
-      model: consistencyModel(choose(model, CONSISTENCY, '--model')),
+      model: consistencyModel(choose(model, TRANSACTION_MODEL_NAMES, '--model')),
     });
     if (created === undefined) throw unsupportedInitialValues(`--checker ${checker}`, initialValues);
     return created;
   }
+  if (checker === SEQUENTIAL) return sequentialWith(choose(model, MODEL_NAMES, '--model'), initialValues);
   if (checker !== undefined && checker !== LINEARIZABLE)
     throw new UsageError(
-      `--checker ${checker} takes no --model; only these checkers do: ${list([LINEARIZABLE, ...Object.keys(TRANSACTION_CHECKERS)])}`,
+      `--checker ${checker} takes no --model; only these checkers do: ${list([LINEARIZABLE, SEQUENTIAL, ...Object.keys(TRANSACTION_CHECKERS)])}`,
     );
   if (isObjectModel(model)) return linearizableWith(model, initialValues);
-  const modelNames = checker === LINEARIZABLE ? MODEL_NAMES : [...MODEL_NAMES, ...CONSISTENCY];
+  const modelNames = checker === LINEARIZABLE ? MODEL_NAMES : [...MODEL_NAMES, ...TRANSACTION_MODEL_NAMES];
   return serializable({ ...initialValues, model: consistencyModel(choose(model, modelNames, '--model')) });
 }
 

@@ -33,7 +33,13 @@ function permitsDivergence({ valid, compared, vacuous }: Verdict, history: Histo
   );
 }
 
-function hintOf({ checker, anomalies }: Verdict, history: History, flags: CheckFlags): string | undefined {
+function hintOf(
+  { checker, valid, anomalies }: Verdict,
+  history: History,
+  flags: CheckFlags,
+): string | undefined {
+  if (checker === 'causal' && valid === true && history.fCode('add') < 0)
+    return 'this checker lets clients disagree on the order of concurrent writes; --model causal checks the guarantee causal, which does not';
   const kinds = anomalies.map(({ kind }) => kind);
   if (checker === 'lock' && kinds.includes('mutual-exclusion') && history.fCode('write') < 0)
     return 'if it is a semaphore, specify its number of permits: --model semaphore --initial 2';
