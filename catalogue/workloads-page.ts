@@ -66,6 +66,7 @@ function guaranteeTable(workloads: readonly (keyof typeof GUARANTEE_TABLE)[]): s
   const rows = (Object.keys(GUARANTEES) as Guarantee[]).flatMap((guarantee) => {
     const cells = workloads.map((workload) => {
       if (!appliesTo(workload, guarantee)) return '';
+      if (guarantee === 'sessions-across-nodes') return 'moves the clients';
       const checkers = checkersFor(workload, { guarantees: [guarantee], inTime: [] }).filter(
         ({ guarantees }) => guarantees?.includes(guarantee),
       );

@@ -10,6 +10,8 @@ import { GUARANTEE_TABLE, IMPLIES, type Row, SESSION_BASED } from './table.ts';
 
 type Claims = Pick<WorkloadOptions, 'guarantees' | 'inTime'>;
 
+export const ACROSS_NODES = 'sessions-across-nodes' satisfies Guarantee;
+
 /** Beside an isolation level, these guarantees describe only operations on single objects. */
 const SINGLE_OBJECT: readonly Guarantee[] = ['linearizable', 'sequential', 'regular'];
 
@@ -26,13 +28,15 @@ export function checkersFor(workload: keyof typeof GUARANTEE_TABLE, claims: Clai
   );
   const candidates = testable.filter((name) => wanted.includes(name));
   const used = coversWeaker ? strongest(candidates) : candidates;
+  const moves = guarantees.includes(ACROSS_NODES) && appliesTo(workload, ACROSS_NODES);
   const checkers = used.flatMap((name) => {
     const verified = [
       ...applies.filter((other) => impliedBy(name).has(other)),
       ...(name === 'eventual' ? ['convergence'] : []),
+      ...(moves && [...impliedBy(name)].some(isSessionBased) ? [ACROSS_NODES] : []),
     ];
     return cells[name]!(claims).map((checker) => ({
-      ...(isSessionBased(name) ? onOwnNodes(checker) : checker),
+      ...(isSessionBased(name) && !moves ? onOwnNodes(checker) : checker),
       guarantees: verified,
     }));
   });
@@ -53,7 +57,9 @@ export function guaranteesFor(workload: string, declared: readonly Guarantee[]):
 /** Whether a guarantee applies to the operations of a workload in the table. */
 export function appliesTo(workload: string, guarantee: string): boolean {
   const name = guarantee === 'convergence' ? 'eventual' : guarantee;
-  return own<Row>(GUARANTEE_TABLE, workload)?.applies.some((other) => other === name) ?? false;
+  const row = own<Row>(GUARANTEE_TABLE, workload);
+  if (name === ACROSS_NODES) return SESSION_BASED.some((other) => row?.cells[other] !== undefined);
+  return row?.applies.some((other) => other === name) ?? false;
 }
 
 /** Whether the system claims that its replicas converge. */
@@ -75,7 +81,7 @@ function declaredIn(claims: Claims): readonly Guarantee[] {
 }
 
 /** A guarantee, and all guarantees that follow from it. */
-function impliedBy(guarantee: Guarantee): ReadonlySet<Guarantee> {
+export function impliedBy(guarantee: Guarantee): ReadonlySet<Guarantee> {
   const implied = new Set([guarantee]);
   for (const name of implied) for (const weaker of IMPLIES[name] ?? []) implied.add(weaker);
   return implied;

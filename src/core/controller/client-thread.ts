@@ -1,4 +1,5 @@
 import type { NodeId } from '../faults/fault.ts';
+import type { Planned } from '../generator/generator.ts';
 import type { Client, Completion, Invocation } from '../world/client.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { Cancel, World } from '../world/world.ts';
@@ -14,6 +15,14 @@ interface Attempt {
   /** Whether the system may have received the operation. */
   sent: boolean;
   cancelTimeout: Cancel;
+}
+
+/** The state that the successive clients of one process share, if sessions move. */
+interface Session {
+  /** The node that it is confined to, if any. */
+  readonly node: NodeId | undefined;
+  token: unknown;
+  clients: number;
 }
 
 /** Receives the errors of `open` and `close`, which the history does not record. */
@@ -43,6 +52,7 @@ export class ClientThread {
   private client: Client | null = null;
   private clientNode: NodeId | null = null;
   private attempt: Attempt | null = null;
+  private session: Session | undefined;
 
   constructor(
     world: World,
@@ -54,6 +64,27 @@ export class ClientThread {
     this.process = thread;
     this.concurrency = concurrency;
     this.timeout = timeout;
+  }
+
+  /**
+   * Returns the invocation of an operation, with its session's token if sessions move. Checkers identify sessions by process, so an
+   * operation outside the current session starts a new process.
+   */
+  prepare(op: Planned, node: NodeId): Invocation {
+    if (op.sessionScope === undefined) return op;
+    const { sessionScope, ...invocation } = op;
+    const onlyNode = sessionScope === 'node' ? node : undefined;
+    if (this.session !== undefined && this.session.node !== onlyNode) {
+      this.disconnect();
+      this.retire();
+    }
+    this.session ??= { node: onlyNode, token: null, clients: 0 };
+    return { ...invocation, session: structuredClone(this.session.token) };
+  }
+
+  /** Keeps a copy of a token for the session's next operation. */
+  keepToken(token: unknown): void {
+    if (this.session !== undefined && token != null) this.session.token = structuredClone(token);
   }
 
   /** Performs an operation on a node. Calls `complete` asynchronously, at the latest when the timeout expires. */
@@ -88,7 +119,8 @@ export class ClientThread {
   /** Creates the client of the current process. Nothing has been sent yet, so an error here is a bug in the client. */
   private createClient(): Client {
     try {
-      return this.world.client(this.process);
+      // With one random stream per process, each client of a session would repeat its predecessor's request IDs.
+      return this.world.client(this.process, this.session && `${this.process}/${this.session.clients++}`);
     } catch (error) {
       this.onMistake(error, { surely: true });
       throw error;
@@ -98,6 +130,7 @@ export class ClientThread {
   /** Moves on to a new process after an `info` outcome, since the old process's operation may still take effect. */
   retire(): void {
     this.process += this.concurrency;
+    this.session = undefined;
   }
 
   /** Abandons the operation in flight, without an outcome, and closes the connection. */

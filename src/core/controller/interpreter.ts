@@ -11,7 +11,7 @@ import type { Nanos } from '../world/nanos.ts';
 import type { RandomStream } from '../world/random.ts';
 import { type Cancel, isSimulated, type Observation, type World } from '../world/world.ts';
 import { ClientThread, type ClientThreadOptions } from './client-thread.ts';
-import { invocationValue, outcomeOf } from './outcome.ts';
+import { invocationValue, outcomeOf, tokenOf } from './outcome.ts';
 import { errorMessage, settle } from './settle.ts';
 
 /** The `f` of the nemesis operation that undoes every fault. All other values of `f` are fault kinds. */
@@ -234,10 +234,17 @@ export class Interpreter {
     }
     const node = op.node ?? this.world.nodes[thread % this.world.nodes.length]!;
     const client = this.clients[thread]!;
+    const invocation = client.prepare(op, node);
     const origin = { f: op.f, key: op.key, process: client.process, node };
     this.record(op, node, { type: 'invoke', value: invocationValue(op.value, origin) });
     if (this.stopping) return;
-    client.perform(op, node, (completion) => this.complete(op, node, () => outcomeOf(completion, origin)));
+    client.perform(invocation, node, (completion) =>
+      this.complete(op, node, () => {
+        const outcome = outcomeOf(completion, origin);
+        if (op.sessionScope !== undefined) client.keepToken(tokenOf(outcome, origin));
+        return outcome;
+      }),
+    );
   }
 
   private inject(op: Planned): void {

@@ -36,12 +36,22 @@ export function outcomeOf(completion: Completion, origin: Origin): Completion {
   return { ...completion, value: plain, error: error === undefined ? undefined : errorMessage(error) };
 }
 
-function toPlain(value: unknown, origin: Origin, verb: string): unknown {
+/** Converts the session token of a completion to plain data. Throws a `UsageError` if that is impossible. */
+export function tokenOf({ session }: Completion, origin: Origin): unknown {
+  return toPlain(session, origin, 'was answered', 'a session token that cannot be passed to another client');
+}
+
+function toPlain(
+  value: unknown,
+  origin: Origin,
+  verb: string,
+  what = 'a value that cannot be stored in a history',
+): unknown {
   try {
     return plainValue(value, MAX_STRING_LENGTH);
   } catch (error) {
     if (!(error instanceof NotPlain)) throw error;
-    const problem = `${describeOperation(origin)} ${verb} with a value that cannot be stored in a history: ${error.message}`;
+    const problem = `${describeOperation(origin)} ${verb} with ${what}: ${error.message}`;
     throw new UsageError(`${problem}; make it plain JSON data`, { cause: error });
   }
 }

@@ -31,6 +31,8 @@ export interface Planned extends Invocation {
   readonly thread: Thread;
   /** Overrides the node that the thread is bound to. */
   readonly node?: NodeId | undefined;
+  /** Set by Momus if sessions move: whether the operation's session spans the cluster, or ends when its thread changes nodes. */
+  readonly sessionScope?: 'cluster' | 'node' | undefined;
 }
 
 /** The generator has no operation yet: ask again after the next event, or at `until` if that is earlier. */

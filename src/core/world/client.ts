@@ -9,6 +9,8 @@ export interface Invocation {
   readonly value: unknown;
   /** The key that the operation acts on, if there are several independent objects. */
   readonly key?: Key | undefined;
+  /** With the guarantee `sessions-across-nodes`: the last session token that this process returned, or null at first. */
+  readonly session?: unknown;
 }
 
 /** Outcome of an operation; `value` defaults to the invocation's. */
@@ -23,6 +25,8 @@ export interface Completion {
   readonly error?: string | undefined;
   /** The node that responded, if it is not the node that the client was opened for. */
   readonly node?: NodeId | undefined;
+  /** With the guarantee `sessions-across-nodes`: a new session token, as JSON data. Null keeps the previous token. */
+  readonly session?: unknown;
 }
 
 /** One process's connection to the system under test. */

@@ -12,11 +12,14 @@ export const GUARANTEES = {
   sequential:
     "all operations take effect in one order that keeps each client's own order, but reads may be stale",
   regular: 'a read returns the last write that completed before the read began, or a concurrent write',
-  causal: 'a client that sees a write also sees every write that causally precedes it',
+  causal:
+    'a client that sees a write also sees every write that causally precedes it, and all clients agree on one order of the writes',
   'read-your-writes': 'a client sees its own earlier writes',
   'monotonic-reads': 'once a client has seen a write, its later reads see it too',
   'monotonic-writes': 'a client that sees a write also sees the earlier writes of its writer',
   'writes-follow-reads': 'a client that sees a write also sees the writes that its writer had read',
+  'sessions-across-nodes':
+    'the declared session guarantees, or causal or sequential consistency, also hold for a client that changes nodes',
   eventual: 'once updates and faults have ended, all replicas converge and hold every acknowledged update',
   'strong-eventual':
     'replicas that have received the same updates have the same state, and each update reaches every replica',

@@ -123,8 +123,8 @@ export interface World {
   events?(): number;
   /** Calls `wake` once `delay` has passed. */
   after(delay: Nanos, wake: () => void): Cancel;
-  /** A new, unopened client for a process. */
-  client(process: number): Client;
+  /** A new, unopened client for a process. `stream` names the client's random stream; by default, the process number does. */
+  client(process: number, stream?: string): Client;
   /** The nodes that currently consider themselves leader or primary. Empty if the system has none or does not report them. */
   primaries(): readonly NodeId[];
   /** Injects a fault. The result becomes the value of its completion in the history. `onStrike` is called when a fault that waits for an event strikes. */

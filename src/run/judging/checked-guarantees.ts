@@ -1,6 +1,8 @@
 import { blindSpot, blindSpotsIn, blindSpotVerdictFields } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../../../checkers/checker.ts';
-import { appliesTo, guaranteesFor } from '../../../workloads/guarantees/checkers-for.ts';
+import type { History } from '../../../histories/history.ts';
+import { ACROSS_NODES, appliesTo, guaranteesFor } from '../../../workloads/guarantees/checkers-for.ts';
+import { hasMovedSession } from '../../../workloads/guarantees/moving-sessions.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { LIVENESS, promisesInTime } from '../../core/world/liveness.ts';
@@ -13,6 +15,7 @@ import { isPath } from '../user-files/user-module.ts';
  */
 export function withCheckedGuarantees(
   { system, workload, workloadOptions, liveness }: SystemTest,
+  history: History,
   checkers: readonly Checker[],
   verdicts: readonly Verdict[],
   ledger: readonly Verdict[] = [],
@@ -23,7 +26,9 @@ export function withCheckedGuarantees(
   // Nothing is known about the checkers of a user's workload, unless it says what they check.
   const declared =
     isPath(workload.name) && !workload.checks ? all.filter((name) => verdictsOn(name).length > 0) : all;
-  const isDoubted = (name: string) => ledger.some(({ guarantees }) => guarantees?.[name] === false);
+  const lacksMoves = verdictsOn(ACROSS_NODES).length > 0 && !hasMovedSession(history);
+  const isDoubted = (name: string) =>
+    (name === ACROSS_NODES && lacksMoves) || ledger.some(({ guarantees }) => guarantees?.[name] === false);
   const guarantees = Object.fromEntries(
     declared.map((name) => [name, isDecided(verdictsOn(name)) && !isDoubted(name)]),
   );
@@ -32,8 +37,14 @@ export function withCheckedGuarantees(
     .map((name) =>
       blindSpot(
         `unchecked-guarantee:${name}`,
-        `the system declares ${name}, which the workload ${workload.name} cannot test`,
+        name === ACROSS_NODES
+          ? `the system declares ${name}, but no guarantee about sessions that the workload ${workload.name} can test, such as causal`
+          : `the system declares ${name}, which the workload ${workload.name} cannot test`,
       ),
+    );
+  if (lacksMoves && workloadOptions.nodes.length > 1)
+    spots.push(
+      blindSpot(`unchecked-guarantee:${ACROSS_NODES}`, 'no session had successful operations on two nodes'),
     );
   return verdicts.map((verdict) => {
     if (verdict.checker !== 'evidence') return verdict;

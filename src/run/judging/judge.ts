@@ -162,7 +162,7 @@ export function outcomeOf(
 ): Outcome {
   const { workload, workloadOptions, spec } = resolved;
   const decided = withoutLateReplicas(judged, spec, history);
-  const checked = withCheckedGuarantees(resolved, checkersOf(resolved), decided, ledger);
+  const checked = withCheckedGuarantees(resolved, history, checkersOf(resolved), decided, ledger);
   const checkerVerdicts = isPath(spec.system)
     ? withResultShapeCheck(checked, workload.checkers(workloadOptions).length, spec.workload, history)
     : checked;

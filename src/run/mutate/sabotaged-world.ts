@@ -16,7 +16,8 @@ export function sabotagedWorld(
     await world.start();
     for (const node of world.nodes) saboteur.onReady(node, world.disks);
   };
-  const client = (process: number) => sabotagedClient(world.client(process), world, saboteur);
+  const client = (process: number, stream?: string) =>
+    sabotagedClient(world.client(process, stream), world, saboteur);
   return { world: { ...world, start, client }, saboteur };
 }
 

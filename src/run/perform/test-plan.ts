@@ -2,6 +2,7 @@ import { aimedFaults, canSteer } from '../../../nemeses/assemble.ts';
 import type { NemesisOptions } from '../../../nemeses/nemesis.ts';
 import { duringBursts } from '../../../nemeses/shared/during-bursts.ts';
 import { countingChanges } from '../../../nemeses/shared/progress.ts';
+import { movingSessions } from '../../../workloads/guarantees/moving-sessions.ts';
 import { guessTraits, showsProgress } from '../../../workloads/operations/traits.ts';
 import type { TestPlan } from '../../core/controller/run-test.ts';
 import { type Steerer, steererOf } from '../../core/controller/steering/steerer.ts';
@@ -52,6 +53,7 @@ export function planFor(
     continuedLater(resolved, scripted, liveness?.state),
     semanticsOf(spec).guessesChanges ? (f) => !guessTraits(f).readOnly : showsProgress(spec.workload),
   );
+  const moving = movingSessions(workload, workloadOptions);
   const load = new LoadControl();
   const bound = (waited: Nanos) => liveness?.bound.convergenceLimit(waited) ?? 0;
   const newFinale = () =>
@@ -72,9 +74,12 @@ export function planFor(
     settle,
     timeout,
     steerer,
-    workload: clients.workload,
+    workload: moving?.workload(clients.workload, random.fork('sessions')) ?? clients.workload,
     finale: retriesFinale ? withFinalRetries(newFinale, backlog, liveness) : newFinale(),
-    aroundFinale: (finale) => withConvergingReads(resolved, finale, bound),
+    aroundFinale(finale) {
+      const reads = withConvergingReads(resolved, finale, bound);
+      return moving?.finale(reads) ?? reads;
+    },
     nemesis:
       script === undefined
         ? drawnFaults(resolved, world, random.fork('nemeses'), steerer, {

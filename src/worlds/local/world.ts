@@ -28,12 +28,12 @@ export async function linuxWorld(options: LinuxOptions): Promise<World> {
     {
       kind: 'linux',
       can: (fault) => faultSupport(fault, clocks, options),
-      client: (process) =>
+      client: (process, stream) =>
         deployment.newClient({
           process,
           nodes: run.cluster.nodes,
           timeout,
-          random: random.fork(`client/${process}`),
+          random: random.fork(`client/${stream ?? process}`),
         }),
       inject: (fault) => inject(run, fault),
       healAll: () => healAll(run),

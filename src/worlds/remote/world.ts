@@ -53,12 +53,12 @@ export async function remoteWorld(options: RemoteOptions): Promise<World> {
       kind: 'running',
       can: (fault) => faultSupport(fault, hosts, deployment),
       canShape: (policy) => hosts.canShape(policy),
-      client: (process) =>
+      client: (process, stream) =>
         deployment.newClient({
           process,
           nodes: run.cluster.nodes,
           timeout,
-          random: random.fork(`client/${process}`),
+          random: random.fork(`client/${stream ?? process}`),
         }),
       inject: (fault) => inject(run, fault),
       healAll: () => healAll(run),

@@ -29,7 +29,7 @@ interface Entry {
 }
 
 export class Session {
-  readonly node: string;
+  node: string;
   readonly required = new Set<Entry>();
   readonly wrote: Entry[] = [];
   readonly read = new Set<Entry>();

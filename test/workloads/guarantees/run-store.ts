@@ -105,17 +105,20 @@ export interface Store extends Partial<System['guarantees']> {
   readonly functions: readonly string[];
   readonly level: Level;
   readonly handler?: Handler;
+  /** Whether a client can resume a session on another node. */
+  readonly hasTokens?: boolean;
 }
 
 /** Tests an in-memory store. Some of its operations go unanswered, and only half of those take effect. */
 export async function runStore(
-  { workload, functions, level, safety = [], liveness = [], handler = HANDLERS[workload]! }: Store,
+  { workload, functions, level, safety = [], liveness = [], hasTokens, handler = HANDLERS[workload]! }: Store,
   seed: number,
   input: SpecInput = {},
 ) {
   const random = randomOf(seed).fork('store');
   const store = new LogStore(level, random);
   const timeLimit = input.timeLimit ?? 1.5e9;
+  const sessions: Session[] = [];
   let now = () => 0;
   const system: System = {
     ...registry.systems.abd!,
@@ -133,6 +136,8 @@ export async function runStore(
             session = new Session(node);
           },
           async invoke(op) {
+            if (typeof op.session === 'number')
+              session = Object.assign(sessions[op.session]!, { node: session.node });
             // These locks have no lease, so an unanswered acquisition would block them forever.
             const isUnanswered = workload !== 'lock' && now() < timeLimit && random.chance(0.02);
             const isLost = isUnanswered && random.chance(0.5);
@@ -140,7 +145,11 @@ export async function runStore(
               ? undefined
               : store.run(session, now(), writtenKeys(op), (txn) => handler(op, txn));
             await sleep(LATENCY);
-            return isUnanswered ? { type: 'info', error: 'timeout' } : (completion ?? fail('aborted'));
+            if (isUnanswered) return { type: 'info', error: 'timeout' };
+            return {
+              ...(completion ?? fail('aborted')),
+              ...(hasTokens && op.session === null && { session: sessions.push(session) - 1 }),
+            };
           },
           async close() {},
         };

@@ -1,4 +1,8 @@
-import { claimsConvergence } from '../../../../workloads/guarantees/checkers-for.ts';
+import {
+  ACROSS_NODES,
+  claimsConvergence,
+  claimsSessions,
+} from '../../../../workloads/guarantees/checkers-for.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
@@ -61,6 +65,12 @@ const CAPABILITIES: readonly Capability[] = [
     tests: 'that the replicas converge',
     suits: (subject) => isReplicated(subject) && isWeaklyConsistent(subject.cell),
     isDeclared: ({ cell }) => claimsConvergence(cell.workloadOptions),
+  },
+  {
+    declare: `safety: ['${ACROSS_NODES}']`,
+    tests: 'session tokens, with clients that change nodes',
+    suits: (subject) => isReplicated(subject) && claimsSessions(subject.cell.workloadOptions),
+    isDeclared: ({ cell }) => cell.workloadOptions.guarantees.includes(ACROSS_NODES),
   },
   {
     declare: 'leads',

@@ -11,6 +11,8 @@ export interface Query {
   readonly f: string;
   readonly key?: string | number | undefined;
   readonly value: unknown;
+  /** The session token, if the system declares `sessions-across-nodes`. */
+  readonly session?: unknown;
 }
 
 /**
@@ -24,9 +26,10 @@ export function requestClient(context: ClientContext): Client {
     async open(to) {
       node = to;
     },
-    async invoke({ f, key, value }: Invocation): Promise<Completion> {
+    async invoke({ f, key, value, session }: Invocation): Promise<Completion> {
+      const query: Query = session === undefined ? { f, key, value } : { f, key, value, session };
       try {
-        return (await context.request(node, { f, key, value } satisfies Query)) as Completion;
+        return (await context.request(node, query)) as Completion;
       } catch (error) {
         if (!(error instanceof ConnectionError)) throw error;
         const hadNoEffect = error.code === 'refused' || f === 'read';

@@ -177,7 +177,7 @@ class ServersRun {
     const { sim, control, options, diskFaults } = this;
     const world = worldOf(sim, {
       nodes: options.nodes,
-      client: (process) => control.client(process),
+      client: (process, stream) => control.client(process, stream),
       changesMembers: options.deployment.members !== undefined,
     });
     return {

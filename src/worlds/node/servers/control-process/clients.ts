@@ -23,9 +23,9 @@ export class Clients {
     this.task = task;
   }
 
-  async open(number: number, process: number, node: NodeId): Promise<void> {
+  async open(number: number, process: number, stream: string, node: NodeId): Promise<void> {
     const { nodes, timeout, seed } = this.task;
-    const random = randomOf(`${seed}/${process}`);
+    const random = randomOf(`${seed}/${stream}`);
     const client = this.deployment.newClient({
       process,
       nodes,

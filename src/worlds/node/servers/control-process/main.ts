@@ -117,7 +117,8 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
       }
     },
     childCrashed: (node, crash) => supervisor.childCrashed(node, JSON.parse(crash)),
-    open: (client, process, node, done) => respond(done, () => clients.open(client, process, node)),
+    open: (client, process, stream, node, done) =>
+      respond(done, () => clients.open(client, process, stream, node)),
     invoke: (client, operation, done) => respond(done, () => clients.invoke(client, operation)),
     close: (client, done) => respond(done, () => clients.close(client)),
   };

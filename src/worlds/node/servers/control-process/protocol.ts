@@ -135,7 +135,7 @@ export interface ControlCalls {
   /** Reports the crash of a server's child process, given as a JSON `ChildCrash`. */
   childCrashed(node: NodeId, crash: string): void;
   /** Creates and opens the client with this number. */
-  open(client: number, process: number, node: NodeId, done: Done): void;
+  open(client: number, process: number, stream: string, node: NodeId, done: Done): void;
   /** Performs an `Invocation`, given as JSON. The result is a `Completion`. */
   invoke(client: number, operation: string, done: Done): void;
   close(client: number, done: Done): void;
