@@ -67,7 +67,10 @@ export class ClientPrograms {
     };
   }
 
-  private async perform(session: Session, { f, key, value = null }: Invocation): Promise<Completion> {
+  private async perform(
+    session: Session,
+    { f, key, value = null, session: token }: Invocation,
+  ): Promise<Completion> {
     const { client, node, context } = session;
     const now = performance.now();
     session.driver ??= this.driverFor(session, now);
@@ -88,6 +91,7 @@ export class ClientPrograms {
       f,
       key: key ?? null,
       value,
+      token,
     });
     if (!session.isClosed && completion.type === 'ok') failingSince?.delete(service);
     return completion;

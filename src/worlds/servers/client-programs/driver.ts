@@ -7,6 +7,7 @@ import { lastLines } from '../crash-cause.ts';
 import { unexpectedExit } from '../unexpected-exit.ts';
 import type { Launch, LaunchedProgram, ProgramToLaunch } from './launch.ts';
 import { parseResponse } from './response.ts';
+import { withToken } from './session-token.ts';
 
 /** How much of the standard error is kept, in characters, and how much of it a message quotes. */
 const MAX_LOG = 50_000;
@@ -56,12 +57,14 @@ export class Driver {
     return lines.length === 0 ? '' : `\nIts last output on standard error:${lines.join('')}`;
   }
 
-  perform(operation: object): Promise<Completion> {
+  perform({ token, ...operation }: Readonly<Record<string, unknown>>): Promise<Completion> {
     const id = ++this.lastId;
     const closed = this.closed.splice(0);
     return new Promise((resolve) => {
       this.pending.set(id, resolve);
-      this.program.write(`${JSON.stringify({ id, type: 'invoke', ...operation, closed })}\n`);
+      this.program.write(
+        `${withToken(JSON.stringify({ id, type: 'invoke', ...operation, closed }), token)}\n`,
+      );
     });
   }
 

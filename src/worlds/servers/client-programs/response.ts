@@ -1,4 +1,5 @@
 import type { Completion } from '../../../core/world/client.ts';
+import { tokenTextOf } from './session-token.ts';
 
 export interface Response extends Completion {
   readonly id?: number | undefined;
@@ -25,5 +26,6 @@ export function parseResponse(line: string, nodes: readonly string[]): Response 
     ...(type === 'ok' && value !== undefined && { value }),
     ...(error ? { error: typeof error === 'string' ? error : JSON.stringify(error) } : {}),
     ...(node ? { node: node as string } : {}),
+    ...((fields.session ?? '') !== '' && { session: tokenTextOf(line) }),
   };
 }
