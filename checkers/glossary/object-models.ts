@@ -43,7 +43,8 @@ export const OBJECT_MODELS = {
     checker: 'causal-memory',
   },
   causal: {
-    about: 'a client that sees a write also sees every write that causally precedes it',
+    about:
+      'a client that sees a write also sees every write that causally precedes it, but clients may disagree on the order of concurrent writes',
     implies: ['read-your-writes'],
     source: 'Bouajjani, Enea, Guerraoui and Hamza 2017 (CC)',
     checker: 'causal',
@@ -57,25 +58,25 @@ export const OBJECT_MODELS = {
   'read-your-writes': {
     about: 'a process sees its own earlier writes',
     implies: [],
-    source: 'Terry et al. 1994',
+    source: 'adapted from Terry et al. 1994',
     checker: 'read-your-writes',
   },
   'monotonic-reads': {
     about: 'once a process has seen a write, its later reads see it too',
     implies: [],
-    source: 'Terry et al. 1994',
+    source: 'adapted from Terry et al. 1994',
     checker: 'monotonic-reads',
   },
   'monotonic-writes': {
     about: 'a process that sees a write also sees the earlier writes of its writer',
     implies: [],
-    source: 'Terry et al. 1994',
+    source: 'adapted from Terry et al. 1994',
     checker: 'monotonic-writes',
   },
   'writes-follow-reads': {
     about: 'a process that sees a write also sees the writes that its writer had read',
     implies: [],
-    source: 'Terry et al. 1994',
+    source: 'adapted from Terry et al. 1994',
     checker: 'writes-follow-reads',
   },
 } as const satisfies Readonly<Record<string, ObjectModel>>;

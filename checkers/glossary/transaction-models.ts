@@ -25,7 +25,7 @@ export const TRANSACTION_MODELS: Readonly<Record<ConsistencyModel, string>> = {
   'monotonic-snapshot-read': 'reads come from snapshots that only move forward while a transaction runs',
   'monotonic-view': 'what a transaction sees only grows while it runs',
   causal:
-    'a transaction that sees another also sees all that causally precede it, earlier ones of its client included',
+    'a transaction that sees another also sees all that causally precede it, including earlier ones of its client, and all clients agree on one order of the writes',
   'strong-session-read-atomic': 'read atomic, counting what the same client did before',
   'strong-session-monotonic-atomic-view': 'monotonic atomic view, counting what the same client did before',
   'causal-cerone': 'a transaction that sees another also sees all that causally precede it',

@@ -59,3 +59,10 @@ test("the commands for a user's system name its file, and no lecture", () => {
   expect(text).toContain("momus test './my raft.mjs' --runs 20");
   expect(text).toContain('raft (system)');
 });
+
+test('a guarantee comes first, and says how its check differs from models of the same name', () => {
+  const guarantee = (name: string) => JSON.stringify(TOPICS.get(name)![0]!());
+  expect(guarantee('causal')).toMatch(/causal convergence.*weaker model CC/);
+  expect(guarantee('monotonic-writes')).toContain('Terry et al.');
+  expect(guarantee('linearizable')).toContain('isolation level');
+});

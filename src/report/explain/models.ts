@@ -57,6 +57,7 @@ export function explainTransactionModel(name: ConsistencyModel): Explanation {
       ),
       ...(aliases.length === 0 ? [] : [{ heading: 'Also called', blocks: [{ text: aliases.join(', ') }] }]),
       commands([
+        [`momus check history.edn --model ${name}`, 'whether a recorded history satisfies it'],
         ['momus check history.edn --checker list-append', 'which models a history of transactions satisfies'],
         ['momus check history.edn --checker rw-register', 'the same check for a history of registers'],
       ]),

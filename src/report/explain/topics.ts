@@ -6,6 +6,7 @@ import { GUARANTEES, type Guarantee } from '../../core/world/guarantee.ts';
 import { LIVENESS, type LivenessProperty, promisesInTime } from '../../core/world/liveness.ts';
 import { formatDuration, type Nanos } from '../../core/world/nanos.ts';
 import { MODEL_TERMS } from '../../core/world/system-model.ts';
+import { CHECKED_DEFINITIONS } from './checked-definitions.ts';
 import type { Explanation } from './explanation.ts';
 import { explainAnomaly, explainObjectModel, explainTransactionModel } from './models.ts';
 import { explainBug, explainSystem } from './system.ts';
@@ -35,15 +36,15 @@ export function topicsOf({ systems, functionTests = {} }: Registry & Partial<Tes
   for (const system of Object.values(systems)) {
     for (const bug of Object.keys(system.bugs)) add(bug, () => explainBug(system, bug));
   }
+  for (const guarantee of Object.keys(GUARANTEES)) {
+    add(guarantee, () => explainGuarantee(guarantee as Guarantee, Object.values(systems)));
+  }
   for (const model of Object.keys(OBJECT_MODELS)) add(model, () => explainObjectModel(model));
   for (const model of CONSISTENCY_MODELS) add(model, () => explainTransactionModel(model));
   for (const [alias, model] of Object.entries(MODEL_ALIASES)) {
     if (!topics.has(alias)) add(alias, () => explainTransactionModel(model));
   }
   for (const term of Object.keys(MODEL_TERMS)) add(term, () => explainTerm(term as keyof typeof MODEL_TERMS));
-  for (const guarantee of Object.keys(GUARANTEES)) {
-    add(guarantee, () => explainGuarantee(guarantee as Guarantee, Object.values(systems)));
-  }
   for (const property of Object.keys(LIVENESS)) {
     add(property, () => explainLiveness(property as LivenessProperty, Object.values(systems)));
   }
@@ -63,12 +64,17 @@ function explainGuarantee(
   systems: readonly Registry['systems'][string][],
 ): Explanation {
   const providers = systems.filter(({ guarantees }) => guarantees.safety.includes(guarantee));
+  const items = CHECKED_DEFINITIONS[guarantee];
   return {
     name: guarantee,
     kind: 'guarantee',
     about: GUARANTEES[guarantee],
-    sections:
-      providers.length === 0 ? [] : [{ heading: 'Provided by', blocks: [{ terms: providers.map(termOf) }] }],
+    sections: [
+      ...(items === undefined ? [] : [{ heading: 'What Momus checks', blocks: [{ items }] }]),
+      ...(providers.length === 0
+        ? []
+        : [{ heading: 'Provided by', blocks: [{ terms: providers.map(termOf) }] }]),
+    ],
   };
 }
 

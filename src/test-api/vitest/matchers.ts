@@ -26,7 +26,7 @@ export interface HistoryMatchers<R = unknown> {
   toBeSequential(): R;
   /** Checks transactions for serializability, or for another `model` such as `snapshot-isolation`. */
   toBeSerializable(options?: { readonly model?: ConsistencyModel }): R;
-  /** Checks causal consistency. */
+  /** Checks causal consistency (CC), which lets clients disagree on the order of concurrent writes. */
   toBeCausal(): R;
   /** Checks PRAM consistency. */
   toBePram(): R;
