@@ -21,7 +21,7 @@ interface Attempt {
 interface Session {
   /** The node that it is confined to, if any. */
   readonly node: NodeId | undefined;
-  token: unknown;
+  token?: unknown;
   clients: number;
 }
 
@@ -78,8 +78,9 @@ export class ClientThread {
       this.disconnect();
       this.retire();
     }
-    this.session ??= { node: onlyNode, token: null, clients: 0 };
-    return { ...invocation, session: structuredClone(this.session.token) };
+    this.session ??= { node: onlyNode, clients: 0 };
+    const { token } = this.session;
+    return token === undefined ? invocation : { ...invocation, session: structuredClone(token) };
   }
 
   /** Keeps a copy of a token for the session's next operation. */

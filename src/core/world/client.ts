@@ -9,7 +9,7 @@ export interface Invocation {
   readonly value: unknown;
   /** The key that the operation acts on, if there are several independent objects. */
   readonly key?: Key | undefined;
-  /** With the guarantee `sessions-across-nodes`: the last session token that this process returned, or null at first. */
+  /** With the guarantee `sessions-across-nodes`: the last session token that this process returned, if any. */
   readonly session?: unknown;
 }
 

@@ -67,7 +67,7 @@ test('monotonic writes alone move only the writes', async () => {
 test('each process starts without a token, and the final reads use a new process on each node', async () => {
   const isFirst: boolean[] = [];
   const handler: Handler = (op, txn) => {
-    isFirst.push(op.session === null);
+    isFirst.push(op.session === undefined);
     return register(op, txn);
   };
   const script = {

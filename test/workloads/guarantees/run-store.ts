@@ -148,7 +148,7 @@ export async function runStore(
             if (isUnanswered) return { type: 'info', error: 'timeout' };
             return {
               ...(completion ?? fail('aborted')),
-              ...(hasTokens && op.session === null && { session: sessions.push(session) - 1 }),
+              ...(hasTokens && op.session === undefined && { session: sessions.push(session) - 1 }),
             };
           },
           async close() {},

@@ -22,16 +22,15 @@ async function exchange(session: unknown, token = 'null') {
 test.each(['0', '"7"', '"\\",}"', '{"n1":[18446744073709551615,1.0]}'])(
   'the next driver receives the token %s unchanged',
   async (token) => {
-    const first = await exchange(null, token);
-    expect(first.line).toContain('"session":null');
+    const first = await exchange(undefined, token);
     expect((await exchange(first.session)).line).toContain(`"session":${token}}`);
   },
 );
 
 test.each(['null', '""'])('%s is no new token', async (token) => {
-  expect((await exchange(null, token)).session).toBeUndefined();
+  expect((await exchange(undefined, token)).session).toBeUndefined();
 });
 
-test('operations have no token unless sessions move', async () => {
+test('an operation without a token has no field for it', async () => {
   expect((await exchange(undefined)).line).not.toContain('session');
 });

@@ -21,7 +21,7 @@ export function tokenTextOf(line: string): string | undefined {
   return token;
 }
 
-/** Adds a token's text, or null, to the JSON text of an operation. The token is undefined if sessions do not move. */
+/** Adds a token's text, if there is one, to the JSON text of an operation. */
 export function withToken(operation: string, token: unknown): string {
   return token === undefined ? operation : `${operation.slice(0, -1)},"session":${token}}`;
 }
