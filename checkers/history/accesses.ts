@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
+import { requireInvokedSteps } from './completed-steps.ts';
 import { describeOp, formatValue, nameOp } from './describe.ts';
 import { malformed } from './malformed.ts';
 import type { Operation } from './operations.ts';
@@ -21,6 +22,7 @@ export function accessesOf(history: History, op: Operation): Operation[] {
     op.outcome === 'ok' && op.result != null ? [op.end, op.result] : [op.begin, op.argument];
   if (!Array.isArray(steps) || !steps.every((step) => Array.isArray(step) && FUNCTIONS.has(step[0])))
     throw malformed(history, event, 'a list of micro-operations');
+  if (op.outcome === 'ok') requireInvokedSteps(history, op.end);
   return (steps as [string, Key, unknown][]).map(([f, key, value]) => ({
     ...op,
     f: FUNCTIONS.get(f)!,

@@ -1,4 +1,6 @@
+import { OK } from '../../histories/op.ts';
 import type { Anomaly } from '../checker.ts';
+import { requireInvokedSteps } from '../history/completed-steps.ts';
 import type { Intervals, ObjectRange } from './intervals.ts';
 import type { AnyModel } from './model.ts';
 import { queueModel, stackModel } from './models/containers.ts';
@@ -29,6 +31,9 @@ const MAX_REPORTED = 100;
 
 /** Checks each object with the model's monitor. Objects that no monitor decides become search tasks. */
 export function screenModel(intervals: Intervals, model: AnyModel): ScreeningResults {
+  if (model.name === 'multi-register')
+    for (const [op, end] of intervals.ret.entries())
+      if (intervals.outcome[op] === OK) requireInvokedSteps(intervals.history, end);
   const monitor = MONITORS.get(model);
   const searchModel = model === setModel && intervals.history.fCode('remove') < 0 ? growOnlySetModel : model;
   const anomalies: Anomaly[] = [];

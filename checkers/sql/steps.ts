@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import { requireInvokedSteps } from '../history/completed-steps.ts';
 import { malformed } from '../history/malformed.ts';
 
 /** An inclusive range of keys. */
@@ -58,6 +59,7 @@ export function transactionEvents(history: History): TransactionEvent[] {
     const isAcknowledged = history.type[event] === OK;
     if (steps == null && !isAcknowledged && history.type[event] !== INVOKE) continue;
     if (!Array.isArray(steps) || !steps.every(isStep)) throw malformed(history, event, EXPECTED);
+    if (isAcknowledged) requireInvokedSteps(history, event);
     events.push({ event, isAcknowledged, steps });
   }
   return events;

@@ -49,7 +49,7 @@ export function checkLists(
   budget: Budget,
   vocabulary?: Vocabulary,
 ): Verdict {
-  const txns = { ...readTransactions(history, 'list-append'), vocabulary };
+  const txns = { ...readTransactions(history, 'list-append', {}, vocabulary !== undefined), vocabulary };
   const writes = new WriteIndex(txns);
   const versions = listVersions(txns, writes, readsProveCommits(model));
   const findings = new Findings(history);

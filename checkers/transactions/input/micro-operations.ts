@@ -1,5 +1,6 @@
 import type { History } from '../../../histories/history.ts';
 import { INFO, INVOKE, OK } from '../../../histories/op.ts';
+import { requireInvokedSteps } from '../../history/completed-steps.ts';
 import { formatValue } from '../../history/describe.ts';
 import { MalformedOp, malformed } from '../../history/malformed.ts';
 import { type InitialValues, isInitial } from './initial-values.ts';
@@ -69,12 +70,14 @@ const EMPTY_LIST: readonly unknown[] = [];
 
 /**
  * Extracts the transactions from a history. Throws `MalformedOp` for a value that is not a list of
- * micro-operations, and for a write of the initial value, which would make reads ambiguous.
+ * micro-operations, and for a write of the initial value, which would make reads ambiguous. If another checker has
+ * translated the history, completions need not repeat the steps of their invocations.
  */
 export function readTransactions(
   history: History,
   dialect: Dialect,
   initial: InitialValues = {},
+  isTranslated = false,
 ): Transactions {
   const frame = readFrame(history);
   const { size, status } = frame;
@@ -96,6 +99,8 @@ export function readTransactions(
   for (let t = 0; t < size; t++) {
     firstOp[t] = o;
     for (const micro of microOpsOf(history, frame, t)) {
+      if (!Array.isArray(micro))
+        throw malformed(history, eventWithOps(history, frame, t), 'a list of micro-operations');
       const [kind, key, value] = micro as readonly unknown[];
       if (kind === 'r') {
         if (status[t] !== OK) continue;
@@ -127,6 +132,7 @@ export function readTransactions(
       opKey[o] = keys.id(key);
       o++;
     }
+    if (status[t] === OK && !isTranslated) requireInvokedSteps(history, frame.complete[t]!);
   }
   firstOp[size] = o;
   const columns = {
@@ -151,9 +157,6 @@ function microOpsOf(history: History, frame: Frame, t: number): readonly unknown
   const event = eventWithOps(history, frame, t);
   const micros = history.value(event);
   if (!Array.isArray(micros)) throw malformed(history, event, 'a list of micro-operations');
-  for (const micro of micros) {
-    if (!Array.isArray(micro)) throw malformed(history, event, 'a list of micro-operations');
-  }
   return micros;
 }
 
