@@ -15,18 +15,20 @@ import { groupBy, type Operation, operationsByKey } from '../history/operations.
 import { phrase } from '../history/phrase.ts';
 import { isSumOfSome } from '../structures/sums.ts';
 import { CHANGES, type CounterOptions, deltaOf, sumOf } from './counter.ts';
+import { checkPossibleSums, withUndecidedSums } from './possible-sums.ts';
 
 const FUNCTIONS = [...CHANGES, 'read'];
 
 /**
  * An eventually consistent counter (Maelstrom's `pn-counter`). Operations: `add` (value: by how much, may be negative) and
- * `read` (completion value: the sum); the key identifies the counter. Only the last read of each node counts, and only if it
+ * `read` (completion value: the sum); the key identifies the counter. The last read of each node is final if it
  * began after the last add completed and the nemesis had healed everything (`heal`).
  *
- * If some reads are marked as final, exactly those count.
+ * If some reads are marked as final, exactly those are final.
  *
  * A final read must equal the sum of all acknowledged adds and some indeterminate ones (*wrong-sum*), and be
  * the same on every node (*unconverged*). As in Maelstrom, marked reads may differ by indeterminate adds.
+ * Any other read may be stale, but must be a sum of adds that began before it completed (*out-of-bounds*).
  */
 export function pnCounter(deadline: Deadline = ZERO_DEADLINE, { initial = 0 }: CounterOptions = {}): Checker {
   return {
@@ -44,28 +46,30 @@ function checkCounter(history: History, deadline: Deadline, initial: number): Ve
   const doubted = doubtingLostNodes(history);
   const vacuous: string[] = [];
   let tooSoon = 0;
+  let undecided = 0;
   let hasMarks = false;
   for (const [key, ops] of operationsByKey(history, FUNCTIONS)) {
     const adds = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail').map(doubted);
     counts.adds += adds.length;
     counts.unknown += adds.filter((add) => add.outcome === 'info').length;
-    // An earlier read may be stale, but `sumOf` requires it to be a number.
-    for (const op of ops) if (op.f === 'read' && op.outcome === 'ok') sumOf(history, op, initial);
     const marked = markedFinalReads(history, ops);
+    const { byNode, early } = finalReadsOf(history, ops, healing, deadline.within);
+    const reads = marked ?? (healing.faulty ? [] : [...byNode.values()]);
+    counts.finalReads += reads.length;
+    const others = new Set(ops);
+    for (const read of reads) {
+      const isRight = checkSum(history, findings, key, adds, read, initial);
+      if (isRight === undefined) undecided++;
+      if (!isRight) others.delete(read);
+    }
+    undecided += checkPossibleSums(history, findings, [...others], 'any', initial);
     if (marked !== undefined) {
       hasMarks = true;
-      counts.finalReads += marked.length;
-      for (const read of marked) checkSum(history, findings, key, adds, read, initial);
       if (new Set(marked.map((read) => sumOf(history, read, initial))).size > 1 && !findings.any)
         vacuous.push(`the final reads${keySuffix(key)} differ, which only indeterminate adds explain`);
       continue;
     }
-    if (healing.faulty) continue;
-    const { byNode, early } = finalReadsOf(history, ops, healing, deadline.within);
-    const reads = [...byNode.values()];
-    counts.finalReads += reads.length;
-    if (reads.length === 0) tooSoon += early;
-    for (const read of reads) checkSum(history, findings, key, adds, read, initial);
+    if (reads.length === 0 && !healing.faulty) tooSoon += early;
     checkAgreement(history, findings, key, reads, initial);
   }
   if (healing.faulty && !hasMarks) vacuous.push('faults were never healed, so convergence was not checked');
@@ -77,13 +81,15 @@ function checkCounter(history: History, deadline: Deadline, initial: number): Ve
         : 'no read succeeded after the last add and the last fault, so convergence was not checked',
     );
   if (counts.adds === 0) vacuous.push('no add succeeded');
-  return findings.verdict('pn-counter', {
+  const verdict = findings.verdict('pn-counter', {
     compared: { count: counts.finalReads, unit: 'final read' },
     counts,
     vacuous,
   });
+  return withUndecidedSums(verdict, undecided);
 }
 
+/** Returns whether a final read is right, or undefined if only its bounds were checked. */
 function checkSum(
   history: History,
   findings: Findings,
@@ -91,7 +97,7 @@ function checkSum(
   adds: readonly Operation[],
   read: Operation,
   initial: number,
-): void {
+): boolean | undefined {
   let certain = initial;
   const possible: number[] = [];
   for (const add of adds) {
@@ -99,7 +105,8 @@ function checkSum(
     else possible.push(deltaOf(history, add));
   }
   const value = sumOf(history, read, initial);
-  if (isSumOfSome(possible, value - certain)) return;
+  const isRight = isSumOfSome(possible, value - certain);
+  if (isRight !== false) return isRight;
   const explain = () => {
     const some =
       possible.length === 0
@@ -112,6 +119,7 @@ function checkSum(
     return phrase`${nameOp(history, read.event, 'final read')}${keySuffix(key)} returned ${value}. But ${sum} sum to ${certain}${some}.`;
   };
   findings.add('wrong-sum', [read.event], explain, key);
+  return false;
 }
 
 function checkAgreement(

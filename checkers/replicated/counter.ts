@@ -39,7 +39,7 @@ function isWrong({ history, findings, key, updates, maybe }: Case, observation: 
   const delivered = updates.filter((update) => includes(seen, update));
   const sum = delivered.reduce((up, { op }) => up + deltaOf(history, op), 0);
   const unsure = maybe(observation).map((op) => deltaOf(history, op));
-  if (isSumOfSome(unsure, state - sum)) return false;
+  if (isSumOfSome(unsure, state - sum) !== false) return false;
   const explain = () => {
     const some =
       unsure.length === 0

@@ -2,16 +2,17 @@
 const MAX_SUMS = 50_000;
 
 /**
- * Whether a possibly empty subset of `numbers` adds up to `target` (the subset-sum problem). May wrongly return true
- * for large inputs.
+ * Whether a possibly empty subset of `numbers` adds up to `target` (the subset-sum problem). Undefined if there are too many
+ * sums, and `target` is within their bounds.
  */
-export function isSumOfSome(numbers: readonly number[], target: number): boolean {
+export function isSumOfSome(numbers: readonly number[], target: number): boolean | undefined {
   let sums = new Set([0]);
   for (const [i, number] of numbers.entries()) {
     const extended = new Set(sums);
     for (const sum of sums) extended.add(sum + number);
     sums = extended;
-    if (sums.size > MAX_SUMS) return isWithinBounds(sums, numbers.slice(i + 1), target);
+    if (sums.size > MAX_SUMS)
+      return isWithinBounds(sums, numbers.slice(i + 1), target) ? sums.has(target) || undefined : false;
   }
   return sums.has(target);
 }
