@@ -177,6 +177,8 @@ export const DEFAULT_BUDGET: Budget = { steps: 50_000_000, bytes: 1 << 30 };
 /** Options of `Checker.check`. */
 export interface CheckOptions {
   readonly budget: Budget;
+  /** True if a complete check follows, as during a run. The checker may then skip costly steps. */
+  readonly isPreliminary?: boolean | undefined;
 }
 
 /** Decides whether a history satisfies a property. It must be a pure function of the history. */

@@ -62,7 +62,10 @@ export class PeriodicChecker implements OnlineChecker {
   }
 
   private check(part: Part): Anomaly | null {
-    const { valid, anomalies } = runChecker(this.checker, part.events.build(), { budget: BUDGET });
+    const { valid, anomalies } = runChecker(this.checker, part.events.build(), {
+      budget: BUDGET,
+      isPreliminary: true,
+    });
     const worst = anomalies[0];
     if (valid === false && worst !== undefined) return renumbered(worst, (i) => part.positions[i]!);
     part.newCompletions = 0;

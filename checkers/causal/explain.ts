@@ -1,4 +1,4 @@
-import { INVOKE, OK } from '../../histories/op.ts';
+import { INVOKE } from '../../histories/op.ts';
 import { firstIndex } from '../../src/core/binary-search.ts';
 import { describeOp, formatValue, narrateOp } from '../history/describe.ts';
 import { joined, type Phrase, phrase } from '../history/phrase.ts';
@@ -73,7 +73,7 @@ export function eventsOf(sessions: Sessions, ops: readonly number[]): number[] {
   const { event, writer, history } = sessions;
   const shown = new Set(ops);
   for (const op of shown) {
-    if (writer[op] === op || history.type[event[op]!] === OK) continue;
+    if (writer[op] === op || history.type[event[op]!] !== INVOKE) continue;
     shown.add(writer.findIndex((write, reader) => write === op + 1 && reader !== write && reader !== op));
   }
   return [...shown].map((op) => event[op]!);

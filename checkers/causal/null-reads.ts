@@ -3,7 +3,7 @@
 import { INVOKE } from '../../histories/op.ts';
 import { lowerBound } from '../../src/core/binary-search.ts';
 import type { Budget } from '../checker.ts';
-import { causalOrderOf } from './causal-order.ts';
+import { type CausalOrder, causalOrderOf } from './causal-order.ts';
 import { guaranteeViolations, type SessionGuarantee } from './guarantee-violations.ts';
 import { INITIAL, NO_SOURCE, readSessions, type Sessions } from './sessions.ts';
 import { writesByKey } from './writes-by-key.ts';
@@ -19,8 +19,10 @@ export interface NullRules {
 export interface ResolvedReads {
   /** The sessions, without the undecided reads. */
   readonly sessions: Sessions;
-  /** The possible sources of each undecided read, in the form of `nullSources`. Undefined if there are too many to list. */
+  /** The possible sources of each undecided read, in the form of `sources`. Undefined if there are too many to list. */
   readonly undecided: ReadonlyMap<number, readonly number[] | undefined>;
+  /** The possible sources of the reads that `sessions` resolves to the initial value, which constrains nothing so far. */
+  readonly assumed: ReadonlyMap<number, readonly number[] | undefined>;
 }
 
 /** Each resolved read extends the causal order, which may resolve further reads in the next round. */
@@ -49,19 +51,20 @@ export function resolveNullReads(unresolved: Sessions, rules: NullRules, budget:
         candidates.map(([read]) => [read, undecided.has(read) ? NO_SOURCE : INITIAL]),
       ),
       undecided,
+      assumed: new Map(candidates.filter(([read]) => !undecided.has(read))),
     };
   }
-  return { sessions, undecided: new Map() };
+  return { sessions, undecided: new Map(), assumed: new Map() };
 }
 
-/** Reads the sessions again, with further entries in `nullSources`. */
+/** Reads the sessions again, with further entries in `sources`. */
 export function withSources(
   { history, options }: Sessions,
-  sources: readonly (readonly [read: number, source: number])[],
+  further: readonly (readonly [read: number, source: number])[],
 ): Sessions {
-  const nullSources = new Map([...(options.nullSources ?? []), ...sources]);
+  const sources = new Map([...(options.sources ?? []), ...further]);
   // Only duplicate writes make a history unreadable, and this history has been read before.
-  return readSessions(history, { ...options, nullSources }) as Sessions;
+  return readSessions(history, { ...options, sources }) as Sessions;
 }
 
 /** Lists the possible sources of each read of null, with `INITIAL` first. */
@@ -93,14 +96,32 @@ function candidatesOf(
   );
 }
 
-/** Returns a test for the sources that were overwritten by a write that `read` must see. `key` defaults to the key of `read`. */
-type Hidden = (read: number, key?: number) => (source: number) => boolean;
+/** Returns a test for the sources that were overwritten by a write that `read` must see. */
+type Hidden = (read: number) => (source: number) => boolean;
 
-export function causallyHidden(sessions: Sessions, budget: Budget): Hidden {
+function causallyHidden(sessions: Sessions, budget: Budget): Hidden {
+  const past = causalPastOf(sessions, budget);
+  if (past === undefined) return () => () => false;
+  return (read) => {
+    const latest = past.latestWrites(read, sessions.key[read]!);
+    return (source) => past.hides(latest, source);
+  };
+}
+
+export interface CausalPast {
+  readonly order: CausalOrder;
+  /** Each session's last write of `key` that is `op` or happened before it. */
+  latestWrites(op: number, key: number): number[];
+  /** Whether one of these writes overwrote `source`. */
+  hides(writes: readonly number[], source: number): boolean;
+}
+
+/** Returns undefined if the causal order is cyclic or too large. */
+export function causalPastOf(sessions: Sessions, budget: Budget): CausalPast | undefined {
   const order = causalOrderOf(sessions, budget);
-  if ('reason' in order || 'cycle' in order) return () => () => false;
+  if ('reason' in order || 'cycle' in order) return undefined;
   const { keyStart, slotStart, slotSession, positions, writes } = writesByKey(sessions);
-  return (read, key = sessions.key[read]!) => {
+  const latestWrites = (read: number, key: number): number[] => {
     const latest: number[] = [];
     for (let slot = keyStart[key]!; slot < keyStart[key + 1]!; slot++) {
       const end = lowerBound(
@@ -111,9 +132,11 @@ export function causallyHidden(sessions: Sessions, budget: Budget): Hidden {
       );
       if (end > slotStart[slot]!) latest.push(writes[end - 1]!);
     }
-    return (source) =>
-      latest.some((write) => source === INITIAL || (write !== source && order.covers(write, source)));
+    return latest;
   };
+  const hides = (latest: readonly number[], source: number): boolean =>
+    latest.some((write) => source === INITIAL || (write !== source && order.covers(write, source)));
+  return { order, latestWrites, hides };
 }
 
 function hiddenBy(guarantees: readonly SessionGuarantee[], sessions: Sessions): Hidden {

@@ -1,7 +1,7 @@
 import { byKey, eventsOf } from '../../histories/groups.ts';
 import type { History } from '../../histories/history.ts';
-import { INVOKE, type Key, NEMESIS, OK } from '../../histories/op.ts';
-import { lowerBound } from '../../src/core/binary-search.ts';
+import { FAIL, INVOKE, type Key, NEMESIS, OK } from '../../histories/op.ts';
+import { firstIndex, lowerBound } from '../../src/core/binary-search.ts';
 import { isUntimed } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { type InitialValues, initialValue } from '../transactions/input/initial-values.ts';
@@ -18,11 +18,14 @@ export const NO_SOURCE = -2;
 
 /** How to resolve reads to writes. */
 export interface ReadOptions extends InitialValues {
-  /** Maps reads of null to a deletion, `INITIAL` or `NO_SOURCE`. Operations are identified by the `origin` of their invocation. */
-  readonly nullSources?: ReadonlyMap<number, number> | undefined;
+  /**
+   * Maps reads of null and failed compare-and-sets to the write that they saw, `INITIAL` or `NO_SOURCE`. Operations are identified
+   * by the `origin` of their invocation.
+   */
+  readonly sources?: ReadonlyMap<number, number> | undefined;
 }
 
-/** A read of null that may have seen a deletion, and that `nullSources` does not resolve. */
+/** A read of null that may have seen a deletion, and that `sources` does not resolve. */
 export interface NullRead {
   readonly invocation: number;
   readonly mayBeInitial: boolean;
@@ -38,8 +41,8 @@ export interface NullRead {
  * A session is a process's operations up to its first operation of unknown outcome, which may take effect at
  * any later time. The process then starts a new session.
  *
- * Only successful operations and observed writes of unknown outcome are included; the rest cannot affect the
- * verdict. A `cas` becomes a read followed by a write. This also holds for an observed `cas` of unknown
+ * Only successful operations, observed writes of unknown outcome, and the failed compare-and-sets in `sources` are
+ * included. A `cas` becomes a read followed by a write. This also holds for an observed `cas` of unknown
  * outcome: it took effect, so it must have read its expected value.
  */
 export interface Sessions {
@@ -57,7 +60,7 @@ export interface Sessions {
   readonly keys: number;
   /** For a read, the write whose value it returned, or `INITIAL`. For a write, the write itself. */
   readonly writer: Int32Array;
-  /** History event of each operation: the completion if it succeeded, otherwise the invocation. */
+  /** History event of each operation: the completion if its outcome is known, otherwise the invocation. */
   readonly event: Int32Array;
   /** Every operation once, in the order of invocation. */
   readonly byTime: Int32Array;
@@ -86,6 +89,12 @@ export interface ThinAirRead {
 export function readSessions(history: History, options: ReadOptions = {}): Sessions | Ambiguous {
   const sources = sourcesOfReads(history, options);
   return 'reason' in sources ? sources : layOut(history, sources, options);
+}
+
+/** The index of the event with this `origin`, or -1 if the history is a part without that event. */
+export function eventAt(history: History, origin: number): number {
+  const i = firstIndex(0, history.length, (event) => history.origin(event) >= origin);
+  return i < history.length && history.origin(i) === origin ? i : -1;
 }
 
 interface Sources {
@@ -128,16 +137,24 @@ function sourcesOfReads(history: History, options: ReadOptions): Sources | Ambig
     if (count > 0) nullReads.push({ invocation: i, mayBeInitial: initial === null, deletions, count });
     return count > 0 || initial === null ? INITIAL : NO_SOURCE;
   };
-  /** Records the write that the operation invoked at `i` read, and marks that write as observed. */
   const resolveRead = (i: number, event: number, value: unknown, shownBy: number): void => {
     const id = identity(value);
-    const given = options.nullSources?.get(history.origin(i));
+    const given = options.sources?.get(history.origin(i));
     if (given === NO_SOURCE) return;
     const writer =
       id === null ? sourceOfNull(i, given) : id === initial ? INITIAL : (written.writes.get(id) ?? NO_SOURCE);
-    source[i] = writer;
     if (writer === NO_SOURCE)
       thinAir.push({ event, key: history.key(i), failedWrite: written.failed.get(id) ?? -1, shownBy });
+    link(i, event, writer);
+  };
+  const resolveMismatch = (i: number): void => {
+    const given = options.sources?.get(history.origin(i)) ?? NO_SOURCE;
+    const writer = given < 0 ? given : eventAt(history, given);
+    if (given === INITIAL || writer >= 0) link(i, pair[i]!, writer);
+  };
+  /** Records the write that the operation invoked at `i` read, and marks that write as observed. */
+  const link = (i: number, event: number, writer: number): void => {
+    source[i] = writer;
     if (writer < 0 || observed[writer] === 1) return;
     observed[writer] = 1;
     if (f[writer] === casCode && !succeeded(writer)) unresolvedCas.push([writer, event]);
@@ -150,8 +167,10 @@ function sourcesOfReads(history: History, options: ReadOptions): Sources | Ambig
     const ambiguous = written.fill(events, value);
     if (ambiguous !== undefined) return ambiguous;
     for (const i of events) {
-      if (type[i] !== INVOKE || !succeeded(i)) continue;
       const end = pair[i]!;
+      if (type[i] !== INVOKE || end < 0) continue;
+      if (type[end] === FAIL) resolveMismatch(i);
+      if (type[end] !== OK) continue;
       if (f[i] === readCode) resolveRead(i, end, history.value(end), -1);
       else if (f[i] === casCode) resolveRead(i, end, casValues(history, i)[0], -1);
     }
@@ -201,7 +220,7 @@ function timelineOf(history: History, { source, observed }: Sources): Timeline {
       session[size++] = s;
       sessionLengths[s]!++;
     }
-    if (!succeeded) sessionOf.delete(process[i]!);
+    if (writes && !succeeded) sessionOf.delete(process[i]!);
   }
   return { size, invocation, isWrite, session, sessionLengths };
 }
@@ -232,7 +251,7 @@ function layOut(history: History, sources: Sources, options: ReadOptions): Sessi
     const end = pair[i]!;
     session[op] = timeline.session[t]!;
     keyOf[op] = key[i]! + 1;
-    event[op] = end >= 0 && type[end] === OK ? end : i;
+    event[op] = end >= 0 && (type[end] === OK || type[end] === FAIL) ? end : i;
     const source = sources.source[i]!;
     writer[op] = isWrite[t] === 1 ? op : source === INITIAL ? INITIAL : writeBegunAt[source]!;
   }

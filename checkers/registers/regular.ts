@@ -4,10 +4,11 @@ import { Findings } from '../findings.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
-import { written } from '../history/overwritten.ts';
+import { observed, written } from '../history/overwritten.ts';
 import { phrase } from '../history/phrase.ts';
 import { PeriodicChecker } from '../online.ts';
 import { type InitialValues, initialValue } from '../transactions/input/initial-values.ts';
+import { isMismatchedCas, latestOtherValue, reportFalseMismatch } from './mismatches.ts';
 
 /**
  * Checks that keyed registers are regular: a read returns the last write that completed before it began, or a
@@ -16,17 +17,17 @@ import { type InitialValues, initialValue } from '../transactions/input/initial-
  * Welch, Multiwriter consistency conditions for shared memory registers, 2011). Unlike linearizability, this
  * lets a later read return an older value while the newer one is still being written.
  *
- * Operations: `write`, `cas` (`[old, new]`, treated as a write), `delete` (a write of null) and `read`
+ * Operations: `write`, `cas` (`[old, new]`; a read and a write), `delete` (a write of null) and `read`
  * (initially null). Values may repeat. *stale-read*: a read returned an overwritten value. *thin-air*: a read
- * returned a value that cannot have been written.
+ * returned a value that cannot have been written. *false-mismatch*: a `cas` failed with a mismatch, but could read only `old`.
  */
 export function regular(initial: InitialValues = {}): Checker {
   return {
     name: 'regular',
     about: 'regular registers: each read returns the last complete write or one that overlaps or follows it',
-    looksAt: ['read'],
+    looksAt: ['read', 'cas'],
     covers: FUNCTIONS,
-    check: (history) => checkRegular(history, initial),
+    check: (history, { isPreliminary }) => checkRegular(history, initial, !isPreliminary),
     online() {
       return new PeriodicChecker(this, 'key');
     },
@@ -35,7 +36,7 @@ export function regular(initial: InitialValues = {}): Checker {
 
 const FUNCTIONS = ['read', 'write', 'cas', 'delete'];
 
-function checkRegular(history: History, initial: InitialValues): Verdict {
+function checkRegular(history: History, initial: InitialValues, checksCas: boolean): Verdict {
   const findings = new Findings(history);
   const counts = { reads: 0, writes: 0 };
   let sawValue = false;
@@ -45,7 +46,15 @@ function checkRegular(history: History, initial: InitialValues): Verdict {
     counts.writes += writes.length;
     counts.reads += reads.length;
     sawValue ||= reads.some((read) => identity(read.result) !== null);
-    checkKey(history, findings, writes, reads, identity(initialValue(initial, key)));
+    const observes = (op: Operation) =>
+      (op.outcome === 'ok' && observed(op) !== undefined) || isMismatchedCas(history, op);
+    checkKey(
+      history,
+      findings,
+      writes,
+      checksCas ? ops.filter(observes) : reads,
+      identity(initialValue(initial, key)),
+    );
   }
   const vacuous = sawValue ? [] : ['no read ever saw a value'];
   return findings.verdict('regular', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
@@ -83,10 +92,18 @@ function checkKey(
   let done = 0;
   /** Among the writes that completed before the current read began, the last to be invoked. */
   let latest: Operation | undefined;
+  let otherValueUntil: ReturnType<typeof latestOtherValue> | undefined;
   for (const read of reads) {
     for (; done < complete.length && complete[done]!.end < read.begin; done++)
       if (latest === undefined || complete[done]!.begin > latest.begin) latest = complete[done];
-    const source = (sources.get(identity(read.result)) ?? []).findLast(({ begin }) => begin < read.end);
+    if (read.outcome === 'fail') {
+      otherValueUntil ??= latestOtherValue(writes, initial);
+      const end = otherValueUntil(read);
+      if (end === undefined || end < (latest?.begin ?? -1))
+        reportFalseMismatch(history, findings, read, latest, 'before it began');
+      continue;
+    }
+    const source = (sources.get(identity(observed(read))) ?? []).findLast(({ begin }) => begin < read.end);
     if (source === undefined) reportThinAir(history, findings, read, writes);
     else if (latest !== undefined && source.end < latest.begin)
       reportStale(history, findings, read, source, latest);
@@ -126,11 +143,11 @@ function reportThinAir(
   read: Operation,
   writes: readonly Operation[],
 ): void {
-  const id = identity(read.result);
+  const id = identity(observed(read));
   const later = writes.find((op) => identity(written(op)) === id);
   const events = later === undefined ? [read.event] : [later.event, read.event];
   const explain = () => {
-    const observation = phrase`${describeOp(history, read.event)} returned ${formatValue(read.result)}`;
+    const observation = phrase`${describeOp(history, read.event)} ${read.f === 'cas' ? 'found' : 'returned'} ${formatValue(observed(read))}`;
     return later === undefined
       ? phrase`${observation}, but no write of that value can have succeeded.`
       : phrase`${observation}, but completed before ${describeOp(history, later.event)} began.`;

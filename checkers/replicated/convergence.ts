@@ -64,7 +64,8 @@ function checkConvergence(history: History, deadline: Deadline, initial: Initial
   const answered = new Set<string>();
   const gone = permanentlyKilled(history);
   const counts = { keys: 0, keysRead: 0, finalReads: 0 };
-  const defaultType = typeOf(operations) ?? 'register';
+  const defaultType =
+    typeOf(operations) ?? (operations.some((read) => isEmptyCollection(read, initial)) ? 'set' : 'register');
   const readersPerKey: number[] = [];
   let slowest = 0;
   let early = 0;
@@ -134,6 +135,10 @@ function markedReadsOf(history: History, ops: readonly Operation[]): FinalReads 
 function typeOf(ops: readonly Operation[]): Subject['type'] | undefined {
   const update = ops.find(({ f }) => f !== 'read');
   return update && (update.f === 'add' ? 'set' : update.f === 'append' ? 'list' : 'register');
+}
+
+function isEmptyCollection({ key, result }: Operation, initial: InitialValues): boolean {
+  return Array.isArray(result) && result.length === 0 && initialValue(initial, key) === null;
 }
 
 export const ONE_REPLICA = 'all final reads came from one node, so no replicas were compared';

@@ -9,6 +9,7 @@ import { identity } from '../history/identity.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { type CausalStep, observed, overwrittenBy, written } from '../history/overwritten.ts';
 import { phrase, type Words } from '../history/phrase.ts';
+import { isMismatchedCas, latestOtherValue, reportFalseMismatch } from '../registers/mismatches.ts';
 
 /** One eventually consistent object, with its operations and final reads. */
 export interface Subject {
@@ -30,6 +31,7 @@ const MAX_UPDATES = 6;
 /** Checks that reads return only what was written, and that the final reads reflect every acknowledged update. */
 export function checkUpdates(subject: Subject): void {
   reportThinAir(subject);
+  reportMismatch(subject);
   if (subject.type === 'register') reportRegister(subject);
   else reportElements(subject);
 }
@@ -96,6 +98,18 @@ function reportThinAir({ history, findings, key, type, initial, ops, finals }: S
       );
     }
   }
+}
+
+/** A replica may be arbitrarily stale, so a mismatch is false only if the register cannot have had another value yet. */
+function reportMismatch({ history, findings, initial, ops }: Subject): void {
+  const mismatches = ops.filter((op) => isMismatchedCas(history, op));
+  if (mismatches.length === 0) return;
+  const otherValueUntil = latestOtherValue(
+    ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail'),
+    initial,
+  );
+  const wrong = mismatches.find((cas) => otherValueUntil(cas) === undefined);
+  if (wrong !== undefined) reportFalseMismatch(history, findings, wrong);
 }
 
 function reportElements({ history, findings, key, type, ops, finals, isComplete }: Subject): void {

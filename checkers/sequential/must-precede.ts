@@ -2,7 +2,7 @@ import { firstIndex, lowerBound } from '../../src/core/binary-search.ts';
 import { INITIAL, type Sessions } from '../causal/sessions.ts';
 import type { WritesByKey } from '../causal/writes-by-key.ts';
 import type { Budget } from '../checker.ts';
-import { cyclicComponents, Edges, shortCycle } from '../structures/digraph.ts';
+import { cyclicComponents, type Digraph, Edges, shortCycle } from '../structures/digraph.ts';
 
 /** An ordering constraint: `from` must precede `to` in every order that explains the reads. */
 export interface OrderConstraint {
@@ -31,11 +31,16 @@ export interface MustPrecede {
   readonly clocks: Int32Array;
 }
 
-export type Saturation =
-  | MustPrecede
-  /** The constraints form a cycle, so no valid order exists. */
-  | { readonly cycle: readonly OrderConstraint[] }
-  | { readonly reason: string };
+/** The constraints form a cycle, so no valid order exists. */
+export interface Cycles {
+  readonly cycle: readonly OrderConstraint[];
+  /** Finds disjoint cycles, up to `MAX_CYCLES`. */
+  all(): OrderConstraint[][];
+}
+
+const MAX_CYCLES = 100;
+
+export type Saturation = MustPrecede | Cycles | { readonly reason: string };
 
 /** Whether operation `op` is the read of a cas, whose write is the next operation. */
 export function isCasRead({ event, size }: Sessions, op: number): boolean {
@@ -72,7 +77,7 @@ export function mustPrecede(sessions: Sessions, writes: WritesByKey, budget: Bud
     steps += sessions.size + saturator.edges.count;
     if (steps > budget.steps)
       return { reason: 'the budget ran out while it was worked out what must precede what' };
-    if (!saturator.computeClocks()) return { cycle: saturator.cycle() };
+    if (!saturator.computeClocks()) return saturator.cycles();
     if (!saturator.extend()) return { edges: saturator.edges, clocks: saturator.clocks };
   }
 }
@@ -198,8 +203,8 @@ class Saturator {
     this.read[e] = read;
   }
 
-  /** Finds a short cycle, counting session-order edges as free. */
-  cycle(): OrderConstraint[] {
+  /** Finds short cycles, counting session-order edges as free. */
+  cycles(): Cycles {
     const { size, session, writer } = this.sessions;
     const all = new Edges();
     for (let e = 0; e < this.edges.count; e++) all.add(this.edges.from[e]!, this.edges.to[e]!);
@@ -208,13 +213,19 @@ class Saturator {
       if (writer[op] !== INITIAL && writer[op] !== op) all.add(writer[op]!, op);
     }
     const graph = all.graph(size);
+    const components = cyclicComponents(graph).slice(0, MAX_CYCLES);
+    const cycleIn = (component: readonly number[]) => this.cycleIn(all, graph, component);
+    return { cycle: cycleIn(components[0] ?? []), all: () => components.map(cycleIn) };
+  }
+
+  private cycleIn(all: Edges, graph: Digraph, component: readonly number[]): OrderConstraint[] {
+    const { session } = this.sessions;
     const isSession = (label: number): boolean =>
       label >= this.edges.count &&
       all.to[label] === all.from[label]! + 1 &&
       session[all.to[label]!] === session[all.from[label]!];
-    const [component] = cyclicComponents(graph);
     const steps: OrderConstraint[] = [];
-    for (const edge of shortCycle(graph, component ?? [], (e) => isSession(graph.label[e]!))) {
+    for (const edge of shortCycle(graph, component, (e) => isSession(graph.label[e]!))) {
       const label = graph.label[edge]!;
       const last = steps[steps.length - 1];
       const from = all.from[label]!;

@@ -12,7 +12,7 @@ import { type OwnModel, withModelDefaults } from '../linearizable/user-model.ts'
 import type { InitialValues } from '../transactions/input/initial-values.ts';
 import { illegalCore } from './core.ts';
 import { findInterleaving } from './interleaving.ts';
-import { mustPrecede, type OrderConstraint } from './must-precede.ts';
+import { type Cycles, mustPrecede, type OrderConstraint } from './must-precede.ts';
 import { checkWithModel } from './with-model.ts';
 
 /** Options of `sequential`. */
@@ -42,11 +42,14 @@ export function sequential<S = unknown>({
     mustSee: 'causal-past',
     ordersInitialReads: true,
     forSets: ['sequential'],
-    check(sessions, findings, budget) {
+    check(sessions, findings, budget, isAttempt) {
       const decision = decide(sessions, budget);
       if (decision === 'legal') return undefined;
       if ('reason' in decision) return decision.reason;
-      report(findings, sessions.history, sessions, decision, budget);
+      if (isAttempt)
+        for (const part of 'cycle' in decision ? decision.all().map((cycle) => ({ cycle })) : [decision])
+          reportDecision(findings, sessions, part);
+      else report(findings, sessions.history, sessions, decision, budget);
       return undefined;
     },
   };
@@ -61,11 +64,7 @@ function sequentialObjects<S>(model: OwnModel<S>): Checker {
   };
 }
 
-type Decision =
-  | 'legal'
-  | { readonly cycle: readonly OrderConstraint[] }
-  | { readonly stuckAt: readonly number[] }
-  | { readonly reason: string };
+type Decision = 'legal' | Cycles | { readonly stuckAt: readonly number[] } | { readonly reason: string };
 
 function decide(sessions: Sessions, budget: Budget): Decision {
   const writes = writesByKey(sessions);
