@@ -7,6 +7,7 @@ import type { Checker } from '../../checkers/checker.ts';
 import { collections } from '../../checkers/collections/collections.ts';
 import { counter } from '../../checkers/counters/counter.ts';
 import { pnCounter } from '../../checkers/counters/pn-counter.ts';
+import { possibleSums } from '../../checkers/counters/possible-sums.ts';
 import { linearizable } from '../../checkers/linearizable/linearizable.ts';
 import { lock } from '../../checkers/locks/lock.ts';
 import { totalQueue } from '../../checkers/queues/total-queue.ts';
@@ -15,6 +16,7 @@ import { regular } from '../../checkers/registers/regular.ts';
 import { convergence } from '../../checkers/replicated/convergence.ts';
 import { sequential } from '../../checkers/sequential/sequential.ts';
 import { setFull } from '../../checkers/sets/set-full.ts';
+import { setSnapshots } from '../../checkers/sets/snapshots.ts';
 import { sqlTransactions } from '../../checkers/sql/sql.ts';
 import { listAppend } from '../../checkers/transactions/list-append.ts';
 import { type ConsistencyModel, impliedBy } from '../../checkers/transactions/models.ts';
@@ -23,6 +25,8 @@ import { ALL_MONEY } from '../../src/core/world/bank-accounts.ts';
 import type { Guarantee } from '../../src/core/world/system.ts';
 import { splitSafetyAndLiveness } from '../shared/guarantees.ts';
 import type { WorkloadOptions } from '../shared/workload.ts';
+import { followedBy, isUndecided, preliminary } from './followed-by.ts';
+import { keptElements } from './kept-elements.ts';
 import { linearizableBank, linearizableQueue } from './linearizable-objects.ts';
 
 /** Creates the checkers of one guarantee. */
@@ -104,6 +108,17 @@ function transactions(against: (model: ConsistencyModel) => readonly Checker[], 
   };
 }
 
+/** If the search for causal convergence runs out of budget, a session guarantee may still be refuted. */
+function causalRegisters(): Checker {
+  const weaker = SESSION_GUARANTEES.map((name) => sessionGuarantees([name]));
+  return followedBy(causal({ level: 'causal-convergence' }), weaker, isUndecided);
+}
+
+/** Without predicates, repeatable read is serializability. Elle's model of it lets a transaction miss its own writes. */
+function repeatableItems(create: (options: { model: ConsistencyModel }) => Checker): Cell {
+  return () => [followedBy(create({ model: 'repeatable-read' }), [create({ model: 'serializable' })])];
+}
+
 function forbidsForks(model: ConsistencyModel): boolean {
   return model === 'repeatable-read' || impliedBy(model).has('snapshot-isolation');
 }
@@ -115,42 +130,50 @@ export const GUARANTEE_TABLE = {
     coversWeaker: true,
     cells: {
       linearizable: () => [linearizable()],
-      sequential: () => [sequential()],
+      sequential: () => [followedBy(sequential(), [causalRegisters()], isUndecided)],
       regular: () => [regular()],
       // The session guarantees give simpler counterexamples.
-      causal: () => [sessionGuarantees(), causal({ level: 'causal-convergence' })],
+      causal: () => [preliminary(sessionGuarantees()), causalRegisters()],
       ...each(SESSION_GUARANTEES, (name) => [sessionGuarantees([name])]),
       eventual: converges,
     },
     besides: (used) =>
-      used.join() === 'eventual' ? [measured(sessionGuarantees())] : measuredConvergence(used),
+      used.join() === 'eventual' ? [measured(preliminary(sessionGuarantees()))] : measuredConvergence(used),
   },
   set: {
     applies: CONSISTENCY,
     cells: {
-      linearizable: () => [setFull({ linearizable: true })],
+      linearizable: () => [followedBy(setFull({ linearizable: true }), [setSnapshots()])],
       ...each(['regular', ...SESSION_BASED], (model) => [collections(model)]),
       eventual: converges,
     },
-    // Whatever a system guarantees, it must not lose elements.
-    besides: (used) => (used.includes('linearizable') || used.includes('eventual') ? [] : [setFull()]),
+    besides: keptElements,
   },
   counter: {
     applies: CONSISTENCY,
     coversWeaker: true,
     cells: {
-      linearizable: () => [linearizable({ model: 'counter' }), counter()],
-      regular: () => [counter()],
+      linearizable: () => [
+        followedBy(linearizable({ model: 'counter' }), [possibleSums('concurrent')], isUndecided),
+        counter(),
+      ],
+      regular: () => [followedBy(counter(), [possibleSums('concurrent')])],
       eventual: (options) => splitSafetyAndLiveness(options, 'convergence', pnCounter),
     },
+    besides: (used) => (used.length === 0 ? [possibleSums('any')] : []),
   },
   append: transactions((model) => [listAppend({ model })], {
+    // Unlike `listAppend`, the causal cell rejects a read that completed before the append began.
+    sequential: () => [
+      followedBy(listAppend({ model: 'strong-session-serializable' }), [collections('causal')]),
+    ],
+    'repeatable-read': repeatableItems(listAppend),
     ...each(['causal', ...SESSION_GUARANTEES], (model) => [collections(model)]),
     eventual: converges,
   }),
   'rw-register': transactions(
     (model) => [rwRegister({ model, linearizableKeys: model === 'strict-serializable' })],
-    { eventual: converges },
+    { 'repeatable-read': repeatableItems(rwRegister), eventual: converges },
   ),
   // Lost and stale writes are not forks, but the model may forbid them.
   'long-fork': transactions(

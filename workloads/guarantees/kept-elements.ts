@@ -1,0 +1,24 @@
+import type { Checker } from '../../checkers/checker.ts';
+import { permanentlyKilled } from '../../checkers/history/faulty-nodes.ts';
+import { convergence } from '../../checkers/replicated/convergence.ts';
+import { setFull } from '../../checkers/sets/set-full.ts';
+import type { Guarantee } from '../../src/core/world/system.ts';
+
+/** Whatever a system guarantees, it must not lose elements of a set. Returns the checkers that the `used` cells lack for that. */
+export function keptElements(used: readonly Guarantee[]): Checker[] {
+  if (used.includes('linearizable') || used.join() === 'eventual') return [];
+  return [used.includes('eventual') ? onceConverged(setFull()) : setFull()];
+}
+
+/** Under eventual consistency, an element may be missing until the replicas converge, and may be lost together with its node. */
+function onceConverged(checker: Checker): Checker {
+  return {
+    ...checker,
+    check(history, options) {
+      const { valid, counts } = convergence().check(history, options);
+      return valid === true && counts.finalReads! > 0 && permanentlyKilled(history).size === 0
+        ? { ...checker.check(history, options), vacuous: [] }
+        : { checker: checker.name, valid: true, anomalies: [], counts: {}, vacuous: [] };
+    },
+  };
+}
