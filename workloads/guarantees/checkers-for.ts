@@ -6,6 +6,7 @@ import { own } from '../../src/core/world/own.ts';
 import type { Guarantee } from '../../src/core/world/system.ts';
 import { deadlineFor } from '../shared/guarantees.ts';
 import type { WorkloadOptions } from '../shared/workload.ts';
+import { followedBy } from './followed-by.ts';
 import { GUARANTEE_TABLE, IMPLIES, type Row, SESSION_BASED } from './table.ts';
 
 type Claims = Pick<WorkloadOptions, 'guarantees' | 'inTime'>;
@@ -40,7 +41,13 @@ export function checkersFor(workload: keyof typeof GUARANTEE_TABLE, claims: Clai
       guarantees: verified,
     }));
   });
-  return [...checkers, ...(besides?.(used) ?? [])];
+  // The reads that are in no session must still be serializable.
+  const withMovedReads = (checker: Checker) =>
+    used.includes('sequential') &&
+    checker === checkers.findLast((other) => other.guarantees.includes('sequential'))
+      ? followedBy(checker, cells.serializable?.(claims) ?? [])
+      : checker;
+  return [...checkers.map(withMovedReads), ...(besides?.(used) ?? [])];
 }
 
 /**
