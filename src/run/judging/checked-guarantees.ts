@@ -8,6 +8,9 @@ import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { LIVENESS, promisesInTime } from '../../core/world/liveness.ts';
 import { isPath } from '../user-files/user-module.ts';
 
+/** A goal, so it is a blind spot only if no run of a test reaches it. */
+const NO_MOVES = 'no session had successful operations on two nodes';
+
 /**
  * Records in the verdict `evidence` which declared guarantees the checkers have decided, with a blind spot for each guarantee that
  * applies to the workload but has no checker. `verdicts` has one entry per checker. A guarantee that a verdict of the
@@ -26,7 +29,8 @@ export function withCheckedGuarantees(
   // Nothing is known about the checkers of a user's workload, unless it says what they check.
   const declared =
     isPath(workload.name) && !workload.checks ? all.filter((name) => verdictsOn(name).length > 0) : all;
-  const lacksMoves = verdictsOn(ACROSS_NODES).length > 0 && !hasMovedSession(history);
+  const needsMoves = verdictsOn(ACROSS_NODES).length > 0;
+  const lacksMoves = needsMoves && !hasMovedSession(history);
   const isDoubted = (name: string) =>
     (name === ACROSS_NODES && lacksMoves) || ledger.some(({ guarantees }) => guarantees?.[name] === false);
   const guarantees = Object.fromEntries(
@@ -42,10 +46,6 @@ export function withCheckedGuarantees(
           : `the system declares ${name}, which the workload ${workload.name} cannot test`,
       ),
     );
-  if (lacksMoves && workloadOptions.nodes.length > 1)
-    spots.push(
-      blindSpot(`unchecked-guarantee:${ACROSS_NODES}`, 'no session had successful operations on two nodes'),
-    );
   return verdicts.map((verdict) => {
     if (verdict.checker !== 'evidence') return verdict;
     const { vacuous, names } = blindSpotVerdictFields([
@@ -58,6 +58,10 @@ export function withCheckedGuarantees(
       ...(declared.length > 0 && { guarantees }),
       vacuous,
       ...(names && { names: { ...verdict.names, ...names } }),
+      ...(needsMoves && {
+        reached: { ...verdict.reached, [NO_MOVES]: !lacksMoves },
+        names: { ...verdict.names, ...names, [NO_MOVES]: `unchecked-guarantee:${ACROSS_NODES}` },
+      }),
     };
   });
 }

@@ -2,6 +2,7 @@
 // @module-tag randomized
 
 import { expect, test } from 'vitest';
+import { blindSpotsIn, unreachedIn } from '../../../checkers/blind-spot.ts';
 import { SESSION_GUARANTEES } from '../../../checkers/causal/session-guarantees.ts';
 import type { History } from '../../../histories/history.ts';
 import { scriptOf } from '../../../src/run/perform/script-of.ts';
@@ -106,7 +107,10 @@ test.each<[string, Partial<Store>]>([
 ])('an untested claim is a blind spot: %s', async (text, store) => {
   const { evidence } = await runStore({ ...CAUSAL, ...store }, 1);
   expect(evidence.guarantees![ACROSS]).toBe(false);
-  expect(evidence.vacuous).toContainEqual(expect.stringContaining(text));
+  expect([...blindSpotsIn(evidence), ...unreachedIn(evidence)]).toContainEqual({
+    name: `unchecked-guarantee:${ACROSS}`,
+    text: expect.stringContaining(text),
+  });
 });
 
 test('a token must be JSON data', async () => {

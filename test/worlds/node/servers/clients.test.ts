@@ -19,6 +19,6 @@ test.each([
     { semantics: semanticsOf({ semantics }) } as never,
     () => expect.unreachable(),
   );
-  await clients.open(0, 0, 'n1');
+  await clients.open(0, 0, '0', 'n1');
   expect(await clients.invoke(0, '{}')).toEqual({ type: 'fail', error });
 });
