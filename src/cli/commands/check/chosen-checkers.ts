@@ -212,7 +212,7 @@ export function requireRecognizedWrites(checkers: readonly Checker[], history: H
   const called = [...vocabularyOf(history).functions];
   for (const { name, looksAt = [], covers } of checkers) {
     if (covers?.includes('*')) continue;
-    const recognized = called.filter((f) => looksAt.includes(f));
+    const recognized = called.filter((f) => looksAt.includes(f) || covers?.includes(f));
     if (looksAt.length < 2 || recognized.length === called.length || recognized.join() !== 'read') continue;
     const writeFunctions = looksAt.filter((f) => f !== 'read').join(', ');
     throw new UsageError(
