@@ -51,7 +51,7 @@ const transactions =
       }),
     );
 
-const HANDLERS: Record<string, Handler> = {
+export const HANDLERS: Record<string, Handler> = {
   register,
   cap: register,
   set: ({ f, value }, txn) => (f === 'read' ? ok(txn.read(undefined)) : written(txn, undefined, value)),
