@@ -21,3 +21,8 @@ export function idleNemeses(history: History, nemeses: readonly DeclaredNemesis[
     blindSpot(`idle-nemesis:${name}`, `the ${name} nemesis injected no fault`),
   );
 }
+
+/** The names of the blind spots that these nemeses cause if they stay idle. */
+export function nemesisGaps(nemeses: readonly DeclaredNemesis[]): string[] {
+  return nemeses.filter(({ kinds }) => kinds.size > 0).map(({ name }) => `idle-nemesis:${name}`);
+}

@@ -48,7 +48,10 @@ export interface UnverifiedKeys {
 }
 
 /** The blind spot of unverified writes. */
-export interface Unverified extends BlindSpot, UnverifiedKeys {}
+export interface Unverified extends BlindSpot, UnverifiedKeys {
+  /** Whether a read failed, with or without a key. */
+  readonly hasFailedReads: boolean;
+}
 
 /**
  * Reports the keys whose acknowledged writes no read has verified. A write is verified by a successful read of its key
@@ -96,6 +99,7 @@ export function unverifiedWrites(history: History, needsReads: boolean): Unverif
   return [
     {
       ...blindSpot('unverified-writes', failed.length === 0 ? text : `${text}; ${errors.describe()}`),
+      hasFailedReads: failed.length > 0,
       keys: namesOf(unverified),
       failed: namesOf(missing.filter(([, { failedReads }]) => failedReads.length > 0)),
     },

@@ -4,9 +4,10 @@ import { INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
 import { destroys } from '../../src/core/faults/kinds.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../checker.ts';
+import type { BlindSpotName } from '../glossary/blind-spots.ts';
 import { type FaultSpan, type Faults, faultsOf } from '../history/fault-spans.ts';
 import { setUpNotes } from './setup.ts';
-import { unverifiedWrites } from './unverified-writes.ts';
+import { type Unverified, unverifiedWrites } from './unverified-writes.ts';
 
 /**
  * Lists in `vacuous` the reasons why a pass may mean little, most important first. Always valid.
@@ -35,6 +36,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
   const harm = harmDone(history);
   const faults = faultsOf(history);
   const unverified = unverifiedWrites(history, hasCheckers);
+  const unfinished = unfinishedChanges(history);
   const spots = [
     ...unsuccessful(history, hasCheckers),
     ...(hasCheckers ? [...emptyReads(history), ...unexercisedFaults(history, faults)] : []),
@@ -52,7 +54,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
         ]
       : []),
     ...unverified,
-    ...unfinishedChanges(history),
+    ...unfinished,
     ...discardedAssertions(history),
   ];
   const notes = [
@@ -67,11 +69,39 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
     anomalies: [],
     counts,
     ...blindSpotVerdictFields(spots),
+    possibleGaps: possibleGaps(history, faults, unverified[0]).filter((name) => name !== unfinished[0]?.name),
     ...(notes.length > 0 && { notes }),
     ...(unverified[0] && {
       details: { unverified: { keys: unverified[0].keys, failed: unverified[0].failed } },
     }),
   };
+}
+
+/** The blind spots on which this history has evidence: a run that never tried to delete cannot close `never-succeeded:delete`. */
+function possibleGaps(
+  history: History,
+  { spans, refused }: Faults,
+  unverified?: Unverified,
+): BlindSpotName[] {
+  const functions = new Set<string>();
+  let [hasReads, hasData] = [false, false];
+  for (let i = 0; i < history.length; i++) {
+    if (!isOperation(history, i)) continue;
+    functions.add(history.fName(i));
+    if (hasData || !succeeded(history, i)) continue;
+    const values = valuesRead(history, i);
+    hasReads ||= values.length > 0;
+    hasData = !values.every(isNothing);
+  }
+  const kinds = new Set([...spans.map(({ kind }) => kind), ...refused.keys()]);
+  const names: BlindSpotName[] = ['no-operations'];
+  if (functions.size > 0) names.push('failed-operations');
+  if (hasReads) names.push('empty-reads');
+  // Failed reads suggest that data is lost, which no other run can refute.
+  if (unverified ? !unverified.hasFailedReads : hasData && spans.length > 0) names.push('unverified-writes');
+  for (const f of functions) names.push(`never-succeeded:${f}`);
+  for (const kind of kinds) names.push(`ineffective-fault:${kind}`);
+  return names;
 }
 
 /** The event with which a real-time world reports that a host has Antithesis's stub library. Its value is the library's path. */

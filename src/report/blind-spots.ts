@@ -35,12 +35,16 @@ export function remarkLines({
   accepted = [],
   limits = [],
   excusedExits = [],
+  closedGaps = [],
 }: {
   readonly accepted?: readonly AcceptedBlindSpot[] | undefined;
   readonly limits?: Iterable<string> | undefined;
   readonly excusedExits?: readonly ExcusedExit[] | undefined;
+  readonly closedGaps?: readonly BlindSpot[] | undefined;
 }): string[] {
+  const closed = [...new Set(closedGaps.map(({ name }) => printable(name)))].join(', ');
   return [
+    ...(closed === '' ? [] : [`gaps that other runs closed: ${cutMiddle(closed, MAX_SENTENCE_LENGTH)}`]),
     ...accepted.map(acceptedText),
     ...excusedExits.map(
       ({ text, runs }) => `exit excused in ${counted(runs, 'run')}, since ${printable(text)}`,

@@ -368,11 +368,11 @@ function untestedIn({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): num
   ).length;
 }
 
-/** Counts the strict tests that have an invariant or goal which no run reached, or a guarantee or capability which no run covered. */
+/** Counts the strict tests that have a goal, gap, guarantee or capability which no run covered. */
 function unreachedInStrictMode({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
   return [...cells].filter(
     ([id, { resolved }]) =>
-      (resolved.spec.strict && tally.cells.get(id)!.blindSpots.unreached.length > 0) ||
+      (resolved.spec.strict && tally.cells.get(id)!.blindSpots.uncovered.length > 0) ||
       tally.coverage.failsStrictMode(resolved.spec),
   ).length;
 }

@@ -41,7 +41,7 @@ export function asExpected(
   { expect }: Pick<Campaign, 'expect'>,
 ): boolean {
   if (expect === 'bugs-found' && bugs.length > 0) return counts.invalid > 0;
-  if (strict && counts.blindSpots.unreached.length > 0) return false;
+  if (strict && counts.blindSpots.uncovered.length > 0) return false;
   return counts.runs > 0 && counts.valid === counts.runs;
 }
 
@@ -171,14 +171,17 @@ export function coverageLines({ coverage }: Tally): string[] {
 
 function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): string {
   const nameOf = ({ cell }: RunSummary) => cellName(cells.get(cell)!.resolved);
-  const unreached = [...tally.cells.values()]
-    .flatMap((cell) => cell.blindSpots.all.filter(({ isUnreached }) => isUnreached))
-    .map((spot) => (cells.size === 1 ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` }));
-  const spots = [...unreached, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)];
+  const uncovered = [...tally.cells.values()]
+    .flatMap((cell) => cell.blindSpots.uncovered)
+    .map((spot) =>
+      cells.size === 1 || spot.isGap ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` },
+    );
+  const spots = [...uncovered, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)];
   const accepted = [...tally.cells.values()].flatMap((cell) => cell.blindSpots.accepted);
   const byName = new Map(accepted.map((spot) => [`${spot.name} ${spot.reason}`, spot]));
   const remarks = remarkLines({
     accepted: [...byName.values()],
+    closedGaps: [...tally.cells.values()].flatMap((cell) => cell.blindSpots.closedGaps),
     limits: tally.blindSpots.limits,
     excusedExits: byExcuse(tally.blindSpots.excusedExits),
   }).map((line) => wrap(paint.dim(line), width));

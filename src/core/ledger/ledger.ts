@@ -1,5 +1,5 @@
 import { crashes } from '../../../checkers/any-run/crashes.ts';
-import { type DeclaredNemesis, idleNemeses } from '../../../checkers/any-run/idle-nemeses.ts';
+import { type DeclaredNemesis, idleNemeses, nemesisGaps } from '../../../checkers/any-run/idle-nemeses.ts';
 import { NodeAssertions } from '../../../checkers/any-run/node-assertions.ts';
 import { promises } from '../../../checkers/any-run/promises.ts';
 import type { CheckScope } from '../../../checkers/any-run/unchecked.ts';
@@ -42,6 +42,8 @@ export interface LedgerEvidence {
   readonly unanswered: Readonly<Record<string, string>>;
   /** The fault after which the test verified nothing, if any. */
   readonly uncheckedFault?: string | undefined;
+  /** See `Verdict.possibleGaps`. */
+  readonly possibleGaps?: readonly string[] | undefined;
   /** Values that the history could not record faithfully. */
   readonly flaws?: readonly ValueFlaw[] | undefined;
 }
@@ -178,6 +180,7 @@ export class Ledger {
     const { unchecked, mayHaveHiddenChecks } = this.lastFault;
     return {
       checked: this.checks.scopes,
+      possibleGaps: nemesisGaps(this.nemeses),
       unanswered: Object.fromEntries(this.unanswered),
       uncheckedFault: unchecked === undefined || mayHaveHiddenChecks() ? undefined : unchecked,
     };

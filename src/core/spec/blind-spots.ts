@@ -1,17 +1,20 @@
 import type { UnverifiedKeys } from '../../../checkers/any-run/unverified-writes.ts';
 import { blindSpotsIn, blindSpotVerdictFields, nameIn, unreachedIn } from '../../../checkers/blind-spot.ts';
-import type { AcceptedBlindSpot, BlindSpot, Verdict } from '../../../checkers/checker.ts';
+import type { AcceptedBlindSpot, BlindSpot, Validity, Verdict } from '../../../checkers/checker.ts';
 import { printable } from '../../../histories/text/printable.ts';
 import { own } from '../world/own.ts';
 import { type Accept, misspellingOf, reasonFor } from './accept.ts';
+import { type Gaps, gapsOf } from './gaps.ts';
 
 /** Whether a run reached each goal (`sometimes`). The key is the sentence that reports the goal as unreached. */
 export type Reached = Readonly<Record<string, boolean>>;
 
 /** One run's contribution to the blind spots of its test, as plain data. A blind spot is something that a passing run did not verify. */
 export interface Evidence {
-  /** Blind spots of this run, regardless of other runs. */
+  /** Blind spots of this run. */
   readonly doubts?: readonly string[] | undefined;
+  /** A doubt that is a gap counts only if no run of the test closes it. */
+  readonly gaps?: Gaps | undefined;
   /** An invariant or goal is a blind spot only if no run of the test reached it. */
   readonly reached?: Reached | undefined;
   /** Maps the description of each blind spot in `doubts` and `reached` to its name. */
@@ -35,6 +38,7 @@ export function evidenceOf(verdicts: readonly Verdict[]): Evidence {
   const reached: Reached = Object.assign({}, ...verdicts.map((verdict) => verdict.reached));
   const fields = {
     doubts: doubts.map(({ text }) => text),
+    gaps: gapsOf(verdicts),
     reached,
     names:
       blindSpotVerdictFields([...doubts, ...unreachedIn({ reached, names: namesIn(verdicts) })]).names ?? {},
@@ -54,7 +58,7 @@ export function mergeGuarantees(sources: readonly Pick<Verdict, 'guarantees'>[])
   return merged;
 }
 
-/** Returns the blind spots of a run that do not depend on other runs. */
+/** Returns the blind spots of a run apart from its unreached goals. */
 export function runBlindSpots(verdicts: readonly Verdict[]): BlindSpot[] {
   return verdicts.some(({ valid }) => valid === false) ? [] : distinct(verdicts.flatMap(blindSpotsIn));
 }
@@ -83,6 +87,8 @@ export interface SharedBlindSpot<Run> extends BlindSpot {
   readonly first: Run;
   /** Whether it is an invariant or goal that no run reached. */
   readonly isUnreached: boolean;
+  /** Set if another run can close it. */
+  readonly isGap?: true;
 }
 
 /** A kind of exit that did not count as a crash, with the number of runs that had it. */
@@ -99,15 +105,25 @@ export class BlindSpots<Run> {
   private readonly acceptedSpots = new Map<string, AcceptedBlindSpot>();
   private readonly exits = new Map<string, ExcusedExit>();
   private readonly reached = new Set<string>();
+  private readonly closed = new Set<string>();
 
   add(
-    { doubts = [], reached = {}, names, accepted = [], limits = [], excused = [] }: Evidence,
+    { doubts = [], gaps = {}, reached = {}, names, accepted = [], limits = [], excused = [] }: Evidence,
     run: Run,
   ): void {
     // Campaigns of earlier releases stored no names.
     const named = doubts.map((text) => ({ name: nameIn(names, text) ?? 'vacuous-check', text }));
-    for (const [key, spot] of new Map(named.map((spot) => [groupOf(spot), spot])))
-      this.countRun(key, { ...spot, runs: 1, first: run, isUnreached: false });
+    for (const [key, spot] of new Map(named.map((spot) => [groupOf(spot), spot]))) {
+      const isGap = gaps[spot.name] === false;
+      this.countRun(`${isGap} ${key}`, {
+        ...spot,
+        runs: 1,
+        first: run,
+        isUnreached: false,
+        ...(isGap && { isGap }),
+      });
+    }
+    for (const name of Object.keys(gaps)) if (gaps[name]) this.closed.add(name);
     for (const text of Object.keys(reached)) if (reached[text]) this.reached.add(text);
     for (const spot of unreachedIn({ reached, names }))
       this.countRun(spot.text, { ...spot, runs: 1, first: run, isUnreached: true });
@@ -131,12 +147,29 @@ export class BlindSpots<Run> {
   get all(): SharedBlindSpot<Run>[] {
     return [...this.spots.values()]
       .filter(({ text, isUnreached }) => !(isUnreached && this.reached.has(text)))
+      .filter(({ name, isGap }) => !(isGap && this.closed.has(name)))
       .sort((a, b) => Number(a.isUnreached) - Number(b.isUnreached));
   }
 
   /** The goals and invariants that no run reached. */
   get unreached(): BlindSpot[] {
     return this.all.filter(({ isUnreached }) => isUnreached);
+  }
+
+  /** The blind spots of the test as a whole: the goals that no run reached, and the gaps that no run closed. */
+  get uncovered(): SharedBlindSpot<Run>[] {
+    return this.all.filter(({ isUnreached, isGap }) => isUnreached || isGap);
+  }
+
+  /** The gaps of some runs that other runs have closed. */
+  get closedGaps(): SharedBlindSpot<Run>[] {
+    return [...this.spots.values()].filter(({ name, isGap }) => isGap && this.closed.has(name));
+  }
+
+  /** The blind spots of one run, without its goals and the gaps that other runs have closed. */
+  remainingIn(verdicts: readonly Verdict[]): BlindSpot[] {
+    const gaps = gapsOf(verdicts);
+    return runBlindSpots(verdicts).filter(({ name }) => !(gaps[name] === false && this.closed.has(name)));
   }
 
   /** The accepted blind spots, except goals that another run did reach. */
@@ -162,6 +195,7 @@ function maskNumbers(text: string): string {
   return text.replace(/(?<![\w:.])\d[\d,.]*( \w+?)?s?\b/g, '#$1');
 }
 
+const STRICT = 'strict';
 const UNVERIFIED = 'unverified-writes';
 
 /** The settings that determine how a blind spot affects a verdict. */
@@ -184,7 +218,7 @@ export function strictVerdicts(spots: readonly BlindSpot[], accept: Accept = {})
     `strict mode allows no blind spot; fix or accept ${names.join(', ')}${hints.join('')}`,
   );
   const code = names.toSorted().join(' ');
-  return [{ checker: 'strict', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
+  return [{ checker: STRICT, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
 }
 
 /**
@@ -201,6 +235,22 @@ export function withStrictVerdict(
       : original.map((verdict) => withAccepted(verdict, accept, namesIn(original)));
   const isPass = verdicts.every(({ valid }) => valid === true);
   return strict && isPass ? [...verdicts, ...strictVerdicts(runBlindSpots(verdicts), accept)] : verdicts;
+}
+
+/**
+ * Restores the pass of a run that strict mode has rejected only for its gaps. The caller must then judge
+ * `BlindSpots.uncovered` over all runs of the test.
+ */
+export function withDeferredGaps<
+  Run extends { readonly valid: Validity; readonly verdicts: readonly Verdict[] },
+>(run: Run): Run {
+  if (run.valid !== 'unknown') return run;
+  const verdicts = run.verdicts.filter(({ checker }) => checker !== STRICT);
+  const [gaps, spots] = [gapsOf(verdicts), runBlindSpots(verdicts)];
+  const hasOnlyGaps = spots.length > 0 && spots.every(({ name }) => gaps[name] === false);
+  return hasOnlyGaps && verdicts.every(({ valid }) => valid === true)
+    ? { ...run, valid: true, verdicts }
+    : run;
 }
 
 /** Moves the accepted blind spots of a verdict from `vacuous` and `reached` to `accepted`. */

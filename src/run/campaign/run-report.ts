@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { Verdict } from '../../../checkers/checker.ts';
 import { commandUseIn } from '../../../checkers/compared-requests/compared-requests.ts';
 import { reasonCodeOf } from '../../../checkers/compose.ts';
-import { evidenceOf } from '../../core/spec/blind-spots.ts';
+import { evidenceOf, withDeferredGaps } from '../../core/spec/blind-spots.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { faultCountsIn } from '../perform/fault-counts.ts';
 import type { JudgedRun } from '../pool/run-task.ts';
@@ -44,8 +44,20 @@ export function crashLine({ cell, trial }: Origin, seed: RunSummary['seed'], err
 
 function judgedReport(
   { cell, trial }: Origin,
-  { seed, outcome, history, logs, took, seen, sites, further, native, trials }: JudgedRun & SearchResult,
+  {
+    seed,
+    outcome: alone,
+    history,
+    logs,
+    took,
+    seen,
+    sites,
+    further,
+    native,
+    trials,
+  }: JudgedRun & SearchResult,
 ): RunReport {
+  const outcome = withDeferredGaps(alone);
   const { valid, fingerprint, counts } = outcome;
   const evidence = evidenceOf(outcome.verdicts);
   const commands = commandUseIn(outcome.verdicts);
@@ -76,7 +88,7 @@ function judgedReport(
     took,
     ...(sites && { sites }),
     ...(further && { further: reportsOf({ cell, trial }, further) }),
-    ...(history === undefined ? {} : { whole: { outcome, history, logs } }),
+    ...(history === undefined || outcome !== alone ? {} : { whole: { outcome, history, logs } }),
   };
 }
 

@@ -1,4 +1,6 @@
+import { nameIn } from '../../../checkers/blind-spot.ts';
 import { BlindSpots } from '../../core/spec/blind-spots.ts';
+import { closedFaultGaps } from '../../core/spec/gaps.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunSummary } from './chunk.ts';
 import { type Finding, Findings } from './findings/findings.ts';
@@ -31,8 +33,8 @@ export class Tally {
   /** By cell id. */
   readonly cells = new Map<string, CellCounts>();
   /**
-   * The blind spots of all runs. A blind spot is a warning that a run checked less than it appears to. Warnings about goals that no
-   * run reached, such as a `sometimes` condition, apply to one test and are therefore kept in `CellCounts`.
+   * The blind spots of all runs. A blind spot is a warning that a run checked less than it appears to. Goals and gaps
+   * apply to one test and are therefore kept in `CellCounts`.
    */
   readonly blindSpots = new BlindSpots<RunSummary>();
   readonly findings: Findings;
@@ -75,10 +77,12 @@ export class Tally {
     total.faults += line.faults;
     total.nanos += line.nanos;
     cell.blindSpots.add(line, line);
-    this.blindSpots.add(
-      { doubts: line.doubts, names: line.names, limits: line.limits, excused: line.excused },
-      line,
-    );
+    // All tests of a general campaign draw the same faults for the same system.
+    if (this.isGeneralCampaign)
+      for (const { blindSpots } of this.cells.values())
+        blindSpots.add({ gaps: closedFaultGaps(line.gaps) }, line);
+    const doubts = line.doubts?.filter((text) => line.gaps?.[nameIn(line.names, text) ?? ''] !== false);
+    this.blindSpots.add({ doubts, names: line.names, limits: line.limits, excused: line.excused }, line);
     const spec = this.specs.get(line.cell)!;
     this.coverage.add(spec, this.isGeneralCampaign ? line : { guarantees: line.guarantees });
     for (const [name, isUsed] of Object.entries(line.commands ?? {})) {

@@ -1,10 +1,11 @@
-import { BlindSpots, evidenceOf, runBlindSpots, strictVerdicts } from '../../core/spec/blind-spots.ts';
+import { BlindSpots, evidenceOf, strictVerdicts, withDeferredGaps } from '../../core/spec/blind-spots.ts';
 import { blindSpotFields, summarizeFindings } from '../../report/record/judged.ts';
 import type { RunResult } from '../pool/run-task.ts';
 
 /**
  * Adjusts the verdicts of a test's runs for coverage across all of them. An invariant or goal is a blind spot only if no
- * run reached it. It is then reported for every run, and turns a pass into `unknown` in strict mode.
+ * run reached it. It is then reported for every run, and turns a pass into `unknown` in strict mode. A gap is a
+ * blind spot only if no run closed it.
  */
 export function acrossRuns(results: readonly RunResult[]): RunResult[] {
   const blindSpots = new BlindSpots<null>();
@@ -13,15 +14,19 @@ export function acrossRuns(results: readonly RunResult[]): RunResult[] {
   const { unreached } = blindSpots;
   return results.map((result) => {
     if (result.state !== 'judged' || result.outcome.valid === false) return result;
-    const { outcome, judged } = result;
-    const fields = blindSpotFields([...runBlindSpots(outcome.verdicts), ...unreached]);
-    if (!outcome.spec.strict || outcome.valid !== true || unreached.length === 0)
+    const { judged } = result;
+    const remaining = blindSpots.remainingIn(result.outcome.verdicts);
+    const outcome = remaining.length === 0 ? withDeferredGaps(result.outcome) : result.outcome;
+    const fields = blindSpotFields([...remaining, ...unreached]);
+    const strict =
+      outcome.spec.strict && outcome.valid === true ? strictVerdicts(unreached, outcome.spec.accept) : [];
+    if (outcome === result.outcome && strict.length === 0)
       return { ...result, judged: { ...judged, ...fields } };
-    const verdicts = [...outcome.verdicts, ...strictVerdicts(unreached, outcome.spec.accept)];
+    const verdicts = [...outcome.verdicts, ...strict];
     const { crashes, output, injected } = judged;
     return {
       ...result,
-      outcome: { ...outcome, valid: 'unknown', verdicts },
+      outcome: { ...outcome, valid: strict.length === 0 || 'unknown', verdicts },
       judged: { ...summarizeFindings(verdicts, [], { crashes, output, injected }), ...fields },
     };
   });

@@ -1,4 +1,4 @@
-import { idleNemeses } from '../../../checkers/any-run/idle-nemeses.ts';
+import { idleNemeses, nemesisGaps } from '../../../checkers/any-run/idle-nemeses.ts';
 import { maintenanceGoals } from '../../../checkers/any-run/maintenance.ts';
 import { scopeOf, uncheckedOperations } from '../../../checkers/any-run/unchecked.ts';
 import { blindSpotVerdictFields, goalVerdictFields } from '../../../checkers/blind-spot.ts';
@@ -35,6 +35,7 @@ export function evidence({ spec, nemeses, servers }: SystemTest, checkers: reado
         anomalies: [],
         counts: {},
         vacuous,
+        ...(declared.length > 0 && { possibleGaps: nemesisGaps(declared) }),
         ...((names ?? goalNames) && { names: { ...names, ...goalNames } }),
         ...(goals.length > 0 && { reached }),
       };

@@ -28,7 +28,7 @@ export async function addToVitest(): Promise<Add> {
     if (mark === 'todo') return test[mark](name);
     const declare = mark === undefined ? test : test[mark];
     const seeds = new SeedsOfTest(name, all.length);
-    afterAll(seeds.print);
+    afterAll(seeds.finish);
     for (const seed of all)
       declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
         const skipReason = await skipReasonFor(world);
@@ -55,7 +55,7 @@ export function addToNode(): Add {
     if (mark === 'todo') return void test[mark](name);
     const declare = mark === undefined ? test : test[mark];
     const seeds = new SeedsOfTest(name, all.length);
-    after(seeds.print);
+    after(seeds.finish);
     for (const seed of all)
       void declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
         const skipReason = await skipReasonFor(world);

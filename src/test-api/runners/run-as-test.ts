@@ -76,10 +76,9 @@ export async function runAsTest(
   // A test in this process has printed its output already.
   if (!isHere) showPrinted(task.test, performed.printed);
   showServers(judged);
-  const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec)];
-  const outcome = { ...judged, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
+  const outcome = seeds.add(task.seed, judged);
   if (outcome.valid === true) {
-    for (const spot of runBlindSpots(verdicts))
+    for (const spot of runBlindSpots(outcome.verdicts))
       await context.onBlindSpot?.(escapeForOutput(blindSpotText(spot)));
     return;
   }

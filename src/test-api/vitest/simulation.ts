@@ -1,7 +1,6 @@
 import { Chalk } from 'chalk';
 import { afterAll, type TestContext, test } from 'vitest';
 import type * as z from 'zod';
-import { together } from '../../../checkers/compose.ts';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { runBlindSpots } from '../../core/spec/blind-spots.ts';
@@ -55,7 +54,7 @@ const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
 function each(seeds: readonly Seed[]) {
   return (name: string, spec: SimulationSpec | string, more?: MoreChecks): void => {
     const all = new SeedsOfTest(name, seeds.length);
-    afterAll(all.print);
+    afterAll(all.finish);
     for (const seed of seeds) {
       const title = `${name} (seed ${seed})`;
       test(title, { timeout: TIMEOUT }, async (context) => {
@@ -63,16 +62,12 @@ function each(seeds: readonly Seed[]) {
         const logs = resolved.kind === 'system' && resolved.servers ? new ReturnedLogs() : undefined;
         if (logs !== undefined) context.onTestFinished(() => logs.remove());
         const { history, outcome } = await runOrSearch(resolved, logs, context.signal);
-        const verdicts = [...outcome.verdicts, ...all.add(seed, outcome.verdicts, resolved.spec)];
-        const simulated = {
-          history,
-          outcome: { ...outcome, verdicts, valid: together(verdicts.map(({ valid }) => valid)) },
-        };
+        const simulated = { history, outcome: all.add(seed, outcome) };
         // A system defined in the test file can be replayed only through that test.
         const isOwn = typeof spec !== 'string' && typeof spec.system !== 'string';
         const own = isOwn ? `npx vitest run -t ${quoted(escaped(title))}` : undefined;
         if (simulated.outcome.valid !== true) await fail(simulated, resolved, own, context, logs);
-        for (const spot of runBlindSpots(verdicts))
+        for (const spot of runBlindSpots(outcome.verdicts))
           await annotateBlindSpot(context, escapeForOutput(blindSpotText(spot)));
         await more?.(simulated);
       });

@@ -119,7 +119,11 @@ function judgeOriginal(
   ];
   const baseVerdicts = [
     ...requested,
-    ...runCheckers(checkers, history, { budget: DEFAULT_BUDGET }),
+    ...runCheckers(checkers, history, { budget: DEFAULT_BUDGET }).map((verdict) =>
+      verdict.possibleGaps
+        ? { ...verdict, possibleGaps: [...verdict.possibleGaps, ...(evidence?.possibleGaps ?? [])] }
+        : verdict,
+    ),
     ...stuckPrograms(history),
     ...unreadLines(history),
     ...(evidence === undefined ? [] : flawedValues(evidence)),

@@ -95,6 +95,7 @@ const lineSchema = z.object({
   failover: amount.optional(),
   kinds: z.array(text).readonly().optional(),
   doubts: z.array(text).readonly().optional(),
+  gaps: z.record(text, z.boolean()).optional(),
   reached: z.record(text, z.boolean()).optional(),
   names: z.record(text, text).optional(),
   accepted: z
