@@ -3,6 +3,8 @@
 import { isRecord, isWithin, pathTo } from '../comparison/differences.ts';
 import { shapeOf } from '../comparison/generated-values.ts';
 import {
+  hasDataBesideError,
+  hasErrorField,
   isInterrupted,
   isSuccess,
   type Label,
@@ -25,7 +27,7 @@ export function abortedIn(outcome: TrialOutcome, references: readonly Reference[
   const isAborted = ({ label, isRead, route }: Participant): boolean => {
     const response = responses[label];
     // A successful GET states a fact, even if it has also written.
-    if (isSuccess(response))
+    if (isAcknowledged(response, label, references))
       return !isRead && !route.startsWith('GET ') && isRefusal(response!, label, references);
     if (isInterrupted(outcome)) return true;
     // A request that hangs has not been rejected.
@@ -37,12 +39,49 @@ export function abortedIn(outcome: TrialOutcome, references: readonly Reference[
 }
 
 /**
+ * Whether a response reports success, although it may have a field named `error` or `errors`. Such a field is data if every serial run
+ * of the operation returns it too, or if a serial run stores the same message, as with the last error of a job.
+ */
+function isAcknowledged(
+  response: Response | undefined,
+  label: Label,
+  references: readonly Reference[],
+): boolean {
+  if (isSuccess(response)) return true;
+  const errors = errorsIn(response);
+  if (errors.length === 0) return false;
+  const serial = references
+    .map(({ observations }) => observations[0]!)
+    .filter(({ responses }) => responses[label]);
+  const usual = serial.map(({ responses }) => errorsIn(responses[label]).map(statementOf));
+  if (!errors.every((one) => usual.some((statements) => statements.includes(statementOf(one))))) return false;
+  if (usual.every((statements) => statements.length > 0)) return true;
+  const state = serial.map(({ tables, reads }) => [tables, Object.values(reads).filter(hasDataBesideError)]);
+  const stored = new Set(scalarsIn(state).map(({ text }) => text));
+  return errors.some(({ type }) => type === 'string') && errors.every(({ text }) => stored.has(text));
+}
+
+/** The contents of the error fields of a response with a successful status. */
+function errorsIn(response: Response | undefined): Scalar[] {
+  if (!hasErrorField(response)) return [];
+  const { error, errors } = response!.body as Readonly<Record<string, unknown>>;
+  return scalarsIn({ error, errors }).filter(({ type }) => type !== 'blank');
+}
+
+/**
  * Whether a response with a successful status contradicts the successful responses of the serial runs: it has another message, flag or
  * redirect, or new fields in place of the usual ones. A lost write is acknowledged in the usual words, even if it omits or adds some.
  */
 function isRefusal(response: Response, label: Label, references: readonly Reference[]): boolean {
   const observations = references.flatMap((reference) => reference.observations);
-  const successes = observations.flatMap(({ responses }) => Object.values(responses)).filter(isSuccess);
+  // The errors of one operation must not make the rejections of the other look usual.
+  const own = observations
+    .map(({ responses }) => responses[label]!)
+    .filter((one) => isAcknowledged(one, label, references));
+  const successes = [
+    ...observations.flatMap(({ responses }) => Object.values(responses)).filter(isSuccess),
+    ...own,
+  ];
   if (successes.length === 0) return false;
   const usual = successes.flatMap(contentOf);
   const statements = new Set(usual.map(statementOf));
@@ -59,7 +98,6 @@ function isRefusal(response: Response, label: Label, references: readonly Refere
   );
   if (news.some((one) => isUsualField(one) || blanks.some((blank) => isWithin(one.path, blank)))) return true;
   if (news.length === 0 && successes.some(({ status }) => status === response.status)) return false;
-  const own = observations.map(({ responses }) => responses[label]!).filter(isSuccess);
   return !acknowledges(content, own);
 }
 

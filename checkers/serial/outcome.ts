@@ -150,3 +150,15 @@ export function isSuccess(response: Response | undefined): boolean {
   const hasErrors = Boolean(error) || (Array.isArray(errors) && errors.length > 0);
   return (response.status ?? 0) < 400 && !hasErrors;
 }
+
+/** Whether only a field of its body keeps a response from being a success. */
+export function hasErrorField(response: Response | undefined): boolean {
+  return response !== undefined && !isSuccess(response) && isSuccess({ ...response, body: null });
+}
+
+/** Whether such a response has other data too, so that the field may be part of a record. */
+export function hasDataBesideError(response: Response): boolean {
+  if (!hasErrorField(response)) return false;
+  const { error: _, errors: __, ...fields } = response.body as Readonly<Record<string, unknown>>;
+  return Object.values(fields).some((field) => field !== null && field !== false);
+}

@@ -92,6 +92,8 @@ export interface TestOperation {
   readonly isRead: boolean;
   readonly mayWrite: boolean;
   readonly hasSucceeded: boolean;
+  /** Set if its response has a successful status and data, but also a field named `error` or `errors`. */
+  readonly mayHaveSucceeded?: true | undefined;
   readonly duration: Nanos;
   /** The generated values in its response that were new, by their place in it. */
   readonly creates: Readonly<Record<string, string>>;

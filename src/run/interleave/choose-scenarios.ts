@@ -130,7 +130,7 @@ function operationsOf({ operations, calls: callsByNumber = {} }: TestSurvey): Op
       calls,
       kind,
       hasWritten,
-      isWrite: hasWritten || (operation.mayWrite && operation.hasSucceeded),
+      isWrite: hasWritten || (operation.mayWrite && (operation.mayHaveSucceeded ?? operation.hasSucceeded)),
     };
   });
 }

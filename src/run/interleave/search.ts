@@ -74,10 +74,11 @@ export async function searchInterleavings(
   const scenarios = trial === undefined ? scenariosOf(survey, limit) : scenariosLike(trial, survey);
   const { operations } = survey;
   // A passing test may consist of rejected requests that write, such as failed logins.
+  const calls = Object.values(survey.calls ?? {}).flat();
   const isBroken =
     operations.length > 0 &&
     !operations.some(({ hasSucceeded }) => hasSucceeded) &&
-    (outcome.valid !== true || scenarios.length === 0);
+    (outcome.valid !== true || scenarios.length === 0 || calls.every(({ effect }) => effect === 'none'));
   const problem = isBroken ? NO_SUCCESS : unsearchable(undisturbed, scenarios, trial);
   if (isBroken && outcome.valid !== true) options.announce(NO_SUCCESS);
   if (outcome.valid !== true) await options.onFailedTest(undisturbed, outcome);

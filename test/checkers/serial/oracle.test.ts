@@ -305,6 +305,41 @@ describe('an operation without an effect', () => {
     ['a hang', { error: 'no response within 60 s' }, 'race'],
   ])('%s', (_, response, kind) => expect(kindWith(response)).toBe(kind));
 
+  test.each<[string, object, object, object, string | undefined]>([
+    [
+      'in every serial response is data',
+      { error: 'offline' },
+      { error: 'offline' },
+      { error: 'offline' },
+      'race',
+    ],
+    ['with a list is data too', { errors: ['a'] }, { errors: ['a', 'a'] }, { errors: ['a'] }, 'race'],
+    ['with a stored message is data', {}, { error: 'stored' }, { error: 'stored' }, 'race'],
+    [
+      'with a new message is a rejection',
+      { error: 'offline' },
+      { error: 'offline' },
+      { error: 'busy' },
+      undefined,
+    ],
+    [
+      'that only the later operation gets is a rejection',
+      {},
+      { error: 'taken' },
+      { error: 'taken' },
+      undefined,
+    ],
+  ])('an error field %s', (_, first, second, concurrent, kind) => {
+    const job = (attempts: number, fields: object) => ok({ attempts, ...fields });
+    const state = (attempts: number) => rows([{ attempts, note: 'stored' }]);
+    const { anomaly } = judged('pair', () => ({ A: job(1, first), B: job(1, concurrent), ...state(1) }), {
+      AB: () => ({ A: job(1, first), B: job(2, second), ...state(2) }),
+      BA: () => ({ B: job(1, first), A: job(2, second), ...state(2) }),
+      A: () => ({ A: job(1, first), ...state(1) }),
+    });
+    expect(anomaly?.kind).toBe(kind);
+  });
+
   test('another flag in the response to a GET is no refusal', () => {
     const [usual, wrong] = [ok({ inStock: true }), ok({ inStock: false })];
     const serial = { AB: () => ({ A: usual, B: usual }), A: () => ({ A: usual }) };

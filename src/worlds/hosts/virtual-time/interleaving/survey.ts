@@ -1,7 +1,7 @@
 import { isObservation } from '../../../../../checkers/any-run/reads.ts';
 import { shown } from '../../../../../checkers/comparison/describe-difference.ts';
 import { generatedWordsIn, ownIdsIn } from '../../../../../checkers/comparison/generated-values.ts';
-import { isSuccess } from '../../../../../checkers/serial/outcome.ts';
+import { hasDataBesideError, isSuccess } from '../../../../../checkers/serial/outcome.ts';
 import { nearestValue } from '../../../../../histories/nearest-value.ts';
 import { isPlain } from '../../../../../histories/plain-value.ts';
 import type { Step, StepEnd } from '../../../../core/function-test/tools/backend.ts';
@@ -22,7 +22,10 @@ import { contains, generatedValuesIn, routeOf, valuesIn } from './created-values
 import { isResetRequest } from './suite/resets.ts';
 
 /** The fields of an operation that depend on its kind. */
-type Description = Pick<TestOperation, 'route' | 'text' | 'request' | 'result' | 'isClient'> & {
+type Description = Pick<
+  TestOperation,
+  'route' | 'text' | 'request' | 'result' | 'isClient' | 'mayHaveSucceeded'
+> & {
   /** Whether its name says that it only reads. */
   readonly isSafe: boolean;
   readonly hasSucceeded: boolean;
@@ -89,12 +92,14 @@ export class Survey {
         if (response === undefined || statusOf(response) === 101 || size > body.length) return undefined;
         const content =
           size === 0 ? '' : ` ${isTooDeep(contentOf(request)) ? `${size} bytes` : shown(contentOf(request))}`;
+        const result = { status: statusOf(response), body: contentOf(response) };
         return {
           route: routeOf(request),
           text: `${methodOf(request)} ${urlOf(request)}${content}`,
           request: { ...client.remote, line, headers, body },
           isSafe: isSafeMethod(methodOf(request)),
-          hasSucceeded: isSuccess({ status: statusOf(response), body: contentOf(response) }),
+          hasSucceeded: isSuccess(result),
+          ...(hasDataBesideError(result) && { mayHaveSucceeded: true as const }),
           arguments: `${line} ${body}`,
           headers: headers.map(([, value]) => value).join(' '),
           values: valuesIn(request, response),
