@@ -11,3 +11,6 @@ export const CLIENT_RESTARTED = 'client-restarted';
 export function isCausedByClientProgram(error: string | undefined): boolean {
   return error === CLIENT_RESTARTED || isClientProgramError(error);
 }
+
+/** Begins the error of a client whose program has never stated the result of a function. The function's name follows. */
+export const VALUE_OMITTED = `${CLIENT_PROGRAM} omitted the field "value" from every response to `;

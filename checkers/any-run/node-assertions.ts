@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
+import { showInvalidBytes } from '../../histories/text/utf8.ts';
 import { type Goal, goalVerdictFields } from '../blind-spot.ts';
 import type { Anomaly, ClusterFacts, NodeEvent, Verdict } from '../checker.ts';
 import { formatTime } from '../history/describe.ts';
+import { ObservationTable } from './observation-table.ts';
 
 /** An assertion that spans nodes or restarts. */
 export interface NodeAssertion {
@@ -27,8 +29,8 @@ export interface Observed {
 /** The state of one assertion. */
 interface Tracked {
   readonly assertion: NodeAssertion;
-  /** The observation to compare with, by key. Each is packed into one string, because there may be millions. */
-  readonly previous: Map<string, string>;
+  /** The observation to compare with, by key. */
+  readonly previous: ObservationTable;
   firstNode?: string;
   compared: number;
   violation?: Anomaly;
@@ -54,7 +56,6 @@ export class NodeAssertions {
   readonly elections: NonNullable<ClusterFacts['elections']>[number][] = [];
   private readonly tracked = new Map<string, Tracked>();
   private readonly starts = new Map<string, number>();
-  private readonly nodes: string[] = [];
 
   /** Registers an assertion, so that it is a blind spot if nothing is observed. */
   declare(assertion: NodeAssertion): void {
@@ -111,7 +112,8 @@ export class NodeAssertions {
 
   private track(assertion: NodeAssertion): Tracked {
     const id = `${assertion.form} ${assertion.name}`;
-    if (!this.tracked.has(id)) this.tracked.set(id, { assertion, previous: new Map(), compared: 0 });
+    if (!this.tracked.has(id))
+      this.tracked.set(id, { assertion, previous: new ObservationTable(), compared: 0 });
     return this.tracked.get(id)!;
   }
 
@@ -124,19 +126,19 @@ export class NodeAssertions {
   }
 
   private checkAgreement(tracked: Tracked, observed: Observed): void {
-    const { node, key = '' } = observed;
+    const { node, time, key = '' } = observed;
     const isClaim = observed.value === undefined;
     const [id, value] = [abridged(key), abridged(observed.value ?? node)];
-    const first = this.recall(tracked, id);
+    const first = tracked.previous.get(id);
     // Correct nodes never claim the same key, so every claim of a second node counts as a comparison.
     if (isClaim ? node !== tracked.firstNode : first !== undefined) tracked.compared++;
-    if (first === undefined) this.remember(tracked, id, { ...observed, value });
+    if (first === undefined) tracked.previous.set(id, { node, time, value });
     else if (first.value !== value)
       tracked.violation = disagreement(tracked.assertion.name, id, first, { ...observed, value }, isClaim);
   }
 
   private checkIncrease(tracked: Tracked, observed: Observed, { acrossRestarts }: NodeAssertion): void {
-    const { node, program = '', key = '', value = '' } = observed;
+    const { node, time, program = '', key = '', value = '' } = observed;
     const number = numberOf(value);
     if (number === undefined) {
       this.reject(tracked.assertion, `${node} reported "${abridged(value)}", which is not a number`);
@@ -144,22 +146,11 @@ export class NodeAssertions {
     }
     const lifetime = acrossRestarts ? '' : `${this.starts.get(node) ?? 0}/${program}`;
     const id = `${node} ${lifetime} ${abridged(key)}`;
-    const last = this.recall(tracked, id);
+    const last = tracked.previous.get(id);
     if (last !== undefined) tracked.compared++;
-    if (last !== undefined && number < numberOf(last.value!)!)
+    if (last !== undefined && number < numberOf(last.value)!)
       tracked.violation = decrease(tracked.assertion.name, abridged(key), last, observed);
-    else this.remember(tracked, id, observed);
-  }
-
-  private remember({ previous }: Tracked, id: string, { node, time, value }: Observed): void {
-    if (!this.nodes.includes(node)) this.nodes.push(node);
-    previous.set(copyOf(id), copyOf(`${this.nodes.indexOf(node)} ${time} ${value}`));
-  }
-
-  private recall({ previous }: Tracked, id: string): Observed | undefined {
-    const [node, time, ...value] = previous.get(id)?.split(' ') ?? [];
-    if (node === undefined) return undefined;
-    return { node: this.nodes[Number(node)]!, time: Number(time), value: value.join(' ') };
+    else tracked.previous.set(id, { node, time, value });
   }
 }
 
@@ -170,7 +161,11 @@ function copyOf(text: string): string {
 
 function abridged(text: string): string {
   if (text.length <= MAX_TEXT) return text;
-  const hash = createHash('sha256').update(text).digest('hex').slice(0, HASH_LENGTH);
+  // UTF-8 would encode all invalid bytes alike.
+  const hash = createHash('sha256')
+    .update(text, /\p{Cs}/u.test(text) ? 'utf16le' : 'utf8')
+    .digest('hex')
+    .slice(0, HASH_LENGTH);
   return `${text.slice(0, MAX_TEXT - HASH_LENGTH - 4)}...#${hash}`;
 }
 
@@ -192,7 +187,8 @@ function goalsOf({ assertion: { form, name }, firstNode, compared }: Tracked): G
 }
 
 function disagreement(name: string, key: string, a: Observed, b: Observed, isClaim: boolean): Anomaly {
-  const report = ({ node, value, time }: Observed) => `${node} reported ${value} at ${formatTime(time)}`;
+  const report = ({ node, value, time }: Observed) =>
+    `${node} reported ${showInvalidBytes(value!)} at ${formatTime(time)}`;
   const who = a.node === b.node ? `${a.node} contradicts itself` : `${a.node} and ${b.node} disagree`;
   const message = isClaim
     ? `${a.node} and ${b.node} both claimed ${subjectOf(name, key)}, at ${formatTime(a.time)} and at ${formatTime(b.time)}.`
@@ -208,17 +204,21 @@ function decrease(name: string, key: string, a: Observed, b: Observed): Anomaly 
 }
 
 function forbiddenLine(name: string, { node, time, value = '' }: Observed): Anomaly {
-  const line = value.trim().slice(0, MAX_LINE);
+  const line = showInvalidBytes(value.trim().slice(0, MAX_LINE));
   const message = `${node} logged a forbidden line ("${name}") at ${formatTime(time)}: ${line}`;
   const observations = [{ node, time, text: `logs ${line}` }];
   return { kind: 'forbidden-line', subtype: name, message, ops: [], observations };
 }
 
 function subjectOf(name: string, key: string): string {
-  return `"${name}" ${key}`.trimEnd();
+  return `"${name}" ${showInvalidBytes(key)}`.trimEnd();
 }
 
 function eventOf(name: string, key: string, { node, time, value }: Observed, isClaim: boolean): NodeEvent {
   const subject = `${name} ${key}`.trimEnd();
-  return { node, time, text: isClaim ? `claims ${subject}` : `reports ${subject} = ${value}` };
+  return {
+    node,
+    time,
+    text: showInvalidBytes(isClaim ? `claims ${subject}` : `reports ${subject} = ${value}`),
+  };
 }

@@ -5,10 +5,12 @@ import { malformed } from '../history/malformed.ts';
 import type { Operation } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 
+type Token = number | bigint;
+
 /** An operation and the fencing token that it received or presented. */
 interface TokenUse {
   readonly op: Operation;
-  readonly token: number;
+  readonly token: Token;
 }
 
 /**
@@ -34,8 +36,8 @@ export function checkTokens(history: History, findings: Findings, ops: readonly 
   eachOvertaken(writes, (higher, { op, token }) => {
     if (reported.has(op)) return;
     const explain = () =>
-      phrase`The resource accepted ${nameOp(history, higher.op.event)} with token ${higher.token}. Later, it accepted ${nameOp(history, op.event)}
-        with the lower token ${token}. So a former holder of the lock wrote after its successor.`;
+      phrase`The resource accepted ${nameOp(history, higher.op.event)} with token ${String(higher.token)}. Later, it accepted ${nameOp(history, op.event)}
+        with the lower token ${String(token)}. So a former holder of the lock wrote after its successor.`;
     findings.add('stale-write', [higher.op.event, op.event], explain, op.key);
   });
 }
@@ -70,8 +72,8 @@ export function checkFences(
 }
 
 function tokensText(history: History, higher: TokenUse, lower: TokenUse): Phrase {
-  return phrase`${nameOp(history, higher.op.event)} got token ${higher.token}. Later, ${nameOp(history, lower.op.event)} got the lower token
-    ${lower.token}.`;
+  return phrase`${nameOp(history, higher.op.event)} got token ${String(higher.token)}. Later, ${nameOp(history, lower.op.event)} got the lower token
+    ${String(lower.token)}.`;
 }
 
 /**
@@ -91,22 +93,29 @@ function holdingsOf(ops: readonly Operation[], reentrant: boolean): ReadonlyMap<
   return holdings;
 }
 
-function grantedToken(history: History, op: Operation): number {
-  const token = typeof op.result === 'number' ? op.result : numberIn(op.result, 'token');
+function grantedToken(history: History, op: Operation): Token {
+  const token = tokenOf(op.result) ?? numberIn(op.result, 'token');
   if (token === undefined) throw malformed(history, op.event, 'a fencing token, which is a number');
   return token;
 }
 
-function shownToken(history: History, op: Operation): number {
+function shownToken(history: History, op: Operation): Token {
   const token = numberIn(op.argument, 'token');
   if (token === undefined) throw malformed(history, op.begin, 'an object with a number `token`');
   return token;
 }
 
-function numberIn(value: unknown, name: string): number | undefined {
+function numberIn(value: unknown, name: string): Token | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const found = (value as Readonly<Record<string, unknown>>)[name];
-  return typeof found === 'number' ? found : undefined;
+  return tokenOf((value as Readonly<Record<string, unknown>>)[name]);
+}
+
+/** An integer beyond 2^53 is recorded as text, or as a number that prints as the same digits. */
+function tokenOf(value: unknown): Token | undefined {
+  if (Number.isSafeInteger(value)) return value as number;
+  if (typeof value !== 'number' && typeof value !== 'string') return undefined;
+  if (/^-?\d{16,}$/.test(String(value))) return BigInt(String(value));
+  return typeof value === 'number' ? value : undefined;
 }
 
 /** Reports the writes whose response says that they were accepted after a write with a higher token. */
@@ -119,8 +128,8 @@ function reportByAnswers(history: History, findings: Findings, writes: readonly 
     const before = writes.findLast((other) => other.token === after && other.op.begin < op.end)?.op;
     const explain = () => {
       const other = before === undefined ? 'a write' : nameOp(history, before.event);
-      return phrase`The resource accepted ${nameOp(history, op.event)} with token ${token}. Its response says that it had already accepted
-        ${other} with the higher token ${after}. So a former holder of the lock wrote after its successor.`;
+      return phrase`The resource accepted ${nameOp(history, op.event)} with token ${String(token)}. Its response says that it had already accepted
+        ${other} with the higher token ${String(after)}. So a former holder of the lock wrote after its successor.`;
     };
     findings.add(
       'stale-write',
@@ -133,7 +142,7 @@ function reportByAnswers(history: History, findings: Findings, writes: readonly 
 }
 
 function reportRepeated(history: History, findings: Findings, grants: readonly TokenUse[]): void {
-  const first = new Map<number, Operation>();
+  const first = new Map<Token, Operation>();
   for (const { op, token } of grants) {
     const other = first.get(token);
     if (other === undefined) {
@@ -141,7 +150,7 @@ function reportRepeated(history: History, findings: Findings, grants: readonly T
       continue;
     }
     const explain = () =>
-      phrase`Two grants got token ${token}, so the resource cannot tell their holders apart:
+      phrase`Two grants got token ${String(token)}, so the resource cannot tell their holders apart:
         ${nameOp(history, other.event)} and ${nameOp(history, op.event)}.`;
     findings.add('repeated-token', [other.event, op.event], explain, op.key);
   }

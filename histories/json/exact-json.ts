@@ -26,11 +26,41 @@ export class ExactJson {
     return text.replace(STRING_OR_INTEGER, (token) => {
       const isTime = previousToken === '"time"';
       previousToken = token;
-      if (token.startsWith('"') || isTime || String(Number(token)) === token) return token;
+      if (isTime || !isLargeInteger(token)) return token;
       this.largeIntegers++;
       return `"${token}"`;
     });
   }
+}
+
+/** Whether a value is the text of an integer that a number would round. Histories record such an integer as this text. */
+export function isLargeInteger(value: unknown): value is string {
+  return typeof value === 'string' && /^-?[1-9]\d{15,}$/.test(value) && String(Number(value)) !== value;
+}
+
+/** Like `JSON.parse`, but keeps every large integer as a string, and adds it to `seen`. */
+export function parseExactly(text: string, seen?: Set<string>): unknown {
+  // Parse the original first, so that an error has the right position.
+  const rounded: unknown = JSON.parse(text);
+  if (!hasLongNumber(text)) return rounded;
+  return JSON.parse(
+    text.replace(STRING_OR_INTEGER, (token) => {
+      if (!isLargeInteger(token)) return token;
+      seen?.add(token);
+      return `"${token}"`;
+    }),
+  );
+}
+
+/** The inverse of `parseExactly`: writes the strings that are in `integers` as numbers, unless they name a field. */
+export function stringifyExactly(value: unknown, integers: ReadonlySet<string>): string {
+  const text = JSON.stringify(value);
+  if (integers.size === 0) return text;
+  return text.replace(STRING_OR_INTEGER, (token, at: number) =>
+    token[0] === '"' && text[at + token.length] !== ':' && integers.has(token.slice(1, -1))
+      ? token.slice(1, -1)
+      : token,
+  );
 }
 
 /** An integer beyond 2^53 has at least this many digits. */

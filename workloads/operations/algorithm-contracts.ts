@@ -49,6 +49,7 @@ export const ALGORITHM_CONTRACTS: Readonly<Record<string, Contract>> = {
     },
   },
   clock: {
+    computesWith: 'times',
     operations: {
       read: {
         readOnly: true,
@@ -65,6 +66,7 @@ export const ALGORITHM_CONTRACTS: Readonly<Record<string, Contract>> = {
     },
   },
   events: {
+    computesWith: 'positions',
     operations: {
       local: { returns: 'Timestamp', about: 'Performs a local event.' },
       send: { takes: 'string', returns: 'Timestamp', about: 'Sends a message to this node.' },
@@ -101,6 +103,7 @@ export const ALGORITHM_CONTRACTS: Readonly<Record<string, Contract>> = {
     },
   },
   transfer: {
+    computesWith: 'times',
     operations: {
       transfer: {
         mayConflict: true,

@@ -113,6 +113,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
     },
   },
   kafka: {
+    computesWith: 'positions',
     operations: {
       assign: {
         needsSession: true,
@@ -181,6 +182,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         key: 'lock',
         takes: '{ token: number, value: number }',
         returns: '{ after: number | null }',
+        isResultOptional: true,
         fails: ['fenced', 'lease-over'],
         about:
           "Writes to the guarded resource, unless it has seen a greater token. `after` is the previous write's token.",
@@ -235,6 +237,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
     },
   },
   watch: {
+    computesWith: 'positions',
     operations: {
       put: {
         key: 'key',
@@ -312,6 +315,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         isUnrepeatable: true,
         takes: '{ command: string }',
         returns: 'any',
+        isResultOptional: true,
         about:
           "Sends a request that the deployment's `api` has generated, and returns the response. This is the only operation that reaches the client. The history records `{ response, reference }`, and also the operations `describe`, `compare`, `dump`, `restart`, `verify` and `maintain`, which Momus performs through `api`.",
       },

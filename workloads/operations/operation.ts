@@ -36,6 +36,8 @@ export interface Operation extends Traits {
   readonly takes?: string;
   /** The shape of the `value` of an `ok` completion. Absent if the client returns none. */
   readonly returns?: string;
+  /** Whether a client program may omit the result, although `returns` does not list null. */
+  readonly isResultOptional?: boolean;
   /** The errors of a `fail` completion that checkers treat as observations, or that the workload expects. */
   readonly fails?: readonly string[];
   readonly about: string;
@@ -44,6 +46,11 @@ export interface Operation extends Traits {
 /** The contract between a workload and a client. */
 export interface Contract {
   readonly operations: Readonly<Record<string, Operation>>;
+  /**
+   * Set if the workload computes with its results, so that integers beyond 2^53 are rounded instead of kept as text. Rounding
+   * does no harm to `times`, but makes distinct `positions` equal.
+   */
+  readonly computesWith?: 'times' | 'positions';
   /** Shapes that the operations refer to by name, each with its meaning. */
   readonly types?: Readonly<Record<string, readonly [shape: string, about: string]>>;
 }

@@ -1,3 +1,5 @@
+import { isLargeInteger } from '../../histories/json/exact-json.ts';
+
 /** Whether a value has a shape. */
 export type Matcher = (value: unknown) => boolean;
 
@@ -6,7 +8,7 @@ const BASIC: Readonly<Record<string, Matcher>> = {
   null: (value) => value === null || value === undefined,
   true: (value) => value === true,
   boolean: (value) => typeof value === 'boolean',
-  number: (value) => typeof value === 'number' || typeof value === 'bigint',
+  number: (value) => typeof value === 'number' || typeof value === 'bigint' || isLargeInteger(value),
   string: (value) => typeof value === 'string',
 };
 

@@ -1,11 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { NodeAssertion, NodeAssertions } from '../../../checkers/any-run/node-assertions.ts';
 import type { NodeId } from '../faults/fault.ts';
+import { LineSplitter, MAX_LINE, TOO_LONG } from '../text/line-reader.ts';
 import type { LogAssertion } from '../world/log-assertion.ts';
 import type { Nanos } from '../world/nanos.ts';
-
-/** Only this many characters of an unfinished line are kept. */
-const MAX_LINE = 1 << 20;
 
 type Rule = NodeAssertion & { readonly pattern: RegExp };
 
@@ -14,7 +12,7 @@ export class LogMatcher {
   private readonly rules: readonly Rule[];
   private readonly checker: NodeAssertions;
   /** The unfinished last line of each stream, by node. */
-  private readonly unfinished = new Map<NodeId, Map<string, { text: string; time: Nanos }>>();
+  private readonly unfinished = new Map<NodeId, Map<string, { lines: LineSplitter; time: Nanos }>>();
 
   constructor(assertions: readonly LogAssertion[], checker: NodeAssertions) {
     this.rules = assertions.map(ruleOf);
@@ -26,17 +24,18 @@ export class LogMatcher {
     if (this.rules.length === 0) return;
     if (!this.unfinished.has(node)) this.unfinished.set(node, new Map());
     const streams = this.unfinished.get(node)!;
-    const lines = `${streams.get(stream)?.text ?? ''}${chunk}`.split(/\r?\n/);
-    streams.set(stream, { text: lines.pop()!.slice(0, MAX_LINE), time });
-    for (const line of lines) this.match(this.rules, node, line, time);
+    const lines = streams.get(stream)?.lines ?? new LineSplitter();
+    streams.set(stream, { lines, time });
+    for (const line of lines.add(chunk))
+      this.match(this.rules, node, line.endsWith('\r') ? line.slice(0, -1) : line, time);
   }
 
   /** Ends the output of nodes. A kill may have cut a value short, so unfinished lines are searched only for forbidden text. */
   end(nodes: Iterable<NodeId> = this.unfinished.keys()): void {
     const forbidding = this.rules.filter(({ form }) => form === 'forbid');
     for (const node of nodes) {
-      for (const { text, time } of this.unfinished.get(node)?.values() ?? [])
-        if (text !== '') this.match(forbidding, node, text, time);
+      for (const { lines, time } of this.unfinished.get(node)?.values() ?? [])
+        if (lines.unfinished !== '') this.match(forbidding, node, lines.unfinished, time);
       this.unfinished.delete(node);
     }
   }
@@ -48,7 +47,9 @@ export class LogMatcher {
       if (match === null) continue;
       const groups: Record<string, string> = rule.form === 'forbid' ? { value: line } : { ...match.groups };
       const missing = Object.keys(groups).find((name) => groups[name] === undefined);
-      if (missing === undefined)
+      if (raw.length > MAX_LINE && rule.form !== 'forbid')
+        this.checker.reject(rule, `it matches a line of ${node} that is ${TOO_LONG}`);
+      else if (missing === undefined)
         this.checker.observe(rule, { node, time, key: groups.key, value: groups.value });
       else this.checker.reject(rule, `its group "${missing}" captured nothing in "${line.slice(0, 120)}"`);
     }

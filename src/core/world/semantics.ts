@@ -198,6 +198,10 @@ export interface Semantics {
   readonly realLoaderCache: boolean;
   /** In virtual time, the clients of a user's workload are deployed for its path instead of its `like`. */
   readonly deploysWorkloadPath: boolean;
+  /** Each write of a traced program is decoded alone. Reported values lose bytes that are not UTF-8, and large integers are rounded. */
+  readonly lossyOutput: boolean;
+  /** The response of a client program may have any fields, and may lack its result. */
+  readonly uncheckedResponses: boolean;
   /** Galera's clients count each deadlock error of a commit as a definite failure. */
   readonly trustsDeadlocks: boolean;
   /** Final reads that diverge are not repeated. */
@@ -290,6 +294,8 @@ export const NEWEST: Semantics = {
   delaysObservations: false,
   realLoaderCache: false,
   deploysWorkloadPath: false,
+  lossyOutput: false,
+  uncheckedResponses: false,
   trustsDeadlocks: false,
   readsOnce: false,
   wording: [],
@@ -410,6 +416,8 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     delaysObservations: true,
     realLoaderCache: true,
     deploysWorkloadPath: true,
+    lossyOutput: true,
+    uncheckedResponses: true,
     trustsDeadlocks: true,
     readsOnce: true,
   }),

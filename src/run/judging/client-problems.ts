@@ -1,7 +1,11 @@
 import { CommonErrors } from '../../../checkers/any-run/common-errors.ts';
 import { blindSpot, blindSpotVerdictFields } from '../../../checkers/blind-spot.ts';
 import type { Verdict } from '../../../checkers/checker.ts';
-import { CLIENT_RESTARTED, isClientProgramError } from '../../../histories/client-program-errors.ts';
+import {
+  CLIENT_RESTARTED,
+  isClientProgramError,
+  VALUE_OMITTED,
+} from '../../../histories/client-program-errors.ts';
 import type { History } from '../../../histories/history.ts';
 import { NEMESIS, OK } from '../../../histories/op.ts';
 import type { ConnectionErrorListener } from '../../core/controller/client-thread.ts';
@@ -16,11 +20,13 @@ const CANNOT_SPAWN =
 /** Collects the problems of a run's clients: errors of `open`, and client programs that exit or never respond. */
 export class ClientProblems {
   private readonly openErrors = new Map<string, number>();
+  private readonly withoutValues = new Set<string>();
   private programError: string | undefined;
 
   readonly onConnectionError: ConnectionErrorListener = (method, error) => {
     const explained = error.startsWith('child_process: ') ? CANNOT_SPAWN : error;
     if (method === 'open') this.openErrors.set(explained, (this.openErrors.get(explained) ?? 0) + 1);
+    else if (error.startsWith(VALUE_OMITTED)) this.withoutValues.add(error.slice(VALUE_OMITTED.length));
     else if (isClientProgramError(error)) this.programError ??= error;
   };
 
@@ -29,6 +35,7 @@ export class ClientProblems {
     let [failed, hasResponse] = [0, false];
     for (let i = 0; i < history.length; i++) {
       if (history.process[i] === NEMESIS) continue;
+      if (history.type[i] === OK && history.value(i) != null) this.withoutValues.delete(history.fName(i));
       const error = history.error(i);
       if (isClientProgramError(error)) {
         exits.add(history, history.pair[i]!);
@@ -41,13 +48,28 @@ export class ClientProblems {
       ...(commonest ? [`a client's open failed ${counted(commonest[1], 'time')} with: ${commonest[0]}`] : []),
       ...(hasResponse ? [] : (this.programError?.split('\n') ?? [])),
     ].map(printable);
-    if (failed === 0 && notes.length === 0) return [];
+    const [omitted] = this.withoutValues;
+    if (failed === 0 && notes.length === 0 && omitted === undefined) return [];
     const text = `${counted(failed, 'operation')} got no response, most often because ${exits.sorted[0]?.[0]}`;
     const spots = failed === 0 ? [] : [blindSpot('client-exit', printable(text))];
     return [
-      { checker: CHECKER, valid: true, anomalies: [], counts: {}, notes, ...blindSpotVerdictFields(spots) },
+      {
+        checker: CHECKER,
+        valid: true,
+        anomalies: [],
+        counts: {},
+        notes,
+        ...blindSpotVerdictFields(spots),
+        ...(omitted && { details: { omitted } }),
+      },
     ];
   }
+}
+
+/** Returns an error message if a client program has never stated the result of some function, which then looks like lost data. */
+export function omittedResult(verdicts: readonly Verdict[]): string | undefined {
+  const f = verdicts.find(({ checker }) => checker === CHECKER)?.details?.omitted;
+  return f === undefined ? undefined : `${VALUE_OMITTED}${f}; write "value":null if the server has no value`;
 }
 
 /** If hardly any operation succeeded, moves the clients' problems to the verdict that says so. */

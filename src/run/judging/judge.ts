@@ -38,7 +38,7 @@ import { isSimulated } from '../../core/world/world.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
 import { isPath } from '../user-files/user-module.ts';
 import { withCheckedGuarantees } from './checked-guarantees.ts';
-import { withClientProblems } from './client-problems.ts';
+import { omittedResult, withClientProblems } from './client-problems.ts';
 import { evidence, finalOperations } from './evidence.ts';
 import { withoutLateReplicas } from './late-replicas.ts';
 import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
@@ -164,7 +164,13 @@ export function outcomeOf(
   const decided = withoutLateReplicas(judged, spec, history);
   const checked = withCheckedGuarantees(resolved, history, checkersOf(resolved), decided, ledger);
   const checkerVerdicts = isPath(spec.system)
-    ? withResultShapeCheck(checked, workload.checkers(workloadOptions).length, spec.workload, history)
+    ? withResultShapeCheck(
+        checked,
+        workload.checkers(workloadOptions).length,
+        spec.workload,
+        history,
+        omittedResult(ledger),
+      )
     : checked;
   const allVerdicts = withHints(
     [

@@ -20,6 +20,8 @@ export function wrongResult(workload: string, history: History): string | undefi
     if (returns === undefined) continue;
     const matches = matcherOf(returns, shapes);
     const results = resultsOf(f, history).filter((value) => value != null || !matches(null));
+    if (contract.computesWith === 'positions' && results.length > 0 && results.every(hasRoundedInteger))
+      return `the client's ${f} returned integers beyond 2^53, which the workload ${workload} cannot compare exactly; subtract a base from them in the client`;
     if (results.length === 0 || results.some(matches)) continue;
     const shown = JSON.stringify(results[0] ?? null, (_, value) =>
       typeof value === 'bigint' ? Number(value) : value,
@@ -29,6 +31,11 @@ export function wrongResult(workload: string, history: History): string | undefi
     return `the client's ${f} returned the value ${shown.slice(0, MAX_VALUE_LENGTH)}, but the workload ${workload} expects ${returns}${where}; docs/systems/workloads.md describes every operation`;
   }
   return undefined;
+}
+
+function hasRoundedInteger(value: unknown): boolean {
+  if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER;
+  return typeof value === 'object' && value !== null && Object.values(value).some(hasRoundedInteger);
 }
 
 function resultsOf(f: string, history: History): unknown[] {
@@ -47,11 +54,12 @@ export function withResultShapeCheck(
   checkerCount: number,
   workload: string,
   history: History,
+  clientError?: string,
 ): readonly Verdict[] {
   const workloadVerdicts = verdicts.slice(0, checkerCount);
   const reason = workloadVerdicts.every(({ valid }) => valid === true)
     ? undefined
-    : wrongResult(workload, history);
+    : (clientError ?? wrongResult(workload, history));
   if (reason === undefined) return verdicts;
   const misread: Verdict = {
     checker: 'clients',

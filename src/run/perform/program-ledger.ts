@@ -4,6 +4,7 @@ import { runChecker } from '../../../checkers/compose.ts';
 import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
+import { replaceInvalidBytes } from '../../../histories/text/utf8.ts';
 import type { Thrown } from '../../core/errors/thrown.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { unreadLines } from '../../core/function-test/judging/unread-lines.ts';
@@ -73,7 +74,7 @@ export class ProgramLedger implements Monitor {
         this.cluster.noteStart(node, this.now());
       },
       onOutput: (node, stream, text) => {
-        this.cluster.noteOutput(node, text);
+        this.cluster.noteOutput(node, replaceInvalidBytes(text));
         if (node !== REFERENCE) this.matcher?.add(node, stream, text, this.now());
       },
       onRole: (node, leads) => this.cluster.noteRole(node, leads && node !== REFERENCE, this.now()),

@@ -11,6 +11,7 @@ import type { ServersOptions } from '../../worlds/node/servers/servers-world.ts'
 import { simWorld } from '../../worlds/sim/world.ts';
 import { registry } from '../registry.ts';
 import { isPath } from '../user-files/user-module.ts';
+import { resultRulesOf } from './result-rules.ts';
 import type { WorldMaker, WorldSetting } from './world-factory.ts';
 
 /** Actors in the simulator. */
@@ -57,6 +58,7 @@ export function serversOptions(
     isOfUser: !Object.values(registry.systems).includes(system),
     system: system.name,
     workload: (!semanticsOf(spec).deploysWorkloadPath && resolved.workload.like) || spec.workload,
+    results: resultRulesOf(resolved.workload),
     bugs: spec.bugs,
     parameters: systemParameters,
     watchesLeaders: spec.nemeses.length > 0 || !semanticsOf(spec).unwatchedLeaders,

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { localClientPrograms } from '../../worlds/local/client-programs.ts';
 import { isPath } from '../user-files/user-module.ts';
+import { resultRulesOf } from './result-rules.ts';
 import type { WorldMaker } from './world-factory.ts';
 
 /** Lets the clients of a real-time world run programs, which end with the world. */
@@ -10,6 +11,7 @@ export function withClientPrograms(makeWorld: WorldMaker<'servers'>): WorldMaker
   return async (deployment, setting) => {
     const { programs, killAll } = localClientPrograms({
       directory: moduleDirectoryOf(setting.resolved),
+      results: resultRulesOf(setting.resolved.workload),
       requires: deployment.requires,
       folder: setting.folder,
     });

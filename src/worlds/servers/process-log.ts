@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
-import { StringDecoder } from 'node:string_decoder';
+import { Utf8Decoder } from '../../../histories/text/utf8.ts';
 
 /** Maximum number of bytes read from the end of a log. Some runtimes dump every thread after the relevant message. */
 const MAX_TAIL_BYTES = 1024 * 1024;
@@ -9,7 +9,7 @@ export class ProcessLog {
   readonly file: string;
   private startOffset = 0;
   private readOffset = 0;
-  private readonly decoder = new StringDecoder();
+  private readonly decoder = new Utf8Decoder();
 
   constructor(file: string) {
     this.file = file;
@@ -18,6 +18,8 @@ export class ProcessLog {
   /** Marks the position at which the output of the next start begins. */
   markStart(): void {
     this.startOffset = statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
+    // A kill may have cut the last character short.
+    if (this.readOffset === this.startOffset) this.decoder.end();
   }
 
   /** Yields the output since the last call, in chunks. */

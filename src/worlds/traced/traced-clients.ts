@@ -58,9 +58,9 @@ export class TracedClients implements ClientMachine {
     const job: Job = {
       name: 'the client program',
       input: new ChannelEnd(input, null),
-      onOutput: (stream, text) => {
+      onOutput: (stream, text, exact = text) => {
         if (stream === 'stderr') this.log.add(LOG_NAME, text);
-        onOutput(stream, text);
+        onOutput(stream, stream === 'stdout' ? exact : text);
       },
       onLine: (line) => sim.observer(lineObservation(CLIENTS, line)),
       onEnd: onExit,

@@ -122,8 +122,8 @@ export class TracedServers implements NodeServers {
       let exitCode: number | undefined;
       const job: Job = {
         name,
-        onOutput: (stream, text) => {
-          listener.onOutput(location.id, stream, text, name);
+        onOutput: (stream, text, exact) => {
+          listener.onOutput(location.id, stream, text, name, exact);
           this.log.add(name, text);
         },
         onEnd: (code) => {

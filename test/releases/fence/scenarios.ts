@@ -46,6 +46,12 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'loop-delays': { command: './loop-delays.test.mjs --seed 1', fences: ['omitsLoopDelays'] },
   typescript: { command: './typescript.test.mjs --seed 1', fences: ['typescriptAsModules'] },
   executable: { command: `${PROGRAMS} executable`, fences: ['writableExecutables'], needs: 'self' },
+  integers: { command: './integers.test.mjs --seed 1', fences: ['lossyOutput'] },
+  driver: {
+    command: `./driven-server.mjs --world virtual ${QUIET} --seed 1`,
+    fences: ['uncheckedResponses'],
+    installed: ['sh', 'sleep'],
+  },
   loader: { command: './loader.test.mjs --seed 1', fences: ['realLoaderCache'], needs: 'loader' },
   localhost: { command: `${PROGRAMS} localhost`, fences: ['ipv6Localhost'] },
   indexing: { command: './indexing.test.mjs --seed 1 --interleave=1 --threads 1', fences: ['coarseTrials'] },

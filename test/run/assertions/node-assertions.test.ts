@@ -44,17 +44,23 @@ test('a failure among several runs keeps its logs, and shows the timeline and lo
   );
 });
 
-test('a million keys fit into 200 MB, even if they are cut from long lines', () => {
+test('a key needs less than 120 bytes, so that three million fit into 400 MB', () => {
   const script = `
     import { NodeAssertions } from '${CHECKER}';
     const checker = new NodeAssertions();
-    for (let i = 0; i < 1e6; i++) {
+    const observe = (node, i, from) => {
       const line = String(i).padEnd(300, 'x');
-      checker.observe({ form: 'agree', name: 'a' }, { node: 'n1', time: i * 1e5, key: line.slice(0, 32), value: line.slice(1, 33) });
-    }
+      checker.observe({ form: 'agree', name: 'a' }, { node, time: i * 1e5, key: line.slice(0, 32), value: line.slice(from, from + 32) });
+    };
+    for (let i = 0; i < 750_000; i++) observe('n1', i, 1);
+    for (let i = 0; i < 750_000; i += 750) observe('n2', i, 1);
+    observe('n2', 123_456, 2);
     gc();
-    console.log(process.memoryUsage().heapUsed * checker.verdicts().length);`;
-  const bytes = Number(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', script]));
-  expect(bytes).toBeGreaterThan(50e6);
-  expect(bytes).toBeLessThan(200e6);
+    const { heapUsed, arrayBuffers } = process.memoryUsage();
+    console.log(JSON.stringify([(heapUsed + arrayBuffers) / 750_000, ...checker.verdicts()]));`;
+  const [bytes, verdict] = JSON.parse(
+    String(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', script])),
+  );
+  expect(verdict).toMatchObject({ valid: false, compared: { count: 1_001 } });
+  expect(bytes).toBeLessThan(120);
 });

@@ -1,7 +1,10 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { programClient } from '../../../src/core/world/client-program.ts';
+import { NEWEST } from '../../../src/core/world/semantics.ts';
+import { resultRulesOf } from '../../../src/run/worlds/result-rules.ts';
 import { localClientPrograms } from '../../../src/worlds/local/client-programs.ts';
 import { ClientPrograms } from '../../../src/worlds/servers/client-programs/client-programs.ts';
+import { Protocol } from '../../../src/worlds/servers/client-programs/protocol.ts';
 
 const nodes = [{ id: 'n1', number: 1, address: '127.0.0.1', data: '', home: '' }];
 const READ = { f: 'read', value: null };
@@ -17,20 +20,23 @@ interface FakeProcess {
 }
 
 /** Clients of fake processes, whose output the test writes. */
-function setUp(shared: boolean) {
+function setUp(shared: boolean, workload = 'register') {
   const processes: FakeProcess[] = [];
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-  const programs = new ClientPrograms((_, { onOutput, onExit }) => {
-    const fake: FakeProcess = {
-      operations: [],
-      isKilled: false,
-      print: (text) => onOutput('stdout', text),
-      log: (text) => onOutput('stderr', text),
-      exit: onExit,
-    };
-    processes.push(fake);
-    return { write: (line) => fake.operations.push(JSON.parse(line)), kill: () => (fake.isKilled = true) };
-  });
+  const programs = new ClientPrograms(
+    (_, { onOutput, onExit }) => {
+      const fake: FakeProcess = {
+        operations: [],
+        isKilled: false,
+        print: (text) => onOutput('stdout', text),
+        log: (text) => onOutput('stderr', text),
+        exit: onExit,
+      };
+      processes.push(fake);
+      return { write: (line) => fake.operations.push(JSON.parse(line)), kill: () => (fake.isKilled = true) };
+    },
+    resultRulesOf({ name: workload }),
+  );
   const open = async () => {
     const client = programClient(['driver'], { shared })({ process: 0, nodes, programs });
     await client.open('n1');
@@ -69,6 +75,11 @@ test.each([
   ["{'type': 'ok'}", 'invalid JSON'],
   ['{"id":1,"type":"OK"}', '"type" is not'],
   ['{"id":"1","type":"ok"}', '"id" is not a number'],
+  ['{"id":1,"status":"ok"}', 'without the field "type"'],
+  ['{"id":1,"type":"ok","result":0}', 'unknown field "result"'],
+  ['{"id":1,"type":"ok","f":"read","value":null,"got":3}', 'unknown field "got"'],
+  ['{"id":1,"type":"fail","reason":"busy"}', 'unknown field "reason"'],
+  ['{"id":1,"type":"ok","value":1,"Node":"n1"}', 'unknown field "Node"'],
   ['{"type":"ok"}', 'without the "id"'],
   ['{"id":2,"type":"ok"}', 'no pending operation'],
   ['{"id":1,"type":"ok","node":"leader"}', 'none of n1'],
@@ -121,7 +132,10 @@ test('a command in one string, and an unknown option, are rejected', () => {
 });
 
 test('in real time, a program runs in its directory, and its exit is noticed although a child has its pipes', async () => {
-  const { programs, killAll } = localClientPrograms({ directory: import.meta.dirname });
+  const { programs, killAll } = localClientPrograms({
+    directory: import.meta.dirname,
+    results: resultRulesOf({ name: 'register' }),
+  });
   onTestFinished(killAll);
   const script = `
     require('child_process').spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e3)'], { stdio: 'inherit' });
@@ -130,4 +144,30 @@ test('in real time, a program runs in its directory, and its exit is noticed alt
   await client.open('n1');
   expect(await client.invoke(READ)).toEqual({ type: 'ok', value: import.meta.dirname });
   expect(await client.invoke(READ)).toEqual({ type: 'info', error: expect.stringContaining('code 3') });
+});
+
+test.each([
+  ['register', 'read', null, '', 'ok'],
+  ['register', 'read', null, ',"value":null,"took":3', 'ok'],
+  ['register', 'write', 1, ',"f":"write","process":0,"closed":[],"revision":7', 'ok'],
+  ['append', 'txn', [['append', 'x', 1]], '', 'ok'],
+  ['append', 'txn', [['r', 'x', null]], '', 'without the field "value"'],
+  ['counter', 'read', null, '', 'without the field "value"'],
+  ['echo', 'echo', 'hello', '', 'without the field "value"'],
+  ['unique-ids', 'generate', null, '', 'without the field "value"'],
+])('%s: a success of %s(%j) with the fields [%s] is %s', async (workload, f, value, fields, expected) => {
+  const { processes, open } = setUp(false, workload);
+  const result = (await open()).invoke({ f, value });
+  processes[0]!.print(`{"type":"ok"${fields}}\n`);
+  if (expected === 'ok') expect((await result).type).toBe('ok');
+  else await expect(result).rejects.toThrow(expected);
+});
+
+test('a large integer is recorded as text, and returns to the program as a number', () => {
+  const protocol = new Protocol(resultRulesOf({ name: 'lock' }), NEWEST);
+  const token = '9007199254740993';
+  expect(protocol.parse(`{"type":"ok","value":{"token":${token},"lease":5}}`, [])).toMatchObject({
+    completion: { value: { token, lease: 5 } },
+  });
+  expect(protocol.format({ f: 'release', value: token })).toBe(`{"f":"release","value":${token}}\n`);
 });

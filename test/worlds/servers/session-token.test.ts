@@ -1,18 +1,22 @@
 import { expect, test } from 'vitest';
 import { programClient } from '../../../src/core/world/client-program.ts';
 import type { NodeLocation } from '../../../src/core/world/node-location.ts';
+import { resultRulesOf } from '../../../src/run/worlds/result-rules.ts';
 import { ClientPrograms } from '../../../src/worlds/servers/client-programs/client-programs.ts';
 
 /** Performs one operation with a new driver, which responds with `token`. Returns the driver's input and the new token. */
 async function exchange(session: unknown, token = 'null') {
   let line = '';
-  const programs = new ClientPrograms((_, { onOutput }) => ({
-    write(text) {
-      line = text;
-      onOutput('stdout', `{"type":"ok","session": ${token} ,"value":{"session":1}}\n`);
-    },
-    kill() {},
-  }));
+  const programs = new ClientPrograms(
+    (_, { onOutput }) => ({
+      write(text) {
+        line = text;
+        onOutput('stdout', `{"type":"ok","session": ${token} ,"value":{"session":1}}\n`);
+      },
+      kill() {},
+    }),
+    resultRulesOf({ name: 'register' }),
+  );
   const client = programClient(['driver'])({ process: 0, nodes: [{ id: 'n1' } as NodeLocation], programs });
   await client.open('n1');
   const completion = await client.invoke({ f: 'read', value: null, session });

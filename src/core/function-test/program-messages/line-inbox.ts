@@ -1,4 +1,4 @@
-import { chmodSync, closeSync, openSync, readSync } from 'node:fs';
+import { chmodSync, closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryDirectory } from '../../runtime/temporary-directory.ts';
 import { JsonLines } from '../../text/json-lines.ts';
@@ -20,14 +20,15 @@ export class LineInbox {
     chmodSync(this.file, 0o666);
   }
 
-  /** Returns the lines written since the last call. */
-  take(): string[] {
-    const lines: string[] = [];
-    for (;;) {
+  /** Yields the lines written since the last call. */
+  *take(): Iterable<string> {
+    // A program may write faster than its lines are read.
+    const { size } = fstatSync(this.descriptor);
+    while (this.position < size) {
       const length = readSync(this.descriptor, this.chunk, 0, CHUNK, this.position);
-      if (length === 0) return lines;
+      if (length === 0) return;
       this.position += length;
-      lines.push(...this.lines.add(this.chunk.subarray(0, length)));
+      yield* this.lines.add(this.chunk.subarray(0, length));
     }
   }
 

@@ -1,5 +1,8 @@
+import { parseExactly } from '../../../../histories/json/exact-json.ts';
+import { replaceInvalidBytes } from '../../../../histories/text/utf8.ts';
 import { didYouMean } from '../../text/did-you-mean.ts';
 import { isJson } from '../../text/json-lines.ts';
+import { MAX_LINE, TOO_LONG } from '../../text/line-reader.ts';
 import { MESSAGE_FIELD } from '../../world/program-lines.ts';
 import { NEWEST, type Semantics } from '../../world/semantics.ts';
 import type { Note } from '../run/recording.ts';
@@ -40,8 +43,10 @@ export class LineReader {
   }
 
   /** Returns the line's message, or null if the line is ignored or a duplicate. */
-  read(line: string): Message | null {
+  read(exact: string): Message | null {
+    const line = this.semantics.lossyOutput ? replaceInvalidBytes(exact) : exact;
     try {
+      if (exact.length > MAX_LINE) throw new Error(`it is ${TOO_LONG}`);
       if (line.startsWith(`{"${MESSAGE_FIELD}":`)) return JSON.parse(line)[MESSAGE_FIELD];
       const content = parseLine(line, this.semantics);
       if (content === null) return null;
@@ -49,7 +54,9 @@ export class LineReader {
       return 'process' in content ? this.operation(content) : this.deduplicate(content);
     } catch (error) {
       const { message: why } = error as Error;
-      return { f: UNREAD, value: { line: line.slice(0, MAX_LINE_LENGTH), program: this.program, why } };
+      // A substring would keep the whole line in memory.
+      const start = [...line.slice(0, MAX_LINE_LENGTH)].join('');
+      return { f: UNREAD, value: { line: start, program: this.program, why } };
     }
   }
 
@@ -83,10 +90,10 @@ export class LineReader {
 
 function parseLine(
   text: string,
-  { strictSdkEvents }: Semantics,
+  { strictSdkEvents, lossyOutput }: Semantics,
 ): AssertionMessage | Note | OperationLine | null {
   const json = isJson(text) ? text : skipPartialLine(text);
-  const line: unknown = JSON.parse(json);
+  const line: unknown = lossyOutput ? JSON.parse(json) : parseExactly(json);
   if (typeof line !== 'object' || line === null || Array.isArray(line))
     throw new Error('it is no JSON object');
   const [[name, content] = ['', null], ...otherFields] = Object.entries(line);

@@ -14,6 +14,7 @@ import type { Logs } from '../../../store/run-folder.ts';
 import { localClientPrograms } from '../../../worlds/local/client-programs.ts';
 import { comparingDeployment } from '../../../worlds/servers/comparing-deployment.ts';
 import { checkIntegrity } from '../../../worlds/servers/integrity.ts';
+import { resultRulesOf } from '../../worlds/result-rules.ts';
 import { moduleDirectoryOf } from '../../worlds/with-client-programs.ts';
 import { checkRunaway, limitsFromNow } from './limits.ts';
 import { LoopbackCluster } from './loopback-cluster.ts';
@@ -106,6 +107,7 @@ export class NativeRun {
       const timeout = TIMEOUTS.request * MILLISECOND;
       const { programs, killAll } = localClientPrograms({
         directory: moduleDirectoryOf(this.test),
+        results: resultRulesOf(this.test.workload),
         requires: deployment.requires,
       });
       this.killPrograms = killAll;

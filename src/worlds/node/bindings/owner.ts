@@ -96,7 +96,7 @@ export interface Owner {
   fail(error: unknown, isRejection?: boolean): void;
   /** Ends the process, and throws to unwind its running code. */
   exit(code: number): never;
-  print(stream: OutputStream, text: string): void;
+  print(stream: OutputStream, text: string, exact?: string): void;
   /** Sets the function that formats stack traces. */
   setStackDescriber(describer: Untyped): void;
   /** Sets the hooks that V8 calls when the program's promises are created and settled. */

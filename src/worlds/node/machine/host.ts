@@ -82,7 +82,7 @@ export interface HostListener {
   onListening(host: Host, running: Running): void;
   /** Called when a program is running but has not become ready. */
   onUnready?(host: Host, running: Running, why: string): void;
-  onOutput(host: Host, running: Running, stream: OutputStream, text: string): void;
+  onOutput(host: Host, running: Running, stream: OutputStream, text: string, exact?: string): void;
   /** Called when a program in any language has written a JSON line for its test. */
   onLine?(host: Host, running: Running, line: string): void;
   /** Called when a program needs a feature that the simulator does not support. */
@@ -297,7 +297,7 @@ export class Host implements Machine, Kernel {
       running.pid,
       running.program,
       {
-        onOutput: (stream, text) => listener.onOutput(this, running, stream, text),
+        onOutput: (stream, text, exact) => listener.onOutput(this, running, stream, text, exact),
         onLoaded: () => listener.onLoaded(this, running),
         onListening: () => listener.onListening(this, running),
         onRefused: (why) => listener.onRefused?.(this, running, why),

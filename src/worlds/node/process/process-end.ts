@@ -14,7 +14,8 @@ export interface Refusal {
 /** Callbacks for the owner of a process, such as its machine. */
 export interface ProcessListener {
   /** Called with the process's output. */
-  onOutput(stream: OutputStream, text: string): void;
+  /** `exact` is the same output as `text`, but keeps invalid bytes (see `Utf8Decoder`). */
+  onOutput(stream: OutputStream, text: string, exact?: string): void;
   /** Called when the main file has finished executing. */
   onLoaded(): void;
   /** Called when the process starts listening on a port or path. */

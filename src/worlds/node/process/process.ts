@@ -259,8 +259,8 @@ export class Process implements Owner, Runner {
     }
   }
 
-  print(stream: OutputStream, text: string): void {
-    this.listener.onOutput(stream, text);
+  print(stream: OutputStream, text: string, exact?: string): void {
+    this.listener.onOutput(stream, text, exact);
   }
 
   onRejection(type: number, promise: unknown, reason: unknown): void {

@@ -42,9 +42,9 @@ export class UnsupportedFeatures {
     this.watch = kernel.semantics.broadExitExcuses ? null : new SurvivalWatch(kernel.survivals);
     this.listener = {
       ...listener,
-      onOutput: (stream, text) => {
+      onOutput: (stream, text, exact) => {
         if (!this.uses.isEmpty) this.output.add(text, kernel.now);
-        listener.onOutput(stream, text);
+        listener.onOutput(stream, text, exact);
       },
       onLoaded: () => {
         this.hasLoaded = true;

@@ -60,7 +60,13 @@ export interface NodeServersOptions {
 export interface NodeListener {
   onStart(node: NodeId): void;
   /** `server` names the process. It is undefined for a command. */
-  onOutput(node: NodeId, stream: OutputStream, text: string, server: string | undefined): void;
+  onOutput(
+    node: NodeId,
+    stream: OutputStream,
+    text: string,
+    server: string | undefined,
+    exact?: string,
+  ): void;
   /** Called when a server exits, unless it was killed. */
   onExit(node: NodeId, end: EndedServer): void;
   onChildCrash(node: NodeId, crash: ChildCrash): void;

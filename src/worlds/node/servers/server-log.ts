@@ -22,13 +22,15 @@ export class ServerLog {
   }
 
   add(name: string, text: string): void {
-    this.printed.set(name, `${this.of(name)}${text}`.slice(-MAX_OUTPUT));
+    const all = (this.printed.get(name) ?? '') + text;
+    // Cutting copies the text, which is too slow for every write.
+    this.printed.set(name, all.length > 2 * MAX_OUTPUT ? all.slice(-MAX_OUTPUT) : all);
     const { folder } = this;
     if (folder !== null) outside(() => appendFileSync(join(folder, `${name}.log`), text));
   }
 
   /** Returns a server's output since its last start. */
   of(name: string): string {
-    return this.printed.get(name) ?? '';
+    return this.printed.get(name)?.slice(-MAX_OUTPUT) ?? '';
   }
 }

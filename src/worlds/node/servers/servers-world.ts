@@ -51,7 +51,7 @@ import type {
 import { SimulatedServers } from './simulated-servers.ts';
 
 export interface ServersOptions
-  extends Pick<ControlTask, 'module' | 'system' | 'workload' | 'bugs' | 'parameters'> {
+  extends Pick<ControlTask, 'module' | 'system' | 'workload' | 'results' | 'bugs' | 'parameters'> {
   /** The system's deployment. Only its commands are read here, to find the programs' files. */
   readonly deployment: ProcessDeployment;
   /** Whether `module` is a user's file rather than a built-in system. If so, it determines the project directory. */
@@ -324,6 +324,7 @@ class ServersRun {
     const seed = String(random.fork('clients').uint32());
     const paths = pathsOf(this.sim);
     return {
+      results: this.options.results,
       module: paths.seen(module),
       system,
       workload,
@@ -350,8 +351,8 @@ class ServersRun {
         this.tracedRoles.delete(node);
         sim.tracer?.record({ what: 'started', node });
       },
-      onOutput: (node, stream, text, server) => {
-        if (server !== undefined) this.serverListener?.onOutput(node, `${server} ${stream}`, text);
+      onOutput: (node, stream, text, server, exact = text) => {
+        if (server !== undefined) this.serverListener?.onOutput(node, `${server} ${stream}`, exact);
         sim.observer({ f: PROGRAM_OUTPUT, node, value: text });
         sim.tracer?.record({ what: 'console', node, level: levelOf(stream, text), text });
       },

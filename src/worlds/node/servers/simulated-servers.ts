@@ -63,7 +63,7 @@ export class SimulatedServers implements NodeServers {
         onStart: () => listener.onStart(location.id),
         onLoaded() {},
         onListening() {},
-        onOutput: (_, running, stream, text) => this.onOutput(running, stream, text),
+        onOutput: (_, running, stream, text, exact) => this.onOutput(running, stream, text, exact),
         onEnd: (_, running, end) => this.onEnd(running, end),
         onKilled: (_, running) => this.onKilled(running),
       },
@@ -167,8 +167,8 @@ export class SimulatedServers implements NodeServers {
     return this.host.run({ file, args: script.args, cwd: folder, env: { HOME: home, TMPDIR: home, ...env } });
   }
 
-  private onOutput(running: Running, stream: OutputStream, text: string): void {
-    this.listener.onOutput(this.location.id, stream, text, this.servers.get(running));
+  private onOutput(running: Running, stream: OutputStream, text: string, exact?: string): void {
+    this.listener.onOutput(this.location.id, stream, text, this.servers.get(running), exact);
     this.commands.get(running)?.[stream].push(text);
     const server = this.servers.get(running);
     if (server !== undefined) this.log.add(server, text);

@@ -1,4 +1,8 @@
-import { CLIENT_PROGRAM, CLIENT_RESTARTED } from '../../../../histories/client-program-errors.ts';
+import {
+  CLIENT_PROGRAM,
+  CLIENT_RESTARTED,
+  VALUE_OMITTED,
+} from '../../../../histories/client-program-errors.ts';
 import type { Client, Completion, Invocation } from '../../../core/world/client.ts';
 import {
   type ClientProgram,
@@ -7,8 +11,11 @@ import {
   type ProgramClientContext,
 } from '../../../core/world/client-program.ts';
 import type { NodeLocation } from '../../../core/world/node-location.ts';
+import type { ResultRules } from '../../../core/world/result-rules.ts';
+import { NEWEST } from '../../../core/world/semantics.ts';
 import { Driver } from './driver.ts';
 import type { Launch } from './launch.ts';
+import { Protocol } from './protocol.ts';
 
 /** After this many exits without any response in between, a program is started only once per `RESTART_DELAY_MS`. */
 const MAX_EXITS = 3;
@@ -39,6 +46,7 @@ interface Shared {
 /** The client programs of one run. */
 export class ClientPrograms {
   private readonly launch: Launch;
+  private readonly protocol: Protocol;
   /** By command and environment. */
   private readonly shared = new Map<string, Shared>();
   private clients = 0;
@@ -47,7 +55,8 @@ export class ClientPrograms {
   private lastStart = 0;
   private protocolError: Error | undefined;
 
-  constructor(launch: Launch) {
+  constructor(launch: Launch, rules: ResultRules, semantics = NEWEST) {
+    this.protocol = new Protocol(rules, semantics);
     this.launch = launch;
   }
 
@@ -91,7 +100,7 @@ export class ClientPrograms {
       f,
       key: key ?? null,
       value,
-      token,
+      session: token,
     });
     if (!session.isClosed && completion.type === 'ok') failingSince?.delete(service);
     return completion;
@@ -113,6 +122,7 @@ export class ClientPrograms {
     this.lastStart = now;
     const driver = new Driver({
       launch: this.launch,
+      protocol: this.protocol,
       command,
       env,
       isShared,
@@ -132,7 +142,7 @@ export class ClientPrograms {
     return driver;
   }
 
-  /** Throws if no process has responded so far. A run without any success shows that error. */
+  /** Throws if there has been no response so far, or no result of some function. A run shows that error only if it explains a failure. */
   private close(session: Session): void {
     const { driver } = session;
     if (driver === undefined || session.isClosed) return;
@@ -142,5 +152,7 @@ export class ClientPrograms {
     driver.release(session.client);
     if (!this.hasResponded)
       throw new Error(`${CLIENT_PROGRAM} never responded${advice}.${driver.lastOutput}`);
+    const [f] = this.protocol.withoutValues;
+    if (f !== undefined) throw new Error(VALUE_OMITTED + f);
   }
 }

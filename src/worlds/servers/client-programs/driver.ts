@@ -1,13 +1,12 @@
 import { CLIENT_PROGRAM } from '../../../../histories/client-program-errors.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
-import { lineReader } from '../../../core/text/line-reader.ts';
+import { lineReader, MAX_LINE, TOO_LONG } from '../../../core/text/line-reader.ts';
 import type { Completion } from '../../../core/world/client.ts';
 import { ClientProgramError } from '../../../core/world/client-program.ts';
 import { lastLines } from '../crash-cause.ts';
 import { unexpectedExit } from '../unexpected-exit.ts';
 import type { Launch, LaunchedProgram, ProgramToLaunch } from './launch.ts';
-import { parseResponse } from './response.ts';
-import { withToken } from './session-token.ts';
+import type { Protocol, Request } from './protocol.ts';
 
 /** How much of the standard error is kept, in characters, and how much of it a message quotes. */
 const MAX_LOG = 50_000;
@@ -15,6 +14,7 @@ const QUOTED = { lines: 8, characters: 300 };
 
 export interface DriverOptions extends ProgramToLaunch {
   readonly launch: Launch;
+  readonly protocol: Protocol;
   readonly isShared: boolean;
   readonly nodes: readonly string[];
   onResponse(): void;
@@ -30,14 +30,14 @@ export class Driver {
   private readonly options: DriverOptions;
   private readonly program: LaunchedProgram;
   /** By ID. An operation stays here after its timeout, so that its late response completes no other operation. */
-  private readonly pending = new Map<number, (completion: Completion) => void>();
+  private readonly pending = new Map<number, { request: Request; complete(completion: Completion): void }>();
   private readonly closed: number[] = [];
   private lastId = 0;
   private log = '';
 
   constructor(options: DriverOptions) {
     const { launch, command, env } = options;
-    const read = lineReader((line) => this.onLine(line.trim()));
+    const read = lineReader((line) => this.onLine(line));
     this.options = options;
     this.program = launch(
       { command, env },
@@ -57,14 +57,12 @@ export class Driver {
     return lines.length === 0 ? '' : `\nIts last output on standard error:${lines.join('')}`;
   }
 
-  perform({ token, ...operation }: Readonly<Record<string, unknown>>): Promise<Completion> {
+  perform(operation: Request): Promise<Completion> {
     const id = ++this.lastId;
-    const closed = this.closed.splice(0);
+    const request = { id, type: 'invoke', ...operation, closed: this.closed.splice(0) };
     return new Promise((resolve) => {
-      this.pending.set(id, resolve);
-      this.program.write(
-        `${withToken(JSON.stringify({ id, type: 'invoke', ...operation, closed }), token)}\n`,
-      );
+      this.pending.set(id, { request, complete: resolve });
+      this.program.write(this.options.protocol.format(request));
     });
   }
 
@@ -79,13 +77,15 @@ export class Driver {
     if (this.ending !== undefined) return;
     this.ending = error;
     this.program.kill();
-    for (const complete of this.pending.values()) complete({ type: 'info', error });
+    for (const { complete } of this.pending.values()) complete({ type: 'info', error });
     this.pending.clear();
   }
 
-  private onLine(line: string): void {
-    if (line === '' || this.ending !== undefined) return;
-    const problem = this.complete(line);
+  private onLine(text: string): void {
+    if (this.ending !== undefined) return;
+    const line = text.trim();
+    const problem =
+      text.length > MAX_LINE ? `that is ${TOO_LONG}; end each response with a newline` : this.complete(line);
     if (problem === undefined) return;
     this.options.onProtocolError(
       new ClientProgramError(`wrote a line ${problem}:${quoted(line)}${this.lastOutput}`),
@@ -95,17 +95,20 @@ export class Driver {
 
   /** Completes the operation of a response, or returns the problem with it. */
   private complete(line: string): string | undefined {
-    const { isShared, nodes, onResponse } = this.options;
-    const response = parseResponse(line, nodes);
+    if (line === '') return undefined;
+    const { isShared, nodes, protocol, onResponse } = this.options;
+    const response = protocol.parse(line, nodes);
     if (typeof response === 'string') return response;
     if (isShared && response.id === undefined)
       return 'without the "id" of its operation, which a shared program must repeat';
-    const { id = this.lastId, ...completion } = response;
-    const complete = this.pending.get(id);
-    if (complete === undefined) return 'that belongs to no pending operation; respond once to each operation';
+    const { id = this.lastId, completion } = response;
+    const pending = this.pending.get(id);
+    if (pending === undefined) return 'that belongs to no pending operation; respond once to each operation';
+    const problem = protocol.validate(response, pending.request);
+    if (problem !== undefined) return problem;
     this.pending.delete(id);
     onResponse();
-    complete(completion);
+    pending.complete(completion);
     return undefined;
   }
 

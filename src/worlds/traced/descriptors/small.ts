@@ -1,5 +1,7 @@
+import { replaceInvalidBytes, Utf8Decoder } from '../../../../histories/text/utf8.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
+import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import { Description, POLLIN, POLLOUT } from './description.ts';
@@ -120,10 +122,12 @@ export class Output extends Description {
   readonly ready = POLLOUT;
   /** Whether other programs consume the output, so that it is more than a log. */
   readonly isRead: boolean;
-  private readonly onText: (text: string) => void;
+  private readonly onText: (text: string, exact?: string) => void;
+  private readonly decoder: Utf8Decoder | null;
 
-  constructor(onText: (text: string) => void, isRead = false) {
+  constructor(onText: Output['onText'], { lossyOutput }: Semantics, isRead = false) {
     super();
+    this.decoder = lossyOutput ? null : new Utf8Decoder();
     this.onText = onText;
     this.isRead = isRead;
   }
@@ -133,11 +137,19 @@ export class Output extends Description {
   }
 
   write(bytes: Uint8Array): number {
-    this.onText(Buffer.from(bytes).toString());
+    if (this.decoder === null) this.onText(Buffer.from(bytes).toString());
+    else this.print(this.decoder.write(bytes));
     return bytes.length;
   }
 
-  protected close(): void {}
+  protected close(): void {
+    const rest = this.decoder?.end();
+    if (rest) this.print(rest);
+  }
+
+  private print(exact: string): void {
+    this.onText(replaceInvalidBytes(exact), exact);
+  }
 }
 
 /** A seeded `/dev/urandom`. */

@@ -49,12 +49,12 @@ export function firstProcess(
   if (job.input !== undefined) table.set(0, job.input, false);
   const output = new FinalOutput();
   job.finalOutput = output;
-  const printTo = (stream: 'stdout' | 'stderr') => (text: string) => {
+  const printTo = (stream: 'stdout' | 'stderr') => (text: string, exact?: string) => {
     output.add(text, machine.now);
-    job.onOutput(stream, text);
+    job.onOutput(stream, text, exact);
   };
-  table.set(1, new Output(printTo('stdout'), job.input !== undefined), false);
-  table.set(2, new Output(printTo('stderr')), false);
+  table.set(1, new Output(printTo('stdout'), machine.semantics, job.input !== undefined), false);
+  table.set(2, new Output(printTo('stderr'), machine.semantics), false);
   if (account === null) return process;
   const credentials = credentialsOf(account.uid, account.gid, [...account.groups, ...machine.groups]);
   firstThread.credentials = credentials;

@@ -28,7 +28,8 @@ export interface Job {
   finalOutput?: FinalOutput;
   /** The latest death of one of its processes by a crash signal, with the top frames. */
   lastCrash?: { readonly signal: number; readonly frames: readonly string[] };
-  onOutput(stream: 'stdout' | 'stderr', text: string): void;
+  /** `exact` is the same output as `text`, but keeps invalid bytes (see `Utf8Decoder`). */
+  onOutput(stream: 'stdout' | 'stderr', text: string, exact?: string): void;
   /** Called when a process of the job opens a file of the real machine or of an image for reading. */
   onOpen?(path: string): void;
   /** Called when a process of the job starts listening for remote connections. */

@@ -1,4 +1,5 @@
 import { constants } from 'node:fs';
+import { Utf8Decoder } from '../../../../../histories/text/utf8.ts';
 import type { FileSystem } from '../../files/file-system.ts';
 import { CHARACTER_DEVICE, type Device, FIFO, REGULAR } from '../../files/inode.ts';
 import { OpenFile } from '../../files/open-file.ts';
@@ -35,10 +36,11 @@ export function initialDescriptors(owner: Owner, disk: FileSystem): Map<number, 
 
 function outputDevice(owner: Owner, stream: OutputStream): Device {
   const decoder = new TextDecoder();
+  const exact = owner.kernel.semantics.lossyOutput ? undefined : new Utf8Decoder();
   return {
     isOutput: true,
     read: () => 0,
-    write: (bytes) => owner.print(stream, decoder.decode(bytes, { stream: true })),
+    write: (bytes) => owner.print(stream, decoder.decode(bytes, { stream: true }), exact?.write(bytes)),
   };
 }
 

@@ -16,8 +16,10 @@ export class Clients {
   private readonly clients = new Map<number, Client>();
 
   constructor(deployment: ProcessDeployment, task: ControlTask, launch: SimulationCalls['launchClient']) {
-    this.programs = new ClientPrograms((program, { onOutput, onExit }) =>
-      launch(JSON.stringify(program), onOutput, onExit),
+    this.programs = new ClientPrograms(
+      (program, { onOutput, onExit }) => launch(JSON.stringify(program), onOutput, onExit),
+      task.results,
+      task.semantics,
     );
     this.deployment = deployment;
     this.task = task;

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { NodeLocation } from '../../../../core/world/process-deployment.ts';
+import type { ResultRules } from '../../../../core/world/result-rules.ts';
 import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { StopSignal } from '../../../../core/world/stop-rules.ts';
 import type { LaunchedProgram, ProgramListener } from '../../../servers/client-programs/launch.ts';
@@ -11,6 +12,7 @@ export interface ControlTask {
   readonly module: string;
   readonly system: string;
   readonly workload: string;
+  readonly results: ResultRules;
   readonly bugs: readonly string[];
   readonly parameters: Readonly<Record<string, unknown>>;
   readonly nodes: readonly NodeLocation[];
