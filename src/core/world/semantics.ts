@@ -202,6 +202,8 @@ export interface Semantics {
   readonly lossyOutput: boolean;
   /** The response of a client program may have any fields, and may lack its result. */
   readonly uncheckedResponses: boolean;
+  /** Without `esModuleInterop`, the default import of a CommonJS module is undefined, even in a project that runs with tsx. */
+  readonly lacksDefaultImports: boolean;
   /** Galera's clients count each deadlock error of a commit as a definite failure. */
   readonly trustsDeadlocks: boolean;
   /** Final reads that diverge are not repeated. */
@@ -296,6 +298,7 @@ export const NEWEST: Semantics = {
   deploysWorkloadPath: false,
   lossyOutput: false,
   uncheckedResponses: false,
+  lacksDefaultImports: false,
   trustsDeadlocks: false,
   readsOnce: false,
   wording: [],
@@ -418,6 +421,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     deploysWorkloadPath: true,
     lossyOutput: true,
     uncheckedResponses: true,
+    lacksDefaultImports: true,
     trustsDeadlocks: true,
     readsOnce: true,
   }),

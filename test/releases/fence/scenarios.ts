@@ -53,6 +53,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     installed: ['sh', 'sleep'],
   },
   loader: { command: './loader.test.mjs --seed 1', fences: ['realLoaderCache'], needs: 'loader' },
+  interop: { command: './interop.test.mjs --seed 1', fences: ['lacksDefaultImports'] },
   localhost: { command: `${PROGRAMS} localhost`, fences: ['ipv6Localhost'] },
   indexing: { command: './indexing.test.mjs --seed 1 --interleave=1 --threads 1', fences: ['coarseTrials'] },
   reading: { command: `${PROGRAMS} reading`, fences: ['fixedListenTimeout'] },

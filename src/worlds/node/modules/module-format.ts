@@ -6,18 +6,24 @@ import { compilerOptionsOf, hasTsconfig } from './tsconfig.ts';
 /**
  * How a process compiles TypeScript: to the module format that each file's `project` asks for, or so that all files keep their ES `modules`
  * syntax. `legacy` is like `modules`, but strips types even if the project's options for class fields need a compiler.
- * `mixed` is like `project`, but a file with `import.meta` stays an ES module.
+ * `mixed` is like `project`, but a file with `import.meta` stays an ES module. `interop` is like `project`, but adds the default
+ * imports that the project's runner provides.
  */
-export type TypeScriptMode = 'project' | 'mixed' | 'modules' | 'legacy';
+export type TypeScriptMode = 'interop' | 'project' | 'mixed' | 'modules' | 'legacy';
 
 /** Whether a mode compiles the files of a CommonJS project to CommonJS. */
 export function followsProject(mode: TypeScriptMode): boolean {
-  return mode === 'project' || mode === 'mixed';
+  return mode === 'interop' || mode === 'project' || mode === 'mixed';
 }
 
-export function typescriptModeOf({ typescriptAsModules, mixedTypeScript }: Semantics): TypeScriptMode {
+export function typescriptModeOf({
+  typescriptAsModules,
+  mixedTypeScript,
+  lacksDefaultImports,
+}: Semantics): TypeScriptMode {
   if (typescriptAsModules) return 'legacy';
-  return mixedTypeScript ? 'mixed' : 'project';
+  if (mixedTypeScript) return 'mixed';
+  return lacksDefaultImports ? 'project' : 'interop';
 }
 
 /** The export condition that passes the mode to the hooks of a real process. Child processes and threads inherit it with the other flags. Without one, the mode is `mixed`. */

@@ -22,7 +22,7 @@ interface Loaded {
 }
 
 const MODE: TypeScriptMode =
-  (['project', 'modules', 'legacy'] as const).find((mode) =>
+  (['interop', 'project', 'modules', 'legacy'] as const).find((mode) =>
     process.execArgv.includes(`--conditions=${modeCondition(mode)}`),
   ) ?? 'mixed';
 

@@ -12,6 +12,7 @@ import {
   TypeScriptMistake,
   withSucrase,
 } from './compilers.ts';
+import { withDefaultImports } from './default-imports.ts';
 import { defineImportMeta, replaceImportMeta } from './import-meta.ts';
 import { commonJsToolOf, followsProject, type TypeScriptMode } from './module-format.ts';
 import { compilerOptionsOf, hasTsconfig, tsconfigProblem } from './tsconfig.ts';
@@ -56,7 +57,8 @@ export function compileTypeScript(file: string, text: string, mode: TypeScriptMo
   if (compiled === undefined) {
     const problem = followsProject(mode) ? tsconfigProblem(file) : undefined;
     if (problem !== undefined) throw new UsageError(problem);
-    const commonJs = followsProject(mode) ? toProjectFormat(file, text, mode) : undefined;
+    let commonJs = followsProject(mode) ? toProjectFormat(file, text, mode) : undefined;
+    if (mode === 'interop') commonJs &&= withDefaultImports(file, text, commonJs);
     compiled = { code: commonJs ?? toModule(file, text, mode), isCommonJs: commonJs !== undefined };
     codeCache.set(key, compiled);
   }
@@ -67,7 +69,7 @@ export function compileTypeScript(file: string, text: string, mode: TypeScriptMo
  * The mode of a program with this main file. If the main file of a CommonJS project has a top-level `await` or `import.meta`, all files
  * keep their ES module syntax, so that default imports between them work.
  */
-export function modeOfProgram(main: string, text: string, mode: TypeScriptMode = 'project'): TypeScriptMode {
+export function modeOfProgram(main: string, text: string, mode: TypeScriptMode = 'interop'): TypeScriptMode {
   if (
     !followsProject(mode) ||
     !isTypeScript(main) ||

@@ -60,3 +60,19 @@ test.each(['esnext', 'commonjs'])(
     expect(typeof found === 'string' ? found : output(cwd, found.command)).toBe(expected);
   },
 );
+
+test('a project with tsx has default imports without esModuleInterop, and can still call a namespace import', () => {
+  const files = {
+    'main.ts': `import path, { sep } from 'node:path'; import * as assert from 'node:assert'; import own from './own';
+    assert(true);
+    import('node:os').then((os) => console.log(path.join('o', 'k'), sep, own, typeof os.default));`,
+    'own.ts': 'export default 1;',
+    'package.json': '{ "scripts": { "start": "tsx main.ts" } }',
+    'tsconfig.json': '{ "compilerOptions": { "module": "commonjs", "esModuleInterop": false } }',
+  };
+  const expected = 'o/k / 1 object\n';
+  expect(runFiles(files)).toMatchObject({ stdout: expected, stderr: '', code: 0 });
+  const cwd = project(files);
+  const found = commandFor('main.ts', [], cwd);
+  expect(typeof found === 'string' ? found : output(cwd, found.command)).toBe(expected);
+});
