@@ -2,4 +2,4 @@
 // @module-tag randomized
 import { describeFence } from './describe-fence.ts';
 
-describeFence(['startup', 'loading', 'slow-start']);
+describeFence(['startup', 'loading', 'slow-start', 'driver']);
