@@ -1,4 +1,4 @@
-/** What a workload expects of the responses of client programs. Plain data. */
+/** The expectations of a workload for the responses of client programs. Plain data. */
 export interface ResultRules {
   /** Whether integers beyond 2^53 must be numbers, because the workload computes with them. */
   readonly roundsIntegers: boolean;
