@@ -10,6 +10,9 @@ export type Source = Operation | null;
 
 const NONE = -1;
 
+/** Only null has several sources. Beyond this many, choosing a source is cheaper than ruling all of them out. */
+const MAX_EXPECTED = 100;
+
 /** The causal past of failed operations. They are in no session, so each has the past of its process's previous operation. */
 export class PastOfFailures {
   private readonly sessions: Sessions;
@@ -46,6 +49,7 @@ export class PastOfFailures {
    * or is outside that past. The second case does not count if the model puts concurrent writes into the reader's order too.
    */
   explains(cas: Operation, expected: readonly Source[], ordersConcurrentWrites: boolean): boolean {
+    if (expected.length > MAX_EXPECTED) return false;
     const { history, event } = this.sessions;
     const isFuture = (i: number) => (history.type[i] === INVOKE ? i : history.pair[i]!) > cas.end;
     if (!isUntimed(history) && this.latestWrites(cas).some((write) => isFuture(event[write]!))) return false;

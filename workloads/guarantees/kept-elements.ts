@@ -12,13 +12,15 @@ export function keptElements(used: readonly Guarantee[]): Checker[] {
 
 /** Under eventual consistency, an element may be missing until the replicas converge, and may be lost together with its node. */
 function onceConverged(checker: Checker): Checker {
+  const name = 'kept-elements';
   return {
     ...checker,
+    name,
     check(history, options) {
       const { valid, counts } = convergence().check(history, options);
       return valid === true && counts.finalReads! > 0 && permanentlyKilled(history).size === 0
-        ? { ...checker.check(history, options), vacuous: [] }
-        : { checker: checker.name, valid: true, anomalies: [], counts: {}, vacuous: [] };
+        ? { ...checker.check(history, options), checker: name, vacuous: [] }
+        : { checker: name, valid: true, anomalies: [], counts: {}, vacuous: [] };
     },
   };
 }

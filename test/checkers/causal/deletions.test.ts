@@ -89,16 +89,19 @@ test('a deletion is a cause: a client that sees it also sees the earlier writes 
   expect(check(causal(), history).anomalies).toMatchObject([{ kind: 'WriteCOInitRead', key: 'y' }]);
 });
 
-test('many reads with several possible deletions are a blind spot', () => {
+test('many reads with several possible deletions are a blind spot only if the budget runs out', () => {
   const history = recorded([
     '0 write 1',
     '0 read nil = 1',
     '1 delete nil',
     '2 delete nil',
     ...Array(7).fill('0 read nil'),
+    '3 read nil = 1',
   ]);
-  expect(check(causal(), history)).toMatchObject({
+  expect(check(causal(), history)).toMatchObject({ valid: true, vacuous: [] });
+  expect(causal().check(history, { budget: { steps: 100, bytes: 1e6 } })).toMatchObject({
     valid: true,
+    details: { isUndecided: true },
     vacuous: [expect.stringMatching(/^7 reads of null/)],
   });
 });
