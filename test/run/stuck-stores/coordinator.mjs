@@ -103,6 +103,7 @@ export const system = {
           const isStuck =
             time > from && time < until && new RegExp(stuck).test(request) && ++matches % except !== 0;
           if (isStuck && error === 'withheld' && f === 'poll') return ok([['poll', {}]]);
+          if (isStuck && error === 'withheld' && f === 'dequeue') return fail('empty');
           if (isStuck && error === 'withheld') withheld.add([value].flat(2).at(-1));
           if (!isStuck || error === 'withheld') return operations[f](key, value);
           return error === 'timeout' ? new Promise(() => {}) : fail(error);

@@ -66,6 +66,7 @@ test('a single lease whose renewal failed in the run, and still fails, is stuck'
 test.each([
   ['kafka', 'send .*log2', 'a further send with the key "log2" was acknowledged'],
   ['kafka', 'poll .* n2', 'no client of n2 received it'],
+  ['queue', 'dequeue .* n2', 'no client of n2 received it'],
   ['set', 'add .*[37]$', 'a further add was acknowledged'],
   ['queue', 'enqueue .*[37]$', 'a further enqueue was acknowledged'],
 ])(
@@ -79,6 +80,7 @@ test.each([
 
 test.each([
   ['queue', 'enqueue', 'dequeue', 2],
+  ['queue', 'enqueue .*[37]$', 'enqueue', 3],
   ['kafka', 'poll .* n2', 'poll .* n2', 2],
   ['kafka', 'send', 'send', 1],
   ['set', 'add .* n2', 'add .* n2', 2],

@@ -51,8 +51,8 @@ export interface Shortfall {
   readonly values?: readonly unknown[];
   /** Why a correct system may fail these particular operations. */
   readonly excuse?: string | undefined;
-  /** Set if these failures only prevent another test, which it names. After the bound, that is a blind spot. */
-  readonly untested?: string;
+  /** Set if it is worth waiting for, but proves no violation. After the bound, this clause completes a blind spot. */
+  readonly doubt?: string;
   /** Set if the operations succeed, but their effects do not arrive. */
   readonly lag?: Unrecovered['lag'];
   /** Whether further rounds must confirm it, even after the bound. */

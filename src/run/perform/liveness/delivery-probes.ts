@@ -1,4 +1,6 @@
+import type { Position } from '../../../../workloads/shared/log-positions.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
+import type { Invocation } from '../../../core/world/client.ts';
 import { MAX_EMPTY_POLLS } from './backlog.ts';
 import type { Shortfall } from './baseline.ts';
 import { Draws, MAX_DRAWS } from './draws.ts';
@@ -19,7 +21,12 @@ const MAX_BATCHES = 6;
 /** A batch whose messages may have been removed is replaced after this many rounds. */
 const UNCERTAIN_ROUNDS = 8;
 
-const UNTESTED = 'the delivery of new messages';
+/** This ends the wait for a log that keeps growing by itself. */
+const MAX_RESTARTS = 1_000;
+
+const MAYBE_REMOVED = 'operations with an unknown result may have removed them';
+const UNTESTED = 'so the delivery of new messages was not tested';
+const ON_EVERY_NODE = 'but only on a node that may not have to deliver them';
 
 /** Finds queues, logs and sets that accept new messages, but no longer return them. */
 export class DeliveryProbes {
@@ -31,12 +38,18 @@ export class DeliveryProbes {
   /** The messages that have not arrived, of the current batch and of all batches. */
   private readonly missing = new Set<string>();
   private readonly undelivered = new Set<string>();
-  /** The nodes that have returned messages of a log during the run, but no new one yet. */
-  private readonly silent = new Set<NodeId>();
+  /** For each node, the logs whose new message it has not returned, each with whether it still returns older messages. */
+  private readonly unseen = new Map<NodeId, Map<unknown, boolean>>();
+  /** The nodes that have returned a new message. */
+  private readonly delivering = new Set<NodeId>();
   /** For each node, the number of rounds in a row in which a read has failed. */
   private readonly failedRounds = new Map<NodeId, number>();
   /** Whether a dequeue with an unknown result may have removed messages of the current batch. */
   private isUncertain = false;
+  /** How far each node's logs have been polled, so that a failure does not start them over. */
+  private readonly offsets = new Map<NodeId, Position>();
+  /** Grows when a message arrives or an offset advances. */
+  private progress = 0;
 
   constructor(state: RunState, prober: Prober, sessions: Sessions) {
     this.state = state;
@@ -49,41 +62,61 @@ export class DeliveryProbes {
     const { kinds } = this.state.baseline;
     const { kind, logs } = this.producer ?? {};
     if (kind === undefined || logs!.length > 0) return;
-    for (let batch = 0; batch < MAX_BATCHES; batch++) {
-      this.sent.clear();
-      this.missing.clear();
-      this.isUncertain = batch < UNCERTAIN_BATCHES && kinds.functions.some((f) => kinds.removesMessages(f));
-      const nodes = new Set(this.state.liveNodes);
-      yield () => this.sendToNodes(kind, nodes);
+    const isQueue = kinds.functions.some((f) => kinds.removesMessages(f));
+    for (let batch = 0; batch === 0 || (batch < MAX_BATCHES && this.missing.size > 0); batch++) {
+      yield this.newBatch(kind, isQueue && batch < UNCERTAIN_BATCHES);
       yield* this.arrivals(kind);
-      if (this.missing.size === 0) return;
     }
-    const excuse = 'operations with an unknown result may have removed them';
-    yield async () => ((await this.receive(kind)) ? { kinds: [kind], lag: 'delivery', excuse } : undefined);
+    if (this.missing.size > 0)
+      yield async () =>
+        (await this.receive(kind)) && { kinds: [kind], lag: 'delivery', excuse: MAYBE_REMOVED };
+    else if (isQueue) for (const node of this.state.liveNodes) yield* this.consumerStages(kind, node);
+  }
+
+  /** Finds a node that keeps reporting an empty queue, while only it is asked. */
+  private *consumerStages(kind: string, node: NodeId): Iterable<Round> {
+    const duty = this.state.deliveries.dutyOf(node, undefined);
+    if (duty === undefined || this.delivering.has(node)) return;
+    yield this.newBatch(kind, false);
+    yield async () => {
+      const isServed = await this.consume(node);
+      if (this.delivering.has(node) || this.missing.size === 0) return undefined;
+      // A former leader may reject all dequeues.
+      if (!isServed && duty !== 'certain') return undefined;
+      const isSure = duty === 'certain' && !this.isUncertain && this.missing.size >= BATCH_SIZE;
+      return { kinds: [kind], nodes: [node], lag: 'delivery', ...(!isSure && { doubt: ON_EVERY_NODE }) };
+    };
+  }
+
+  private newBatch(kind: string, isUncertain: boolean): Round {
+    this.sent.clear();
+    this.missing.clear();
+    this.isUncertain = isUncertain;
+    const unused = new Set(this.state.liveNodes);
+    return () => this.sendToNodes(kind, unused);
   }
 
   /** The stages for logs. They need working sessions, because a client of a log sends only after it has subscribed. */
   *logStages(): Iterable<Round> {
-    const { liveNodes, deliveringNodes } = this.state;
     const { kind, logs } = this.producer ?? {};
     const unsent = new Set(logs?.slice(0, MAX_LOGS));
     if (kind === undefined || unsent.size === 0) return;
     yield () => this.sendToLogs(kind, unsent);
     if (this.sent.size === 0) return;
-    for (const node of liveNodes) if (deliveringNodes.has(node)) this.silent.add(node);
+    for (const node of this.state.liveNodes)
+      this.unseen.set(node, new Map([...this.sent.values()].map((log) => [log, false])));
     yield* this.arrivals(kind);
-    yield async () => (await this.receive(kind)) ?? this.silenceOf(kind);
   }
 
   /** Waits for the current batch. The bound starts again whenever a message arrives, since a slow system is not stuck. */
   private *arrivals(kind: string): Iterable<Round> {
-    for (let before = -1; this.missing.size > 0 && this.undelivered.size !== before; ) {
-      before = this.undelivered.size;
+    for (let [restarts, isPending] = [0, true]; isPending; restarts++) {
+      const before = this.progress;
       let round = 0;
       yield async () => {
-        const shortfall = await this.receive(kind);
-        const isReplaced = ++round >= UNCERTAIN_ROUNDS && this.isUncertain;
-        return isReplaced || this.undelivered.size < before ? undefined : shortfall;
+        const shortfall = (await this.receive(kind)) ?? this.silenceOf(kind);
+        isPending = shortfall !== undefined && this.progress > before && restarts < MAX_RESTARTS;
+        return isPending || (++round >= UNCERTAIN_ROUNDS && this.isUncertain) ? undefined : shortfall;
       };
     }
   }
@@ -99,7 +132,8 @@ export class DeliveryProbes {
   /** Fills the batch through all nodes in turn. `unused` keeps the nodes that serve such operations, but have failed so far. */
   private async sendToNodes(kind: string, unused: Set<NodeId>): Promise<Shortfall | undefined> {
     const { kinds, services } = this.state.baseline;
-    const nodes = [...unused];
+    const nodes = this.state.liveNodes;
+    const before = this.sent.size;
     for (const node of nodes) {
       if (this.sent.size >= BATCH_SIZE && !unused.has(node)) continue;
       const op = this.prober.drawKind(kind);
@@ -110,10 +144,10 @@ export class DeliveryProbes {
       this.add(kinds.messageOf(op));
       nodes.push(node);
     }
-    if (unused.size === 0) return undefined;
+    if (unused.size === 0 && this.sent.size >= BATCH_SIZE) return undefined;
     // This makes room in a bounded queue.
-    await this.receive(kind);
-    return { kinds: [kind], nodes: [...unused], untested: UNTESTED };
+    if (this.sent.size === before) await this.receive(kind);
+    return { kinds: [kind], ...(unused.size > 0 && { nodes: [...unused] }), doubt: UNTESTED };
   }
 
   private async sendToLogs(kind: string, unsent: Set<unknown>): Promise<Shortfall | undefined> {
@@ -135,7 +169,7 @@ export class DeliveryProbes {
       });
       if (unsent.size === 0) return undefined;
     }
-    return { kinds: [kind], keys: [...unsent], untested: UNTESTED };
+    return { kinds: [kind], keys: [...unsent], doubt: UNTESTED };
   }
 
   private add(message: string, log?: unknown): void {
@@ -156,34 +190,66 @@ export class DeliveryProbes {
 
   /** Judges the nodes that serve polls, but return no new message. A former leader may reject all polls. */
   private silenceOf(kind: string): Shortfall | undefined {
-    const polled = [...this.silent].filter((node) => this.prober.hasServed(node, 'poll'));
-    const nodes = polled.filter((node) => this.failedRounds.get(node)! < UNCERTAIN_ROUNDS);
-    if (nodes.length > 0) return { kinds: [kind], nodes, lag: 'delivery' };
-    return polled.length === 0 ? undefined : { kinds: ['poll'], nodes: polled, untested: UNTESTED };
+    const silent = [...this.unseen].flatMap(([node, logs]) =>
+      [...logs].flatMap(([log, hasOlder]) => {
+        const duty = hasOlder ? 'certain' : this.state.deliveries.dutyOf(node, log);
+        const isSure = duty === 'certain' && this.failedRounds.get(node)! < UNCERTAIN_ROUNDS;
+        return duty !== undefined && this.prober.hasServed(node, 'poll') ? { node, log, isSure } : [];
+      }),
+    );
+    const first = silent.find(({ isSure }) => isSure) ?? silent[0];
+    return (
+      first && {
+        kinds: [kind],
+        nodes: [first.node],
+        keys: [first.log],
+        lag: 'delivery',
+        ...(!first.isSure && { doubt: ON_EVERY_NODE }),
+      }
+    );
   }
 
   /** Runs the workload's final reads with one client, while messages are missing. Returns false if its first read fails. */
   private async consume(node: NodeId): Promise<boolean> {
-    const { prober, missing, silent, state } = this;
+    const { prober, missing, state } = this;
+    const unseen = this.unseen.get(node);
     const { workload, workloadOptions, spec } = state.test;
     const { kinds } = state.baseline;
     const finale = new Draws(workload.finale(workloadOptions), spec, state.world.nodes, 0);
     let hasRead = false;
-    for (let [empty, failures] = [0, 0]; missing.size > 0 || silent.has(node); ) {
+    for (let empty = 0; missing.size > 0 || unseen?.size; ) {
       const op = finale.begin(() => true, MAX_DRAWS, 0);
       if (op === undefined) break;
-      const completion = await prober.perform(node, op);
+      const isPoll = op.f === 'poll';
+      const completion = await prober.perform(node, isPoll ? this.resumed(node, op) : op);
       this.isUncertain ||= completion.type === 'info' && kinds.removesMessages(op.f);
-      failures = kinds.isServed(op.f, completion) ? 0 : failures + 1;
-      // A log is read from its beginning, so occasional failures must not end the round.
-      if (failures > (hasRead && completion.type === 'fail' ? MAX_EMPTY_POLLS : 0)) return hasRead;
-      hasRead ||= op.f === 'poll';
+      if (!kinds.isServed(op.f, completion)) return hasRead;
+      hasRead ||= isPoll;
       const messages = kinds.deliveredBy(op.f, completion);
-      empty = op.f === 'poll' && messages.length === 0 ? empty + 1 : 0;
+      empty = isPoll && messages.length === 0 ? empty + 1 : 0;
       finale.complete(op, empty > 0 && empty < MAX_EMPTY_POLLS ? { type: 'fail' } : completion);
-      for (const set of [missing, this.undelivered]) for (const message of messages) set.delete(message);
-      if (messages.some((message) => this.sent.has(message))) silent.delete(node);
+      for (const log of kinds.logsDeliveredBy(op.f, completion)) if (unseen?.has(log)) unseen.set(log, true);
+      for (const message of messages) this.noteArrival(node, message);
     }
     return true;
+  }
+
+  /** Makes a poll skip the messages that the node has already returned. */
+  private resumed(node: NodeId, poll: Invocation): Invocation {
+    const offsets = { ...this.offsets.get(node) };
+    for (const [log, offset] of Object.entries((poll.value as [string, Position][])[0]![1])) {
+      if (offset > (offsets[log] ?? 0)) this.progress++;
+      offsets[log] = Math.max(offset, offsets[log] ?? 0);
+    }
+    this.offsets.set(node, offsets);
+    return { ...poll, value: [['poll', offsets]] };
+  }
+
+  private noteArrival(node: NodeId, message: string): void {
+    this.missing.delete(message);
+    if (this.sent.has(message)) this.unseen.get(node)?.delete(this.sent.get(message));
+    if (!this.undelivered.delete(message)) return;
+    this.delivering.add(node);
+    this.progress++;
   }
 }

@@ -85,6 +85,14 @@ export class OperationKinds {
     );
   }
 
+  /** The logs of which a completion has messages. A queue is the log `undefined`. */
+  logsDeliveredBy(f: string, completion: Pick<Op, 'type'> & Pick<Completion, 'value'>): unknown[] {
+    if (this.removesMessages(f)) return this.deliveredBy(f, completion).length > 0 ? [undefined] : [];
+    if (!this.needsSession(f) || this.deliveredBy(f, completion).length === 0) return [];
+    const logs = (completion.value as Record<string, unknown[] | null>[][])[0]![1]!;
+    return Object.keys(logs).filter((log) => logs[log]?.length);
+  }
+
   isReadOnly(kind: string): boolean {
     return kind === READING || own(this.contract, kind)?.readOnly === true;
   }

@@ -161,7 +161,7 @@ export class RecoveryCheck implements Monitor {
       const [until, earlier] = [state.world.now(), outage.failures.length];
       const shortfall = await round(outage.failures);
       if (shortfall === undefined) return true;
-      const { nodes, lag, untested, isTentative } = shortfall;
+      const { nodes, lag, doubt, isTentative } = shortfall;
       const what = describe(shortfall);
       const waited = until - outage.began.time;
       const full = this.capacityErrors(shortfall, outage.failures.slice(earlier));
@@ -179,9 +179,8 @@ export class RecoveryCheck implements Monitor {
       const status = isBusy
         ? bound.statusWhenBusy(current)
         : bound.statusOf(current, lag ? 'effects' : 'operations');
-      if (untested !== undefined && (status !== 'pending' || doubts.isFull)) {
-        // The later stages judge the failures themselves.
-        if (!doubts.isFull) doubts.addBlindSpot(`${what}, so ${untested} was not tested`);
+      if (doubt !== undefined && (status !== 'pending' || doubts.isFull)) {
+        if (!doubts.isFull) doubts.addBlindSpot(`${what}, ${doubt}`);
         return true;
       }
       if (status !== 'pending' && !isTentative) {

@@ -12,7 +12,7 @@ import type { RunState } from './run-state.ts';
 /** How many updates of each kind a node gets at first. */
 const UPDATES = 2;
 
-const UNTESTED = 'the replication of new updates';
+const UNTESTED = 'so the replication of new updates was not tested';
 
 /** A read of updated data. */
 interface Watched {
@@ -65,7 +65,7 @@ export class ReplicaProbes {
     for (const node of [...nodes])
       for (let i = 0; i < UPDATES; i++)
         if ((await this.update(node, kind)) || !working.has(node)) nodes.delete(node);
-    return nodes.size === 0 ? undefined : { kinds: [kind], nodes: [...nodes], untested: UNTESTED };
+    return nodes.size === 0 ? undefined : { kinds: [kind], nodes: [...nodes], doubt: UNTESTED };
   }
 
   private async awaitChange(round: number): Promise<Shortfall | undefined> {
@@ -87,7 +87,7 @@ export class ReplicaProbes {
     if (diverging[0])
       return { kinds: [diverging[0].f], ...(keys.length > 0 && { keys }), lag: 'replication' };
     const failed = reads.find(({ unread }) => unread.size > 0);
-    return failed && { kinds: [failed.op.f], nodes: [...failed.unread], untested: UNTESTED };
+    return failed && { kinds: [failed.op.f], nodes: [...failed.unread], doubt: UNTESTED };
   }
 
   private async readEverywhere({ op, results, unread }: Watched): Promise<void> {

@@ -18,6 +18,7 @@ import type { Observation, World } from '../../../core/world/world.ts';
 import { ReplicaReads } from '../../judging/replica-reads.ts';
 import type { Monitor } from '../monitor.ts';
 import { Baseline, type Phase } from './baseline.ts';
+import { Deliveries } from './deliveries.ts';
 import type { Draws } from './draws.ts';
 import { Holds } from './holds.ts';
 import { LockSuspects } from './lock-suspects.ts';
@@ -55,8 +56,7 @@ export class RunState implements Monitor {
   readonly nodes = new Map<NodeId, NodeState>();
   readonly baseline: Baseline;
   readonly holds: Holds;
-  /** The nodes that have returned a message. */
-  readonly deliveringNodes = new Set<NodeId>();
+  readonly deliveries: Deliveries;
   readonly finalReads = new ReplicaReads();
   /** Continues the workload after the run. The plan sets it. */
   continueWorkload!: () => Draws;
@@ -95,6 +95,7 @@ export class RunState implements Monitor {
     this.excuses = excuses;
     this.semantics = semanticsOf(test.spec);
     this.baseline = new Baseline(kinds, variation.duties);
+    this.deliveries = new Deliveries(this.baseline);
     this.holds = new Holds(kinds, () => world.now());
     if (world.health && !this.semantics.erasesDeadlocks)
       this.lockSuspects = new LockSuspects(world.health, () => world.now());
@@ -205,8 +206,8 @@ export class RunState implements Monitor {
     this.invocations.delete(process);
     this.baseline.noteCompletion(invocation, event, this.phase);
     this.holds.note(process as number, invocation, event);
-    if (!this.deliveringNodes.has(node) && this.baseline.kinds.deliveredBy(invocation.f, event).length > 0)
-      this.deliveringNodes.add(node);
+    for (const log of this.baseline.kinds.logsDeliveredBy(invocation.f, event))
+      this.deliveries.note(node, log, this.phase);
     if (type === 'ok' && invocation.time >= this.finalReadsFrom && isReadOnly(invocation))
       this.finalReads.note(invocation, node, event.value);
     if (state === undefined) return;
