@@ -144,6 +144,7 @@ async function refine(
         rate: recipeRateOf(resolved.spec, past),
         cost: past.cost,
         served: past.served,
+        afterRestart: past.afterRestart,
         source: digestOf(resolved.spec),
       },
       failure: outcome,

@@ -35,7 +35,7 @@ function shortfallOf({ level, rate, counted: conclusive, inconclusive, sufficien
   return [
     `the old bug would have shown with only ${percent(level)} confidence`,
     inconclusive > 0 &&
-      `${grouped(inconclusive)} of ${counted(conclusive + inconclusive, 'new run')} did not count (unknown, vacuous, with too few successful operations or with another violation)`,
+      `${grouped(inconclusive)} of ${counted(conclusive + inconclusive, 'new run')} did not count (unknown, vacuous, with too few successful operations, none after a restart, or another violation)`,
     sufficientRuns === undefined ? 'fix that first' : `${WANTED} needs --runs ${sufficientRuns}`,
   ]
     .filter(Boolean)

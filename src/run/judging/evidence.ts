@@ -6,6 +6,7 @@ import type { Checker } from '../../../checkers/checker.ts';
 import { healingOf } from '../../../checkers/history/final-reads.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
+import { HEAL } from '../../core/controller/interpreter.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 
@@ -53,6 +54,19 @@ export function finalOperations(history: History, { recovery, settle }: TestSpec
     if (isOperation && history.time[i]! >= time + recovery + settle) invocations.push(i);
   }
   return invocations;
+}
+
+/** Whether a node that a nemesis had restarted served an operation or crashed, before the faults had healed. */
+export function usesRestartedNode(history: History): boolean {
+  const restarted = new Set<unknown>();
+  for (let i = 0; i < history.length; i++) {
+    if (history.process[i] !== NEMESIS && (history.type[i] !== OK || restarted.size === 0)) continue;
+    const { process, type, f, value, node } = history.op(i);
+    if (process === 'nemesis' && f === HEAL) break;
+    if (f === 'process/start' && type === 'invoke') restarted.add((value as { node: string }).node);
+    else if ((process !== 'nemesis' || f === 'process/crash') && restarted.has(node)) return true;
+  }
+  return false;
 }
 
 /** Counts the operations that succeeded before the faults had healed. */

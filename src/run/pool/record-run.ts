@@ -8,7 +8,7 @@ import type { Seed } from '../../core/world/random.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { summarizeFindings, summarizeVerdicts } from '../../report/record/judged.ts';
 import type { Store } from '../../store/store.ts';
-import { countServed } from '../judging/evidence.ts';
+import { countServed, usesRestartedNode } from '../judging/evidence.ts';
 import { judge, type UnjudgedRun } from '../judging/judge.ts';
 import { judgeInThread } from '../judging/judge-in-thread.ts';
 import { runCoverageOf } from '../judging/run-coverage.ts';
@@ -98,7 +98,10 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
       outcome,
       took,
       seen,
-      served: resolved.kind === 'system' ? countServed(history) : undefined,
+      ...(resolved.kind === 'system' && {
+        served: countServed(history),
+        afterRestart: usesRestartedNode(history),
+      }),
       sites: performed.sites,
       printed,
       crash,

@@ -168,7 +168,7 @@ class BugFinder {
 
     const { threads } = options.driver;
     const lookAhead = new LookAhead<RunResult>(threads);
-    const load = new RecipeLoad(past.served);
+    const load = new RecipeLoad(past);
     let unusedIndex = steps.length;
     const taskOf = ([source, index]: Step): SearchTask<RunResult> => {
       const test = source === 'recipe' ? load.apply(variants.recipe(index)) : variants.script!(index);
@@ -179,7 +179,7 @@ class BugFinder {
       await this.add(result.seed === spec.seed ? 'exchanged' : step[0], result);
       if (step[0] !== 'recipe' || result.state !== 'judged' || result.outcome.valid === false) continue;
       const { stretch } = load;
-      if (!load.note(result.served)) {
+      if (!load.note(result)) {
         if (load.stretch > stretch && options.runs === undefined) steps.unshift(['recipe', unusedIndex++]);
       } else if (isConclusive(result, past) && ++this.counted === needed)
         steps = steps.filter(([source]) => source === 'script');

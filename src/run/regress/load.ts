@@ -1,3 +1,4 @@
+import type { PastFailure } from '../../core/spec/past-failure.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 
@@ -6,17 +7,21 @@ const GROWTH = 1.1;
 
 const MAX_STRETCH = 4;
 
+type Load = Pick<PastFailure, 'served' | 'afterRestart'>;
+
 /**
  * Lengthens a recipe until its runs serve as many operations as the bug needed. After an edit such as a slower startup, the
- * saved duration may end before a bug that needs a full buffer or a compaction.
+ * saved duration may end before a bug that needs a full buffer, a compaction, or a request to a restarted node.
  */
 export class RecipeLoad {
   /** The factor on the recipe's duration. */
   stretch = 1;
   private readonly needed: number;
+  private readonly needsRestart: boolean;
   private hasSufficed = false;
 
-  constructor(served = 0) {
+  constructor({ served = 0, afterRestart = false }: Load) {
+    this.needsRestart = afterRestart;
     this.needed = served;
   }
 
@@ -26,11 +31,16 @@ export class RecipeLoad {
   }
 
   /** Receives the operations that a run has served, and returns whether it was long enough to count. */
-  note(served = this.needed): boolean {
-    const isEnough = served >= this.needed;
+  note({ served = this.needed, afterRestart = false }: Load): boolean {
+    const lacksRestart = this.needsRestart && !afterRestart;
+    const isEnough = served >= this.needed && !lacksRestart;
     this.hasSufficed ||= isEnough;
     // Once the duration has sufficed, a much shorter run is an outlier.
-    const factor = this.hasSufficed ? GROWTH : Math.min(2, (GROWTH * this.needed) / served);
+    const factor = this.hasSufficed
+      ? GROWTH
+      : lacksRestart
+        ? 2
+        : Math.min(2, (GROWTH * this.needed) / served);
     if (!isEnough) this.stretch = Math.min(MAX_STRETCH, this.stretch * factor);
     return isEnough;
   }

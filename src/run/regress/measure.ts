@@ -35,7 +35,7 @@ export interface MeasureOptions {
 }
 
 /** `inconclusive` counts the runs that neither showed the bug nor would count towards a pass. */
-type Sample = Measurement & Pick<PastFailure, 'served'> & { readonly inconclusive: number };
+type Sample = Measurement & Pick<PastFailure, 'served' | 'afterRestart'> & { readonly inconclusive: number };
 
 /**
  * Chooses the recipe that shows a bug most often per CPU second, and then measures it on other seeds. Returns undefined if the pool
@@ -45,7 +45,7 @@ export async function measureBug(
   resolved: ResolvedSpec,
   past: PastFailure,
   options: MeasureOptions,
-): Promise<Pick<PastFailure, 'recipe' | 'rate' | 'cost' | 'served' | 'script'> | undefined> {
+): Promise<Pick<PastFailure, 'recipe' | 'rate' | 'cost' | 'served' | 'afterRestart' | 'script'> | undefined> {
   const { spec } = resolved;
   const sizes = tracesPrograms(spec) ? SAMPLES.traced : SAMPLES.simulated;
   // A run may show several bugs. Like shrinking, the measurement follows the first.
@@ -82,6 +82,7 @@ export async function measureBug(
     rate,
     cost: measured.cost,
     served: test.script ? undefined : measured.served,
+    afterRestart: measured.afterRestart || undefined,
     script,
   };
 }
@@ -133,6 +134,7 @@ async function sample(
   const timings: Timing[] = [];
   let begun = 0;
   let served: number | undefined;
+  let afterRestart: boolean | undefined;
   const work = async (): Promise<void> => {
     while (begun < size && hasTime(begun)) {
       onProgress(`${step}: ${counts.runs} of ${size} runs, ${counts.failed} with the bug`);
@@ -142,12 +144,13 @@ async function sample(
       if (result.state === 'judged') timings.push(timingOf(result));
       if (result.state === 'judged' && showsBug(result, bug)) {
         counts.failed++;
+        afterRestart = (afterRestart ?? true) && result.afterRestart === true;
         served = result.served && Math.min(result.served, served ?? result.served);
       } else if (!isConclusive(result, bug)) counts.inconclusive++;
     }
   };
   await Promise.all(Array.from({ length: pool.threads }, work));
-  return { ...counts, served, cost: costOf(timings, processTreeCpuTime() - cpuBefore) };
+  return { ...counts, served, afterRestart, cost: costOf(timings, processTreeCpuTime() - cpuBefore) };
 }
 
 /** The real time of a run, and an estimate of its real time if it had passed, in ms. */

@@ -171,6 +171,11 @@ test('a recipe that serves fewer operations than the bug needs is lengthened', a
   expect((await searchWith(0.1)).confidence).toMatchObject({ level: 0 });
 });
 
+test('runs whose restarted nodes never serve do not count for a bug that followed a restart', async () => {
+  const found = await search(() => 'valid', { past: { ...PAST, afterRestart: true } });
+  expect(found.confidence).toMatchObject({ level: 0 });
+});
+
 test.each(['script', 'recipe'])(
   'a known crash in a run of the %s may be the saved crash, so the pass has a blind spot',
   async (source) => {
