@@ -180,7 +180,9 @@ class BugFinder {
       if (step[0] !== 'recipe' || result.state !== 'judged' || result.outcome.valid === false) continue;
       const { stretch } = load;
       if (!load.note(result)) {
-        if (load.stretch > stretch && options.runs === undefined) steps.unshift(['recipe', unusedIndex++]);
+        if (options.runs !== undefined) continue;
+        if (load.isFutile) steps = steps.filter(([source]) => source === 'script');
+        else if (load.stretch > stretch) steps.unshift(['recipe', unusedIndex++]);
       } else if (isConclusive(result, past) && ++this.counted === needed)
         steps = steps.filter(([source]) => source === 'script');
     }

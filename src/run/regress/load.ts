@@ -7,6 +7,9 @@ const GROWTH = 1.1;
 
 const MAX_STRETCH = 4;
 
+/** The recipe is given up if this many runs are too short before any suffices. */
+const MAX_MISSES = 10;
+
 type Load = Pick<PastFailure, 'served' | 'afterRestart'>;
 
 /**
@@ -19,10 +22,15 @@ export class RecipeLoad {
   private readonly needed: number;
   private readonly needsRestart: boolean;
   private hasSufficed = false;
+  private misses = 0;
 
   constructor({ served = 0, afterRestart = false }: Load) {
     this.needsRestart = afterRestart;
     this.needed = served;
+  }
+
+  get isFutile(): boolean {
+    return !this.hasSufficed && this.misses >= MAX_MISSES;
   }
 
   apply(spec: TestSpec): TestSpec {
@@ -42,6 +50,7 @@ export class RecipeLoad {
         ? 2
         : Math.min(2, (GROWTH * this.needed) / served);
     if (!isEnough) this.stretch = Math.min(MAX_STRETCH, this.stretch * factor);
+    if (!isEnough) this.misses++;
     return isEnough;
   }
 }
