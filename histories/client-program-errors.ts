@@ -14,3 +14,6 @@ export function isCausedByClientProgram(error: string | undefined): boolean {
 
 /** Begins the error of a client whose program has never stated the result of a function. The function's name follows. */
 export const VALUE_OMITTED = `${CLIENT_PROGRAM} omitted the field "value" from every response to `;
+
+/** Like `VALUE_OMITTED`, for a result that cannot be null and was omitted at least once. */
+export const RESULT_OMITTED = `${CLIENT_PROGRAM} omitted the field "value" from a response to `;

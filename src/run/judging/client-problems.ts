@@ -4,6 +4,7 @@ import type { Verdict } from '../../../checkers/checker.ts';
 import {
   CLIENT_RESTARTED,
   isClientProgramError,
+  RESULT_OMITTED,
   VALUE_OMITTED,
 } from '../../../histories/client-program-errors.ts';
 import type { History } from '../../../histories/history.ts';
@@ -20,13 +21,17 @@ const CANNOT_SPAWN =
 /** Collects the problems of a run's clients: errors of `open`, and client programs that exit or never respond. */
 export class ClientProblems {
   private readonly openErrors = new Map<string, number>();
-  private readonly withoutValues = new Set<string>();
+  private readonly withoutValues = new Map<string, string>();
+  private omission: string | undefined;
   private programError: string | undefined;
 
   readonly onConnectionError: ConnectionErrorListener = (method, error) => {
     const explained = error.startsWith('child_process: ') ? CANNOT_SPAWN : error;
     if (method === 'open') this.openErrors.set(explained, (this.openErrors.get(explained) ?? 0) + 1);
-    else if (error.startsWith(VALUE_OMITTED)) this.withoutValues.add(error.slice(VALUE_OMITTED.length));
+    else if (error.startsWith(VALUE_OMITTED))
+      this.withoutValues.set(error.slice(VALUE_OMITTED.length).split(',')[0]!, error);
+    else if (error.startsWith(RESULT_OMITTED))
+      this.omission ??= `${error}; write it even if it is 0 or empty, and report an error as "fail" or "info"`;
     else if (isClientProgramError(error)) this.programError ??= error;
   };
 
@@ -48,7 +53,8 @@ export class ClientProblems {
       ...(commonest ? [`a client's open failed ${counted(commonest[1], 'time')} with: ${commonest[0]}`] : []),
       ...(hasResponse ? [] : (this.programError?.split('\n') ?? [])),
     ].map(printable);
-    const [omitted] = this.withoutValues;
+    const [never] = this.withoutValues.values();
+    const omitted = this.omission ?? (never && `${never}; write "value":null if the server has no value`);
     if (failed === 0 && notes.length === 0 && omitted === undefined) return [];
     const text = `${counted(failed, 'operation')} got no response, most often because ${exits.sorted[0]?.[0]}`;
     const spots = failed === 0 ? [] : [blindSpot('client-exit', printable(text))];
@@ -66,10 +72,9 @@ export class ClientProblems {
   }
 }
 
-/** Returns an error message if a client program has never stated the result of some function, which then looks like lost data. */
+/** Returns an error message if a client program has omitted results, which then look like lost data. */
 export function omittedResult(verdicts: readonly Verdict[]): string | undefined {
-  const f = verdicts.find(({ checker }) => checker === CHECKER)?.details?.omitted;
-  return f === undefined ? undefined : `${VALUE_OMITTED}${f}; write "value":null if the server has no value`;
+  return verdicts.find(({ checker }) => checker === CHECKER)?.details?.omitted as string | undefined;
 }
 
 /** If hardly any operation succeeded, moves the clients' problems to the verdict that says so. */

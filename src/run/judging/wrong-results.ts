@@ -22,6 +22,8 @@ export function wrongResult(workload: string, history: History): string | undefi
     const results = resultsOf(f, history).filter((value) => value != null || !matches(null));
     if (contract.computesWith === 'positions' && results.length > 0 && results.every(hasRoundedInteger))
       return `the client's ${f} returned integers beyond 2^53, which the workload ${workload} cannot compare exactly; subtract a base from them in the client`;
+    if (f === 'txn' && writesTextButReadsNumbers(results))
+      return "the client's txn returned written numbers as text, but read them as numbers; return the steps that write unchanged";
     if (results.length === 0 || results.some(matches)) continue;
     const shown = JSON.stringify(results[0] ?? null, (_, value) =>
       typeof value === 'bigint' ? Number(value) : value,
@@ -31,6 +33,14 @@ export function wrongResult(workload: string, history: History): string | undefi
     return `the client's ${f} returned the value ${shown.slice(0, MAX_VALUE_LENGTH)}, but the workload ${workload} expects ${returns}${where}; docs/systems/workloads.md describes every operation`;
   }
   return undefined;
+}
+
+function writesTextButReadsNumbers(transactions: readonly unknown[]): boolean {
+  const steps: unknown[][] = transactions.flat().filter(Array.isArray);
+  return (
+    steps.some(([f, , value]) => (f === 'w' || f === 'append') && typeof value === 'string') &&
+    steps.some(([f, , value]) => f === 'r' && typeof [value].flat()[0] === 'number')
+  );
 }
 
 function hasRoundedInteger(value: unknown): boolean {

@@ -58,7 +58,7 @@ export function serversOptions(
     isOfUser: !Object.values(registry.systems).includes(system),
     system: system.name,
     workload: (!semanticsOf(spec).deploysWorkloadPath && resolved.workload.like) || spec.workload,
-    results: resultRulesOf(resolved.workload),
+    results: resultRulesOf(resolved.workload, resolved.workloadOptions.guarantees),
     bugs: spec.bugs,
     parameters: systemParameters,
     watchesLeaders: spec.nemeses.length > 0 || !semanticsOf(spec).unwatchedLeaders,

@@ -11,7 +11,7 @@ export function withClientPrograms(makeWorld: WorldMaker<'servers'>): WorldMaker
   return async (deployment, setting) => {
     const { programs, killAll } = localClientPrograms({
       directory: moduleDirectoryOf(setting.resolved),
-      results: resultRulesOf(setting.resolved.workload),
+      results: resultRulesOf(setting.resolved.workload, setting.resolved.workloadOptions.guarantees),
       requires: deployment.requires,
       folder: setting.folder,
     });

@@ -149,10 +149,12 @@ test('in real time, a program runs in its directory, and its exit is noticed alt
 test.each([
   ['register', 'read', null, '', 'ok'],
   ['register', 'read', null, ',"value":null,"took":3', 'ok'],
+  ['register', 'read', null, ',"took":3', 'ok'],
+  ['register', 'read', null, ',"f":"read","value":null,"took":3', 'ok'],
+  ['register', 'read', null, ',"value":null,"data":3', 'unknown field "data"'],
   ['register', 'write', 1, ',"f":"write","process":0,"closed":[],"revision":7', 'ok'],
   ['append', 'txn', [['append', 'x', 1]], '', 'ok'],
   ['append', 'txn', [['r', 'x', null]], '', 'without the field "value"'],
-  ['counter', 'read', null, '', 'without the field "value"'],
   ['echo', 'echo', 'hello', '', 'without the field "value"'],
   ['unique-ids', 'generate', null, '', 'without the field "value"'],
 ])('%s: a success of %s(%j) with the fields [%s] is %s', async (workload, f, value, fields, expected) => {
@@ -161,6 +163,27 @@ test.each([
   processes[0]!.print(`{"type":"ok"${fields}}\n`);
   if (expected === 'ok') expect((await result).type).toBe('ok');
   else await expect(result).rejects.toThrow(expected);
+});
+
+test('a count may be omitted if it is 0, and closing the client reports that', async () => {
+  const { processes, open } = setUp(false, 'counter');
+  const client = await open();
+  const result = client.invoke(READ);
+  processes[0]!.print('{"type":"ok"}\n');
+  expect(await result).toEqual({ type: 'ok' });
+  await expect(client.close()).rejects.toThrow('omitted the field "value" from a response to read');
+});
+
+test('a misnamed token is an error only if sessions move', () => {
+  const problemWith = (...guarantees: string[]) => {
+    const protocol = new Protocol(resultRulesOf({ name: 'register' }, guarantees), NEWEST);
+    return protocol.validate(protocol.parse('{"type":"ok","value":1,"Session":7}', []) as never, {
+      f: 'read',
+      value: null,
+    });
+  };
+  expect(problemWith()).toBeUndefined();
+  expect(problemWith('sessions-across-nodes')).toContain('did you mean "session"');
 });
 
 test('a large integer is recorded as text, and returns to the program as a number', () => {

@@ -1,8 +1,4 @@
-import {
-  CLIENT_PROGRAM,
-  CLIENT_RESTARTED,
-  VALUE_OMITTED,
-} from '../../../../histories/client-program-errors.ts';
+import { CLIENT_PROGRAM, CLIENT_RESTARTED } from '../../../../histories/client-program-errors.ts';
 import type { Client, Completion, Invocation } from '../../../core/world/client.ts';
 import {
   type ClientProgram,
@@ -152,7 +148,7 @@ export class ClientPrograms {
     driver.release(session.client);
     if (!this.hasResponded)
       throw new Error(`${CLIENT_PROGRAM} never responded${advice}.${driver.lastOutput}`);
-    const [f] = this.protocol.withoutValues;
-    if (f !== undefined) throw new Error(VALUE_OMITTED + f);
+    const { omission } = this.protocol;
+    if (omission !== undefined) throw new Error(omission);
   }
 }

@@ -1,3 +1,4 @@
+import { RESULT_OMITTED, VALUE_OMITTED } from '../../../../histories/client-program-errors.ts';
 import { parseExactly, stringifyExactly } from '../../../../histories/json/exact-json.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
@@ -21,23 +22,36 @@ export interface Response {
 const FIELDS = ['id', 'type', 'value', 'error', 'node', 'session'];
 const MAX_NAME = 50;
 
+/** Common other names for `value` and `error`. */
+const RESULT_NAME = /^(val(ues?)?|res(ults?|ponse)?|ret(urn)?|data|output|answer|got)$/i;
+const ERROR_NAME = /^(err|exception|reason|cause|why|message|msg)/i;
+
 /** Encodes the operations of one run for its client programs, and decodes and validates their responses. */
 export class Protocol {
   private readonly rules: ResultRules;
   private readonly semantics: Semantics;
   /** The large integers in responses. An operation that passes one back, such as a fencing token, has it as a number again. */
   private readonly integers = new Set<string>();
-  /** For each function that has a result and has succeeded, whether any response had a `value`. */
-  private readonly hasValue = new Map<string, boolean>();
+  /** The functions that have returned a result. */
+  private readonly withValues = new Set<string>();
+  /** The other functions that have succeeded, each with an unknown field of its responses, if any. */
+  private readonly withoutValues = new Map<string, string | undefined>();
+  /** A function whose result was omitted, although it was probably not null. */
+  private incomplete: string | undefined;
 
   constructor(rules: ResultRules, semantics: Semantics) {
     this.rules = rules;
     this.semantics = semantics;
   }
 
-  /** The functions whose results have all been omitted so far. */
-  get withoutValues(): string[] {
-    return [...this.hasValue.keys()].filter((f) => !this.hasValue.get(f));
+  /** Describes the results that may be missing so far. That matters only if a check fails, since a correct program may omit empty results. */
+  get omission(): string | undefined {
+    if (this.incomplete !== undefined) return RESULT_OMITTED + this.incomplete;
+    const [f, field] = [...this.withoutValues].find(([other]) => !this.withValues.has(other)) ?? [];
+    return (
+      f &&
+      `${VALUE_OMITTED}${f}${field === undefined ? '' : `, or left it null, and wrote ${describeField(field)}`}`
+    );
   }
 
   format({ session, ...request }: Request): string {
@@ -77,13 +91,40 @@ export class Protocol {
   validate({ fields }: Response, request: Request): string | undefined {
     if (this.semantics.uncheckedResponses) return undefined;
     const rule = this.ruleOf(request);
-    const problem = misnamedField(fields, request, rule);
-    if (problem !== undefined || fields.type !== 'ok' || !expectsResult(request, rule)) return problem;
-    const { f } = request;
-    this.hasValue.set(f, this.hasValue.get(f) || fields.value !== undefined);
-    // Many JSON libraries omit a null.
-    if (fields.value !== undefined || rule.result === 'nullable') return undefined;
-    return `without the field "value", which must have the result of the ${f}, even if that is 0 or empty`;
+    const unknown = Object.keys(fields).filter(
+      (name) => !FIELDS.includes(name) && !Object.hasOwn(request, name) && (fields[name] ?? '') !== '',
+    );
+    for (const name of unknown) {
+      const meant = this.fieldMeantBy(name, fields, request);
+      if (meant !== undefined) return `with ${describeField(name)} (did you mean "${meant}"?)`;
+    }
+    if (fields.type !== 'ok' || !expectsResult(request, rule)) return undefined;
+    const [{ f }, { value, error }] = [request, fields];
+    if (value === undefined || (value === null && unknown.length > 0))
+      this.withoutValues.set(f, unknown[0] ?? this.withoutValues.get(f));
+    else if (value !== null) this.withValues.add(f);
+    if (value !== undefined) return undefined;
+    // Many JSON libraries omit a null, a 0 or an empty list.
+    if (rule.result !== 'nullable' && rule.result !== 'emptiable')
+      return `without the field "value", which must have the result of the ${f}`;
+    if (rule.result === 'emptiable' || error)
+      this.incomplete ??= unknown[0] === undefined ? f : `${f}, which has ${describeField(unknown[0])}`;
+    return undefined;
+  }
+
+  /** Returns the absent field whose content an unknown field seems to hold. A response may have further fields, such as timings. */
+  private fieldMeantBy(name: string, fields: Fields, request: Request): string | undefined {
+    const { type, value, error, node, session, [name]: content } = fields;
+    const { result } = this.ruleOf(request);
+    // A program that responds with a copy of its operation always has a `value`.
+    const lacksValue = () => value === undefined || JSON.stringify(value) === JSON.stringify(request.value);
+    const isResult = RESULT_NAME.test(name) || (result === 'steps' && Array.isArray(content));
+    if (type === 'ok' && result !== 'none' && isResult && lacksValue()) return 'value';
+    if (type !== 'ok' && !error && ERROR_NAME.test(name)) return 'error';
+    if (!node && /^node$/i.test(name)) return 'node';
+    if (this.rules.movesSessions && session === undefined && /session|token/i.test(name)) return 'session';
+    const expected = type === 'ok' ? 'value' : 'error';
+    return fields[expected] === undefined && didYouMean(name, [expected]) !== '' ? expected : undefined;
   }
 
   private ruleOf({ f }: Request): ResultRule {
@@ -94,27 +135,9 @@ export class Protocol {
 function expectsResult({ value }: Request, { result }: ResultRule): boolean {
   // A result defaults to the argument, which is right for a transaction that only writes.
   if (result === 'steps') return (value as unknown[][]).some(([step]) => step !== 'w' && step !== 'append');
-  return result === 'nullable' || result === 'required';
+  return result !== 'none' && result !== 'optional';
 }
 
-/** Describes an unknown field that may hold the content of a known field. A complete response may have further fields, such as timings. */
-function misnamedField(fields: Fields, request: Request, { result }: ResultRule): string | undefined {
-  const { type, value, error } = fields;
-  const hasResult = type === 'ok' && result !== 'none';
-  for (const [name, content] of Object.entries(fields)) {
-    if (FIELDS.includes(name) || Object.hasOwn(request, name) || (content ?? '') === '') continue;
-    const problem = `with the unknown field "${printable(name.slice(0, MAX_NAME))}"`;
-    const resembles = (...names: string[]) => didYouMean(name, names) !== '';
-    // A program that responds with a copy of its operation always has a `value`.
-    const isUnchanged = JSON.stringify(value) === JSON.stringify(request.value);
-    if (
-      hasResult &&
-      (value === undefined || (isUnchanged && ('f' in fields || resembles('value', 'result'))))
-    )
-      return `${problem}; a result belongs in "value"`;
-    if (type !== 'ok' && !error) return `${problem}; a reason belongs in "error"`;
-    if (!fields.node && /^n\d+$/.test(String(content)) && resembles('node'))
-      return `${problem} (did you mean "node"?)`;
-  }
-  return undefined;
+function describeField(name: string): string {
+  return `the unknown field "${printable(name.slice(0, MAX_NAME))}"`;
 }
