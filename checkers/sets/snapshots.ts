@@ -8,6 +8,8 @@ import { groupBy, type Operation, operationsByKey } from '../history/operations.
 import { phrase } from '../history/phrase.ts';
 import { ADDS } from './set-elements.ts';
 
+const SCANS = 'If reads need not be snapshots, declare linearizable-elements.';
+
 /**
  * Checks that the reads of a grow-only set are snapshots: they are ordered by inclusion, and the elements appear in the real-time
  * order of their adds. It expects a history without stale, duplicated or unexpected elements. Such a history passes exactly if it
@@ -63,7 +65,7 @@ function checkSet(
     if (later === undefined) continue;
     const explain = () =>
       phrase`${describeOp(history, read.event)} contains ${formatValue(later.argument)} but not ${formatValue(missing.argument)},
-        although ${describeOp(history, missing.event)} completed before ${describeOp(history, later.event)} began.`;
+        although ${describeOp(history, missing.event)} completed before ${describeOp(history, later.event)} began. ${SCANS}`;
     findings.add('nonlinearizable', [missing.event, later.event, read.event], explain, read.key);
     return;
   }
@@ -81,6 +83,6 @@ function reportFork(
   const [a, b] = [onlyInFirst, onlyInSecond].map(formatValue);
   const explain = () =>
     phrase`${describeOp(history, first.event)} contains ${a} but not ${b}, and ${describeOp(history, second.event)}
-      contains ${b} but not ${a}. A set that only grows cannot have been in both states.`;
+      contains ${b} but not ${a}. A set that only grows cannot have been in both states. ${SCANS}`;
   findings.add('nonlinearizable', [first.event, second.event], explain, first.key);
 }

@@ -1,12 +1,9 @@
-import { isReadOnly } from '../../checkers/any-run/reads.ts';
 import type { Checker } from '../../checkers/checker.ts';
-import type { History } from '../../histories/history.ts';
-import { INVOKE, NEMESIS } from '../../histories/op.ts';
 import { own } from '../../src/core/world/own.ts';
 import type { Guarantee } from '../../src/core/world/system.ts';
 import { deadlineFor } from '../shared/guarantees.ts';
 import type { WorkloadOptions } from '../shared/workload.ts';
-import { followedBy } from './followed-by.ts';
+import { onOwnNodes } from './own-nodes.ts';
 import { GUARANTEE_TABLE, IMPLIES, type Row, SESSION_BASED } from './table.ts';
 
 type Claims = Pick<WorkloadOptions, 'guarantees' | 'inTime'>;
@@ -14,7 +11,12 @@ type Claims = Pick<WorkloadOptions, 'guarantees' | 'inTime'>;
 export const ACROSS_NODES = 'sessions-across-nodes' satisfies Guarantee;
 
 /** Beside an isolation level, these guarantees describe only operations on single objects. */
-const SINGLE_OBJECT: readonly Guarantee[] = ['linearizable', 'sequential', 'regular'];
+const SINGLE_OBJECT: readonly Guarantee[] = [
+  'linearizable',
+  'linearizable-elements',
+  'sequential',
+  'regular',
+];
 
 /**
  * Returns a workload's checkers for a system's guarantees. Each checker names the guarantees that it verifies. For a guarantee that
@@ -41,13 +43,7 @@ export function checkersFor(workload: keyof typeof GUARANTEE_TABLE, claims: Clai
       guarantees: verified,
     }));
   });
-  // The reads that are in no session must still be serializable.
-  const withMovedReads = (checker: Checker) =>
-    used.includes('sequential') &&
-    checker === checkers.findLast((other) => other.guarantees.includes('sequential'))
-      ? followedBy(checker, cells.serializable?.(claims) ?? [])
-      : checker;
-  return [...checkers.map(withMovedReads), ...(besides?.(used) ?? [])];
+  return [...checkers, ...(besides?.(used) ?? [])];
 }
 
 /**
@@ -98,21 +94,4 @@ function strongest(guarantees: readonly Guarantee[]): Guarantee[] {
   return guarantees.filter(
     (name) => !guarantees.some((other) => other !== name && impliedBy(other).has(name)),
   );
-}
-
-/** Hides the final reads that a process sends to another node. They use a new client, so they are not part of its session. */
-function onOwnNodes(checker: Checker): Checker {
-  return { ...checker, check: (history, options) => checker.check(withoutMovedReads(history), options) };
-}
-
-function withoutMovedReads(history: History): History {
-  const { process, type, node, pair } = history.columns;
-  const homes = new Map<number, number>();
-  const moved = new Set<number>();
-  for (let i = 0; i < history.length; i++) {
-    if (type[i] !== INVOKE || process[i] === NEMESIS) continue;
-    if (!homes.has(process[i]!)) homes.set(process[i]!, node[i]!);
-    if (homes.get(process[i]!) !== node[i] && isReadOnly(history.op(i))) moved.add(i).add(pair[i]!);
-  }
-  return moved.size === 0 ? history : history.select((i) => !moved.has(i));
 }

@@ -2,11 +2,12 @@ import type { Checker } from '../../checkers/checker.ts';
 import { permanentlyKilled } from '../../checkers/history/faulty-nodes.ts';
 import { convergence } from '../../checkers/replicated/convergence.ts';
 import { setFull } from '../../checkers/sets/set-full.ts';
+import { claimsLinearizability } from '../../src/core/world/claims-linearizability.ts';
 import type { Guarantee } from '../../src/core/world/system.ts';
 
 /** Whatever a system guarantees, it must not lose elements of a set. Returns the checkers that the `used` cells lack for that. */
 export function keptElements(used: readonly Guarantee[]): Checker[] {
-  if (used.includes('linearizable') || used.join() === 'eventual') return [];
+  if (claimsLinearizability(used) || used.join() === 'eventual') return [];
   return [used.includes('eventual') ? onceConverged(setFull()) : setFull()];
 }
 

@@ -58,7 +58,8 @@ const ISOLATION = ['serializable', 'repeatable-read', 'snapshot-isolation', 'rea
 
 /** The guarantees that each guarantee directly implies. Linearizability and strict serializability imply each other. */
 export const IMPLIES: Readonly<Partial<Record<Guarantee, readonly Guarantee[]>>> = {
-  linearizable: ['strict-serializable', 'sequential', 'regular'],
+  linearizable: ['strict-serializable', 'sequential', 'linearizable-elements'],
+  'linearizable-elements': ['regular'],
   'strict-serializable': ['linearizable'],
   sequential: ['serializable', 'causal'],
   serializable: ['repeatable-read', 'snapshot-isolation'],
@@ -141,9 +142,10 @@ export const GUARANTEE_TABLE = {
       used.join() === 'eventual' ? [measured(preliminary(sessionGuarantees()))] : measuredConvergence(used),
   },
   set: {
-    applies: CONSISTENCY,
+    applies: [...CONSISTENCY, 'linearizable-elements'],
     cells: {
       linearizable: () => [followedBy(setFull({ linearizable: true }), [setSnapshots()])],
+      'linearizable-elements': () => [setFull({ linearizable: true })],
       ...each(['regular', ...SESSION_BASED], (model) => [collections(model)]),
       eventual: converges,
     },

@@ -9,6 +9,8 @@ export const GUARANTEES = {
   'snapshot-isolation':
     'a transaction reads from one snapshot, and commits only if no concurrent transaction wrote the same keys',
   'read-committed': 'a transaction never reads uncommitted or intermediate writes of other transactions',
+  'linearizable-elements':
+    'each element of a set is linearizable on its own, but a read may scan the elements at different instants',
   sequential:
     "all operations take effect in one order that keeps each client's own order, but reads may be stale",
   regular: 'a read returns the last write that completed before the read began, or a concurrent write',

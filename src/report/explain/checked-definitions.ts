@@ -29,6 +29,10 @@ export const CHECKED_DEFINITIONS: Readonly<Partial<Record<Guarantee, readonly st
     'A failed operation has no effect. An indeterminate operation may take effect at any time after its invocation, or never.',
     forTransactions('strict-serializable'),
   ],
+  'linearizable-elements': [
+    "A read of a set must contain every element that was acknowledged, or that another read had returned, before it began. Jepsen's set-full checker with :linearizable? checks the same.",
+    'Declare it for the workload set if a read visits several shards or pages. Other workloads check it as regular.',
+  ],
   'strict-serializable': [
     'An operation on a single object counts as a transaction, so it must be linearizable. Declaring a weaker isolation level as well changes nothing.',
   ],
@@ -46,7 +50,7 @@ export const CHECKED_DEFINITIONS: Readonly<Partial<Record<Guarantee, readonly st
     ISOLATION,
   ],
   sequential: [
-    'One order covers all keys.',
+    'One order covers all keys. In a history with times, a read of null or a failed cas cannot have seen an update that began after it completed.',
     forTransactions('strong-session-serializable'),
     SESSION,
     NO_REPLICATION,
@@ -87,7 +91,7 @@ export const CHECKED_DEFINITIONS: Readonly<Partial<Record<Guarantee, readonly st
     'An indeterminate operation ends its session. The final reads use new sessions.',
   ],
   eventual: [
-    'The final reads of all nodes must agree, and no read may return a value that was never written. Sets, lists and counters must reflect every acknowledged update.',
+    'The final reads of all nodes must agree, and no read may return a value that was never written. Sets, lists and counters must reflect every acknowledged update. A read of a set may repeat an element, as after a redelivery; a final read of a list may not.',
     "A register's update is lost if the final value is the initial value, or one that the update's client had read or written before on the same node. Updates on a node that crashed permanently may be lost.",
     'A queue must deliver every acknowledged element at least once, in any order.',
   ],

@@ -43,6 +43,21 @@ test('a set that is read shard by shard is not linearizable', () => {
   ]);
 });
 
+test('a scan may miss a concurrent add under linearizable-elements, but no earlier one', () => {
+  const adds = [add(0, 1), add(1, 2)];
+  expect(kinds('set', ['linearizable-elements'], ...adds, { ...read(2, [2]), ...SLOW })).toEqual([]);
+  expect(kinds('set', ['linearizable-elements'], ...adds, read(2, [2]))).toEqual(['lost']);
+});
+
+test.each(['sequential', 'causal', 'monotonic-reads'] as const)(
+  'under %s, a read on another node may be stale, but must return a written value',
+  (claim) => {
+    const ops = [write(0, 1), read(0, 1)].map((op) => ({ ...op, node: 'n1' }));
+    expect(kinds('register', [claim], ...ops, { ...read(0, null), node: 'n2' })).toEqual([]);
+    expect(kinds('register', [claim], ...ops, { ...read(0, 7), node: 'n2' }).join()).toContain('ThinAirRead');
+  },
+);
+
 test('declaring eventual consistency too does not hide that an element vanished', () => {
   const ops = [
     { ...add(0, 1), ...SLOW, outcome: 'info' } as const,

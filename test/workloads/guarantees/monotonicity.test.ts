@@ -3,7 +3,8 @@
 
 import { expect, test } from 'vitest';
 import type { Guarantee } from '../../../src/index.ts';
-import { GUARANTEE_TABLE, IMPLIES } from '../../../workloads/guarantees/table.ts';
+import { guaranteesFor, impliedBy } from '../../../workloads/guarantees/checkers-for.ts';
+import { GUARANTEE_TABLE } from '../../../workloads/guarantees/table.ts';
 import { historyWith } from '../../checkers/story.ts';
 import { seeds } from '../../effort.ts';
 import {
@@ -13,12 +14,6 @@ import {
   type TimedOp,
   validityUnder,
 } from './random-histories.ts';
-
-function closureOf(guarantee: Guarantee): Guarantee[] {
-  const implied = new Set([guarantee]);
-  for (const name of implied) for (const weaker of IMPLIES[name] ?? []) implied.add(weaker);
-  return [...implied];
-}
 
 /** Sends the last operation to another node, like a final read. */
 function withLastMoved(ops: readonly TimedOp[]): TimedOp[] {
@@ -47,7 +42,7 @@ test.each(Object.keys(GUARANTEE_TABLE) as TableWorkload[])(
       const compare = (claims: readonly Guarantee[], valid: unknown) => {
         results.add(valid);
         // A guarantee without a cell gets the workload's default checkers, which are no claim.
-        for (const weaker of claims.flatMap(closureOf))
+        for (const weaker of guaranteesFor(workload, claims).flatMap((name) => [...impliedBy(name)]))
           if (valid !== false && weaker in cells && alone.get(weaker) === false)
             problems.set(
               `${claims} is ${valid}, but ${weaker} fails`,

@@ -14,6 +14,7 @@ const PRAM = ['read-your-writes', 'monotonic-reads', 'monotonic-writes'] as cons
 const STORES: Partial<Record<Guarantee, [correct: Level, weaker: Level]>> = {
   linearizable: ['linearizable', 'sequential'],
   'strict-serializable': ['linearizable', 'sequential'],
+  'linearizable-elements': ['linearizable', 'sequential'],
   sequential: ['sequential', 'causal'],
   regular: ['regular', 'sequential'],
   serializable: ['serializable', 'snapshot-isolation'],

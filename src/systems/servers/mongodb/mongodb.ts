@@ -59,7 +59,8 @@ export const mongodb: System = {
 
 /** The model to check. Only single-document operations are linearizable; transactions have snapshot isolation at best. */
 function guaranteeOf(settings: Settings, workload: string): Guarantee {
-  if (workload === 'register' || workload === 'set') return 'linearizable';
+  if (workload === 'register') return 'linearizable';
+  if (workload === 'set') return 'linearizable-elements';
   const hasSnapshots = workload === 'bank' || settings['txn-read-concern'] === 'snapshot';
   return hasSnapshots ? 'snapshot-isolation' : 'read-committed';
 }

@@ -24,6 +24,8 @@ export const redisCluster: System = {
       'operations complete a few seconds after each slot has a primary, or a replica, that a majority can reach',
     ],
   },
+  // A set is spread over several slots, which a read visits in turn.
+  promises: (_, workload) => [workload === 'set' ? 'linearizable-elements' : 'linearizable'],
   bugs: {},
   serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'] },
   parameters: PARAMETERS,
