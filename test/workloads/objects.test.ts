@@ -153,7 +153,7 @@ test('counter: the checkers are those of what the system promises', () => {
     counter.checkers(optionsOf(counter, { guarantees })).map(({ name }) => name);
   expect(names(['linearizable'])).toEqual(['linearizable', 'counter', 'stats']);
   expect(names(['eventual'])).toEqual(['pn-counter', 'convergence', 'stats']);
-  expect(names([])).toEqual(['stats']);
+  expect(names([])).toEqual(['counter-sums', 'stats']);
 });
 
 test('unique-ids: an id that is given out twice is found', () => {
