@@ -66,7 +66,6 @@ test('a single lease whose renewal failed in the run, and still fails, is stuck'
 test.each([
   ['kafka', 'send .*log2', 'a further send with the key "log2" was acknowledged'],
   ['kafka', 'poll .* n2', 'no client of n2 received it'],
-  ['queue', 'dequeue .* n2', 'no client of n2 received it'],
   ['set', 'add .*[37]$', 'a further add was acknowledged'],
   ['queue', 'enqueue .*[37]$', 'a further enqueue was acknowledged'],
 ])(
@@ -92,6 +91,12 @@ test.each([
     expect(await run(workload, 1, { ...way, until: 100 })).toEqual(RECOVERED);
   },
 );
+
+test('a node that keeps reporting an empty queue is a blind spot', async () => {
+  const way = { stuck: 'dequeue .* n2', error: 'withheld', from: 2.5 };
+  expect(await run('queue', 1, way)).toEqual({ ...RECOVERED, isChecked: false });
+  expect(await run('queue', 1, { ...way, until: 100 })).toEqual(RECOVERED);
+});
 
 test('final polls that wait for recovery do not lower the success rate', async () => {
   expect(await run('kafka', 1, { stuck: 'poll', from: 2.5, until: 50 }, false)).toEqual(RECOVERED);

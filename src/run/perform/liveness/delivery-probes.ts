@@ -1,5 +1,6 @@
 import type { Position } from '../../../../workloads/shared/log-positions.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
+import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
 import type { Invocation } from '../../../core/world/client.ts';
 import { MAX_EMPTY_POLLS } from './backlog.ts';
 import type { Shortfall } from './baseline.ts';
@@ -77,13 +78,15 @@ export class DeliveryProbes {
   private *consumerStages(kind: string, node: NodeId): Iterable<Round> {
     const duty = this.state.deliveries.dutyOf(node, undefined);
     if (duty === undefined || this.delivering.has(node)) return;
+    // A node of a weaker queue may have handed over all its partitions.
+    const isShared = claimsLinearizability(this.state.test.workloadOptions.guarantees);
     yield this.newBatch(kind, false);
     yield async () => {
       const isServed = await this.consume(node);
       if (this.delivering.has(node) || this.missing.size === 0) return undefined;
       // A former leader may reject all dequeues.
       if (!isServed && duty !== 'certain') return undefined;
-      const isSure = duty === 'certain' && !this.isUncertain && this.missing.size >= BATCH_SIZE;
+      const isSure = isShared && duty === 'certain' && !this.isUncertain && this.missing.size >= BATCH_SIZE;
       return { kinds: [kind], nodes: [node], lag: 'delivery', ...(!isSure && { doubt: ON_EVERY_NODE }) };
     };
   }
