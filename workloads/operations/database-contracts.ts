@@ -101,12 +101,14 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
       enqueue: { produces: (element) => element, takes: 'number', about: 'Adds a unique element.' },
       dequeue: {
         delivers: elementsOf,
+        removes: 1,
         returns: 'number | null',
         fails: ['empty'],
         about: 'Removes and returns the first element.',
       },
       drain: {
         delivers: elementsOf,
+        removes: Number.POSITIVE_INFINITY,
         returns: 'number[]',
         about: 'Removes and returns all elements. Optional.',
       },

@@ -18,6 +18,8 @@ export interface Traits {
   readonly produces?: (argument: unknown) => unknown;
   /** Returns the messages that a success has received. */
   readonly delivers?: (result: unknown) => readonly unknown[];
+  /** The most messages that it removes from a queue. */
+  readonly removes?: number;
 }
 
 /** A lock or a lease on the key of an operation. */

@@ -63,6 +63,7 @@ export const system = {
     from: { type: 'number', default: 1.5, about: 'when it gets stuck, in s after its first request' },
     until: { type: 'number', default: 1e9, about: 'when it recovers, in s' },
     except: { type: 'integer', default: 1e9, about: 'it still serves every nth of these requests' },
+    only: { type: 'integer', default: 1, about: 'it serves all but every nth of these requests' },
     flaky: {
       type: 'text',
       default: '^$',
@@ -75,7 +76,7 @@ export const system = {
     },
     lease: { type: 'number', default: 1, about: 'how long a lock lasts, in s' },
   },
-  deploy({ parameters: { stuck, error, from, until, except, flaky, period, lease } }) {
+  deploy({ parameters: { stuck, error, from, until, except, only, flaky, period, lease } }) {
     let began;
     let matches = 0;
     let flakes = 0;
@@ -101,7 +102,11 @@ export const system = {
           if (time > from && time < from + 20 && new RegExp(flaky).test(request) && ++flakes % period === 0)
             return { type: f === 'poll' || f === 'read' ? 'fail' : 'info', error: 'reset' };
           const isStuck =
-            time > from && time < until && new RegExp(stuck).test(request) && ++matches % except !== 0;
+            time > from &&
+            time < until &&
+            new RegExp(stuck).test(request) &&
+            ++matches % except !== 0 &&
+            matches % only === 0;
           if (isStuck && error === 'withheld' && f === 'poll') return ok([['poll', {}]]);
           if (isStuck && error === 'withheld' && f === 'dequeue') return fail('empty');
           if (isStuck && error === 'withheld') withheld.add([value].flat(2).at(-1));

@@ -98,6 +98,17 @@ test('a node that keeps reporting an empty queue is a blind spot', async () => {
   expect(await run('queue', 1, { ...way, until: 100 })).toEqual(RECOVERED);
 });
 
+test('a node that reports an empty queue is a blind spot although some of its dequeues fail', async () => {
+  const way = { stuck: 'dequeue .* n2', flaky: 'dequeue .* n2', error: 'withheld', from: 2.5 };
+  expect((await run('queue', 1, way)).isChecked).toBe(false);
+});
+
+test.each(['^$', 'dequeue'])('a queue that withholds few messages fails (flaky: %s)', async (flaky) => {
+  const way = { stuck: 'enqueue', only: 13, flaky, period: 9, error: 'withheld', from: 2.5 };
+  expect((await run('queue', 1, way)).message).toContain('New data no longer arrives');
+  expect(await run('queue', 1, { ...way, until: 100 })).toEqual(RECOVERED);
+});
+
 test('final polls that wait for recovery do not lower the success rate', async () => {
   expect(await run('kafka', 1, { stuck: 'poll', from: 2.5, until: 50 }, false)).toEqual(RECOVERED);
 });

@@ -6,6 +6,8 @@ export type DeliveryDuty = 'certain' | 'likely' | undefined;
 
 /** Records the nodes that have returned messages during a run. A queue is the log `undefined`. */
 export class Deliveries {
+  /** The most messages that operations with an unknown result may have removed. */
+  possiblyRemoved = 0;
   private readonly baseline: Baseline;
   /** For each log, the phase of each node's first message. */
   private readonly logs = new Map<unknown, Map<NodeId, Phase>>();
@@ -17,6 +19,10 @@ export class Deliveries {
   note(node: NodeId, log: unknown, phase: Phase): void {
     const nodes = this.logs.get(log) ?? new Map<NodeId, Phase>();
     if (!nodes.has(node)) this.logs.set(log, nodes.set(node, phase));
+  }
+
+  noteIndeterminate(f: string): void {
+    this.possiblyRemoved += this.baseline.kinds.maxRemovedBy(f);
   }
 
   /** If only a leader or an owner returns messages, another node may have taken its place. */

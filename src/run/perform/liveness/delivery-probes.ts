@@ -17,6 +17,8 @@ const BATCH_SIZE = 12;
 
 /** A late dequeue of the run may remove messages of the first batches. */
 const UNCERTAIN_BATCHES = 2;
+
+/** After an incomplete batch, this many complete batches show that no partition is stuck. As many incomplete batches end the test. */
 const MAX_BATCHES = 6;
 
 /** A batch whose messages may have been removed is replaced after this many rounds. */
@@ -45,8 +47,8 @@ export class DeliveryProbes {
   private readonly delivering = new Set<NodeId>();
   /** For each node, the number of rounds in a row in which a read has failed. */
   private readonly failedRounds = new Map<NodeId, number>();
-  /** Whether a dequeue with an unknown result may have removed messages of the current batch. */
-  private isUncertain = false;
+  /** Whether a dequeue with an unknown result may have overlapped the current batch. */
+  private hasUnknownDequeue = false;
   /** How far each node's logs have been polled, so that a failure does not start them over. */
   private readonly offsets = new Map<NodeId, Position>();
   /** Grows when a message arrives or an offset advances. */
@@ -64,10 +66,13 @@ export class DeliveryProbes {
     const { kind, logs } = this.producer ?? {};
     if (kind === undefined || logs!.length > 0) return;
     const isQueue = kinds.functions.some((f) => kinds.removesMessages(f));
-    for (let batch = 0; batch === 0 || (batch < MAX_BATCHES && this.missing.size > 0); batch++) {
-      yield this.newBatch(kind, isQueue && batch < UNCERTAIN_BATCHES);
+    let [complete, incomplete] = [0, 0];
+    do {
+      yield this.newBatch(kind, isQueue && complete + incomplete < UNCERTAIN_BATCHES);
       yield* this.arrivals(kind);
-    }
+      if (this.missing.size === 0) complete++;
+      else incomplete++;
+    } while (this.undelivered.size > 0 && Math.max(complete, incomplete) < MAX_BATCHES);
     if (this.missing.size > 0)
       yield async () =>
         (await this.receive(kind)) && { kinds: [kind], lag: 'delivery', excuse: MAYBE_REMOVED };
@@ -81,20 +86,26 @@ export class DeliveryProbes {
     // A node of a weaker queue may have handed over all its partitions.
     const isShared = claimsLinearizability(this.state.test.workloadOptions.guarantees);
     yield this.newBatch(kind, false);
+    let [rounds, hasServed] = [0, false];
     yield async () => {
-      const isServed = await this.consume(node);
+      hasServed = (await this.consume(node)) || hasServed;
       if (this.delivering.has(node) || this.missing.size === 0) return undefined;
       // A former leader may reject all dequeues.
-      if (!isServed && duty !== 'certain') return undefined;
+      if (++rounds >= UNCERTAIN_ROUNDS && !hasServed && duty !== 'certain') return undefined;
       const isSure = isShared && duty === 'certain' && !this.isUncertain && this.missing.size >= BATCH_SIZE;
       return { kinds: [kind], nodes: [node], lag: 'delivery', ...(!isSure && { doubt: ON_EVERY_NODE }) };
     };
   }
 
-  private newBatch(kind: string, isUncertain: boolean): Round {
+  /** Whether dequeues with an unknown result can account for all messages that have not arrived. */
+  private get isUncertain(): boolean {
+    return this.hasUnknownDequeue && this.undelivered.size <= this.state.deliveries.possiblyRemoved;
+  }
+
+  private newBatch(kind: string, hasUnknownDequeue: boolean): Round {
     this.sent.clear();
     this.missing.clear();
-    this.isUncertain = isUncertain;
+    this.hasUnknownDequeue = hasUnknownDequeue;
     const unused = new Set(this.state.liveNodes);
     return () => this.sendToNodes(kind, unused);
   }
@@ -225,9 +236,9 @@ export class DeliveryProbes {
       if (op === undefined) break;
       const isPoll = op.f === 'poll';
       const completion = await prober.perform(node, isPoll ? this.resumed(node, op) : op);
-      this.isUncertain ||= completion.type === 'info' && kinds.removesMessages(op.f);
+      this.hasUnknownDequeue ||= completion.type === 'info' && kinds.removesMessages(op.f);
       if (!kinds.isServed(op.f, completion)) return hasRead;
-      hasRead ||= isPoll;
+      hasRead ||= isPoll || kinds.removesMessages(op.f);
       const messages = kinds.deliveredBy(op.f, completion);
       empty = isPoll && messages.length === 0 ? empty + 1 : 0;
       finale.complete(op, empty > 0 && empty < MAX_EMPTY_POLLS ? { type: 'fail' } : completion);

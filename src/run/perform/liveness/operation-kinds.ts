@@ -70,7 +70,11 @@ export class OperationKinds {
 
   /** Whether a function removes the messages that it returns. */
   removesMessages(f: string): boolean {
-    return own(this.contract, f)?.delivers !== undefined && !this.isReadOnly(f);
+    return this.maxRemovedBy(f) > 0;
+  }
+
+  maxRemovedBy(f: string): number {
+    return own(this.contract, f)?.removes ?? 0;
   }
 
   /** Messages are compared as text, since a client may return "5" for 5. */

@@ -143,7 +143,10 @@ export class Prober {
     if (completion.type === 'ok') this.successes.add(`${node} ${op.f}`);
     if (completion.type === 'ok' && this.state.baseline.isNew(op))
       this.withNewData.add(this.kinds.kindOf(op));
-    if (completion.type === 'info') client.process = ++this.process;
+    if (completion.type === 'info') {
+      this.state.deliveries.noteIndeterminate(op.f);
+      client.process = ++this.process;
+    }
     return completion;
   }
 

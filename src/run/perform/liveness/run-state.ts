@@ -208,6 +208,7 @@ export class RunState implements Monitor {
     this.holds.note(process as number, invocation, event);
     for (const log of this.baseline.kinds.logsDeliveredBy(invocation.f, event))
       this.deliveries.note(node, log, this.phase);
+    if (type === 'info') this.deliveries.noteIndeterminate(invocation.f);
     if (type === 'ok' && invocation.time >= this.finalReadsFrom && isReadOnly(invocation))
       this.finalReads.note(invocation, node, event.value);
     if (state === undefined) return;
