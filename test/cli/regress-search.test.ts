@@ -58,6 +58,39 @@ test('save shrinks a run once, begins with what fails, and keeps the original re
   expect((await run('save', 'own-1', temporary('saved'))).out).toContain('already saved');
 });
 
+test('a function test whose load ends before a slower restart has no confidence', async () => {
+  const writeServer = (delay: number, next: string) =>
+    writeFileSync(
+      temporary('ids.mjs'),
+      `import { createServer } from 'node:net';
+       let id = 0;
+       setTimeout(() => createServer((socket) => socket.end(String(${next}))).listen(3000), ${delay});`,
+    );
+  writeFileSync(
+    temporary('ids.test.mjs'),
+    `import { once } from 'node:events';
+     import { connect } from 'node:net';
+     import { test } from 'momus/test';
+     test('ids', async ({ host, clients, faults, always }) => {
+       await host('ids').start('ids.mjs');
+       const seen = new Set();
+       const load = clients(1, { rate: 10, for: '3 s' }, async () => {
+         const [id] = await once(connect(3000, 'ids').setEncoding('utf8'), 'data', { signal: AbortSignal.timeout(50) }).catch(() => []);
+         if (id !== undefined) always('IDs are unique', seen.size < seen.add(id).size);
+       });
+       await Promise.all([load, faults({ for: '3 s', 'kill:interval=500ms': ['ids'] })]);
+     });`,
+  );
+  writeServer(0, '++id');
+  const found = await run('test', temporary('ids.test.mjs'), '--seed', '1', '--no-report');
+  expect(found.out).toContain('IDs are unique');
+  await run('save', /momus replay (\S+)/.exec(found.out)![1]!, temporary('ids'), '--runs', '5', ...ONE);
+  writeServer(5000, '++id');
+  expect((await run('regress', temporary('ids'), '--runs', '10', ...ONE)).out).toMatch(/did\s+not\s+count/);
+  writeServer(0, 'Math.random()');
+  expect((await run('regress', temporary('ids'), '--runs', '10', '--strict', ...ONE)).code).toBe(0);
+}, 120_000);
+
 test('the file of momus shrink has the original recipe', async () => {
   await run(
     'shrink',

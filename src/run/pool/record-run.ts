@@ -98,10 +98,9 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
       outcome,
       took,
       seen,
-      ...(resolved.kind === 'system' && {
-        served: countServed(history),
-        afterRestart: usesRestartedNode(history),
-      }),
+      ...(resolved.kind === 'system'
+        ? { served: countServed(history), afterRestart: usesRestartedNode(history) }
+        : { afterRestart: (performed as TestResult).afterRestart }),
       sites: performed.sites,
       printed,
       crash,

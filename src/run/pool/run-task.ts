@@ -113,7 +113,7 @@ export interface JudgedRun {
   readonly logs?: Logs | undefined;
   /** For a spec test: the number of operations that succeeded before healing. */
   readonly served?: number | undefined;
-  /** For a spec test: whether the workload has reached a restarted node before healing. */
+  /** Whether the workload has reached a restarted node before healing. */
   readonly afterRestart?: boolean | undefined;
   /** The coverage, if the run was steered and found no violation. */
   readonly seen?: RunCoverage | undefined;

@@ -171,7 +171,9 @@ class BugFinder {
     const load = new RecipeLoad(past);
     let unusedIndex = steps.length;
     const taskOf = ([source, index]: Step): SearchTask<RunResult> => {
-      const test = source === 'recipe' ? load.apply(variants.recipe(index)) : variants.script!(index);
+      const drawn = variants[source]!(index);
+      // A function test sets its own length.
+      const test = source === 'recipe' && resolved.kind === 'system' ? load.apply(drawn) : drawn;
       return { id: `${source} ${index} ${test.timeLimit}`, perform: () => this.run(test) };
     };
     for (let step = steps.shift(); step !== undefined && !this.decisive; step = steps.shift()) {

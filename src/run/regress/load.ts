@@ -41,16 +41,11 @@ export class RecipeLoad {
   /** Receives the operations that a run has served, and returns whether it was long enough to count. */
   note({ served = this.needed, afterRestart = false }: Load): boolean {
     const lacksRestart = this.needsRestart && !afterRestart;
-    const isEnough = served >= this.needed && !lacksRestart;
-    this.hasSufficed ||= isEnough;
+    if (served >= this.needed && !lacksRestart) return (this.hasSufficed = true);
+    const shortfall = lacksRestart ? 2 : Math.min(2, (GROWTH * this.needed) / served);
     // Once the duration has sufficed, a much shorter run is an outlier.
-    const factor = this.hasSufficed
-      ? GROWTH
-      : lacksRestart
-        ? 2
-        : Math.min(2, (GROWTH * this.needed) / served);
-    if (!isEnough) this.stretch = Math.min(MAX_STRETCH, this.stretch * factor);
-    if (!isEnough) this.misses++;
-    return isEnough;
+    this.stretch = Math.min(MAX_STRETCH, this.stretch * (this.hasSufficed ? GROWTH : shortfall));
+    this.misses++;
+    return false;
   }
 }

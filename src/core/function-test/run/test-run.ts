@@ -40,6 +40,7 @@ import { logsOf, Outputs } from './outputs.ts';
 import { awaitPendingWork } from './pending-work.ts';
 import { recordedWhenTriggered } from './recorded-when-triggered.ts';
 import { Recording } from './recording.ts';
+import { RestartWatch } from './restart-watch.ts';
 import { sabotagedBackend } from './sabotaged-backend.ts';
 import type { TestListeners, TestResult, TestTask, Variant } from './task.ts';
 import { TESTER } from './tester.ts';
@@ -64,6 +65,7 @@ export class TestRun {
   readonly recording: Recording;
   readonly ledger = new Ledger(() => this.hosts.now());
   readonly outputs: Outputs;
+  readonly restarts = new RestartWatch();
   /** Undefined unless the run is steered. */
   readonly coverage: Coverage | undefined;
   /** The test's first failure. */
@@ -206,6 +208,7 @@ export class TestRun {
       counts: atReturn === undefined ? counts : { ...counts, nanos: atReturn.time },
       faults: this.injected.slice(0, atReturn?.faults),
       faultsBegan: this.faultStartTimes,
+      afterRestart: this.restarts.wasReached,
       output,
       printed: outputs.printed(),
       servers: hosts.servers?.(),
@@ -403,6 +406,7 @@ export class TestRun {
       onNemesis: (nemesis) => this.ledger.addNemesis(nemesis),
       onEvent: ({ index, time, ...event }) => {
         record(event);
+        this.restarts.onFault(event);
         const isFirst = this.injected.length === injectedBefore;
         this.noteInjected(event);
         if (isFirst && this.injected.length > injectedBefore) this.ledger.lastFault.onFault('faults(...)');
