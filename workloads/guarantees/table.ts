@@ -17,6 +17,7 @@ import { convergence } from '../../checkers/replicated/convergence.ts';
 import { sequential } from '../../checkers/sequential/sequential.ts';
 import { setFull } from '../../checkers/sets/set-full.ts';
 import { setSnapshots } from '../../checkers/sets/snapshots.ts';
+import { ownWrites } from '../../checkers/sql/own-writes.ts';
 import { sqlTransactions } from '../../checkers/sql/sql.ts';
 import { listAppend } from '../../checkers/transactions/list-append.ts';
 import { type ConsistencyModel, impliedBy } from '../../checkers/transactions/models.ts';
@@ -102,6 +103,7 @@ function transactions(against: (model: ConsistencyModel) => readonly Checker[], 
       linearizable: () => against('strict-serializable'),
       sequential: () => against('strong-session-serializable'),
       ...each([...ISOLATION, 'causal', ...SESSION_GUARANTEES], against),
+      'read-committed': () => against('read-committed').map(withOwnWrites),
       ...cells,
     },
     besides: (used) =>
@@ -118,6 +120,10 @@ function causalRegisters(): Checker {
 /** Without predicates, repeatable read is serializability. Elle's model of it lets a transaction miss its own writes. */
 function repeatableItems(create: (options: { model: ConsistencyModel }) => Checker): Cell {
   return () => [followedBy(create({ model: 'repeatable-read' }), [create({ model: 'serializable' })])];
+}
+
+function withOwnWrites(checker: Checker): Checker {
+  return followedBy(checker, [ownWrites()]);
 }
 
 function forbidsForks(model: ConsistencyModel): boolean {
@@ -182,7 +188,9 @@ export const GUARANTEE_TABLE = {
     (model) => [...(forbidsForks(model) ? [longFork()] : []), rwRegister({ model })],
     { eventual: converges },
   ),
-  sql: transactions((model) => [sqlTransactions({ model })], {}),
+  sql: transactions((model) => [sqlTransactions({ model })], {
+    'repeatable-read': () => [withOwnWrites(sqlTransactions({ model: 'repeatable-read' }))],
+  }),
   bank: {
     applies: [...CONSISTENCY, ...ISOLATION],
     coversWeaker: true,

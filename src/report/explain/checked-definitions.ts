@@ -46,7 +46,7 @@ export const CHECKED_DEFINITIONS: Readonly<Partial<Record<Guarantee, readonly st
     ISOLATION,
   ],
   'read-committed': [
-    "Adya's PL-2: it forbids write cycles (G0), aborted reads (G1a), intermediate reads (G1b) and circular information flow (G1c).",
+    "Adya's PL-2: it forbids write cycles (G0), aborted reads (G1a), intermediate reads (G1b) and circular information flow (G1c). A transaction must see its own writes, which Elle and --model read-committed do not require.",
     ISOLATION,
   ],
   sequential: [
