@@ -16,8 +16,17 @@ export function requireInvokedSteps(history: History, completion: number): void 
   if (invocation < 0) return;
   const invoked = history.value(invocation);
   const completed = history.value(completion);
-  if (!Array.isArray(invoked) || !Array.isArray(completed) || isIdentical(invoked, completed)) return;
-  if (invoked.length === 0 || ![...invoked, ...completed].every(Array.isArray)) return;
+  if (!Array.isArray(invoked) || !Array.isArray(completed)) return;
+  if (!isIdentical(invoked, completed) && !isEquivalent(invoked, completed))
+    throw malformed(
+      history,
+      completion,
+      `the steps of the invocation, ${formatValue(invoked)}, with the values that were read`,
+    );
+}
+
+function isEquivalent(invoked: readonly Step[], completed: readonly Step[]): boolean {
+  if (invoked.length === 0 || ![...invoked, ...completed].every(Array.isArray)) return true;
   const remaining = groupBy<Step, string>(invoked.toReversed(), ([, key]) => textOf(key));
   const hasOtherWrite = completed.some((step: Step) => {
     const steps = remaining.get(textOf(step[1])) ?? [];
@@ -25,12 +34,7 @@ export function requireInvokedSteps(history: History, completion: number): void 
     steps.pop();
     return false;
   });
-  if (hasOtherWrite || [...remaining.values()].some(({ length }) => length > 0))
-    throw malformed(
-      history,
-      completion,
-      `the steps of the invocation, ${formatValue(invoked)}, with the values that were read`,
-    );
+  return !hasOtherWrite && [...remaining.values()].every(({ length }) => length === 0);
 }
 
 /** The usual case, which needs no allocation. */

@@ -91,7 +91,7 @@ export function readTransactions(
   const opKind = new Uint8Array(capacity);
   const opKey = new Int32Array(capacity);
   const opValue = new Int32Array(capacity);
-  const lists: (readonly unknown[] | undefined)[] = [];
+  const lists = new Array<readonly unknown[] | undefined>(dialect === 'list-append' ? capacity : 0);
   const keys = new KeyIds();
   const values = new ValueIds();
   const hasInitialValues = initial.initial != null || initial.initialKeys !== undefined;
@@ -101,7 +101,8 @@ export function readTransactions(
     for (const micro of microOpsOf(history, frame, t)) {
       if (!Array.isArray(micro))
         throw malformed(history, eventWithOps(history, frame, t), 'a list of micro-operations');
-      const [kind, key, value] = micro as readonly unknown[];
+      // Array destructuring would create an iterator for each micro-operation.
+      const { 0: kind, 1: key, 2: value } = micro as readonly unknown[];
       if (kind === 'r') {
         if (status[t] !== OK) continue;
         opKind[o] = READ;
@@ -123,7 +124,6 @@ export function readTransactions(
           );
         opKind[o] = WRITE;
         opValue[o] = values.id(value);
-        if (dialect === 'list-append') lists[o] = undefined;
       } else {
         const expected = `micro-operations ["r", key, ...] and ["${writeName}", key, value]`;
         throw malformed(history, eventWithOps(history, frame, t), expected);

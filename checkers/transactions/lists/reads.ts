@@ -18,7 +18,7 @@ export function checkListReads(
   const suspects = suspiciousKeys(txns, versions);
   for (let o = 0; o < txns.opKind.length; o++) {
     if (txns.opKind[o] !== READ) continue;
-    checkAgainstOwn(txns, o, findings);
+    if (sharesKey(txns, o)) checkAgainstOwn(txns, o, findings);
     checkIntermediate(txns, writes, versions, o, findings);
     if (versions.compatible[o] === 0) {
       incompatibleOrder(txns, versions, o, findings);
@@ -31,6 +31,13 @@ export function checkListReads(
       dirtyUpdates(txns, versions, o, findings);
     }
   }
+}
+
+/** Whether another micro-operation of the transaction has the same key. */
+function sharesKey({ firstOp, opTxn, opKey }: Transactions, o: number): boolean {
+  const t = opTxn[o]!;
+  for (let p = firstOp[t]!; p < firstOp[t + 1]!; p++) if (p !== o && opKey[p] === opKey[o]) return true;
+  return false;
 }
 
 /** Keys whose longest read shows an element twice, or one that was not committed. */

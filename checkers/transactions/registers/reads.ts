@@ -37,7 +37,7 @@ export function registerReads(
         'garbage-read',
         [opTxn[o]!],
         o,
-        () => `but no transaction wrote ${valueText(txns, o)} to ${keyText(txns, o)}.`,
+        (read) => `but no transaction wrote ${valueText(txns, read)} to ${keyText(txns, read)}.`,
       );
     } else if (opTxn[write] === opTxn[o]) {
       if (write > o) {
@@ -59,8 +59,14 @@ export function registerReads(
   }
   return { source, committed };
 
-  function report(kind: AnomalyName, members: readonly number[], o: number, rest: () => Words): void {
-    const message = () => phrase`${txnName(txns, opTxn[o]!)} ${readText(txns, o)}, ${rest()}`;
+  /** `rest` receives the read, because a closure over the loop's variable would allocate in every iteration. */
+  function report(
+    kind: AnomalyName,
+    members: readonly number[],
+    o: number,
+    rest: (read: number) => Words,
+  ): void {
+    const message = () => phrase`${txnName(txns, opTxn[o]!)} ${readText(txns, o)}, ${rest(o)}`;
     findings.add(kind, events(txns, members), message, keyOf(txns, o));
   }
 }
