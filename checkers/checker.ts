@@ -141,7 +141,7 @@ export interface Verdict {
   readonly reached?: Readonly<Record<string, boolean>> | undefined;
   /** Stable names for the entries of `vacuous` and `reached`, by their text. Defaults: `vacuous-check:CHECKER` and `unreached`. */
   readonly names?: Readonly<Record<string, string>> | undefined;
-  /** Names of the blind spots that chance could have caused in this run. A run without such a blind spot closes it for the whole test. */
+  /** Names of the blind spots that depend on the random choices of this run. A run without such a blind spot closes it for the whole test. */
   readonly possibleGaps?: readonly string[] | undefined;
   /** Blind spots that the test has accepted. They are not in `vacuous` or `reached`. */
   readonly accepted?: readonly AcceptedBlindSpot[] | undefined;

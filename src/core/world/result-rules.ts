@@ -13,4 +13,6 @@ export interface ResultRule {
   readonly result: 'none' | 'optional' | 'nullable' | 'emptiable' | 'steps' | 'required';
   /** Whether its argument may have strings, which must stay strings even if they look like integers. */
   readonly takesText: boolean;
+  /** The errors that checkers use as observations, such as `mismatch`. */
+  readonly fails?: readonly string[] | undefined;
 }

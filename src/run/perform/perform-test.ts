@@ -111,7 +111,7 @@ function performWithLedger(
   listeners: PerformListeners,
   options: RunOptions,
 ): Promise<UnjudgedRun> {
-  const ledger = new ProgramLedger();
+  const ledger = new ProgramLedger(semanticsOf(resolved.spec));
   return performHere(resolved, listeners, ledger, options).finally(() => ledger.close());
 }
 

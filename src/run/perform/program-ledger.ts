@@ -14,8 +14,10 @@ import { withSpecInvariants } from '../../core/function-test/program-messages/sp
 import { Recording } from '../../core/function-test/run/recording.ts';
 import { Ledger } from '../../core/ledger/ledger.ts';
 import { LogMatcher } from '../../core/ledger/log-matcher.ts';
+import { MAX_LINE } from '../../core/text/line-reader.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
+import type { Semantics } from '../../core/world/semantics.ts';
 import { REFERENCE } from '../../core/world/server-api.ts';
 import { isSimulated, type Observation, type World } from '../../core/world/world.ts';
 import type { UnjudgedRun } from '../judging/judge.ts';
@@ -46,6 +48,13 @@ export class ProgramLedger implements Monitor {
   private timer: NodeJS.Timeout | undefined;
   /** The index of the first event after an assertion was violated. A run from a snapshot checks its earlier events again. */
   private violatedAt: number | undefined;
+  /** A longer line ends the run, which can no longer pass. */
+  private readonly maxLine: number;
+  private hasLongLine = false;
+
+  constructor({ lossyOutput }: Semantics) {
+    this.maxLine = lossyOutput ? Number.POSITIVE_INFINITY : MAX_LINE;
+  }
 
   /** Reports a violated assertion across nodes at the next event of the history. */
   readonly assertionCheck: Pick<Checker, 'name' | 'online'> = {
@@ -97,13 +106,14 @@ export class ProgramLedger implements Monitor {
   }
 
   /** Receives each event of the history. */
-  onEvent(event: Op): void {
+  onEvent(event: Op): 'stop' | undefined {
     this.hasClock = true;
     this.cluster.onEvent(event);
     if (this.ledger.assertions.hasViolation) this.violatedAt ??= event.index;
     if (event.process === 'nemesis') this.ledger.observe(event);
     const { health, leadingActors } = this.world!;
     if (health === undefined && leadingActors) this.cluster.noteLeaders(leadingActors(), event.time);
+    return this.hasLongLine ? 'stop' : undefined;
   }
 
   results(): Partial<UnjudgedRun> {
@@ -124,6 +134,7 @@ export class ProgramLedger implements Monitor {
   }
 
   private addLine(node: NodeId, line: string): void {
+    this.hasLongLine ||= line.length > this.maxLine;
     if (!this.writers.has(node)) this.writers.set(node, {});
     const writer = this.writers.get(node)!;
     const message = this.recorder.read(writer, 'a program', line);

@@ -25,7 +25,11 @@ export function resultRulesOf(
   };
   const rules = Object.entries(operations).map(([f, operation]): [string, ResultRule] => [
     f,
-    { result: resultOf(operation), takesText: operation.takes?.includes('string') ?? false },
+    {
+      result: resultOf(operation),
+      takesText: operation.takes?.includes('string') ?? false,
+      fails: operation.fails,
+    },
   ]);
   return {
     roundsIntegers: computesWith !== undefined,

@@ -5,6 +5,8 @@ const SHELL_DRIVER = 'n=1000; while read -r _; do n=$((n + 1)); eval "$0"; done'
 
 /** `writes` lists the node's writes in hexadecimal, separated by spaces. */
 function server(writes, isTraced) {
+  if (writes === 'long')
+    return ['sh', '-c', 'dd if=/dev/zero bs=1M count=20 status=none >> $MOMUS_OUTPUT; sleep 1000'];
   const chunks = writes.split(' ').map((hex) => [...Buffer.from(hex, 'hex')]);
   const octal = (bytes) => bytes.map((byte) => `\\${byte.toString(8)}`).join('');
   const script = `for (const bytes of ${JSON.stringify(chunks)}) process.stdout.write(Buffer.from(bytes)); setInterval(() => {}, 1e6)`;

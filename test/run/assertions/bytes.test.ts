@@ -60,3 +60,16 @@ describe.runIf(canTrace)('a driver', () => {
     await expect(run('echo', { driver: 'cat /dev/zero' })).rejects.toThrow('limit of 16 million characters');
   });
 });
+
+test.runIf(canTrace)('an overlong line in MOMUS_OUTPUT ends the run', async () => {
+  const { outcome } = await runServers(SYSTEM, '', {
+    world: 'virtual',
+    workload: 'unique-ids',
+    systemParameters: { driver: IDS, writes: 'long/0a' },
+    concurrency: 1,
+    timeLimit: 100e9,
+  });
+  expect(outcome.valid).toBe('unknown');
+  expect(outcome.verdicts.map(({ reason }) => reason).join()).toContain('limit of 16 million characters');
+  expect(outcome.counts.nanos).toBeLessThan(10e9);
+});

@@ -165,6 +165,19 @@ test.each([
   else await expect(result).rejects.toThrow(expected);
 });
 
+test.each([
+  ['"code":"mismatch"', 'code'],
+  ['"mismatch":true', 'mismatch'],
+  ['"code":"mismatch","error":"mismatch"', undefined],
+  ['"code":"busy"', undefined],
+])('a failed cas with %s has the misplaced field %s', (fields, name) => {
+  const protocol = new Protocol(resultRulesOf({ name: 'register' }), NEWEST);
+  const response = protocol.parse(`{"type":"fail",${fields}}`, []) as never;
+  expect(protocol.validate(response, { f: 'cas', value: [1, 2] })).toBe(
+    name && `with the unknown field "${name}" (did you mean "error"?)`,
+  );
+});
+
 test('a count may be omitted if it is 0, and closing the client reports that', async () => {
   const { processes, open } = setUp(false, 'counter');
   const client = await open();

@@ -1,3 +1,4 @@
+import { isMismatch } from '../../../../checkers/linearizable/register/encode.ts';
 import { RESULT_OMITTED, VALUE_OMITTED } from '../../../../histories/client-program-errors.ts';
 import { parseExactly, stringifyExactly } from '../../../../histories/json/exact-json.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
@@ -115,12 +116,15 @@ export class Protocol {
   /** Returns the absent field whose content an unknown field seems to hold. A response may have further fields, such as timings. */
   private fieldMeantBy(name: string, fields: Fields, request: Request): string | undefined {
     const { type, value, error, node, session, [name]: content } = fields;
-    const { result } = this.ruleOf(request);
+    const { result, fails = [] } = this.ruleOf(request);
     // A program that responds with a copy of its operation always has a `value`.
     const lacksValue = () => value === undefined || JSON.stringify(value) === JSON.stringify(request.value);
     const isResult = RESULT_NAME.test(name) || (result === 'steps' && Array.isArray(content));
     if (type === 'ok' && result !== 'none' && isResult && lacksValue()) return 'value';
     if (type !== 'ok' && !error && ERROR_NAME.test(name)) return 'error';
+    const isObservation = (text: unknown) =>
+      fails.includes(isMismatch(text as string) ? 'mismatch' : (text as string));
+    if (type === 'fail' && !error && isObservation(content === true ? name : content)) return 'error';
     if (!node && /^node$/i.test(name)) return 'node';
     if (this.rules.movesSessions && session === undefined && /session|token/i.test(name)) return 'session';
     const expected = type === 'ok' ? 'value' : 'error';
