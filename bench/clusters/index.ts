@@ -1,6 +1,6 @@
 // Runs the general campaign on mutants of replicated systems; see "Clusters" in bench/README.md.
 //   npm run bench -- clusters [SET|MUTANT ...] [--seed 1] [--budget 2m] [--jobs 1] [--beside DIR] [--checkout DIR]
-//                             [--prepare | --directed]
+//                             [--trials N] [--prepare | --directed]
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -12,16 +12,20 @@ import { commandIn } from '../known-bugs/search.ts';
 import { runDirected } from './directed.ts';
 import type { Measurement } from './measure.ts';
 import { prepare } from './prepare.ts';
-import { type Row, selectRows } from './sets.ts';
+import { type Row, selectRows, TUNED } from './sets.ts';
 import { describeJudgement, describeResult, type Result, summarize } from './summary.ts';
 
 const JOB = fileURLToPath(new URL('./job.js', import.meta.url));
+
+/** The distance between the first seeds of a row's trials, so that they share no runs. */
+const SEED_STEP = 100_000;
 
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
     options: {
       seed: { type: 'string', default: '1' },
+      trials: { type: 'string' },
       budget: { type: 'string' },
       jobs: { type: 'string', default: '1' },
       checkout: { type: 'string', default: ROOT },
@@ -34,6 +38,7 @@ async function main(): Promise<void> {
   for (const checkout of checkouts)
     if (!existsSync(commandIn(checkout))) throw new Error(`${checkout} is not a checkout of Momus`);
   if (!/^\d+$/.test(values.seed)) throw new Error('--seed must be a whole number');
+  if (!/^[1-9]\d*$/.test(values.trials ?? '1')) throw new Error('--trials must be a positive whole number');
   const cores = allowedCores();
   if (!/^[1-9]\d*$/.test(values.jobs) || Number(values.jobs) > cores.length)
     throw new Error(`--jobs must be between 1 and ${cores.length}, the number of cores`);
@@ -43,6 +48,7 @@ async function main(): Promise<void> {
       (checkout): Job => ({
         row: { ...row, budget: budget ?? row.budget },
         checkout,
+        seed: Number(values.seed),
         label: checkouts.length > 1 ? `${row.name} (${checkout})` : row.name,
       }),
     ),
@@ -53,27 +59,36 @@ async function main(): Promise<void> {
     if (values.prepare) console.log(`${label}\t${join(directory, row.subject.module)}`);
   }
   if (values.prepare) return;
-  if (values.directed) return verify(jobs, Number(values.seed));
-  const results = await runJobs(jobs, cores.slice(-Number(values.jobs)), values.seed);
+  if (values.directed) return verify(jobs);
+  const trials = jobs
+    .flatMap((job) =>
+      Array.from({ length: Number(values.trials ?? (TUNED.includes(job.row.set) ? 3 : 1)) }, (_, i) => ({
+        ...job,
+        seed: job.seed + i * SEED_STEP,
+      })),
+    )
+    .sort((a, b) => a.seed - b.seed);
+  const results = await runJobs(trials, cores.slice(-Number(values.jobs)));
   console.log(`\n${summarize(results, checkouts)}`);
-  if (results.length < jobs.length)
+  if (results.length < trials.length)
     throw new Error(
-      `the table omits ${jobs.length - results.length} of ${jobs.length} campaigns, which ended with an error`,
+      `the table omits ${trials.length - results.length} of ${trials.length} campaigns, which ended with an error`,
     );
 }
 
 interface Job {
   readonly row: Row;
   readonly checkout: string;
+  readonly seed: number;
   readonly label: string;
 }
 
 /** Runs the directed tests instead of campaigns. Throws unless each exposes its mutant. */
-function verify(jobs: readonly Job[], seed: number): void {
+function verify(jobs: readonly Job[]): void {
   const directed = jobs.filter(({ row }) => row.mutant?.directed);
   if (directed.length === 0) throw new Error('only the sets raft and held-out have directed runs');
   let verified = 0;
-  for (const { row, checkout, label } of directed) {
+  for (const { row, checkout, seed, label } of directed) {
     const { store, judged } = runDirected(row.mutant!, checkout, seed);
     const isVerified = judged.some(({ rejected }) => rejected === undefined);
     if (isVerified) verified++;
@@ -91,12 +106,12 @@ function verify(jobs: readonly Job[], seed: number): void {
 }
 
 /** Runs one job at a time on each core. Returns the results in the order of the jobs. */
-async function runJobs(jobs: readonly Job[], cores: readonly number[], seed: string): Promise<Result[]> {
+async function runJobs(jobs: readonly Job[], cores: readonly number[]): Promise<Result[]> {
   const results = new Map<Job, Result>();
   const queue = jobs.values();
   const work = async (core: number): Promise<void> => {
     for (const job of queue) {
-      const { row, checkout, label } = job;
+      const { row, checkout, seed, label } = job;
       const args = ['-c', core, process.execPath, JOB, row.name, checkout, seed, row.budget].map(String);
       try {
         const { stdout } = await promisify(execFile)('taskset', args);

@@ -15,16 +15,18 @@ const TEST_TIMEOUT = 300_000;
 const MEMORY_POLL = 1_000;
 
 export interface Measurement {
-  readonly store: string;
+  readonly store?: string;
   /** CPU time, s. */
   readonly seconds: number;
   /** Excludes the trials of reductions. */
   readonly runs: number;
   /** The runs without a verdict. */
   readonly undecided: number;
-  /** Peak memory in MB, or 0 for a mutant, where it is not measured. */
-  readonly mb: number;
-  readonly find: (Judgement & { readonly spec: string }) | undefined;
+  /** Peak memory in MB. It is not measured for a mutant. */
+  readonly mb?: number;
+  /** The CPU time of the runs that repeated a crash, s. */
+  readonly repeatSeconds?: number;
+  readonly find?: (Judgement & { readonly spec: string }) | undefined;
   /** The failures that are not finds. */
   readonly others: readonly Judgement[];
 }
@@ -34,7 +36,7 @@ export async function measure(
   { name, subject, mutant, budget }: Row,
   checkout: string,
   seed: number,
-): Promise<Measurement> {
+): Promise<Measurement & { readonly store: string }> {
   const control = prepare(checkout, subject);
   // Specs then name the module by a relative path, which also works in the control's directory.
   process.chdir(prepare(checkout, subject, mutant?.edits));

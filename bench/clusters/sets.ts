@@ -2,15 +2,27 @@ import { GOSSIP_MUTANTS } from './gossip-mutants.ts';
 import { HELD_OUT_MUTANTS } from './held-out/mutants.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
 import { RECOVERY_MUTANTS } from './recovery-mutants.ts';
-import { CAUSAL_GOSSIP, GOSSIP, HASHICORP_RAFT, type Mutant, PYSYNCOBJ, type Subject } from './subjects.ts';
+import {
+  CAUSAL_GOSSIP,
+  CRASHING_RAFT,
+  EXAMPLE,
+  GOSSIP,
+  HASHICORP_RAFT,
+  type Mutant,
+  PYSYNCOBJ,
+  type Subject,
+} from './subjects.ts';
 
-export type SetName = 'raft' | 'gossip' | 'held-out' | 'recovery' | 'unmutated';
+export type SetName = 'cost' | 'repeats' | 'raft' | 'gossip' | 'held-out' | 'recovery' | 'unmutated';
 
-/** One campaign of the benchmark. */
+/** The sets that the campaign was tuned on. By default they run from several seeds. */
+export const TUNED: readonly SetName[] = ['raft', 'gossip', 'recovery'];
+
+/** One measurement of the benchmark. */
 export interface Row {
   readonly set: SetName;
   readonly name: string;
-  /** CPU time, s. */
+  /** CPU time, s. The fixed specs of the set `cost` ignore it. */
   readonly budget: number;
   readonly subject: Subject;
   readonly mutant?: Mutant;
@@ -21,6 +33,10 @@ function rowsOf(set: SetName, budget: number, mutants: readonly Mutant[]): Row[]
 }
 
 export const ROWS: readonly Row[] = [
+  ...[HASHICORP_RAFT, EXAMPLE].map(
+    (subject): Row => ({ set: 'cost', name: `cost-${subject.name}`, budget: 0, subject }),
+  ),
+  { set: 'repeats', name: CRASHING_RAFT.name, budget: 180, subject: CRASHING_RAFT },
   ...rowsOf('raft', 120, RAFT_MUTANTS),
   ...rowsOf('gossip', 60, GOSSIP_MUTANTS),
   ...rowsOf('held-out', 120, HELD_OUT_MUTANTS),

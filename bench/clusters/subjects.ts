@@ -39,6 +39,16 @@ export const HASHICORP_RAFT: Subject = {
   },
 };
 
+/** Crashes in most runs of a campaign: a setting or a maintenance operation triggers a snapshot. */
+export const CRASHING_RAFT: Subject = {
+  ...HASHICORP_RAFT,
+  name: 'crashing-raft',
+  edits: [{ file: 'kv.go', within: 'Snapshot', find: 's.Lock()', replace: 'panic("corrupt snapshot")' }],
+};
+
+/** The server of `momus init server`. */
+export const EXAMPLE: Subject = { name: 'example', sources: ['../../examples/server'], module: 'kv.mjs' };
+
 export const PYSYNCOBJ: Subject = {
   name: 'pysyncobj',
   sources: ['servers/pysyncobj'],

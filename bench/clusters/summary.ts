@@ -1,8 +1,8 @@
 import { table } from '../../src/report/layout.ts';
 import type { Judgement } from './judge.ts';
 import type { Measurement } from './measure.ts';
-import type { Row, SetName } from './sets.ts';
-import { HASHICORP_RAFT } from './subjects.ts';
+import { type Row, type SetName, TUNED } from './sets.ts';
+import { EXAMPLE, HASHICORP_RAFT } from './subjects.ts';
 
 export interface Result extends Measurement {
   readonly row: Row;
@@ -24,22 +24,26 @@ const score = (results: readonly Result[]): string =>
   `${results.filter(({ find }) => find).length} of ${results.length}`;
 
 const FIGURES: readonly Figure[] = [
-  { title: 'Raft mutants', aim: 'at least 10 of 11', includes: inSet('raft'), format: score },
-  { title: 'gossip mutants', aim: 'at least 5 of 6', includes: inSet('gossip'), format: score },
-  { title: 'held-out mutants', aim: 'at least 9 of 12', includes: inSet('held-out'), format: score },
   {
-    title: 'runs per CPU minute on HashiCorp Raft',
-    aim: 'twice as many as 0.6.0, in under 1 GB',
-    includes: ({ set, subject }) => set === 'unmutated' && subject === HASHICORP_RAFT,
-    format: (results) => results.map(throughput).join(),
+    title: 'fixed specs on HashiCorp Raft',
+    aim: 'half of 0.7.0, in under 1 GB',
+    includes: ({ set, subject }) => set === 'cost' && subject === HASHICORP_RAFT,
+    format: cost,
   },
   {
-    title: 'crash-recovery mutants',
-    aim: 'all 4, in at most twice the time of 0.6.0',
-    includes: inSet('recovery'),
-    format: (results) =>
-      `${score(results)} (${results.map(({ find }) => (find ? `${Math.round(find.seconds)} s` : 'missed')).join(', ')})`,
+    title: 'fixed specs on the server of init server',
+    aim: 'two thirds of 0.7.0',
+    includes: ({ set, subject }) => set === 'cost' && subject === EXAMPLE,
+    format: cost,
   },
+  { title: 'time spent on repeats', aim: 'under 15%', includes: inSet('repeats'), format: repeatShare },
+  {
+    title: 'Raft, gossip and recovery mutants',
+    aim: 'no fewer than 0.7.0',
+    includes: ({ set }) => TUNED.includes(set),
+    format: score,
+  },
+  { title: 'formerly held-out mutants', aim: 'at least 9 of 12', includes: inSet('held-out'), format: score },
   {
     title: 'findings on unmutated systems',
     aim: "none that is Momus's fault",
@@ -55,6 +59,28 @@ const FIGURES: readonly Figure[] = [
   },
 ];
 
+function sum(results: readonly Result[], field: 'seconds' | 'repeatSeconds'): number {
+  return results.reduce((total, result) => total + result[field]!, 0);
+}
+
+function cost(results: readonly Result[]): string {
+  const peak = Math.max(...results.map(({ mb }) => mb!));
+  return `${(sum(results, 'seconds') / results.length).toFixed(1)} s in ${peak} MB`;
+}
+
+function repeatShare(results: readonly Result[]): string {
+  return `${Math.round((100 * sum(results, 'repeatSeconds')) / sum(results, 'seconds'))}%`;
+}
+
+function outcomeOf(result: Result): string {
+  const { row, find, runs, undecided } = result;
+  if (row.set === 'cost') return cost([result]);
+  if (row.set === 'repeats') return `${repeatShare([result])} repeats`;
+  if (row.mutant === undefined) return `runs per CPU minute: ${throughput(result)}`;
+  if (find !== undefined) return `found ${find.kind}`;
+  return runs > undecided ? 'missed' : 'inconclusive';
+}
+
 function throughput({ runs, seconds, mb }: Result): string {
   return `${((60 * runs) / seconds).toFixed(1)} in ${mb} MB`;
 }
@@ -65,18 +91,12 @@ export function describeJudgement({ run, kind, rejected }: Judgement): string {
 
 /** The lines for a finished campaign. */
 export function describeResult(result: Result): string {
-  const { row, find, seconds, runs, undecided, others, store } = result;
-  const missed = runs > undecided ? 'missed' : 'inconclusive';
-  const outcome = row.mutant
-    ? find
-      ? `found ${find.kind}`
-      : missed
-    : `runs per CPU minute: ${throughput(result)}`;
+  const { find, seconds, runs, undecided, others, store } = result;
   return [
-    `${outcome}; ${Math.round(seconds)} CPU s, ${runs} runs${undecided > 0 ? ` (${undecided} without a verdict)` : ''}`,
+    `${outcomeOf(result)}; ${Math.round(seconds)} CPU s, ${runs} runs${undecided > 0 ? ` (${undecided} without a verdict)` : ''}`,
     ...(find ? [`${find.run}: ${find.spec}`] : []),
     ...others.map(describeJudgement),
-    `store: ${store}`,
+    ...(store ? [`store: ${store}`] : []),
   ].join('\n    ');
 }
 
@@ -85,7 +105,9 @@ export function summarize(results: readonly Result[], checkouts: readonly string
   const rows = FIGURES.flatMap(({ title, aim, includes, format }) => {
     const included = results.filter(({ row }) => includes(row));
     if (included.length === 0) return [];
-    const budgets = [...new Set(included.map(({ row }) => row.budget))].join(' or ');
+    const budgets = [...new Set(included.map(({ row }) => (row.set === 'cost' ? '' : row.budget)))].join(
+      ' or ',
+    );
     const cells = checkouts.map((name) => included.filter(({ checkout }) => checkout === name));
     return [[title, budgets, ...cells.map((cell) => (cell.length > 0 ? format(cell) : 'error')), aim]];
   });

@@ -15,9 +15,6 @@ import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
 import { ofChildren, statOf } from '../as-user.ts';
 import type { Failure, Find, Search } from './outcome.ts';
 
-/** Time between two looks at the campaign, ms. */
-const POLL = 2_000;
-
 export interface SearchOptions {
   /** A built checkout of Momus. */
   readonly checkout: string;
@@ -26,12 +23,21 @@ export interface SearchOptions {
   readonly store: string;
   /** CPU time, s. */
   readonly budget: number;
+  /** Time between samples of the campaign, ms. Default: 2,000. */
+  readonly poll?: number;
   /** Whether the campaign may end before its budget is spent. Commands that it runs do not count towards the budget. */
   isEnough(search: Search): boolean;
 }
 
 /** Runs a general campaign on one thread until it has used its CPU time. Throws if the campaign ends by itself. */
-export async function search({ checkout, args, store, budget, isEnough }: SearchOptions): Promise<Search> {
+export async function search({
+  checkout,
+  args,
+  store,
+  budget,
+  poll = 2_000,
+  isEnough,
+}: SearchOptions): Promise<Search> {
   rmSync(store, { recursive: true, force: true });
   adoptOrphans();
   let before = usedSeconds();
@@ -46,7 +52,7 @@ export async function search({ checkout, args, store, budget, isEnough }: Search
       const ended = ofChildren();
       if (isEnough(found)) break;
       before += ofChildren() - ended;
-      await sleep(POLL);
+      await sleep(poll);
       if (momus.exitCode !== null || momus.signalCode !== null)
         throw new Error((await errors).trim() || 'the campaign ended early');
       const seconds = usedSeconds() - before;
