@@ -89,6 +89,7 @@ const FAIL_AT_COMPLETION = numbersOf('fsync', 'fdatasync', 'io_submit');
 export function answerCall(thread: Thread): Outcome {
   thread.process.unsupported.onCall(thread);
   thread.process.machine.disk.noteCloses();
+  thread.process.machine.writtenFiles.beforeCall(thread.call);
   try {
     if (thread.mustFail && !FAIL_AT_COMPLETION.has(thread.call)) return ERRNO.EIO;
     checkArguments(thread);

@@ -14,7 +14,8 @@ export function isOpen(thread: Thread, fd: number): boolean {
 /** The access mode of a descriptor, or null if it is closed or was opened with O_PATH (open(2)). */
 export function accessOf(thread: Thread, fd: number): number | null {
   try {
-    const { flags } = outside(() => openState(thread, fd));
+    const { flags } =
+      thread.process.machine.writtenFiles.get(thread.process, fd) ?? outside(() => openState(thread, fd));
     return (flags & O_PATH) === 0 ? flags & O_ACCMODE : null;
   } catch {
     return null;

@@ -1,7 +1,10 @@
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { detailedRegionsOf, type Region, regionsOf } from '../../../core/runtime/regions.ts';
+import { wordAt } from '../disk/elf.ts';
 
 export const PAGE_BYTES = 4096;
+
+const CACHED_PAGES = 256;
 
 /** The memory of a stopped process. Like a debugger, it ignores page permissions. */
 export class AddressSpace {
@@ -32,6 +35,21 @@ export class AddressSpace {
   word(address: number): number {
     const bytes = this.read(address, 8);
     return bytes.length === 8 ? Number(bytes.readBigUInt64LE(0)) : 0;
+  }
+
+  /** Returns a faster `word`, which caches pages. It is valid only until the process runs again. */
+  wordReader(): (address: number) => number {
+    const pages = new Map<number, Buffer>();
+    return (address) => {
+      if (address % 8 !== 0) return this.word(address);
+      const offset = address % PAGE_BYTES;
+      let page = pages.get(address - offset);
+      if (page === undefined) {
+        if (pages.size === CACHED_PAGES) pages.clear();
+        pages.set(address - offset, (page = this.read(address - offset, PAGE_BYTES)));
+      }
+      return page.length === PAGE_BYTES ? wordAt(page, offset) : 0;
+    };
   }
 
   /** Reads a C string of at most one page. */

@@ -143,7 +143,7 @@ export function withElfTables<T>(path: string, use: (tables: ElfTables) => T): T
 
 /** Reads a 64-bit little-endian field. */
 export function wordAt(bytes: Buffer, at: number): number {
-  return Number(bytes.readBigUInt64LE(at));
+  return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 2 ** 32;
 }
 
 /** Reads a null-terminated string. */

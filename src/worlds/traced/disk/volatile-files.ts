@@ -51,6 +51,11 @@ export class VolatileFiles extends TrackedDisk {
     return call === 'rename' && this.space.callFails('replace');
   }
 
+  /** Whether `admit` and `write` use the size in a file's attributes. */
+  needsSize(stats: Stats): boolean {
+    return this.policy.full || !this.tracked.has(idOf(stats));
+  }
+
   /** The number of leading bytes of a write that fit on the disk. */
   admit(stats: Stats, at: number, length: number): number {
     return this.policy.full ? this.space.admit(idOf(stats), stats.size, at, length) : length;

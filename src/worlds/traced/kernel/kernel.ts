@@ -13,6 +13,7 @@ import type { DescriptorTable } from '../descriptors/table.ts';
 import type { UnixDatagrams } from '../descriptors/unix-datagrams.ts';
 import type { FileWatcher } from '../descriptors/watcher.ts';
 import type { VolatileFiles } from '../disk/volatile-files.ts';
+import type { WrittenFiles } from '../disk/written-files.ts';
 import type { Instruction } from '../processors/processor.ts';
 import type { Scheduler } from '../schedule/scheduler.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
@@ -100,6 +101,11 @@ export interface Thread extends SocketUser {
    * the registers. The call must not block, because no other thread runs meanwhile.
    */
   native(changed?: Readonly<Record<number, number>>, call?: number): number;
+  /**
+   * Whether the thread continues directly after the current call, whatever its outcome. `PASS_THROUGH` then gives the same run as
+   * returning the result of `native`, and saves a ptrace stop.
+   */
+  readonly resumesAtOnce: boolean;
   /** Whether the real kernel has already executed the current call. */
   readonly wasExecuted: boolean;
   /** Whether the call site restores its path argument afterwards, so that the tracer may substitute another path. */
@@ -303,6 +309,7 @@ export interface Kernel {
   readonly network: NetworkStack;
   readonly files: MachineFiles;
   readonly disk: VolatileFiles;
+  readonly writtenFiles: WrittenFiles;
   readonly page: SharedPage;
   readonly processes: ReadonlyMap<number, Process>;
   /** The PID that programs see for a process outside the machine: 1 for the fake init, or 0 if a program is PID 1, as in a container. */

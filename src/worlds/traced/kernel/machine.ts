@@ -27,6 +27,7 @@ import type { FileWatcher } from '../descriptors/watcher.ts';
 import { forgetOpenStates } from '../disk/open-state.ts';
 import { isExecutable } from '../disk/real-files.ts';
 import type { VolatileFiles } from '../disk/volatile-files.ts';
+import { WrittenFiles } from '../disk/written-files.ts';
 import { SIGNAL_FRAME_BYTES } from '../processors/x86-64/cpuid.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
 import { SharedPage } from '../trace/clock-page.ts';
@@ -97,6 +98,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   postponed: (() => void)[] = [];
   readonly disk: VolatileFiles;
   readonly files: MachineFiles;
+  readonly writtenFiles: WrittenFiles;
   calls = 0;
   readonly diskErrors: DiskErrorWatch = new DiskErrorWatch(() => this.now);
   private readonly repetition = new Repetition();
@@ -176,6 +178,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.coversFiles =
       this.files.hasRoot || (options.coversFiles === true && outside(() => isExecutable(page)));
     this.page = new SharedPage(page);
+    this.writtenFiles = new WrittenFiles(this.page.plainCalls);
     this.clocks = new MachineClock(trueClock(sim.epoch), (date - sim.epoch / 1e6) / 1e3, this.page);
   }
 

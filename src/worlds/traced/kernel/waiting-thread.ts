@@ -102,6 +102,13 @@ export abstract class WaitingThread extends TracedThread {
   /** Resumes the thread until its next system call, and schedules that call. */
   abstract go(): void;
 
+  get resumesAtOnce(): boolean {
+    const { machine, signals } = this.process;
+    const { priorities, betweenInstructions } = machine.scheduler;
+    const hasSignals = this.pending.mask !== 0n || signals.pending.mask !== 0n;
+    return this.stall === 0 && priorities === null && !betweenInstructions && !hasSignals;
+  }
+
   /** Resumes the thread after a call, unless it must stall or yield to a higher-priority thread, such as one that the call woke. */
   protected resumeInTurn(): void {
     const { machine, timeSlice } = this.process;

@@ -28,6 +28,8 @@ export interface GoFrame {
   readonly line: number;
 }
 
+type SizedFrame = GoFrame & { readonly size: number };
+
 /**
  * Go's function table, `.gopclntab`. The runtime needs it, so even stripped programs have it (golang.org/s/go12symtab, and
  * `runtime/symtab.go`).
@@ -40,6 +42,7 @@ export class GoTable {
   private readonly text: number;
   private readonly names: number;
   private readonly index: number;
+  private readonly frames = new Map<number, SizedFrame | null>();
 
   /** Null if the file is not a Go program. */
   static of(elf: ElfTables): GoTable | null {
@@ -79,7 +82,13 @@ export class GoTable {
   }
 
   /** The position of an instruction, and the bytes between the stack pointer and the return address there. Null outside of Go code. */
-  frameAt(address: number): (GoFrame & { readonly size: number }) | null {
+  frameAt(address: number): SizedFrame | null {
+    let frame = this.frames.get(address);
+    if (frame === undefined) this.frames.set(address, (frame = this.decodeFrame(address)));
+    return frame;
+  }
+
+  private decodeFrame(address: number): SizedFrame | null {
     const i = this.indexOf(address);
     if (i === null) return null;
     const { bytes } = this;

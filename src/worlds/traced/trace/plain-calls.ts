@@ -21,6 +21,9 @@ const MAX_CALLS = 256;
 export class PlainCalls {
   private readonly times: Int32Array;
   private readonly simulated: Int32Array;
+  /** The value of `times` when it was last set or checked. */
+  private knownTimes = 0;
+  private hasUnreportedCalls = false;
 
   constructor(shared: ArrayBuffer, code: Uint8Array) {
     this.times = new Int32Array(shared, PLAIN_CALLS_OFFSET + PLAIN_CALLS_FIELDS.times, 1);
@@ -43,6 +46,16 @@ export class PlainCalls {
    */
   begin(simulated: Int32Array | null): void {
     if (simulated !== null) this.simulated.set(simulated);
-    this.times[0] = simulated === null ? 0 : MAX_CALLS;
+    this.hasUnreportedCalls = this.wasUsed();
+    this.knownTimes = simulated === null ? 0 : MAX_CALLS;
+    this.times[0] = this.knownTimes;
+  }
+
+  /** Whether a program may have made a plain call since the last check. */
+  wasUsed(): boolean {
+    const wasUsed = this.hasUnreportedCalls || this.times[0] !== this.knownTimes;
+    this.hasUnreportedCalls = false;
+    this.knownTimes = this.times[0]!;
+    return wasUsed;
   }
 }

@@ -38,17 +38,25 @@ interface OpenFile {
   readonly stats: Stats;
 }
 
-/** Returns null unless the descriptor is a regular file on the simulated disk that is open for writing. */
-function openFile(thread: Thread, fd: number): OpenFile | null {
+/**
+ * Returns null unless the descriptor is a regular file on the simulated disk that is open for writing. A write to a fixed offset passes
+ * that offset as `at`. It replaces the position, and the size is then current only if the write depends on it.
+ */
+function openFile(thread: Thread, fd: number, at: number | null = null): OpenFile | null {
   const { tid } = thread.tracee;
   const path = `/proc/${tid}/fd/${fd}`;
   try {
-    const { disk, files, semantics } = thread.process.machine;
-    const stats = statSync(path);
+    const { disk, files, semantics, writtenFiles } = thread.process.machine;
+    const cached = at === null ? undefined : writtenFiles.get(thread.process, fd);
+    const needsStats =
+      cached === undefined || (cached.flags & O_APPEND) !== 0 || disk.needsSize(cached.stats);
+    const stats = needsStats ? statSync(path) : cached.stats;
     if (!disk.holds(files.links.target(path, stats))) return null;
-    const { position, flags } = openState(thread, fd);
+    const { position, flags } =
+      cached === undefined ? openState(thread, fd) : { position: at!, flags: cached.flags };
     const isWritable = [O_WRONLY, O_RDWR].includes(flags & O_ACCMODE);
     if (!stats.isFile() || !isWritable) return null;
+    if (cached === undefined) writtenFiles.set(thread.process, fd, { stats, flags });
     const syncs = (flags & O_SYNC) === O_SYNC ? 'all' : (flags & O_DSYNC) !== 0 ? 'data' : null;
     const isDirect = (flags & O_DIRECT) !== 0 && !semantics.inexactCalls;
     return { path, size: stats.size, position, appends: (flags & O_APPEND) !== 0, isDirect, syncs, stats };
@@ -133,7 +141,7 @@ export function writeFile(thread: Thread, from: readonly IoBuffer[], options: Wr
   const fd = thread.int(0);
   const { disk, files } = thread.process.machine;
   const { policy } = disk;
-  const file = outside(() => openFile(thread, fd));
+  const file = outside(() => openFile(thread, fd, options.appends ? null : options.at));
   if (file === null) return PASS_THROUGH;
   if (thread.isSyncing) return continueSynchronousWrite(thread);
   const syncs = file.syncs === 'all' ? 'all' : (options.syncs ?? file.syncs);

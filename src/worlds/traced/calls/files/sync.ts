@@ -63,11 +63,11 @@ const rejectingPaths =
 export const syncFile =
   (dataOnly: boolean): Handler =>
   (thread) => {
-    const { disk, schedule, semantics } = thread.process.machine;
+    const { disk, schedule, semantics, writtenFiles } = thread.process.machine;
     const fd = thread.int(0);
     const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
     if (thread.process.table.get(fd) !== undefined) return ERRNO.EINVAL;
-    const stats = outside(() => tryStat(path));
+    const stats = writtenFiles.get(thread.process, fd)?.stats ?? outside(() => tryStat(path));
     if (stats === null) return ERRNO.EBADF;
     if (stats.isCharacterDevice()) return ERRNO.EINVAL;
     const targets = [{ path, stats, fd, dataOnly }];

@@ -186,11 +186,18 @@ export function readSiginfo(thread: Thread, signal: number, address: number): Si
   return info.readInt32LE(8) >= 0 ? ERRNO.EPERM : { number: signal, info };
 }
 
+/** Whether rt_sigaction(2) can fail only for a bad address, and does not overwrite its input. */
+function isValidSigaction(thread: Thread): boolean {
+  const signal = thread.int(0);
+  const isCatchable = signal >= 1 && signal <= SIGRTMAX && (bitOf(signal) & UNBLOCKABLE) === 0n;
+  return isCatchable && thread.argument(3) === MASK_BYTES && thread.argument(1) !== thread.argument(2);
+}
+
 export const SIGNAL_CALLS: HandlerTable = {
   rt_sigaction(thread) {
     const [signal, action] = [thread.int(0), thread.argument(1)];
-    const result = thread.native();
-    if (result !== 0 || action === 0) return result;
+    const result = thread.resumesAtOnce && isValidSigaction(thread) ? PASS_THROUGH : thread.native();
+    if ((result !== 0 && result !== PASS_THROUGH) || action === 0) return result;
     const { signals, threads } = thread.process;
     const { actions, pending } = signals;
     actions.set(signal, thread.copy(action, 32));

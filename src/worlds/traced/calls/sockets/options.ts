@@ -154,6 +154,23 @@ export function readOption(thread: Thread): Buffer {
   return thread.copy(thread.argument(3), Math.min(thread.int(4), MAX_VALUE_BYTES));
 }
 
+/** The options that servers set on each TCP connection. Linux accepts every value from 1 to the listed maximum (tcp(7)). */
+const MAX_TCP_VALUES: ReadonlyMap<number, number> = new Map([
+  [OPTION.TCP_NODELAY!, 1],
+  [OPTION.SO_KEEPALIVE!, 1],
+  [OPTION.TCP_KEEPIDLE!, 32_767],
+  [OPTION.TCP_KEEPINTVL!, 32_767],
+  [OPTION.TCP_KEEPCNT!, 127],
+]);
+
+/** The value that setsockopt(2) passes, if the real kernel is certain to accept it. Otherwise null. */
+function validTcpValue(thread: Thread, socket: Socket): Buffer | null {
+  const max = MAX_TCP_VALUES.get(keyOf(thread.int(1), thread.int(2)));
+  if (max === undefined || !isTcp(socket) || thread.int(4) !== 4) return null;
+  const value = readOption(thread);
+  return intOf(value) >= 1 && intOf(value) <= max ? value : null;
+}
+
 export const SOCKET_OPTION_CALLS: HandlerTable = {
   getsockopt: getOption(optionValue),
   setsockopt: socketHandler((thread, socket) => {
@@ -166,6 +183,11 @@ export const SOCKET_OPTION_CALLS: HandlerTable = {
       return socket instanceof DatagramDescription
         ? setInterfaceOption(thread, socket, option, readOption(thread))
         : ERRNO.EINVAL;
+    const value = thread.resumesAtOnce ? validTcpValue(thread, socket) : null;
+    if (value !== null) {
+      applyOption(socket, level, option, value);
+      return PASS_THROUGH;
+    }
     const result = thread.native();
     if (result === 0) applyOption(socket, level, option, readOption(thread));
     return result;

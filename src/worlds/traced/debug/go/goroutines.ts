@@ -2,14 +2,14 @@
 // from the process's memory. It needs no symbols. A word is 8 bytes.
 
 import { readlinkSync } from 'node:fs';
-import type { Region } from '../../../../core/runtime/regions.ts';
+import { type Region, regionAt } from '../../../../core/runtime/regions.ts';
 import { wordAt } from '../../disk/elf.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { RIP, RSP } from '../../processors/x86-64/layout.ts';
 import type { GoFrame, GoTable } from '../../symbols/go-table.ts';
 import { AddressSpace } from '../address-space.ts';
 import { registersForDebugger } from '../debugger-registers.ts';
-import { loadedGoTable } from './module.ts';
+import { halvesOf, loadedGoTable } from './module.ts';
 
 /** Byte offsets in `runtime.g`, Go's structure for a goroutine (runtime/runtime2.go). */
 const G_OFFSETS = { stackLow: 0, stackHigh: 8, savedSp: 56, savedPc: 64, selfPointer: 72 };
@@ -28,6 +28,8 @@ const MAX_GOROUTINES = 1_000_000;
 const MAX_DATA_BYTES = 1 << 26;
 const MAX_FRAMES = 64;
 
+type WordReader = (address: number) => number;
+
 export interface Goroutine {
   readonly id: number;
   readonly state: string;
@@ -39,14 +41,15 @@ export function goroutinesOf({ process, tracee }: Thread, oldest?: number): Goro
   const memory = new AddressSpace(tracee.tid);
   try {
     const regions = memory.regions();
-    const data = readDataSegment(memory, regions, readlinkSync(`/proc/${tracee.tid}/exe`));
-    const functionTable = loadedGoTable(memory, data, oldest);
-    const addresses = functionTable === null ? [] : findGoroutineAddresses(memory, data);
+    const executable = `/proc/${tracee.tid}/exe`;
+    const { start, initializedBytes, bytes } = dataSegmentOf(regions, readlinkSync(executable));
+    const functionTable = loadedGoTable(memory, memory.read(start, initializedBytes), executable, oldest);
+    if (functionTable === null) return null;
+    const word = memory.wordReader();
+    const addresses = findGoroutineAddresses(word, regions, memory.read(start, bytes));
     // The first goroutine has ID 1, which identifies the right offset.
-    const idOffset = ID_OFFSETS.find(
-      (offset) => addresses.length > 0 && memory.word(addresses[0]! + offset) === 1,
-    );
-    if (functionTable === null || idOffset === undefined) return null;
+    const idOffset = ID_OFFSETS.find((offset) => addresses.length > 0 && word(addresses[0]! + offset) === 1);
+    if (idOffset === undefined) return null;
     const threadRegisters = [...process.threads].map((thread) =>
       registersForDebugger(thread.tracee, memory, regions),
     );
@@ -61,14 +64,8 @@ export function goroutinesOf({ process, tracee }: Thread, oldest?: number): Goro
         (registers) => registers.get(RSP) >= stackLow && registers.get(RSP) < stackHigh,
       );
       const frames = liveRegisters
-        ? unwind(functionTable, memory, liveRegisters.get(RIP), liveRegisters.get(RSP), stackHigh)
-        : unwind(
-            functionTable,
-            memory,
-            wordAt(g, G_OFFSETS.savedPc),
-            wordAt(g, G_OFFSETS.savedSp),
-            stackHigh,
-          );
+        ? unwind(functionTable, word, liveRegisters.get(RIP), liveRegisters.get(RSP), stackHigh)
+        : unwind(functionTable, word, wordAt(g, G_OFFSETS.savedPc), wordAt(g, G_OFFSETS.savedSp), stackHigh);
       return [{ id: wordAt(g, idOffset), state, frames }];
     });
   } finally {
@@ -76,36 +73,41 @@ export function goroutinesOf({ process, tracee }: Thread, oldest?: number): Goro
   }
 }
 
-/** The writable memory of the executable: its data, and the zero-initialized variables that follow. */
-function readDataSegment(memory: AddressSpace, regions: readonly Region[], executable: string): Buffer {
-  const firstWritable = regions.findIndex(
-    ({ name, permissions }) => name === executable && permissions[1] === 'w',
-  );
-  if (firstWritable < 0) return Buffer.alloc(0);
-  const { start } = regions[firstWritable]!;
-  let end = start;
-  for (const region of regions.slice(firstWritable)) if (region.start === end) end = region.end;
-  return memory.read(start, Math.min(end - start, MAX_DATA_BYTES));
+/** The writable memory of the executable: its initialized data, and the zeroed variables that follow. */
+function dataSegmentOf(
+  regions: readonly Region[],
+  executable: string,
+): { start: number; initializedBytes: number; bytes: number } {
+  const first = regions.find(({ name, permissions }) => name === executable && permissions[1] === 'w');
+  const segment = { start: first?.start ?? 0, initializedBytes: 0, bytes: 0 };
+  for (const { start, end, name } of regions) {
+    if (start !== segment.start + segment.bytes) continue;
+    segment.bytes = Math.min(end - segment.start, MAX_DATA_BYTES);
+    if (name === executable) segment.initializedBytes = segment.bytes;
+  }
+  return segment;
 }
 
 /**
  * Finds `runtime.allgs`, the slice of all goroutines, by scanning the data segment. A `g` contains its own address, so
  * the result is the longest slice whose elements all point to such a structure.
  */
-function findGoroutineAddresses(memory: AddressSpace, data: Buffer): number[] {
+function findGoroutineAddresses(word: WordReader, regions: readonly Region[], data: Buffer): number[] {
+  // A read that fails is slow.
+  const isMapped = (address: number) => address % 8 === 0 && regionAt(regions, address) !== undefined;
   const isGoroutine = (address: number) =>
-    address !== 0 && memory.word(address + G_OFFSETS.selfPointer) === address;
+    isMapped(address) && word(address + G_OFFSETS.selfPointer) === address;
+  const halves = halvesOf(data);
   let longest: number[] = [];
   // A Go slice is three words: array pointer, length and capacity.
-  for (let offset = 0; offset + 24 <= data.length; offset += 8) {
-    const [array, length, capacity] = [
-      wordAt(data, offset),
-      wordAt(data, offset + 8),
-      wordAt(data, offset + 16),
-    ];
+  for (let i = 0; i + 6 <= halves.length; i += 2) {
+    const length = halves[i + 2]!;
+    const capacity = halves[i + 4]!;
     if (length <= longest.length || capacity < length || capacity > MAX_GOROUTINES) continue;
-    if (!isGoroutine(memory.word(array))) continue;
-    const addresses = Array.from({ length }, (_, i) => memory.word(array + 8 * i));
+    if (halves[i + 3] !== 0 || halves[i + 5] !== 0) continue;
+    const array = wordAt(data, 4 * i);
+    if (!isMapped(array) || !isGoroutine(word(array))) continue;
+    const addresses = Array.from({ length }, (_, element) => word(array + 8 * element));
     if (addresses.every(isGoroutine)) longest = addresses;
   }
   return longest;
@@ -114,7 +116,7 @@ function findGoroutineAddresses(memory: AddressSpace, data: Buffer): number[] {
 /** Walks a stack from a program counter and a stack pointer. Returns the frames, innermost first. */
 function unwind(
   functionTable: GoTable,
-  memory: AddressSpace,
+  word: WordReader,
   startPc: number,
   startSp: number,
   stackHigh: number,
@@ -128,7 +130,7 @@ function unwind(
     const { name, file, line } = previousByteFrame?.name === frame.name ? previousByteFrame : frame;
     frames.push({ name, file, line });
     if (frame.size < 0) break;
-    [pc, sp] = [memory.word(sp + frame.size), sp + frame.size + 8];
+    [pc, sp] = [word(sp + frame.size), sp + frame.size + 8];
   }
   return frames;
 }
