@@ -208,6 +208,8 @@ export interface Semantics {
   readonly trustsDeadlocks: boolean;
   /** Final reads that diverge are not repeated. */
   readonly readsOnce: boolean;
+  /** An idle Go server wakes for each poll of its sysmon thread, and twice for each timer (`go-sysmon.ts`). */
+  readonly wakesIdleGo: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -301,6 +303,7 @@ export const NEWEST: Semantics = {
   lacksDefaultImports: false,
   trustsDeadlocks: false,
   readsOnce: false,
+  wakesIdleGo: false,
   wording: [],
 };
 
@@ -424,6 +427,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     lacksDefaultImports: true,
     trustsDeadlocks: true,
     readsOnce: true,
+    wakesIdleGo: true,
   }),
 ];
 

@@ -75,6 +75,7 @@ export class TracedServers implements NodeServers {
       restart,
       dataDirectory: location.data,
       coversFiles: !sim.semantics.stopsForFiles,
+      parksSysmon: !sim.semantics.wakesIdleGo,
       ...kernelOptions,
       ...blindSpotReporters(sim, location.id),
       onKill: () => {

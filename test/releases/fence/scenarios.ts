@@ -179,7 +179,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   'etcd-watch': {
     command: `etcd --world virtual --workload watch --nodes 1 ${QUIET} --concurrency 3 --rate 40 --seed 1`,
-    fences: ['coarseResults', 'simpleWorkloads', 'unwatchedLeaders'],
+    fences: ['coarseResults', 'simpleWorkloads', 'unwatchedLeaders', 'wakesIdleGo'],
     installed: ['etcd'],
   },
   // The clients are idle for long enough that `node:http` closes their connections.

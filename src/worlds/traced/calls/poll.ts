@@ -60,7 +60,8 @@ const epollWait =
       return events.length / EVENT_BYTES;
     }
     if (thread.hasTimedOut || (timeout === 0 && !thread.isInterrupted)) return 0;
-    return thread.waitFor([epoll], within(thread, timeout));
+    const adjusted = timeout && thread.process.sysmon?.pollTimeout(thread, timeout);
+    return thread.waitFor([epoll], within(thread, adjusted ?? timeout));
   };
 
 /** poll(2). A null `timeout` waits indefinitely. */

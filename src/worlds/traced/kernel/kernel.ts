@@ -222,6 +222,8 @@ export interface Process {
   };
   /** The number of upcoming short sleeps that end on time (`short-sleeps.ts`). */
   punctualSleeps: number;
+  /** Null unless the machine saves the stops of idle Go programs. */
+  readonly sysmon: Sysmon | null;
   /** Starts a time slice before a thread resumes, by publishing the results that the fast path may use (`TimeSlice`). */
   begin(thread: Thread): void;
   /** Patches newly mapped code so that instructions that read time or randomness trap. `map` allocates memory for injected code. */
@@ -407,4 +409,14 @@ export interface FutexCalls {
   waitingAt(thread: Thread, address: number, isPrivate: boolean): readonly Thread[];
   /** Requeues up to `limit` waiters to another address, and returns how many it moved. */
   move(thread: Thread, from: number, to: number, limit: number, isPrivate: boolean): number;
+}
+
+/** Recognizes the sysmon thread of a Go program (`go-sysmon.ts`). */
+export interface Sysmon {
+  /** Call this when a thread begins a relative sleep. Returns whether the thread is sysmon. */
+  onSleep(thread: Thread, duration: Nanos): boolean;
+  /** Call this when a short sleep ends. Returns whether the thread should go on sleeping. */
+  skipsWakeUp(thread: Thread): boolean;
+  /** The time for which an epoll_wait(2) with this timeout blocks. */
+  pollTimeout(thread: Thread, timeout: Nanos): Nanos;
 }

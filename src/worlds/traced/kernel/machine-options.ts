@@ -69,6 +69,8 @@ export interface MachineOptions extends Scheduling {
   readonly hasNoSites?: boolean;
   /** Enables the fast path for files. It is always enabled if `root` is set. */
   readonly coversFiles?: boolean;
+  /** Whether the sysmon thread of an idle Go program keeps sleeping (`go-sysmon.ts`). */
+  readonly parksSysmon?: boolean;
   /** Whether simulated programs share the machine's files. */
   readonly sharesFiles?: boolean;
   /** Allocates PIDs and thread IDs. By default the machine has its own counter. */

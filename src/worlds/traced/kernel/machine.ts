@@ -78,6 +78,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly network: NetworkStack;
   readonly page: SharedPage;
   readonly coversFiles: boolean;
+  readonly parksSysmon: boolean;
   readonly processes = new Map<number, LinuxProcess>();
   readonly futexes = new Futexes();
   readonly runState: RunState;
@@ -131,6 +132,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.open = options.open ?? ALL_CLOSED;
     this.pace = options.pace ?? DEFAULT_PACE;
     this.hasNoSites = options.hasNoSites ?? false;
+    this.parksSysmon = options.parksSysmon ?? false;
     let lastId = 100;
     this.newNumber = options.newNumber ?? (() => ++lastId);
     this.signalOthers = options.signalOthers ?? (() => false);

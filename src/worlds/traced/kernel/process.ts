@@ -38,6 +38,7 @@ import { SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions, WCOREFLAG } from '
 import { LinuxThread } from './thread.ts';
 import { enforceCpuLimit } from './time/cpu-limit.ts';
 import { CpuTime } from './time/cpu-time.ts';
+import { GoSysmon } from './time/go-sysmon.ts';
 import { IntervalTimer } from './time/timers.ts';
 import { SLOW_PATH_ODDS, TimeSlice } from './time-slice.ts';
 import { UnsupportedCalls } from './unsupported-calls.ts';
@@ -59,6 +60,7 @@ export const EXIT_CANNOT_RUN = 127;
 export interface ProcessKernel extends Kernel {
   readonly processes: Map<number, LinuxProcess>;
   readonly futexes: Futexes;
+  readonly parksSysmon: boolean;
   /** Allocates a virtual PID or thread ID. `isFirst` requests PID 1. */
   newId(real: number, isFirst?: boolean): number;
   /** Resource limits of each job's first process, in addition to the defaults. */
@@ -93,6 +95,7 @@ export class LinuxProcess implements Process {
   instructions: Map<number, Instruction>;
   readonly timeSlice: TimeSlice;
   punctualSleeps = 0;
+  sysmon: GoSysmon | null = null;
   private hasFastPath: boolean;
   readonly processor = new CpuTime();
   readonly limits: ResourceLimits;
@@ -302,6 +305,7 @@ export class LinuxProcess implements Process {
     this.detachAll();
     this.instructions = instructions;
     this.hasFastPath = hasFastPath;
+    this.sysmon = this.machine.parksSysmon ? new GoSysmon() : null;
     this.table.onExec();
     this.signals.actions.onExec();
     this.stopTimers();

@@ -20,6 +20,7 @@ import { ERRNO } from './errno.ts';
 import { HANDLED, type Outcome, type Thread, WAITS } from './kernel.ts';
 import { bitOf, FAULTS, type Signal, senderOf } from './signals.ts';
 import { BusyTime } from './time/busy-time.ts';
+import { extendedDeadline } from './time/short-sleeps.ts';
 import { endlessLoop, MAX_SPINS, SpinWatch } from './time/spin-watch.ts';
 import type { Credentials } from './users/credentials.ts';
 import { MASK_BYTES, WaitingThread } from './waiting-thread.ts';
@@ -100,6 +101,17 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.temporaryMask = null;
     if (typeof outcome === 'number') this.resumeInTurn();
     else this.go();
+  }
+
+  protected onDeadline(): void {
+    const extended = extendedDeadline(this);
+    if (extended === null) {
+      this.hasTimedOut = true;
+      this.perform();
+    } else {
+      this.deadline = extended;
+      this.retime();
+    }
   }
 
   go(): void {

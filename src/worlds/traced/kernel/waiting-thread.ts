@@ -97,6 +97,9 @@ export abstract class WaitingThread extends TracedThread {
   /** Runs the handler of the current system call, or runs it again for a blocked call. */
   protected abstract perform(): void;
 
+  /** Called when the deadline of the blocked call expires. */
+  protected abstract onDeadline(): void;
+
   abstract native(): number;
 
   /** Resumes the thread until its next system call, and schedules that call. */
@@ -317,8 +320,7 @@ export abstract class WaitingThread extends TracedThread {
       this.stepOf(() => {
         if (this.alarm !== alarm) return;
         this.alarm = null;
-        this.hasTimedOut = true;
-        this.perform();
+        this.onDeadline();
       }),
     );
     this.alarm = alarm;

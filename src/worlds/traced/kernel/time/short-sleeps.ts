@@ -1,6 +1,7 @@
 import type { Nanos } from '../../../../core/world/nanos.ts';
 import type { Process, Thread } from '../kernel.ts';
 import type { Deadline } from './clock.ts';
+import { SYSMON_SLEEP } from './go-sysmon.ts';
 
 /** A sleep takes this much longer than requested, as on a busy machine. */
 const OVERSLEEP: Nanos = 500_000;
@@ -19,9 +20,11 @@ const LONG_OVERSLEEP: Nanos = 10_000_000;
 const PUNCTUAL_SLEEPS = 2;
 
 /** The deadline of a relative sleep. */
-export function sleepDeadline(thread: Thread, duration: Nanos): Deadline {
+export function sleepDeadline(thread: Thread, requested: Nanos): Deadline {
   const { process } = thread;
   const { machine } = process;
+  // Sysmon backs off until a blocking wait resets its delay. It skips most of those waits here, and must still be on time for a sync.
+  const duration = process.sysmon?.onSleep(thread, requested) ? SYSMON_SLEEP : requested;
   if (duration === 0 || duration >= SHORT_SLEEP) return machine.after(duration + OVERSLEEP);
   if (process.punctualSleeps > 0) {
     process.punctualSleeps--;
@@ -29,6 +32,12 @@ export function sleepDeadline(thread: Thread, duration: Nanos): Deadline {
   }
   thread.requested = machine.after(duration);
   return machine.after(duration + LONG_OVERSLEEP);
+}
+
+/** Call this when a thread's deadline expires. Returns a new deadline if the thread should go on sleeping, and otherwise null. */
+export function extendedDeadline(thread: Thread): Deadline | null {
+  const { sysmon, machine } = thread.process;
+  return thread.requested !== null && sysmon?.skipsWakeUp(thread) ? machine.after(LONG_OVERSLEEP) : null;
 }
 
 /**
