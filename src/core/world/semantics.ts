@@ -204,6 +204,8 @@ export interface Semantics {
   readonly uncheckedResponses: boolean;
   /** Without `esModuleInterop`, the default import of a CommonJS module is undefined, even in a project that runs with tsx. */
   readonly lacksDefaultImports: boolean;
+  /** The clients' `fetch` has no fast path, so a request takes more microtasks and clock reads (`fast-fetch.ts`). */
+  readonly streamsEveryFetch: boolean;
   /** Galera's clients count each deadlock error of a commit as a definite failure. */
   readonly trustsDeadlocks: boolean;
   /** Final reads that diverge are not repeated. */
@@ -301,6 +303,7 @@ export const NEWEST: Semantics = {
   lossyOutput: false,
   uncheckedResponses: false,
   lacksDefaultImports: false,
+  streamsEveryFetch: false,
   trustsDeadlocks: false,
   readsOnce: false,
   wakesIdleGo: false,
@@ -425,6 +428,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     lossyOutput: true,
     uncheckedResponses: true,
     lacksDefaultImports: true,
+    streamsEveryFetch: true,
     trustsDeadlocks: true,
     readsOnce: true,
     wakesIdleGo: true,

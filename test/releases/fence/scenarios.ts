@@ -36,6 +36,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     fences: ['guessesChanges'],
   },
   diverging: { command: `./diverging-server.mjs --world sim ${QUIET} --seed 1`, fences: ['readsOnce'] },
+  fetching: { command: `./fetching-server.mjs --world sim ${QUIET} --seed 1`, fences: ['streamsEveryFetch'] },
   shell: { command: `${FUNCTIONS} shell`, fences: ['ignoresShell'] },
   like: {
     command: `./like-server.mjs --workload ./like-server.mjs --world sim ${QUIET} --seed 1`,

@@ -1,3 +1,4 @@
+import { UNDICI, withFetchHook } from './fetch-hook.ts';
 import { internals } from './internals.ts';
 import { memoize } from './memoize.ts';
 import type { Source } from './scripts.ts';
@@ -139,6 +140,7 @@ export const libraryScript = memoize((id): Source => {
       throw new Error(`node:${id} of Node ${process.version} has changed: ${from}`);
   }
   for (const [from, to] of SPEEDUPS[id] ?? []) text = text.replace(from, to);
+  if (id === UNDICI) text = withFetchHook(text);
   if (LOADER_MODULE_ID.test(id)) text = text.replace(REQUIRES_FS, LOADER_FS);
   return { text, parameters: parametersOf(id), filename: `node:${id}` };
 });

@@ -17,6 +17,7 @@ import { Supervisor } from '../../../servers/supervisor.ts';
 import { unexpectedExit } from '../../../servers/unexpected-exit.ts';
 import { Clients } from './clients.ts';
 import { deployedFor } from './deploy-system.ts';
+import { enableFastFetch } from './fetch/fast-fetch.ts';
 import { plainError } from './plain-error.ts';
 import type { ControlCalls, ControlTask, Done, EndedServer, SimulationCalls } from './protocol.ts';
 import { RemoteProcesses } from './remote-processes.ts';
@@ -33,6 +34,7 @@ const { simulation } = createRequire(import.meta.url)('momus/simulation') as {
   readonly simulation: SimulationCalls;
 };
 const task: ControlTask = JSON.parse(simulation.task);
+if (!task.semantics.streamsEveryFetch) enableFastFetch();
 const deployment = await deployedFor(task);
 writeFiles(deployment, task.nodes);
 simulation.ready(controlCalls(deployment));

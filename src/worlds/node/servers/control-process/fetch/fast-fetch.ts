@@ -1,0 +1,139 @@
+import { addAbortListener, setMaxListeners } from 'node:events';
+import { FETCH_HOOK } from '../../../realm/fetch-hook.ts';
+import { Exchange, type Head } from './exchange.ts';
+import { dispatchOptions, type PlainRequest, plainRequest, plainUrl } from './plain-request.ts';
+import { type Dispatcher, type InnerResponse, UNDICI_MAJOR, type Undici } from './undici.ts';
+
+/** The major versions of undici with which the fast path has been compared. */
+const KNOWN_VERSIONS: readonly number[] = [6, 7, 8];
+
+/** The statuses after which `fetch` may change the request, repeat it or fail. */
+const SPECIAL_STATUSES: ReadonlySet<number> = new Set([205, 301, 302, 303, 304, 401, 407, 421]);
+
+/** The headers that a redirect to another origin removes. */
+const CREDENTIALS = /authorization|cookie/i;
+
+const MAX_REDIRECTS = 20;
+
+/**
+ * Gives this process's `fetch` a fast path. Each run has a new realm, in which V8 has optimized nothing, and most of the cost of a
+ * request there is in the web streams and `Request` objects that undici builds around it. The fast path omits them. Connections,
+ * parsing, timeouts, network errors and the `Response` are still undici's. Call this before anything loads undici.
+ */
+export function enableFastFetch(): void {
+  if (KNOWN_VERSIONS.includes(UNDICI_MAJOR))
+    Object.defineProperty(process, Symbol.for(FETCH_HOOK), { value: fastFetch });
+}
+
+function fastFetch(undici: Undici): Undici['fetch'] {
+  if (Object.values(undici).includes(undefined)) return undici.fetch;
+  return (input, init) => {
+    const dispatcher = undici.getGlobalDispatcher();
+    const isDefault = dispatcher.constructor === undici.Agent && undici.getGlobalOrigin() === undefined;
+    const request = isDefault ? plainRequest(undici, input, init) : null;
+    return request === null
+      ? undici.fetch(input, init)
+      : new PlainFetch(undici, dispatcher, request).response;
+  };
+}
+
+/** One call of `fetch` on the fast path, with its redirects. */
+class PlainFetch {
+  readonly response: Promise<Response>;
+  private readonly undici: Undici;
+  private readonly dispatcher: Dispatcher;
+  private readonly request: PlainRequest;
+  private readonly urls: URL[] = [];
+  private readonly exchanges: Exchange[] = [];
+  private inner: InnerResponse | null = null;
+  private resolve!: (response: Response | Promise<Response>) => void;
+  private reject!: (error: unknown) => void;
+
+  constructor(undici: Undici, dispatcher: Dispatcher, request: PlainRequest) {
+    this.undici = undici;
+    this.dispatcher = dispatcher;
+    this.request = request;
+    this.response = new Promise((resolve, reject) => {
+      this.resolve = resolve;
+      this.reject = reject;
+    });
+    this.send(request.url);
+    const { signal } = request;
+    if (signal === null) return;
+    // Many requests may share a signal, which must not cause a warning.
+    setMaxListeners(0, signal);
+    addAbortListener(signal, () => this.abort(signal.reason));
+  }
+
+  private send(url: URL): void {
+    const exchange = new Exchange(this.dispatcher, dispatchOptions(this.request, url));
+    this.urls.push(url);
+    this.exchanges.push(exchange);
+    exchange.head.then(
+      (head) => this.onHead(exchange, head),
+      (cause) => this.reject(new TypeError('fetch failed', { cause })),
+    );
+  }
+
+  private onHead(exchange: Exchange, head: Head): void {
+    if (this.request.signal?.aborted) return;
+    const inner = this.innerResponse(head);
+    const { isComplete } = exchange.body;
+    if (inner === null || (head.status === 204 && !isComplete)) this.handOver();
+    else if (head.status === 307 || head.status === 308) {
+      const url = isComplete ? this.redirectOf(inner) : null;
+      if (url === null) this.handOver();
+      else this.send(url);
+    } else {
+      exchange.keep();
+      this.inner = inner;
+      this.resolve(this.undici.fromInnerResponse(inner, 'immutable'));
+      // Set the body last, because `fromInnerResponse` would create its stream.
+      inner.body = head.status === 204 ? null : exchange.body;
+    }
+  }
+
+  /** Returns null if the response needs undici's `fetch`. */
+  private innerResponse({ status, statusText, rawHeaders }: Head): InnerResponse | null {
+    if (SPECIAL_STATUSES.has(status) || !Array.isArray(rawHeaders)) return null;
+    const { urls } = this;
+    const inner = this.undici.makeResponse();
+    for (let i = 0; i < rawHeaders.length; i += 2) {
+      const name = rawHeaders[i].latin1Slice().toLowerCase();
+      if (name === 'content-encoding') return null;
+      inner.headersList.append(name, rawHeaders[i + 1].latin1Slice(), true);
+    }
+    inner.type = urls.length > 1 && urls.some(({ origin }) => origin !== urls[0]!.origin) ? 'cors' : 'basic';
+    inner.status = status;
+    inner.statusText = statusText;
+    inner.urlList = urls;
+    return inner;
+  }
+
+  /** Returns the URL to which the unchanged request goes next, or null if the redirect needs undici's `fetch`. */
+  private redirectOf({ headersList }: InnerResponse): URL | null {
+    const hasCredentials = Object.keys(this.request.headers).some((name) => CREDENTIALS.test(name));
+    if (hasCredentials || this.urls.length > MAX_REDIRECTS) return null;
+    return plainUrl(this.undici, headersList.get('location', true), this.urls.at(-1));
+  }
+
+  /** Starts again with undici's `fetch`. It gets the recorded responses, so no request is sent twice. */
+  private handOver(): void {
+    const { url, ...init } = this.request;
+    const dispatch: Dispatcher['dispatch'] = (options, handler) => {
+      const exchange = this.exchanges.shift();
+      return exchange === undefined ? this.dispatcher.dispatch(options, handler) : exchange.handOver(handler);
+    };
+    this.resolve(this.undici.fetch(url, { ...init, dispatcher: { dispatch } }));
+  }
+
+  private abort(reason: unknown): void {
+    const exchange = this.exchanges.at(-1);
+    // undici aborts the exchanges that it has taken over.
+    if (exchange === undefined) return;
+    this.reject(reason);
+    if (this.inner !== null && !exchange.body.hasFailed) this.inner.aborted = true;
+    exchange.body.fail(reason);
+    exchange.abort(reason);
+  }
+}

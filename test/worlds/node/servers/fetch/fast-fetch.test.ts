@@ -1,0 +1,47 @@
+// @module-tag slow
+import { copyFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { MILLISECOND } from '../../../../../src/core/world/nanos.ts';
+import { NEWEST_SEMANTICS } from '../../../../../src/core/world/semantics.ts';
+import { keyValueSystem } from '../key-value.ts';
+import { runServers } from '../run-servers.ts';
+
+/** The last semantics in which every request takes undici's own `fetch`. */
+const WITHOUT_FAST_PATH = 9;
+
+const DEPLOYMENT = `
+processes: () => [{ name: 'server', command: ['node', fileURLToPath(new URL('server.mjs', import.meta.url))] }],
+async bootstrap(cluster) {
+  await cluster.start('n1');
+  await cluster.ready('n1');
+  const { observeAll, countStreams } = await import('./cases.mjs');
+  await observeAll(cluster.nodes[0].address);
+  await countStreams(cluster.nodes[0].address);
+},`;
+
+test("clients and servers observe the same with the fast path as with undici's fetch", async () => {
+  const system = keyValueSystem({ more: DEPLOYMENT });
+  for (const file of ['server.mjs', 'cases.mjs'])
+    copyFileSync(new URL(file, import.meta.url), join(dirname(system), file));
+  const observed = async (semantics: number): Promise<string[]> => {
+    const lines: string[] = [];
+    await runServers(
+      system,
+      '',
+      { semantics, timeLimit: MILLISECOND },
+      {
+        onHappening(happening) {
+          if (happening.what === 'console') lines.push(happening.text.trim());
+        },
+      },
+    );
+    return lines.slice(0, lines.findIndex((line) => line.startsWith('streams')) + 1);
+  };
+  const expected = await observed(WITHOUT_FAST_PATH);
+  const actual = await observed(NEWEST_SEMANTICS);
+  expect(expected.pop()).toMatch(/^streams [1-9]/);
+  expect(actual.pop()).toBe('streams 0');
+  expect(actual.length).toBeGreaterThan(300);
+  expect(actual).toEqual(expected);
+});
