@@ -7,6 +7,7 @@ import { type Coverage, coverageOf } from '../../core/coverage/coverage.ts';
 import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { checked } from '../../core/faults/invariant.ts';
+import { limitOptimizerForTracing } from '../../core/runtime/optimizer.ts';
 import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Variation } from '../../core/spec/variation.ts';
@@ -238,6 +239,7 @@ export async function perform(
     if (result !== null) return result;
   }
   const resolved = resolve(spec);
+  if (spec.world === 'virtual' && snapshots === undefined) limitOptimizerForTracing();
   const run = () => performWithLedger(resolved, { folder, maxTime, ...listeners }, { variation });
   return withFallbacks(resultOf(await asserting(resolved, run)));
 }
