@@ -139,7 +139,14 @@ export type Notification =
   /** Data that only the requester interprets, such as the output of a command at a halt (`conversation.ts`). */
   | { readonly type: 'message'; readonly value: unknown };
 
-export type Response = { readonly type: 'result'; readonly result: ResultOf } | ErrorResponse;
+export type Response = ResultResponse | ErrorResponse;
+
+interface ResultResponse {
+  readonly type: 'result';
+  readonly result: ResultOf;
+  /** The worker's resident memory after the request, in bytes. */
+  readonly memory?: number;
+}
 
 export interface ErrorResponse {
   readonly type: 'error';

@@ -33,7 +33,8 @@ const send = (message: WorkerMessage) => void sendRaw(message);
 process.on('message', (message: ParentMessage) => {
   if (message.type === 'reply' || message.type === 'stop') return;
   forgetSecrets();
-  const respond = async () => send({ type: 'result', result: await handle(message) });
+  const respond = async () =>
+    send({ type: 'result', result: await handle(message), memory: process.memoryUsage.rss() });
   whileBusy(respond).catch((error) => send(new Redactor(secretsRead()).redact(errorResponse(error))));
 });
 

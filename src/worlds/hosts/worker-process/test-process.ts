@@ -14,6 +14,7 @@ import {
   type WatchdogMessage,
   type WorkerMessage,
 } from './protocol.ts';
+import { wearOf } from './wear.ts';
 
 /** Number of stderr lines kept to explain why a process ended. */
 const LAST_LINES = 20;
@@ -23,26 +24,6 @@ const CRASH_SIGNALS: ReadonlySet<string> = new Set(['SIGSEGV', 'SIGBUS', 'SIGILL
 
 /** V8 crashed in a process that had handled earlier requests, so the current run may not be the cause. */
 export class WorkerCrashedError extends Error {}
-
-/** The wear of a run that creates few realms, where an ordinary run counts as 1. */
-const LIGHT_RUN = 0.1;
-
-/** The wear of a trial of interleavings from a snapshot. A search has hundreds, and a new process would lose its snapshots. */
-const INTERLEAVED_RUN = 0.01;
-
-/**
- * Returns how much a request counts towards replacing its process (`MAX_RUNS`). A run of traced servers creates only one realm, and
- * a run from a snapshot creates its realms in a fork, so both count as light runs.
- */
-function wearOf(request: Request, response: Response): number {
-  if (request.type === 'isOutdated') return 0;
-  if (request.type === 'runSpec') return request.snapshots === undefined ? 1 : LIGHT_RUN;
-  const isTrial = request.type === 'runTest' && request.module !== undefined && response.type === 'result';
-  if (!isTrial) return 1;
-  const { wear, isFromSnapshot } = resultOf<typeof request>(response);
-  if (!isFromSnapshot) return 1;
-  return wear ?? (request.task.interleaving === undefined ? LIGHT_RUN : INTERLEAVED_RUN);
-}
 
 export type NotificationListener = (notification: Notification) => void;
 
@@ -72,7 +53,7 @@ export class TestProcess implements WorkerHandle {
   isOver = false;
   /** The number of requests so far that ran the user's code. */
   runs = 0;
-  /** A weighted count of these requests: a run that creates few realms in this process counts as `LIGHT_RUN`. */
+  /** A weighted count of these requests (`wearOf`). */
   wear = 0;
 
   /** `flags` are for Node. `env` is added to this process's environment. */
