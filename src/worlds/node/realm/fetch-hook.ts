@@ -8,6 +8,7 @@ export const FETCH_HOOK = 'momus.fetch';
 const INTERNALS: Readonly<Record<string, string>> = {
   fromInnerResponse: 'require_response',
   makeResponse: 'require_response',
+  appendFetchMetadata: 'require_util2',
   requestBadPort: 'require_util2',
   getGlobalDispatcher: 'require_global2',
   getGlobalOrigin: 'require_global',

@@ -66,7 +66,7 @@ class PlainFetch {
   }
 
   private send(url: URL): void {
-    const exchange = new Exchange(this.dispatcher, dispatchOptions(this.request, url));
+    const exchange = new Exchange(this.dispatcher, dispatchOptions(this.undici, this.request, url));
     this.urls.push(url);
     this.exchanges.push(exchange);
     exchange.head.then(

@@ -23,15 +23,6 @@ const PLAIN_VALUE = /^(?! )[ -~]+(?<! )$/;
 /** The headers that `fetch` replaces, or that make it add further headers. */
 const SPECIAL_NAME = /^(content-length$|host$|range$|if-|sec-)/i;
 
-/** In the order in which undici adds them. */
-const DEFAULT_HEADERS: Fields = {
-  accept: '*/*',
-  'accept-language': '*',
-  'sec-fetch-mode': 'cors',
-  'user-agent': 'node',
-  'accept-encoding': 'gzip, deflate',
-};
-
 /** Most clients use few URLs. The objects can be shared, because no caller of `fetch` sees them. */
 const parsedUrls = new Map<string, URL | null>();
 const MAX_PARSED_URLS = 1_000;
@@ -68,15 +59,24 @@ function parseUrl(undici: Undici, text: string, base?: URL): URL | null {
 }
 
 /** Returns the options that undici's `fetch` would pass to the dispatcher, to send the request to `url`. */
-export function dispatchOptions({ method, body, headers: own }: PlainRequest, url: URL): object {
+export function dispatchOptions(
+  undici: Undici,
+  { method, body, headers: own }: PlainRequest,
+  url: URL,
+): object {
   const names = Object.keys(own).map((name) => name.toLowerCase());
   const headers = { ...own };
   const bytes = body === null ? null : Buffer.from(body);
-  if (bytes !== null && !names.includes('content-type')) headers['content-type'] = 'text/plain;charset=UTF-8';
-  for (const name of Object.keys(DEFAULT_HEADERS))
-    if (!names.includes(name)) headers[name] = DEFAULT_HEADERS[name]!;
-  if (bytes !== null || method === 'POST' || method === 'PUT')
-    headers['content-length'] = `${bytes?.length ?? 0}`;
+  const add = (name: string, value: string): void => {
+    if (!names.includes(name)) headers[name] = value;
+  };
+  if (bytes !== null) add('content-type', 'text/plain;charset=UTF-8');
+  add('accept', '*/*');
+  add('accept-language', '*');
+  undici.appendFetchMetadata({ mode: 'cors', urlList: [url], headersList: { set: add } });
+  add('user-agent', 'node');
+  add('accept-encoding', 'gzip, deflate');
+  if (bytes !== null || method === 'POST' || method === 'PUT') add('content-length', `${bytes?.length ?? 0}`);
   // The dispatcher writes an iterable in a microtask, like the stream of undici's `fetch`. It would write a buffer at once.
   const chunks = bytes && [bytes];
   return {

@@ -27,6 +27,11 @@ export interface Undici {
   getGlobalDispatcher(): Dispatcher;
   getGlobalOrigin(): URL | undefined;
   requestBadPort(request: { readonly urlList: readonly URL[] }): 'allowed' | 'blocked';
+  appendFetchMetadata(request: {
+    readonly mode: 'cors';
+    readonly urlList: readonly URL[];
+    readonly headersList: { set(name: string, value: string): void };
+  }): void;
   makeResponse(): InnerResponse;
   fromInnerResponse(response: InnerResponse, guard: 'immutable'): Response;
 }
