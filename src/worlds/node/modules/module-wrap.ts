@@ -35,6 +35,7 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
       if (typeof args[0] === 'string' && url.startsWith('file:'))
         args[0] = withSourceUrl(owner.kernel.files.paths, url, withScope(fileURLToPath(url), args[0]));
       super(url, context ?? realm.context, ...args);
+      owner.modules.wraps.push(this);
     }
 
     evaluate(): unknown {
