@@ -98,10 +98,11 @@ export const lag = episodic({
     nodes: 'crash-recovery',
     timing: 'partially-synchronous',
   }),
-  uses: ({ kinds, interruptions }): FaultKind[] => [
+  uses: ({ kinds, interruptions, restart }): FaultKind[] => [
     ...kinds.flatMap((kind) => DELAYS[kind]!('', []).map((fault) => fault.kind)),
-    'process/kill',
-    'process/start',
+    ...(restart > 0 || interruptions.some((name) => name !== 'none')
+      ? (['process/kill', 'process/start'] as const)
+      : []),
     ...(interruptions.includes('maintenance')
       ? (['maintenance/run', 'disk/slow', 'disk/heal'] as const)
       : []),

@@ -6,7 +6,12 @@ import { trackProcesses } from './shared/processes.ts';
 import { drawTargets, feasibleChoices, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 const parameters = {
-  targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'which nodes to pause' },
+  targets: {
+    type: 'choices',
+    of: [...TARGETS, 'each'],
+    default: TARGETS,
+    about: 'which nodes to pause; `each` takes one node after another',
+  },
   ...PACE,
 } as const satisfies Parameters;
 
@@ -24,11 +29,16 @@ export const pause = episodic({
   episodes({ mayFail: nodes, primaries, random }, { targets, duration, spread }) {
     const feasibleTargets = feasibleChoices(targets, nodes.length, nodesForTarget, 'nemesis pause: targets');
     const processes = trackProcesses();
+    let turn = 0;
     return {
       observe: processes.observe,
       *episode() {
         const up = nodes.filter(processes.isUp);
-        const victims = drawTargets(random.pick(feasibleTargets), nodes.length, up, primaries(), random);
+        const target = random.pick(feasibleTargets);
+        const victims =
+          target === 'each'
+            ? [nodes[turn++ % nodes.length]!].filter(processes.isUp)
+            : drawTargets(target, nodes.length, up, primaries(), random);
         for (const node of victims) yield { kind: 'process/pause', node };
         yield { wait: lasting(random, { duration, spread }) };
         for (const node of victims) yield { kind: 'process/resume', node };

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import type { Campaign } from '../../core/spec/campaign/campaign.ts';
+import type { Campaign, Guidance } from '../../core/spec/campaign/campaign.ts';
 import { readCampaignFile } from '../../core/spec/campaign/campaign-file.ts';
 import { formatSeeds } from '../../core/spec/campaign/seed-plan.ts';
 import { plainSpec } from '../../core/spec/file/format.ts';
@@ -15,7 +15,7 @@ import type { Style } from '../../report/style.ts';
 import { builtInCampaign } from '../../run/campaign/built-in.ts';
 import type { Executor } from '../../run/campaign/chunk.ts';
 import type { Finding } from '../../run/campaign/findings/findings.ts';
-import { NATIVE } from '../../run/campaign/general/kinds.ts';
+import { NATIVE } from '../../run/campaign/general/families.ts';
 import { localExecutor } from '../../run/campaign/local-executor.ts';
 import { queueExecutor } from '../../run/campaign/queue/queue-executor.ts';
 import { CampaignRun, type Ending } from '../../run/campaign/run-campaign.ts';
@@ -36,6 +36,7 @@ import { knownFindingsOf, updateKnownFindings } from '../flags/known-findings.ts
 import { readCount } from '../flags/read-count.ts';
 import { poolFor } from '../flags/threads.ts';
 import { apiCoverageOf, apiCoverageReport } from '../reports/api-coverage.ts';
+import { drawFields } from '../reports/campaign-draws.ts';
 import { formatCoarseDuration, liveView, progressLine, rateText } from '../reports/campaign-progress.ts';
 import { asExpected, campaignReport, cellName } from '../reports/campaign-report.ts';
 import {
@@ -78,7 +79,7 @@ export async function campaign(
     return {
       ...cell,
       resolved: withStrictMode(resolved),
-      draw: draw && ((seed: Seed) => withStrictMode(draw(seed))),
+      draw: draw && ((seed: Seed, guidance?: Guidance) => withStrictMode(draw(seed, guidance))),
     };
   });
   const budget = flags.budget === undefined ? {} : { time: parseDuration(flags.budget, '--budget') };
@@ -401,7 +402,8 @@ function printJson(
         ...(spots.excusedExits.length > 0 && { excusedExits: spots.excusedExits }),
         ...(stoppedSeeds.length > 0 && { stoppedSeeds }),
         sites: sites.coverageOf(cell.resolved.spec),
-        ...(cell.kinds?.has(NATIVE) && { native: tally.native.of(id) }),
+        ...(cell.focuses?.has(NATIVE) && { native: tally.native.of(id) }),
+        ...(cell.draw && drawFields(tally.draws, planned.cells)),
         api: apiCoverageOf(tally, cell.resolved.spec.system),
         spec,
       }),

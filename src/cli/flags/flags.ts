@@ -39,7 +39,10 @@ export const CAMPAIGN = {
   '--seed <n>': 'for a server: the first seed (default: 1)',
   '--budget <time>':
     'how long to run (default: stop.time of a campaign file; for a server 10m, or no limit with --seeds)',
-  '--workload <name>': { help: 'for a server: run only this workload; may be repeated', repeated: true },
+  '--workload <name>': {
+    help: 'for a server: run only this workload, built in or a file; may be repeated',
+    repeated: true,
+  },
   '--param <name=value>': { help: 'for a server: a parameter of every run; may be repeated', repeated: true },
   '--threads <n>': THREADS,
   '--queue <url>': 'distribute the runs to workers through this Redis or Valkey server: redis://host:6379',

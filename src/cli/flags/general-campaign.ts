@@ -8,7 +8,7 @@ import { worldsOf } from '../../core/world/system.ts';
 import { generalCampaign } from '../../run/campaign/general/general-campaign.ts';
 import { programsOf } from '../../run/judging/judge.ts';
 import { registry } from '../../run/registry.ts';
-import { registryWith } from '../../run/user-files/registry-with.ts';
+import { registryWithAll } from '../../run/user-files/registry-with.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { isOlder } from '../../worlds/local/npm-packages.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
@@ -42,7 +42,8 @@ export async function readGeneralCampaign(system: string, flags: CampaignFlags):
   const first = readCount(flags.seed ?? '1', '--seed', MAX_FIRST_SEED);
   const count = flags.seeds === undefined ? undefined : readCount(flags.seeds, '--seeds');
   const defaultBudget = count === undefined ? DEFAULT_BUDGET : undefined;
-  const campaign = generalCampaign(await registryWith({ system }), {
+  const named = [{ system }, ...(flags.workload ?? []).map((workload) => ({ system, workload }))];
+  const campaign = generalCampaign(await registryWithAll(named), {
     system,
     parameters: parametersIn(flags.param ?? []),
     workloads: flags.workload,

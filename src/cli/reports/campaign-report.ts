@@ -20,6 +20,7 @@ import type { Style } from '../../report/style.ts';
 import type { RunSummary } from '../../run/campaign/chunk.ts';
 import type { CellCounts, Tally } from '../../run/campaign/tally.ts';
 import { describeFaultCounts } from '../../run/perform/fault-counts.ts';
+import { drawLines } from './campaign-draws.ts';
 import { type FindingReport, findingList, findingTable } from './finding-list.ts';
 
 /** Maximum numbers of cells (the campaign's tests) and of blind spots listed in the terminal. */
@@ -56,7 +57,11 @@ export function campaignReport(
   const parts = [
     cellTable(result, style, interrupted),
     list(findings, style),
-    [...failoverLines(result), ...coverageLines(result.tally)]
+    [
+      ...failoverLines(result),
+      ...coverageLines(result.tally),
+      ...drawLines(result.tally.draws, result.campaign.cells),
+    ]
       .map((line) => wrap(line, style.width))
       .join('\n'),
     blindSpots(result, style),

@@ -404,6 +404,6 @@ function withoutUndefined<T extends object>(object: T): { [K in keyof T]?: Exclu
 }
 
 /** Switches a test to strict mode. */
-export function withStrictMode(resolved: ResolvedSpec): ResolvedSpec {
+export function withStrictMode<Test extends ResolvedSpec>(resolved: Test): Test {
   return { ...resolved, spec: { ...resolved.spec, strict: true } };
 }

@@ -1,5 +1,5 @@
 import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
-import type { Campaign, Cell } from '../../core/spec/campaign/campaign.ts';
+import type { Campaign, Cell, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
 import { cellId, plainCell } from '../../core/spec/campaign/cell-id.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
@@ -69,7 +69,11 @@ export class CampaignResults {
     this.sites = new SiteTables(store.folder);
     // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
     this.scheduler = new Scheduler(this.cells, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
-    this.build = buildIdWith(campaign.cells.map(({ resolved }) => resolved.spec.system));
+    this.build = buildIdWith(
+      campaign.cells.flatMap(({ resolved: { spec, kind } }) =>
+        kind === 'system' ? [spec.system, spec.workload] : [spec.system],
+      ),
+    );
     this.folder = new CampaignFolder(store.folder, campaign.name);
     this.folder.open();
     try {
@@ -138,12 +142,10 @@ export class CampaignResults {
     return performance.now() - this.began;
   }
 
-  /** Draws the test of a general campaign's chunk again, with what the campaign has learned so far. */
-  protected redrawn(chunk: Chunk): Chunk {
-    const { draw } = this.cells.get(chunk.cell)!;
-    if (draw === undefined) return chunk;
-    const { spec } = draw(chunk.seeds[0]!, this.isOpenEnded ? this.crashes.faults : undefined);
-    return { ...chunk, spec: this.isOpenEnded ? this.sites.inform(spec) : spec };
+  /** Guides the next draw of a general campaign. With a fixed set of runs, each run must depend on its seed alone. */
+  protected nextGuidance(): Guidance | undefined {
+    if (!this.isGeneral || !this.isOpenEnded) return undefined;
+    return { met: this.tally.draws.met, avoided: this.crashes.faults };
   }
 
   /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */
@@ -176,15 +178,15 @@ export class CampaignResults {
   }
 
   /** Stores and counts the runs that are new. Failing runs are written before their index lines. Returns the new findings. */
-  protected storeReports(reports: readonly RunReport[], chunk: Chunk): Finding[] {
+  protected storeReports(reports: readonly RunReport[], chunk: Chunk, parts?: RunParts): Finding[] {
     this.folder.ensureOwn();
     const at = Math.round(this.elapsed);
     const lines: IndexLine[] = [];
     const further: Finding[] = [];
     for (const report of reports) {
-      const summary = this.withCauses(report);
+      const summary = parts ? this.withParts(report, parts) : this.withCauses(report);
       const isSingle = this.isGeneral && chunk.spec.nodes === 1;
-      const line = this.note(isSingle ? withoutReplicaDoubt(summary) : summary, report.took);
+      const line = this.note(isSingle ? withoutReplicaDoubt(summary) : summary, summary.took ?? report.took);
       if (line === undefined) continue;
       if (report.sites !== undefined) this.sites.add(chunk.spec, report.sites, at);
       const run = this.keep(report, chunk);
@@ -211,6 +213,19 @@ export class CampaignResults {
     return causes.length === 0 ? line : { ...line, causes };
   }
 
+  private withParts(report: RunReport, drawn: RunParts): RunSummary {
+    const line = this.withCauses(report);
+    const { cpuTime = 0, shrinkTime = 0 } = line.native?.counts ?? {};
+    // A native batch draws its own faults, and may use several cores.
+    const isNative = line.native !== undefined && line.native.unavailable === undefined;
+    return {
+      ...line,
+      parts: isNative ? { ...drawn, families: [] } : { ...drawn, ...(line.native && { group: 'other' }) },
+      took: Math.round(Math.max(report.took, cpuTime + shrinkTime)),
+      ...(this.tally.findings.areRepeated(line.causes ?? []) && { isRepeat: true }),
+    };
+  }
+
   /** Queues a run for reduction, unless the campaign expects failures (seeded bugs). */
   private offer(line: RunSummary, whole?: WholeRun): void {
     if (this.campaign.expect === 'valid') this.reductions.offer(line, this.cells.get(line.cell)!, whole);
@@ -229,7 +244,9 @@ export class CampaignResults {
         trial: changed ? line.trial : undefined,
         logs: whole.logs,
       });
-    if (line.isHang) return this.store.keepSpec({ ...spec, seed: line.seed }, logs);
+    // A drawn run may depend on earlier runs.
+    if (line.isHang || (this.isGeneral && typeof line.valid !== 'boolean'))
+      return this.store.keepSpec({ ...spec, seed: line.seed }, logs);
     // Store the spec of a crashed steered run, because its seed alone does not reproduce it.
     return changed && line.valid === 'crashed' ? this.store.keepSpec(spec, logs) : undefined;
   }
@@ -240,7 +257,7 @@ export class CampaignResults {
 
   /** Counts a run of an earlier process. */
   private restoreLine(line: IndexLine): void {
-    if (this.note(line) !== undefined) {
+    if (this.note(line, line.took) !== undefined) {
       this.count(line);
       this.offer(line);
     }

@@ -1,11 +1,11 @@
-import type { Cell } from '../../core/spec/campaign/campaign.ts';
+import type { Cell, Share } from '../../core/spec/campaign/campaign.ts';
 import { positionOf, type SeedPlan, seedAt, seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { declaredCrashLimit } from '../crash-points/search.ts';
 import { Trials } from '../explore/trials.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
-import { NATIVE } from './general/kinds.ts';
+import { NATIVE } from './general/families.ts';
 import { Positions } from './positions.ts';
 
 /** Time that a chunk should take, ms: long enough that its transport doesn't count, short enough to share the work well. */
@@ -19,16 +19,16 @@ const FEW_RUNS = 4;
  * result. A run's position is the index of its seed, or of its trial if the cell is explored.
  */
 export class CellRuns {
-  /** The kinds of run, each with its share of the cell's work, in the order of their first seeds. */
-  readonly kinds: ReadonlyMap<string, number>;
-  readonly kindOf: (seed: Seed) => string;
-  private readonly id: string;
+  /** The focuses, each with its share of the cell's work, in the order of their first seeds. */
+  readonly focuses: ReadonlyMap<string, Share>;
+  readonly focusOf: (seed: Seed) => string;
+  readonly id: string;
   private readonly cell: Cell;
   private readonly inform: (spec: TestSpec) => TestSpec;
   private readonly count: number;
   private readonly done = new Positions();
   private readonly underWay = new Positions();
-  /** For each kind, a position below which all of its runs have been handed out. */
+  /** For each focus, a position below which all of its runs have been handed out. */
   private readonly cursors = new Map<string, number>();
   private readonly trials: Trials | undefined;
   private runs = 0;
@@ -42,9 +42,9 @@ export class CellRuns {
     this.cell = cell;
     this.inform = inform;
     this.count = seedCount(seeds);
-    this.kindOf = cell.kindOf ?? (() => '');
-    const kinds = [...(cell.kinds ?? new Map([['', 1]]))];
-    this.kinds = new Map(kinds.sort(([a], [b]) => this.nextPosition(a) - this.nextPosition(b)));
+    this.focusOf = cell.focusOf ?? (() => '');
+    const focuses = [...(cell.focuses ?? new Map<string, Share>([['', { group: 'other', weight: 1 }]]))];
+    this.focuses = new Map(focuses.sort(([a], [b]) => this.nextPosition(a) - this.nextPosition(b)));
     const spec = { ...resolved.spec, seed: seedAt(seeds, 0)! };
     this.trials = explored
       ? new Trials({ ...resolved, spec, inform }, seedsOf(seeds), this.count)
@@ -68,24 +68,24 @@ export class CellRuns {
     return this.cell.cellFailures !== undefined && this.left > 0;
   }
 
-  /** Whether a run of this kind can begin now. */
-  mayBegin(kind: string): boolean {
+  /** Whether a run of this focus can begin now. */
+  mayBegin(focus: string): boolean {
     const { cell, count, underWay, trials } = this;
     // A cell that ends at a failure has one chunk at a time, so that its seeds do not depend on the number of threads.
     if (trials === undefined && cell.cellFailures !== undefined && underWay.size > 0) return false;
-    return this.left > underWay.size && this.nextPosition(kind) < (trials?.end ?? count);
+    return this.left > underWay.size && this.nextPosition(focus) < (trials?.end ?? count);
   }
 
-  /** Begins at most `maxRuns` runs of a kind. */
-  take(kind: string, maxRuns: number): Chunk {
+  /** Begins at most `maxRuns` runs of a focus. In a general campaign, the caller draws the chunk's spec. */
+  take(focus: string, maxRuns: number): Chunk {
     const { id, cell, trials, inform } = this;
     const crashLimit = declaredCrashLimit(cell.resolved);
     const isSearch = (crashLimit ?? cell.resolved.spec.interleave) !== undefined;
     const size =
       trials !== undefined || this.isGeneral || isSearch ? 1 : Math.max(1, Math.min(maxRuns, this.chunkSize));
     const positions: number[] = [];
-    while (positions.length < size && this.nextPosition(kind) < this.count) {
-      positions.push(this.nextPosition(kind));
+    while (positions.length < size && this.nextPosition(focus) < this.count) {
+      positions.push(this.nextPosition(focus));
       this.underWay.add(positions.at(-1)!);
     }
     if (trials !== undefined) {
@@ -97,11 +97,11 @@ export class CellRuns {
     const seeds = positions.map((position) => seedAt(cell.seeds, position)!);
     return {
       cell: id,
-      spec: inform((cell.draw?.(seeds[0]!) ?? cell.resolved).spec),
+      spec: inform(cell.resolved.spec),
       seeds,
       untilInvalid: cell.cellFailures === this.failures + 1,
       ...(crashLimit && { crashLimit }),
-      ...(kind === NATIVE && { native: { parameters: cell.resolved.spec.systemParameters, seen: [] } }),
+      ...(focus === NATIVE && { native: { parameters: cell.resolved.spec.systemParameters, seen: [] } }),
       // A short campaign never returns to a cell, and a run that fails is repeated from time zero.
       ...(this.isGeneral && { skipsSnapshots: 2 * this.failures >= this.runs }),
     };
@@ -135,13 +135,13 @@ export class CellRuns {
     return Math.min(MAX_RUNS, Math.floor((CHUNK_TIME * runs) / took));
   }
 
-  /** The first position of a kind that is neither done nor in progress. It is `count` or more if there is none. */
-  private nextPosition(kind: string): number {
+  /** The first position of a focus that is neither done nor in progress. It is `count` or more if there is none. */
+  private nextPosition(focus: string): number {
     const firstFree = (from: number) => Positions.firstOutside([this.done, this.underWay], from);
-    let position = firstFree(this.cursors.get(kind) ?? 0);
-    while (position < this.count && this.kindOf(seedAt(this.cell.seeds, position)!) !== kind)
+    let position = firstFree(this.cursors.get(focus) ?? 0);
+    while (position < this.count && this.focusOf(seedAt(this.cell.seeds, position)!) !== focus)
       position = firstFree(position + 1);
-    this.cursors.set(kind, position);
+    this.cursors.set(focus, position);
     return position;
   }
 

@@ -1,6 +1,7 @@
 import type { Validity } from '../../../checkers/checker.ts';
 import type { CommandUse } from '../../../checkers/compared-requests/compared-requests.ts';
 import type { Evidence } from '../../core/spec/blind-spots.ts';
+import type { RunParts } from '../../core/spec/campaign/campaign.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
@@ -65,6 +66,10 @@ export interface RunSummary extends Evidence {
   readonly kinds?: readonly string[] | undefined;
   /** The symptoms of an invalid run, by which it is grouped into findings. The campaign adds them; a worker does not. */
   readonly causes?: readonly Cause[] | undefined;
+  /** A general campaign adds the run's draw, the ms that it took on its thread, and whether it failed without showing anything new. */
+  readonly parts?: RunParts | undefined;
+  readonly took?: number | undefined;
+  readonly isRepeat?: true | undefined;
   /** Set if the run is a trial of a reduction, and so does not count as a run of the campaign. */
   readonly isTrial?: true | undefined;
   /** Set if that trial has measured the failover time. */

@@ -1,4 +1,5 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Guidance } from '../../core/spec/campaign/campaign.ts';
 import { counted } from '../../core/text/counts.ts';
 import { LONG_STALL } from '../../core/watchdog/hang.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
@@ -154,8 +155,9 @@ export class CampaignRun extends CampaignResults {
     // With a fixed set of runs, reductions wait until the end, so that they do not depend on the order in which runs finish.
     if (this.isOpenEnded && this.reductions.isDue(runs, this.isOverdue))
       return this.reduce(executor, listener);
+    const guidance = this.nextGuidance();
     const chunk = this.nextChunk(executor);
-    if (chunk !== undefined) return this.performChunk(chunk, executor, listener);
+    if (chunk !== undefined) return this.performChunk(chunk, guidance, executor, listener);
     return this.activeChunks.size === 0 && this.reductions.isDue(runs, true)
       ? this.reduce(executor, listener)
       : undefined;
@@ -182,8 +184,10 @@ export class CampaignRun extends CampaignResults {
 
   private nextChunk(executor: Executor): Chunk | undefined {
     const capacity = executor.capacity();
+    // A run that waited for a local thread would be drawn without the latest results.
+    const usual = this.isGeneral && executor.driver ? Math.ceil(capacity / 2) : capacity;
     // Use fewer slots during a reduction. Its trials are sequential, and each would otherwise wait behind the queued chunks.
-    const slots = this.reductions.isBusy ? Math.floor(capacity / 2) - 1 : capacity;
+    const slots = this.reductions.isBusy ? Math.floor(capacity / 2) - 1 : usual;
     if (this.ending !== undefined || this.activeChunks.size >= slots) return undefined;
     let maxRuns = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
     maxRuns -= this.tally.total.runs;
@@ -208,12 +212,21 @@ export class CampaignRun extends CampaignResults {
     return { maxTime, ...(this.tally.total.runs > 0 && { deadline: Date.now() + limit - this.elapsed }) };
   }
 
-  private async performChunk(planned: Chunk, executor: Executor, listener: CampaignListener) {
+  private async performChunk(
+    planned: Chunk,
+    guidance: Guidance | undefined,
+    executor: Executor,
+    listener: CampaignListener,
+  ) {
     try {
-      if (this.isGeneral && planned.spec.failover !== undefined && planned.native === undefined)
+      const draw = () => this.cells.get(planned.cell)!.draw?.(planned.seeds[0]!, guidance);
+      if (draw()?.spec.failover !== undefined && planned.native === undefined)
         await this.measureFailover(planned, executor, listener);
       if (this.isStopped) return;
-      const chunk = this.redrawn(planned);
+      const drawn = draw();
+      const chunk = drawn
+        ? { ...planned, spec: guidance ? this.sites.inform(drawn.spec) : drawn.spec }
+        : planned;
       const stopped: StoppedRun[] = [];
       const finished = await executor.perform(chunk, (run) => stopped.push(run));
       for (const report of finished) this.stopped.noteFinished(report);
@@ -222,7 +235,7 @@ export class CampaignRun extends CampaignResults {
         ...stopped.flatMap((run) => this.stopped.add(chunk, run, this.isOverdue)),
       ];
       if (this.failure !== undefined) return;
-      this.announce(this.storeReports(reports, chunk), listener);
+      this.announce(this.storeReports(reports, chunk, drawn?.parts), listener);
       if (reports.length === 0 && !this.isStopped && !isPast(chunk.deadline))
         throw new Error(`no results were returned for ${chunk.seeds.length} runs of ${chunk.spec.system}`);
     } finally {

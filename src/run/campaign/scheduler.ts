@@ -1,105 +1,62 @@
-import type { Cell } from '../../core/spec/campaign/campaign.ts';
+import type { Cell, Group } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { CellRuns } from './cell-runs.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
-import { NATIVE, testsReplication } from './general/kinds.ts';
 
-/** A run that only repeats findings costs this many times as much. Its pair still gets runs, because a test with one bug often has more. */
+/** A run of a campaign file that only repeats findings costs this many runs. Its test continues, because a test with one bug often has more. */
 const REPEAT_COST = 4;
 
-/** The share of a cluster's work that goes to its replication protocol. */
-const REPLICATION_SHARE = 1 / 2;
+/** The share of a cluster's runs, by time, that focus on its replication protocol. That is half of a campaign that also reduces failures. */
+const REPLICATION_SHARE = 0.7;
 
-/** The share of the remaining work that goes to native runs. */
+/** The share of the remaining time that goes to native runs. */
 const NATIVE_SHARE = 1 / 3;
 
-/** The charges of a group, a cell, a kind of run, or a pair of a cell and a kind, in simulator events. */
-class Account {
-  weight: number;
-  cost = 0;
-  /** The number of runs in progress. */
-  running = 0;
-
-  constructor(weight = 0) {
-    this.weight = weight;
-  }
-
-  usage(averageCost: number): number {
-    return (this.cost + this.running * averageCost) / this.weight;
-  }
-}
-
-/** Each group of kinds has its own share of the campaign's work. Ties go to the earlier group. */
-const GROUPS = ['native', 'replication', 'other'] as const;
-
-type Group = (typeof GROUPS)[number];
-
-/** A cell and one of its kinds of run. A cell of a campaign file has a single kind. */
-interface Pair {
+/** The work of one focus in one cell. A cell of a campaign file has a single account. */
+interface Account {
   readonly cell: CellRuns;
-  readonly kind: string;
-  /** The accounts of the pair, of its cell within its group, and of its kind in all cells. */
-  readonly accounts: readonly Account[];
+  readonly focus: string;
+  readonly weight: number;
   group: Group;
+  /** In ms for a general campaign, and in runs for a campaign file. */
+  cost: number;
+  /** The runs that are in progress or have no known time. Each counts as an average run. */
+  estimated: number;
 }
 
-/**
- * Chooses the next run of a campaign: the next seed of the pair whose three accounts have the lowest total usage. In a long campaign,
- * each pair gets work in proportion to its weight. A short campaign has fewer runs than pairs, and the accounts of the cells and
- * kinds spread those runs. This order applies within a group. The group that has had the least of its share comes next.
- */
+/** Chooses the next run of a campaign: the group, then the focus, and then the cell that is furthest behind its share. */
 export class Scheduler {
   /** By cell ID. */
   private readonly cells = new Map<string, CellRuns>();
-  private readonly pairs: Pair[] = [];
-  /** The runs that were charged by their events. They define the average run. */
-  private readonly measured = { runs: 0, cost: 0 };
-  /** The runs in virtual time whose duration is known. They convert the time of native runs to events. */
-  private readonly timed = { events: 0, duration: 0 };
-  /** Native batches that have ended before any such run, with their time. They still count as running. */
-  private readonly unconverted: (readonly [pair: Pair, time: number])[] = [];
-  private readonly totals: Readonly<Record<Group, Account>>;
-  /** The symptoms that native runs have shown. */
-  private readonly nativeSymptoms = new Set<string>();
+  private readonly accounts: Account[] = [];
+  private readonly shares: Readonly<Record<Group, number>>;
+  private readonly timed = { runs: 0, took: 0 };
 
   /** `withTriedSites` adds the trials of earlier runs at sites to the spec of a chunk. */
   constructor(cells: ReadonlyMap<string, Cell>, withTriedSites = (spec: TestSpec) => spec) {
-    const kindAccounts = new Map<string, Account>();
     for (const [id, declared] of cells) {
       const cell = new CellRuns(id, declared, withTriedSites);
-      const cellAccounts = { replication: new Account(), other: new Account() };
       this.cells.set(id, cell);
-      for (const [kind, share] of cell.kinds) {
-        kindAccounts.set(kind, kindAccounts.get(kind) ?? new Account());
-        const group = testsReplication(kind) ? 'replication' : 'other';
-        const accounts = [new Account(), cellAccounts[group], kindAccounts.get(kind)!];
-        for (const account of accounts) account.weight += share * (declared.weight ?? 1);
-        this.pairs.push({
+      for (const [focus, { group, weight }] of cell.focuses)
+        this.accounts.push({
           cell,
-          kind,
-          accounts,
-          group: kind === NATIVE && !startsSlowly(declared) ? 'native' : group,
+          focus,
+          group,
+          weight: weight * (declared.weight ?? 1),
+          cost: 0,
+          estimated: 0,
         });
-      }
     }
-    this.totals = groupAccounts([...cells.values()]);
+    this.shares = groupShares([...cells.values()]);
   }
 
-  /**
-   * Returns a chunk of at most `maxRuns` seeds of one pair, or undefined if no run can begin now. In a general campaign, a chunk is
-   * a single run. Each run is charged as an average run until the chunk is released. Ties go to the earlier pair.
-   */
+  /** Returns a chunk of at most `maxRuns` seeds, or undefined if no run can begin now. In a general campaign, a chunk is a single run. */
   next(maxRuns: number, threads: number): Chunk | undefined {
-    const { average } = this;
-    const groups = GROUPS.filter((group) => this.totals[group].weight > 0).sort(
-      (a, b) => this.totals[a].usage(average) - this.totals[b].usage(average),
-    );
-    let best: Pair | undefined;
-    for (const group of groups) best ??= this.leastUsed(group, average);
+    const best = this.ranked().find(({ cell, focus }) => cell.mayBegin(focus));
     if (best === undefined) return undefined;
     // Towards the end, chunks get smaller, so that each thread still gets several.
-    const chunk = best.cell.take(best.kind, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
-    this.addRunning(best, chunk.seeds.length);
+    const chunk = best.cell.take(best.focus, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
+    best.estimated += chunk.seeds.length;
     return chunk;
   }
 
@@ -107,28 +64,25 @@ export class Scheduler {
   release(chunk: Chunk): void {
     const cell = this.cells.get(chunk.cell)!;
     cell.release(chunk);
-    this.addRunning(this.pairOf(cell, chunk.seeds[0]!), -chunk.seeds.length);
+    this.accountOf(cell, chunk.seeds[0]!).estimated -= chunk.seeds.length;
   }
 
   /**
    * Charges a finished run, and returns the summary to store. Returns undefined if the run is not part of the campaign, or was already
-   * recorded. `duration` is in ms. `isRepeat` means that the run has failed, but has shown nothing new.
+   * recorded. `took` is in ms. `isRepeat` means that the run has failed, but has shown nothing new.
    */
-  record(summary: RunSummary, duration?: number, isRepeat = false): RunSummary | undefined {
+  record(summary: RunSummary, took?: number, isRepeat = false): RunSummary | undefined {
     const cell = this.cells.get(summary.cell);
-    const stored = cell?.record(summary, duration);
+    const stored = cell?.record(summary, took);
     if (cell === undefined || stored === undefined) return undefined;
-    const { seed, native } = summary;
-    const pair = this.pairOf(cell, seed);
-    if (native?.unavailable !== undefined) this.regroup(pair, 'other');
-    const nativeTime = this.nativeTimeOf(summary, duration);
-    if (nativeTime > 0) {
-      this.unconverted.push([pair, nativeTime]);
-      this.addRunning(pair, 1);
-    } else this.charge(pair, this.costOf(cell, summary, duration), isRepeat ? REPEAT_COST : 1);
-    for (const [batch, time] of this.timed.duration > 0 ? this.unconverted.splice(0) : []) {
-      this.addRunning(batch, -1);
-      this.charge(batch, (time * this.timed.events) / this.timed.duration, 1);
+    const account = this.accountOf(cell, summary.seed);
+    if (summary.native?.unavailable !== undefined) account.group = 'other';
+    if (!cell.isGeneral) account.cost += (summary.trials ?? 1) * (isRepeat ? REPEAT_COST : 1);
+    else if (!took) account.estimated++;
+    else {
+      account.cost += took;
+      this.timed.runs++;
+      this.timed.took += took;
     }
     return stored;
   }
@@ -148,83 +102,51 @@ export class Scheduler {
     return [...this.cells.values()].some(({ mayEndEarly }) => mayEndEarly);
   }
 
-  private get average(): number {
-    return this.measured.runs === 0 ? 1 : this.measured.cost / this.measured.runs;
+  /** The accounts, most deserving first. Ties go to the earlier account. */
+  private ranked(): Account[] {
+    const { accounts, shares, timed } = this;
+    const average = timed.runs === 0 ? 1 : timed.took / timed.runs;
+    const costOf = ({ cost, estimated }: Account) => cost + estimated * average;
+    /** For each account, the cost per weight of all accounts with the same key. */
+    const usageBy = (
+      keyOf: (account: Account) => unknown,
+      weightOf?: (account: Account) => number,
+    ): number[] => {
+      const sums = new Map<unknown, { cost: number; weight: number }>();
+      const sumOfEach = accounts.map((account) => {
+        // Half of the coming run counts too, so that a short campaign begins with the highest weights.
+        const sum = sums.get(keyOf(account)) ?? { cost: average / 2, weight: 0 };
+        sum.cost += costOf(account);
+        sum.weight = weightOf?.(account) ?? sum.weight + account.weight;
+        sums.set(keyOf(account), sum);
+        return sum;
+      });
+      return sumOfEach.map(({ cost, weight }) => cost / weight);
+    };
+    const groups = usageBy(
+      ({ group }) => group,
+      ({ group }) => shares[group],
+    );
+    const focuses = usageBy(({ focus }) => focus);
+    // A short campaign has fewer runs than accounts, so a cell's other runs in the group count too.
+    const cells = usageBy(({ cell, group }) => cell.id + group);
+    const own = accounts.map((account, i) => costOf(account) / account.weight + cells[i]!);
+    return [...accounts.keys()]
+      .sort((a, b) => groups[a]! - groups[b]! || focuses[a]! - focuses[b]! || own[a]! - own[b]!)
+      .map((i) => accounts[i]!);
   }
 
-  /** The tests of a campaign file get equal numbers of runs or trials. A run that has crashed reports no events. */
-  private costOf(cell: CellRuns, { events, trials = 1 }: RunSummary, duration = 0): number {
-    if (!cell.isGeneral || events === 0) return trials * this.average;
-    this.measured.runs++;
-    this.measured.cost += events;
-    if (duration > 0) this.timed.events += events;
-    this.timed.duration += duration;
-    return events;
-  }
-
-  /** In ms. Shrinking and reproducing a new violation is free, so that one bug does not delay the search for the next. */
-  private nativeTimeOf({ valid, native }: RunSummary, duration = 0): number {
-    if (native === undefined || native.unavailable !== undefined) return 0;
-    const { counts, failure } = native;
-    if (valid !== false || failure === undefined || this.nativeSymptoms.has(failure.key))
-      return Math.max(duration, counts.cpuTime + counts.shrinkTime);
-    this.nativeSymptoms.add(failure.key);
-    return counts.cpuTime;
-  }
-
-  /** `factor` applies only within the group. */
-  private charge(pair: Pair, cost: number, factor: number): void {
-    for (const account of accountsOf(pair)) account.cost += factor * cost;
-    this.totals[pair.group].cost += cost;
-  }
-
-  private addRunning(pair: Pair, runs: number): void {
-    for (const account of [...accountsOf(pair), this.totals[pair.group]]) account.running += runs;
-  }
-
-  private regroup(pair: Pair, group: Group): void {
-    const { running } = pair.accounts[0]!;
-    this.addRunning(pair, -running);
-    pair.group = group;
-    this.addRunning(pair, running);
-  }
-
-  private leastUsed(group: Group, average: number): Pair | undefined {
-    let best: Pair | undefined;
-    let lowest = Number.POSITIVE_INFINITY;
-    for (const pair of this.pairs) {
-      if (pair.group !== group) continue;
-      // Half of the coming run is counted, so that a short campaign does not spend its few runs on the pairs of low weight.
-      const ahead = group === 'replication' ? average / 2 / pair.accounts[0]!.weight : 0;
-      const usage = accountsOf(pair).reduce((sum, account) => sum + account.usage(average), ahead);
-      if (usage < lowest && pair.cell.mayBegin(pair.kind)) [best, lowest] = [pair, usage];
-    }
-    return best;
-  }
-
-  private pairOf(cell: CellRuns, seed: RunSummary['seed']): Pair {
-    const kind = cell.kindOf(seed);
-    return this.pairs.find((pair) => pair.cell === cell && pair.kind === kind)!;
+  private accountOf(cell: CellRuns, seed: RunSummary['seed']): Account {
+    const focus = cell.focusOf(seed);
+    return this.accounts.find((account) => account.cell === cell && account.focus === focus)!;
   }
 }
 
-function groupAccounts(cells: readonly Cell[]): Record<Group, Account> {
+function groupShares(cells: readonly Cell[]): Record<Group, number> {
   const weightOf = (some: readonly Cell[]) => some.reduce((sum, { weight = 1 }) => sum + weight, 0);
-  const clusters = cells.filter(({ kinds }) => [...(kinds?.keys() ?? [])].some(testsReplication));
-  const replication = (REPLICATION_SHARE * weightOf(clusters)) / weightOf(cells);
-  const native = cells.some((cell) => cell.kinds?.has(NATIVE) && !startsSlowly(cell)) ? NATIVE_SHARE : 0;
-  return {
-    native: new Account((1 - replication) * native),
-    replication: new Account(replication),
-    other: new Account((1 - replication) * (1 - native)),
-  };
-}
-
-/** Native runs have no snapshots, so they gain little if the servers start slowly. They are then a kind like any other. */
-function startsSlowly({ resolved }: Cell): boolean {
-  return resolved.kind === 'system' && resolved.system.slowStart === true;
-}
-
-function accountsOf({ accounts, group }: Pair): readonly Account[] {
-  return group === 'native' ? accounts.slice(0, 1) : accounts;
+  const cellsWith = (wanted: Group) =>
+    cells.filter(({ focuses }) => [...(focuses?.values() ?? [])].some(({ group }) => group === wanted));
+  const replication = (REPLICATION_SHARE * weightOf(cellsWith('replication'))) / weightOf(cells);
+  const native = cellsWith('native').length > 0 ? NATIVE_SHARE * (1 - replication) : 0;
+  return { replication, native, other: 1 - replication - native };
 }

@@ -6,6 +6,7 @@ import type { RunSummary } from './chunk.ts';
 import { type Finding, Findings } from './findings/findings.ts';
 import type { KnownFinding } from './findings/known-findings.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
+import { DrawTally } from './general/draw-tally.ts';
 import { NativeTally } from './native/native-tally.ts';
 import { SystemCoverage } from './system-coverage.ts';
 
@@ -41,6 +42,7 @@ export class Tally {
   /** For each system that has run the workload `compare`, whether each of its commands has succeeded. */
   readonly commands = new Map<string, Map<string, boolean>>();
   readonly coverage = new SystemCoverage();
+  readonly draws = new DrawTally();
   readonly native = new NativeTally();
   private readonly specs: ReadonlyMap<string, TestSpec>;
   /** Whether the campaign generates a random test for each run. Each anomaly kind then counts as a separate cause. */
@@ -73,6 +75,7 @@ export class Tally {
     for (const kind of (line.kinds ?? []).map(withoutNumbers))
       cell.kinds.set(kind, (cell.kinds.get(kind) ?? 0) + 1);
     this.native.add(line);
+    this.draws.add(line);
     total.operations += line.operations;
     total.faults += line.faults;
     total.nanos += line.nanos;

@@ -12,8 +12,8 @@ import type { Monitor } from './monitor.ts';
  * acknowledgement of a change that began after the pause.
  */
 export class FailoverMeter implements Monitor {
-  /** The longest waits for another leader, and for a change. */
-  private readonly waits: { leader?: Nanos; change?: Nanos } = {};
+  /** The waits for another leader, and for a change. A wait that lasted until the node resumed is infinite. */
+  private readonly waits: Record<'leader' | 'change', Nanos[]> = { leader: [], change: [] };
   private hasSeenLeader = false;
   private readonly primaries: () => readonly NodeId[];
   private readonly isChange: (f: string) => boolean;
@@ -33,13 +33,13 @@ export class FailoverMeter implements Monitor {
     this.isChange = isChange;
   }
 
-  /** The longest failover so far. A pause before the first election measures nothing. */
-  get longest(): Nanos | undefined {
-    return this.hasSeenLeader ? this.waits.leader : this.waits.change;
-  }
-
+  /** Reports the median, unless the system does not fail over. A pause before the first election measures nothing. */
   results(): Partial<UnjudgedRun> {
-    return this.longest ? { counts: { failover: this.longest } } : {};
+    const { leader, change } = this.waits;
+    // The pause of a follower hardly delays a change.
+    const samples = this.hasSeenLeader ? leader : change.filter((wait) => wait >= Math.max(...change) / 2);
+    const failover = samples.toSorted((a, b) => a - b)[Math.floor(samples.length / 2)];
+    return failover && Number.isFinite(failover) ? { counts: { failover } } : {};
   }
 
   onEvent({ f, type, time, process }: Op): void {
@@ -47,15 +47,15 @@ export class FailoverMeter implements Monitor {
     this.hasSeenLeader ||= this.primaries().length > 0;
     if (f === 'process/pause') this.pause = { at: time, leaders: this.primaries(), invokers: new Set() };
     else if (pause !== undefined) {
-      const isResumed = f === 'process/resume' || f === HEAL;
+      const isResumed = f === 'process/resume';
       if (type === 'invoke') pause.invokers.add(process);
       const goal = pause.leaders.length > 0 ? 'leader' : 'change';
       const isOver =
         goal === 'leader'
           ? this.primaries().some((node) => !pause.leaders.includes(node))
-          : isResumed || (type === 'ok' && this.isChange(f) && pause.invokers.has(process));
-      if (isOver) waits[goal] = Math.max(waits[goal] ?? 0, time - pause.at);
-      if (isOver || isResumed) this.pause = undefined;
+          : type === 'ok' && this.isChange(f) && pause.invokers.has(process);
+      if (isOver || isResumed) waits[goal].push(isOver ? time - pause.at : Number.POSITIVE_INFINITY);
+      if (isOver || isResumed || f === HEAL) this.pause = undefined;
     }
   }
 }

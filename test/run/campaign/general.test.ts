@@ -1,10 +1,12 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest';
+import { drawLines } from '../../../src/cli/reports/campaign-draws.ts';
 import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { parseDuration } from '../../../src/core/world/nanos.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
+import { DrawTally } from '../../../src/run/campaign/general/draw-tally.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { noCounts } from '../../../src/run/campaign/native/protocol.ts';
 import { withAllKinds } from '../../../src/run/campaign/run-report.ts';
@@ -52,7 +54,7 @@ test('seeds vary the nodes, the load, the tunables and the faults', () => {
 });
 
 test('every workload gets every kind of fault, trials at sites and a run without faults', () => {
-  for (const { draw } of campaignOf('etcd').cells) {
+  for (const { draw, focusOf } of campaignOf('etcd').cells) {
     const runs = Array.from({ length: 96 }, (_, i) => JSON.stringify(draw!(96 + i).spec.nemeses));
     const faults = [
       'lose-unsynced',
@@ -65,9 +67,10 @@ test('every workload gets every kind of fault, trials at sites and a run without
       '"sites"',
     ];
     for (const fault of faults) expect(runs.join()).toContain(fault);
-    expect(
-      runs.some((run) => !/"name":"(disk|kill|partition|lag|sites|churn|membership)"|retry/.test(run)),
-    ).toBe(true);
+    const quiet = Array.from({ length: 500 }, (_, i) => i).filter((seed) => focusOf!(seed) === 'load');
+    expect(quiet.some((seed) => draw!(seed).parts.families.every((name) => name === 'maintenance'))).toBe(
+      true,
+    );
   }
 });
 
@@ -76,87 +79,41 @@ test("a cell's runs do not depend on which cells are selected", () => {
   expect(first).toContainEqual(campaignOf('postgres', {}, ['bank']).cells[1]!.draw!(1).spec);
 });
 
-test('a campaign of 60 runs tries every workload and every kind of run but the most expensive, in an order that its first seed changes', () => {
-  const pairsFrom = (seed: number) => {
-    const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(seed) });
-    const byWorkload = new Map(cells.map((cell) => [cell.resolved.spec.workload, cell]));
-    const scheduler = new Scheduler(byWorkload);
-    const pairs = Array.from({ length: 60 }, () => {
-      const { cell, seeds } = scheduler.next(1, 1)!;
-      return { cell, kind: byWorkload.get(cell)!.kindOf!(seeds[0]!) };
-    });
-    expect(new Set(pairs.map(({ cell }) => cell))).toEqual(new Set(byWorkload.keys()));
-    expect(new Set([...pairs.map(({ kind }) => kind), 'long absence'])).toEqual(
-      new Set(cells.flatMap(({ kinds }) => [...kinds!.keys()])),
-    );
-    return pairs;
-  };
-  expect(pairsFrom(1)).not.toEqual(pairsFrom(1_001));
-});
-
-test("native runs come first and get a sixth of a cluster's work, unless the servers cannot run natively", () => {
-  const nativeShare = (unavailable?: string) => {
-    const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
-    const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
-    const natives = Array.from({ length: 60 }, () => {
-      const chunk = scheduler.next(1, 1)!;
-      const native = chunk.native && { counts: noCounts(), unavailable };
-      scheduler.record({
-        cell: chunk.cell,
-        seed: chunk.seeds[0]!,
-        valid: true,
-        events: 1_000,
-        native,
-      } as never);
-      scheduler.release(chunk);
-      return native !== undefined;
-    });
-    expect(natives[0]).toBe(true);
-    return natives.filter(Boolean).length / natives.length;
-  };
-  expect(nativeShare()).toBeCloseTo(1 / 6, 1);
-  expect(nativeShare('no namespaces')).toBeLessThan(1 / 8);
-});
-
-test.each([1_000, 100_000])(
-  'native runs get a sixth of the time if other runs have %i events per second',
-  (events) => {
-    const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
-    const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
-    const natives = Array.from({ length: 30 }, () => {
-      const chunk = scheduler.next(1, 1)!;
-      const work = chunk.native
-        ? { events: 0, native: { counts: { ...noCounts(), cpuTime: 100 } } }
-        : { events };
-      scheduler.record({ cell: chunk.cell, seed: chunk.seeds[0]!, valid: true, ...work } as never, 1_000);
-      scheduler.release(chunk);
-      return chunk.native;
-    });
-    expect(natives.filter(Boolean)).toHaveLength(5);
-  },
-);
-
-test('shrinking delays the next native runs only if its symptom is not new', () => {
+/** Schedules runs of etcd. A native batch takes four times as long as a run. */
+function scheduled(runs: number, unavailable?: string) {
   const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
-  const scheduler = new Scheduler(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
-  const failed = { counts: { ...noCounts(), cpuTime: 100, shrinkTime: 30_000 }, failure: { key: 'a' } };
-  const natives = Array.from({ length: 7 }, () => {
+  const byWorkload = new Map(cells.map((cell) => [cell.resolved.spec.workload, cell]));
+  const scheduler = new Scheduler(byWorkload);
+  const tally = new DrawTally();
+  const lines = Array.from({ length: runs }, () => {
     const chunk = scheduler.next(1, 1)!;
-    const native = chunk.native && failed;
-    scheduler.record(
-      {
-        cell: chunk.cell,
-        seed: chunk.seeds[0]!,
-        valid: !native,
-        events: 1_000,
-        native,
-      } as never,
-      300,
-    );
+    const [cell, seed] = [chunk.cell, chunk.seeds[0]!];
+    const { parts } = byWorkload.get(cell)!.draw!(seed, { met: tally.met, avoided: new Set() });
+    const native = chunk.native && { counts: noCounts(), unavailable };
+    const line = { cell, seed, valid: true, parts, native, struck: {}, took: native ? 4_000 : 1_000 };
+    scheduler.record(line as never, line.took);
     scheduler.release(chunk);
-    return native !== undefined;
+    tally.add(line as never);
+    return line;
   });
-  expect(natives).toEqual([true, false, false, true, false, false, false]);
+  return { cells, lines, tally };
+}
+
+test('40 runs try every workload, and nearly every pair of families', () => {
+  const { cells, lines, tally } = scheduled(40);
+  expect(new Set(lines.map(({ cell }) => cell)).size).toBe(cells.length);
+  const { possible, neverMet } = tally.pairsIn(cells);
+  expect(possible).toBeGreaterThan(80);
+  expect(neverMet.length).toBeLessThan(possible / 10);
+  expect(drawLines(scheduled(1).tally, cells).join()).toMatch(/pairs met; never met: \w.* \+ .*more/);
+});
+
+test('replication gets half of even a short campaign, and native runs a tenth of a long campaign', () => {
+  const short = scheduled(12).tally.time;
+  expect(short.replication / short.runs).toBeGreaterThan(1 / 2);
+  const { native, runs } = scheduled(100).tally.time;
+  expect(native / runs).toBeCloseTo(1 / 10, 1);
+  expect(scheduled(100, 'no namespaces').tally.time.native).toBeLessThan(native);
 });
 
 test('an operation that needs peers is drawn only for clusters', () => {
@@ -171,7 +128,7 @@ test('16 seeds of a slow system can share the snapshot of one boot, although the
   // Only a run with nemeses polls for leaders, so a run without them has another world. So have a single node and changing members.
   const boots = tests.map(
     ({ spec }, i) =>
-      `${Math.floor(i / 16)} ${spec.nodes} ${spec.nemeses[0]?.name === 'membership'} ${spec.nemeses.length > 0}`,
+      `${Math.floor(i / 16)} ${spec.nodes} ${spec.nemeses.some(({ name }) => name === 'membership')} ${spec.nemeses.length > 0}`,
   );
   const firstAlike = (all: string[]) => all.map((one) => all.indexOf(one));
   expect(firstAlike(tests.map(worldKeyOf))).toEqual(firstAlike(boots));
@@ -194,22 +151,20 @@ test('a parameter leaves out the variants that contradict it', () => {
   expect(levels('mysql', { 'judged-as': 'serializable' })).toEqual(['serializable as serializable']);
 });
 
-test('a workload gets the kinds of run whose effects it can observe', () => {
+test('a workload gets the focuses whose effects it can observe', () => {
   const hasKind = (kind: string, ...cells: string[]) =>
     cells.map((cell) => {
       const [system, workload] = cell.split(' ');
-      return campaignOf(system!, {}, [workload!]).cells[0]!.kinds!.has(kind);
+      return campaignOf(system!, {}, [workload!]).cells[0]!.focuses!.has(kind);
     });
   expect(hasKind('lag', 'etcd set', 'sqlite sql')).toEqual([true, false]);
-  expect(hasKind('power losses', 'etcd set', 'etcd register')).toEqual([true, false]);
-  expect(hasKind('transactions', 'etcd append', 'etcd set')).toEqual([true, false]);
-  expect(hasKind('retry', 'etcd set', 'zookeeper set')).toEqual([true, false]);
+  expect(hasKind('disk errors', 'etcd set', 'zookeeper set')).toEqual([true, false]);
   expect(hasKind('corruption', 'nats set', 'nats register', 'etcd set')).toEqual([true, false, false]);
 });
 
 test('a run with a lagging node never has the default size of the log, but other runs may', () => {
   const runs = drawn('etcd', {}, 40).map(({ spec }) => ({
-    lags: spec.nemeses.some(({ name }) => name === 'lag'),
+    lags: spec.nemeses[0]?.name === 'lag' && String(spec.nemeses[0].parameters.interruptions) !== 'none',
     isDefault: !String(spec.systemParameters.settings).includes('snapshot-count'),
   }));
   expect(runs).toContainEqual({ lags: true, isDefault: false });
@@ -221,8 +176,8 @@ test('an outage of all nodes comes within the run, and corruption has runs of it
   const specs = drawn('nats', {}, 32).map(({ spec }) => spec);
   const withOutage = specs.filter(({ nemeses, timeLimit }) =>
     nemeses.some(
-      ({ name, parameters: { targets, duration, interval } }) =>
-        `${name} ${targets} ${duration}` === 'disk all 10ms' &&
+      ({ name, parameters: { targets, on, interval } }) =>
+        `${name} ${targets} ${on}` === 'disk all response' &&
         1.5 * parseDuration(`${interval}`, 'interval') < timeLimit,
     ),
   );

@@ -7,8 +7,8 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
+import { NATIVE } from '../../../src/run/campaign/general/families.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
-import { NATIVE } from '../../../src/run/campaign/general/kinds.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { ROOT } from '../../source-files.ts';
 import { PYTHON, SANDBOX, TRACING } from '../../suite/requirements.ts';
@@ -95,7 +95,7 @@ async function campaign(cwd: string) {
     parameters: {},
     seeds: endless(1),
   }).cells;
-  const seed = Array.from({ length: 99 }, (_, i) => i + 1).find((one) => cell!.kindOf!(one) === NATIVE);
+  const seed = Array.from({ length: 99 }, (_, i) => i + 1).find((one) => cell!.focusOf!(one) === NATIVE);
   const flags = ['--threads', '1', '--no-report', '--seed', String(seed), '--seeds', '1'];
   return start(cwd, 'campaign', './counters.mjs', ...flags);
 }

@@ -1,53 +1,93 @@
 // @module-tag slow
+
+import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts';
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
-import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
-import { testsReplication } from '../../../src/run/campaign/general/kinds.ts';
 import { RepeatedCrashes } from '../../../src/run/campaign/repeated-crashes.ts';
-import { Scheduler } from '../../../src/run/campaign/scheduler.ts';
+import { FailoverMeter } from '../../../src/run/perform/failover-meter.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
 import { program, TRACING } from '../../suite/requirements.ts';
+
+const temporary = temporaryFolder();
 
 function cellOf(system: string, parameters = {}, workload = 'set') {
   return generalCampaign(registry, { system, parameters, workloads: [workload], seeds: endless(1) })
     .cells[0]!;
 }
 
-function seedsOf({ kindOf }: ReturnType<typeof cellOf>, kind: string) {
-  return Array.from({ length: 400 }, (_, i) => i + 1).filter((seed) => kindOf!(seed) === kind);
+function seedsOf({ focusOf }: ReturnType<typeof cellOf>, kind: string) {
+  return Array.from({ length: 200 }, (_, i) => i + 1).filter((seed) => focusOf!(seed) === kind);
 }
 
-test('replication gets half of the time of a cluster from the first runs on, and none of a single server', () => {
-  const kindsOf = (cell: ReturnType<typeof cellOf>) => {
-    const scheduler = new Scheduler(new Map([['cell', cell]]));
-    return Array.from({ length: 12 }, () => {
-      const chunk = scheduler.next(1, 1)!;
-      scheduler.record({ cell: 'cell', seed: chunk.seeds[0]!, valid: true, events: 1_000 } as never, 100);
-      scheduler.release(chunk);
-      return cell.kindOf!(chunk.seeds[0]!);
-    }).filter(testsReplication);
-  };
-  const kinds = kindsOf(cellOf('etcd'));
-  expect(kinds).toHaveLength(6);
-  expect(kinds).toEqual(expect.arrayContaining(['membership', 'mixed faults', 'churn by crashes']));
-  expect(kindsOf(cellOf('sqlite', {}, 'sql'))).toEqual([]);
+test.each([{}, { nodes: 'crash-stop' }, { network: 'reliable' }, { timing: 'synchronous' }] as const)(
+  'no mix leaves the model %o, or loses more than one minority of the members',
+  (limits) => {
+    const etcd = registry.systems.etcd!;
+    const assumes = { ...etcd.assumes, ...limits };
+    const systems = { etcd: { ...etcd, assumes, assumesWith: () => assumes } };
+    const options = { system: 'etcd', parameters: {}, workloads: ['set'], seeds: endless(1) };
+    const { draw } = generalCampaign({ ...registry, systems }, options).cells[0]!;
+    const removals = Array.from({ length: 80 }, (_, seed) => {
+      const drawn = draw!(seed, { met: new Set(), avoided: new Set() });
+      expect(beyondAssumptions(drawn as SystemTest)).toEqual([]);
+      return drawn.spec.nemeses.filter(
+        ({ name, parameters }) => name === 'membership' || parameters.restart === false,
+      ).length;
+    });
+    expect(Math.max(...removals)).toBe(1);
+  },
+);
+
+test("a user's workload gets the focuses of the workload that it is like", async () => {
+  const file = temporary('own.mjs');
+  writeFileSync(file, "export const workload = { like: 'set', generator: () => ({}), checkers: () => [] };");
+  const [own, set] = (await readGeneralCampaign('etcd', { workload: [file, 'set'] } as never)).cells;
+  expect(own!.draw!(1).spec.workload).toBe(file);
+  expect([...own!.focuses!.keys()]).toEqual([...set!.focuses!.keys()]);
+});
+
+test.each([
+  [true, [9, 2, 3], 3],
+  [true, [2, null, 3], 3],
+  [true, [null, null, 3], undefined],
+  [false, [1, 8, 1], 8],
+  [false, [1, 8, null], undefined],
+])('with leaders %s, the waits %j give the failover time %s', (hasLeaders, waits, expected) => {
+  let leader = 0;
+  const meter = new FailoverMeter(
+    () => (hasLeaders ? [`n${leader}`] : []),
+    (f) => f === 'add',
+  );
+  const send = (f: string, type: string, time: number) =>
+    meter.onEvent({ f, type, time, process: 0 } as never);
+  for (const [i, wait] of waits.entries()) {
+    send('process/pause', 'invoke', 20 * i);
+    send('add', 'invoke', 20 * i);
+    if (wait !== null) leader++;
+    send('add', wait === null ? 'info' : 'ok', 20 * i + (wait ?? 1));
+    send('process/resume', 'invoke', 20 * i + 10);
+  }
+  expect(meter.results().counts?.failover).toBe(expected);
 });
 
 test('mixed faults overlap on three and five nodes, although the default is three', () => {
   const cell = cellOf('nats');
-  const specs = seedsOf(cell, 'mixed faults').map((seed) => cell.draw!(seed).spec);
+  const specs = seedsOf(cell, 'partitions').map((seed) => cell.draw!(seed).spec);
   expect(new Set(specs.map(({ nodes }) => nodes))).toEqual(new Set([3, 5]));
   expect(specs.map(({ nemeses }) => nemeses.map(({ name }) => name))).toContainEqual(
     expect.arrayContaining(['partition', 'kill', 'pause']),
   );
-  expect(cell.kinds!.has('membership')).toBe(false);
+  expect(cell.focuses!.has('membership')).toBe(false);
 });
 
 test('a longer probe follows if the first sees no failover, and its result scales the runs', async () => {
   const cell = cellOf('etcd');
-  const [seed] = seedsOf(cell, 'mixed faults');
+  const [seed] = seedsOf(cell, 'partitions');
   const before = cell.draw!(seed!).spec;
   const limits: number[] = [];
   for (let i = 0; i < 2; i++)
@@ -55,7 +95,7 @@ test('a longer probe follows if the first sees no failover, and its result scale
       limits.push(timeLimit) === 1 ? {} : { failover: 9.95e9 },
     );
   const after = cell.draw!(seed!).spec;
-  expect(limits).toEqual([4e9, 12e9]);
+  expect(limits).toEqual([8e9, 22e9]);
   expect(after.failover).toBe(10e9);
   expect(after.timeLimit).toBeGreaterThan(8 * before.timeLimit);
 });
@@ -64,13 +104,13 @@ test.runIf(TRACING.isMet() && program('etcd').isMet())(
   "the measured failover time follows etcd's election timeout, and a run with churn replays",
   async () => {
     const run = async (spec: object) => (await runSpec(resolveSpec(spec as never, registry))).outcome;
-    const [fast, slow] = [300, 1_500].map((ms) =>
-      cellOf('etcd', { settings: `election-timeout=${ms};heartbeat-interval=50` }),
+    const [fast, slow] = [200, 700].map((ms) =>
+      cellOf('etcd', { settings: `election-timeout=${ms};heartbeat-interval=40` }),
     );
     for (const cell of [fast!, slow!]) await cell.failover!.measure(async (spec) => (await run(spec)).counts);
-    expect(fast!.failover!.measured).toBeLessThan(1.2e9);
-    expect(slow!.failover!.measured).toBeGreaterThanOrEqual(1.4e9);
-    const spec = { ...fast!.draw!(seedsOf(fast!, 'churn by delays')[0]!).spec, nodes: 3, timeLimit: 3e9 };
+    expect(fast!.failover!.measured).toBeLessThan(0.7e9);
+    expect(slow!.failover!.measured).toBeGreaterThanOrEqual(0.7e9);
+    const spec = { ...fast!.draw!(seedsOf(fast!, 'churn')[0]!).spec, nodes: 3, timeLimit: 3e9 };
     const first = await run(spec);
     expect(first.valid).toBe(true);
     expect((await run(spec)).fingerprint).toBe(first.fingerprint);
@@ -89,8 +129,10 @@ test('the faults before a repeated crash are left out for a while', () => {
   const cell = cellOf('etcd');
   const drawn = (avoided?: typeof crashes.faults) =>
     JSON.stringify(
-      ['mixed faults', 'churn by crashes'].flatMap((kind) =>
-        seedsOf(cell, kind).map((seed) => cell.draw!(seed, avoided).spec.nemeses),
+      ['partitions', 'churn'].flatMap((kind) =>
+        seedsOf(cell, kind).map(
+          (seed) => cell.draw!(seed, avoided && { avoided, met: new Set() }).spec.nemeses,
+        ),
       ),
     );
   expect(drawn()).toMatch(/"kill"/);

@@ -8,38 +8,38 @@ import { registry } from '../../../src/run/registry.ts';
 
 const resolved = resolveSpec({ system: 'abd', seed: 1 }, registry);
 
-/** A cell of a general campaign. Consecutive seeds have the kinds that the letters of `turns` name. */
+/** A cell of a general campaign. Consecutive seeds have the focuses that the letters of `turns` name. */
 function cellWith(turns: string, fields: Partial<Cell> = {}): Cell {
-  const shareOf = (kind: string) => [...turns].filter((other) => other === kind).length / turns.length;
+  const shareOf = (focus: string) => [...turns].filter((other) => other === focus).length / turns.length;
   return {
     resolved,
     seeds: endless(0),
-    draw: () => resolved,
-    kinds: new Map([...turns].map((kind) => [kind, shareOf(kind)])),
-    kindOf: (seed) => turns[Number(seed) % turns.length]!,
+    draw: () => resolved as never,
+    focuses: new Map([...turns].map((focus) => [focus, { group: 'other', weight: shareOf(focus) }])),
+    focusOf: (seed) => turns[Number(seed) % turns.length]!,
     ...fields,
   };
 }
 
 interface Result {
-  readonly events?: number;
+  readonly took?: number;
   readonly isRepeat?: boolean;
 }
 
-function finish(scheduler: Scheduler, chunk: Chunk, { events = 100, isRepeat = false }: Result = {}): void {
+function finish(scheduler: Scheduler, chunk: Chunk, { took = 100, isRepeat = false }: Result = {}): void {
   for (const seed of chunk.seeds) {
-    const line = { cell: chunk.cell, seed, valid: !isRepeat, operations: 0, faults: 0, events, nanos: 0 };
-    scheduler.record(line, 1, isRepeat);
+    const line = { cell: chunk.cell, seed, valid: !isRepeat, operations: 0, faults: 0, events: 0, nanos: 0 };
+    scheduler.record(line, took, isRepeat);
   }
   scheduler.release(chunk);
 }
 
-/** Makes runs one at a time. Returns their pairs, each as the name of the cell followed by the kind. */
+/** Makes runs one at a time. Returns their pairs, each as the name of the cell followed by the focus. */
 function pairsOf(cells: Record<string, Cell>, runs: number, resultOf: (pair: string) => Result = () => ({})) {
   const scheduler = new Scheduler(new Map(Object.entries(cells)));
   return Array.from({ length: runs }, () => {
     const chunk = scheduler.next(1, 1)!;
-    const pair = chunk.cell + (cells[chunk.cell]!.kindOf?.(chunk.seeds[0]!) ?? '');
+    const pair = chunk.cell + (cells[chunk.cell]!.focusOf?.(chunk.seeds[0]!) ?? '');
     finish(scheduler, chunk, resultOf(pair));
     return pair;
   });
@@ -49,38 +49,38 @@ function pairsOf(cells: Record<string, Cell>, runs: number, resultOf: (pair: str
 const tens = (pairs: readonly string[], ...names: string[]) =>
   names.map((name) => Math.round(pairs.filter((pair) => pair === name).length / 10));
 
-test('each pair gets events in proportion to the weights of its cell and its kind', () => {
+test('each pair gets time in proportion to the weights of its cell and its focus', () => {
   const cells = { A: cellWith('xxy', { weight: 2 }), B: cellWith('xxy') };
   expect(tens(pairsOf(cells, 450), 'Ax', 'Ay', 'Bx', 'By')).toEqual([20, 10, 10, 5]);
-  const costly = pairsOf(cells, 300, (pair) => ({ events: pair === 'Ax' ? 400 : 100 }));
+  const costly = pairsOf(cells, 300, (pair) => ({ took: pair === 'Ax' ? 400 : 100 }));
   expect(tens(costly, 'Ax', 'Ay', 'Bx', 'By')).toEqual([5, 10, 10, 5]);
 });
 
-test('the first runs cover every cell and every kind, although they cannot cover every pair', () => {
-  const cells = Object.fromEntries([...'ABCD'].map((name, i) => [name, cellWith('wxyz', { weight: 1 + i })]));
+test('the first runs cover every cell and every focus, although they cannot cover every pair', () => {
+  const cells = Object.fromEntries([...'ABCD'].map((name, i) => [name, cellWith('wxyz', { weight: 2 + i })]));
   expect(new Set(pairsOf(cells, 4).join('')).size).toBe(8);
 });
 
-test('a kind that was costly in one cell waits in the other cells too', () => {
+test('a focus that was costly in one cell waits in the other cells too', () => {
   const cells = { A: cellWith('xyz'), B: cellWith('xyz'), C: cellWith('xyz') };
-  const pairs = pairsOf(cells, 5, (pair) => ({ events: pair.endsWith('x') ? 1_000 : 100 }));
+  const pairs = pairsOf(cells, 5, (pair) => ({ took: pair.endsWith('x') ? 1_000 : 100 }));
   expect(pairs.filter((pair) => pair.endsWith('x'))).toEqual(['Ax']);
 });
 
-test('a pair that only repeats findings gets a quarter of its share, and other pairs keep theirs', () => {
-  const cells = { A: cellWith('xy'), B: cellWith('xy') };
-  const pairs = pairsOf(cells, 390, (pair) => ({ isRepeat: pair === 'Ax' }));
-  expect(tens(pairs, 'Ax', 'Ay', 'Bx', 'By')).toEqual([3, 12, 12, 12]);
+test('a test of a campaign file that only repeats findings gets a quarter of its share', () => {
+  const cell = { resolved, seeds: endless(1) };
+  const pairs = pairsOf({ A: cell, B: cell }, 100, (pair) => ({ isRepeat: pair === 'A' }));
+  expect(tens(pairs, 'A', 'B')).toEqual([2, 8]);
 });
 
-test('a pair whose runs crash without events does not starve the others', () => {
-  const pairs = pairsOf({ A: cellWith('xy') }, 100, (pair) => ({ events: pair === 'Ax' ? 0 : 100 }));
+test('a pair whose runs crash without a time does not starve the others', () => {
+  const pairs = pairsOf({ A: cellWith('xy') }, 100, (pair) => ({ took: pair === 'Ax' ? 0 : 100 }));
   expect(tens(pairs, 'Ax', 'Ay')).toEqual([5, 5]);
 });
 
 test('the tests of a campaign file get equal numbers of runs, whatever a run costs', () => {
   const cell = { resolved, seeds: endless(1) };
-  const pairs = pairsOf({ A: cell, B: cell }, 100, (pair) => ({ events: pair === 'A' ? 1_000 : 1 }));
+  const pairs = pairsOf({ A: cell, B: cell }, 100, (pair) => ({ took: pair === 'A' ? 1_000 : 1 }));
   expect(tens(pairs, 'A', 'B')).toEqual([5, 5]);
 });
 

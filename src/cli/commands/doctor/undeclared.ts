@@ -12,8 +12,8 @@ import {
   isCluster,
   isWeaklyConsistent,
   type Subject,
+  showsLosses,
 } from '../../../run/campaign/general/cluster.ts';
-import { showsLosses } from '../../../run/campaign/general/kinds.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 
 /** A declaration that a server module lacks, and what the general campaign would test with it. */

@@ -1,4 +1,3 @@
-import type { FaultKind } from '../../faults/fault.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { Seed } from '../../world/random.ts';
 import type { ResolvedSpec } from '../resolve.ts';
@@ -19,12 +18,13 @@ export interface Cell {
   /** The test. Its seed is replaced by each of `seeds` in turn. */
   readonly resolved: ResolvedSpec;
   readonly seeds: SeedPlan;
-  /** In a general campaign, generates a random test for each seed. `resolved` then only names the cell. The test omits `avoided` faults where it can. */
-  readonly draw?: ((seed: Seed, avoided?: ReadonlySet<FaultKind>) => ResolvedSpec) | undefined;
-  /** In a general campaign, the kinds of run, each with its share of the cell's work. */
-  readonly kinds?: ReadonlyMap<string, number> | undefined;
-  /** Names the kind of the run that a seed generates. */
-  readonly kindOf?: ((seed: Seed) => string) | undefined;
+  /** In a general campaign, generates a random test for each seed. `resolved` then only names the cell. */
+  readonly draw?: ((seed: Seed, guidance?: Guidance) => DrawnTest) | undefined;
+  /** In a general campaign, the families of faults on which a run can focus. */
+  readonly focuses?: ReadonlyMap<string, Share> | undefined;
+  readonly focusOf?: ((seed: Seed) => string) | undefined;
+  /** The pairs of families that can share a run, such as `churn + kills`. */
+  readonly pairs?: readonly string[] | undefined;
   /** In a general campaign, the failover time by which the tests of clusters are scaled. */
   readonly failover?: Failover | undefined;
   /** The cell's relative share of the campaign's work. Default: 1. */
@@ -34,6 +34,33 @@ export interface Cell {
   /** Stops the cell after this many violations. Default: no limit. */
   readonly cellFailures?: number | undefined;
 }
+
+/** Each group of focuses has a fixed share of a campaign's time. */
+export type Group = 'replication' | 'native' | 'other';
+
+/** A focus's relative share of its group's time. */
+export interface Share {
+  readonly group: Group;
+  readonly weight: number;
+}
+
+/** The lessons of earlier runs for the next draw. Without them, a draw depends only on its seed and the failover time. */
+export interface Guidance {
+  /** The pairs of families that have shared a run. */
+  readonly met: ReadonlySet<string>;
+  /** The kinds of fault to leave out. */
+  readonly avoided: ReadonlySet<string>;
+}
+
+/** The choices behind a run of a general campaign. Plain JSON data. */
+export interface RunParts {
+  readonly focus: string;
+  readonly group: Group;
+  /** The families that have nemeses in the run. */
+  readonly families: readonly string[];
+}
+
+export type DrawnTest = ResolvedSpec & { readonly parts: RunParts };
 
 /** The failover time of a system. Tests that are drawn before it has been measured use an estimate. */
 export interface Failover {

@@ -1,4 +1,6 @@
 import { claimsConvergence, claimsSessions } from '../../../../workloads/guarantees/checkers-for.ts';
+import type { Traits } from '../../../../workloads/operations/operation.ts';
+import { traitsOf } from '../../../../workloads/operations/traits.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import { deploy } from '../../../core/world/deploy.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
@@ -7,11 +9,20 @@ import type { ProcessDeployment } from '../../../core/world/process-deployment.t
 /** The fewest nodes that keep a majority if one fails. */
 export const SMALLEST_CLUSTER = 3;
 
+/** The smallest cluster in which a minority has more than one node. */
+const LARGE_CLUSTER = 5;
+
+/** The most nodes that a campaign uses. */
+export function largeSizeOf({ nodes }: ProcessDeployment): number {
+  if (!isCluster(nodes.max)) return nodes.min;
+  return Math.max(nodes.default, nodes.max >= LARGE_CLUSTER ? LARGE_CLUSTER : SMALLEST_CLUSTER);
+}
+
 export function isCluster(nodes: number): boolean {
   return nodes >= SMALLEST_CLUSTER;
 }
 
-/** The facts about a cell's system that decide which kinds of run suit it. */
+/** The facts about a cell's system that decide which families of faults suit it. */
 export interface Subject {
   readonly cell: SystemTest;
   readonly deployment: ProcessDeployment;
@@ -34,6 +45,29 @@ export function isWeaklyConsistent({ workloadOptions }: SystemTest): boolean {
 /** A strongly consistent system usually has a leader, even if its module does not say which node that is. */
 export function mayHaveLeader({ cell, deployment }: Subject): boolean {
   return deployment.leads !== undefined || !isWeaklyConsistent(cell);
+}
+
+/** Whether both sides of a partition may accept writes. */
+export function mayAcceptConflicts({ cell, deployment }: Subject): boolean {
+  return deployment.leads === undefined || isWeaklyConsistent(cell);
+}
+
+/** The workload's name or, for a user's workload, the built-in workload that it is like. */
+export function builtInWorkloadOf({ workload }: SystemTest): string {
+  return workload.like ?? workload.name;
+}
+
+export function isTransactional({ cell }: Subject): boolean {
+  return operationsOf(cell).some(({ isTransaction }) => isTransaction);
+}
+
+/** Whether the workload notices most lost writes. */
+export function showsLosses({ cell }: Subject): boolean {
+  return !operationsOf(cell).some(({ hidesLosses }) => hidesLosses);
+}
+
+function operationsOf(cell: SystemTest): Traits[] {
+  return cell.workloadOptions.functions.map((f) => traitsOf(builtInWorkloadOf(cell), f));
 }
 
 /** The factor by which a server's faults must last longer than usual, from 1 to 3. A server that takes long to settle is slow. */

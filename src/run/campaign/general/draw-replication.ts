@@ -1,150 +1,117 @@
-import { churn } from '../../../../nemeses/churn/churn.ts';
-import { lag } from '../../../../nemeses/lag.ts';
+// The faults that need a cluster.
 import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
-import { logScale } from '../../../core/world/log-scale.ts';
-import { MILLISECOND, MINUTE } from '../../../core/world/nanos.ts';
+import { MINUTE } from '../../../core/world/nanos.ts';
+import { mayAcceptConflicts } from './cluster.ts';
+import { drawMembership } from './draw-membership.ts';
 import {
-  drawEach,
-  type FaultSetting,
-  ifPermitted,
-  member,
+  failovers,
+  inTurn,
   milliseconds,
   type NemesisDraw,
-} from './draw-faults.ts';
-import { drawMembership } from './draw-membership.ts';
-
-/** The ways to depose a leader that suit each other. A restart rebuilds a node's state from its log, which hides an earlier divergence. */
-const CHURN = {
-  partitions: { kinds: ['isolate'], early: 0.75 },
-  delays: { kinds: ['pause', 'hang', 'hold', 'late', 'one-way', 'bridge', 'clock', 'maintenance'], early: 0 },
-  crashes: { kinds: ['power-loss', 'vote', 'kill', 'hold'], early: 0 },
-};
+  permitted,
+  seldom,
+  time,
+  varied,
+} from './fault-setting.ts';
 
 /** One series of leaders that lasts for the whole run. */
-export function leaderChurn(style: keyof typeof CHURN): NemesisDraw {
+function series(early: number, strikes: readonly string[]): NemesisDraw {
   return (setting) => {
-    const { model, timeLimit, random, operations } = setting;
-    const isPermitted = (parameters: PlainParameters) => ifPermitted(churn, model, parameters).length > 0;
-    const slow = isPermitted({ kinds: ['isolate'] }) ? ['links', 'disks'] : ['none'];
-    const kinds = CHURN[style].kinds
-      .filter(
-        (kind) => isPermitted({ kinds: [kind], slow }) && (kind !== 'maintenance' || operations.length > 0),
-      )
-      // A clock jump lengthens the wait for a stuck cluster.
-      .filter((kind) => kind !== 'clock' || random.chance(1 / 2));
-    const pace = {
-      interval: failovers(setting, 1 / 8),
-      duration: milliseconds((2 * timeLimit) / MILLISECOND),
-    };
-    return ifPermitted(churn, model, { ...CHURN[style], kinds, slow, ...pace });
+    const { cell, model, timeLimit, random } = setting;
+    // A clock jump lengthens the wait for a stuck cluster. It may add to a jump of the family `clock skew`.
+    const mayJump = (model.clockError ?? Number.POSITIVE_INFINITY) >= 2 * MINUTE && random.chance(1 / 2);
+    const kinds = strikes.filter(
+      (kind) => (kind !== 'clock' || mayJump) && (kind !== 'maintenance' || cell.operations?.length),
+    );
+    const pace = { interval: failovers(setting, 1 / 8), duration: milliseconds(2 * timeLimit) };
+    return [['links', 'disks'], ['none']]
+      .flatMap((slow) => permitted('churn', setting, { kinds, early, slow, ...pace }))
+      .slice(0, 1);
   };
 }
 
-const partitions: NemesisDraw = (setting) =>
-  member('partition', setting, { ...pace(setting), flap: failovers(setting, 1 / 8, 1) });
+/** The ways to depose a leader that suit each other. A restart rebuilds a node's state from its log, which hides an earlier divergence. */
+export const churn: NemesisDraw = inTurn(
+  series(0.75, ['isolate']),
+  series(0, ['pause', 'hang', 'hold', 'late', 'one-way', 'bridge', 'clock', 'maintenance']),
+  series(0, ['power-loss', 'vote', 'kill', 'hold']),
+);
 
-const kills: NemesisDraw = (setting) =>
-  member('kill', setting, { duration: failovers(setting, 1 / 16, 1), interval: failovers(setting, 2, 4) });
+export const partitions: NemesisDraw = (setting) => cuts({ interval: seldom(setting) })(setting);
 
-const powerLosses: NemesisDraw = (setting) =>
-  member('disk', setting, {
-    kinds: ['lose-unsynced', 'torn-write'],
-    duration: failovers(setting, 1 / 16, 1),
-    interval: failovers(setting, 2, 4),
-  });
+/** Without a leader, both sides accept conflicting writes, and partial partitions let an update overtake its dependencies. */
+export const frequentPartitions: NemesisDraw = (setting) => {
+  const anyShape = cuts({ interval: failovers(setting, 3 / 4, 2) });
+  if (!mayAcceptConflicts(setting)) return anyShape(setting);
+  const shapes = [
+    ['bridge', 'ring'],
+    ['random-halves', 'one'],
+    ['random-halves', 'bridge', 'one-way'],
+  ];
+  return inTurn(
+    ...shapes.map((kinds) => cuts({ kinds, interval: failovers(setting, 1 / 4, 1) })),
+    anyShape,
+  )(setting);
+};
 
-const pauses: NemesisDraw = (setting) =>
-  member('pause', setting, {
-    ...pace(setting),
-    interval: failovers(setting, 2, 4),
-    targets: ['leader', 'one', 'minority'],
-  });
-
-/** Wall clocks only: a clock that runs fast ends leases early by design. */
-const clockSkew: NemesisDraw = (setting) =>
-  member('clock', setting, {
-    kinds: setting.random.chance(3 / 4) ? ['bump'] : ['bump', 'strobe'],
-    targets: ['one', 'leader', 'majority', 'all'],
-    bump: milliseconds(Math.floor(Math.min(setting.model.clockError ?? MINUTE, MINUTE) / MILLISECOND)),
-    duration: failovers(setting, 1, 2),
-    interval: failovers(setting, 1 / 4, 1),
-  });
-
-/** A random subset of the draws, each with its probability. */
-function someOf(...draws: readonly (readonly [NemesisDraw, number])[]): NemesisDraw {
+function cuts(changes: PlainParameters): NemesisDraw {
   return (setting) =>
-    drawEach(
-      draws.flatMap(([draw, probability]) => (setting.random.chance(probability) ? [draw] : [])),
-      setting,
+    varied('partition', setting, {
+      duration: failovers(setting, 1, 2.5),
+      flap: failovers(setting, 1 / 8, 1),
+      ...changes,
+    });
+}
+
+/** Routine membership changes, or changes with partitions at their steps. */
+export function memberChanges(style: 'routine' | 'splits'): NemesisDraw {
+  return (setting) =>
+    drawMembership({ ...setting, changes: setting.deployment.members!, isAimed: style === 'splits' }).flatMap(
+      ({ name, parameters }) => permitted(name, setting, parameters),
     );
 }
 
-/** Independent nemeses whose faults overlap, as in Jepsen's combined nemesis. */
-export const mixedFaults = someOf(
-  [partitions, 1],
-  [partitions, 1 / 4],
-  [kills, 1 / 2],
-  [powerLosses, 1 / 4],
-  [pauses, 1 / 2],
-  [clockSkew, 1 / 2],
-);
-
-/** A lighter mix, beside a nemesis that needs a working cluster for much of the time. */
-export const sideFaults = someOf([partitions, 1 / 2], [kills, 1 / 4], [pauses, 1 / 4]);
-
-const changes =
-  (isAimed: boolean): NemesisDraw =>
-  (setting) =>
-    drawMembership({ ...setting, changes: setting.members!, isAimed });
-
-/** Routine membership changes, during independent faults. */
-export const memberChanges: NemesisDraw = (setting) =>
-  drawEach([changes(false), setting.random.chance(1 / 4) ? leaderChurn('partitions') : mixedFaults], setting);
-
-/** Membership changes with partitions at their steps. Further partitions would undo those. */
-export const memberSplits = someOf([changes(true), 1], [kills, 1 / 4]);
-
-/** Partial partitions let an update overtake the updates that it depends on. */
-const frequentPartitions: NemesisDraw = (setting) =>
-  member('partition', setting, {
-    ...pace(setting),
-    kinds: setting.random.pick([
-      ['random-halves', 'one'],
-      ['bridge', 'ring'],
-      ['random-halves', 'bridge', 'one-way'],
-    ]),
-    interval: failovers(setting, 1 / 4, 1),
-  });
-
-/** Partitions for most of the run, so that both sides accept conflicting writes, usually with skewed clocks. A restart tests that a node restores its versions. */
-export const splitWrites = someOf([frequentPartitions, 1], [clockSkew, 3 / 4], [kills, 1 / 2]);
+/** A node falls behind, and then catches up. */
+export function lag(catchUp: 'interrupted' | 'uninterrupted'): NemesisDraw {
+  return (setting) => {
+    const crashes = ['kill-leader', 'kill-node', 'rotate'];
+    const all = setting.cell.operations?.length ? [...crashes, 'maintenance'] : crashes;
+    const choices = catchUp === 'interrupted' ? [all, crashes] : [['none']];
+    const pace = { duration: time(setting, 'recovery'), interval: time(setting, 'pause') };
+    return [...choices.map((interruptions) => ({ interruptions })), { interruptions: ['none'], restart: 0 }]
+      .flatMap((choice) =>
+        permitted('lag', setting, { kinds: ['partition', 'pause', 'kill'], ...choice, ...pace }),
+      )
+      .slice(0, 1);
+  };
+}
 
 /** Nodes crash for good, after 20% to 60% of the run. */
 export const lostMinority: NemesisDraw = (setting) =>
-  member('kill', setting, {
+  permitted('kill', setting, {
     restart: false,
     targets: ['leader', 'minority'],
-    interval: milliseconds((0.4 * setting.timeLimit) / MILLISECOND),
+    interval: milliseconds(0.4 * setting.timeLimit),
     duration: '0ms',
   });
 
 /** A node misses some changes, and returns only after tombstones, sessions and buffers for it may have expired. */
-export const longAbsence: NemesisDraw = (setting) =>
-  ifPermitted(lag, setting.model, {
-    kinds: [setting.random.pick(['partition', 'partition', 'partition', 'kill'])],
-    behind: 100,
-    idle: milliseconds(setting.idle / MILLISECOND),
-    restart: 0,
-    interruptions: ['none', 'kill-leader'],
-    duration: milliseconds(setting.timeLimit / 6 / MILLISECOND),
-    interval: milliseconds(setting.timeLimit / 4 / MILLISECOND),
-  });
+export const longAbsence: NemesisDraw = inTurn(
+  absence('partition', ['none']),
+  absence('partition', ['none', 'kill-leader']),
+  absence('partition', ['kill-leader']),
+  absence('kill', ['none', 'kill-leader']),
+);
 
-function pace(setting: FaultSetting): PlainParameters {
-  return { duration: failovers(setting, 1, 2.5), interval: failovers(setting, 3 / 4, 2) };
-}
-
-/** Draws a time between two multiples of the failover time. */
-function failovers({ random, failover }: FaultSetting, from: number, to = from): string {
-  return milliseconds(logScale(random, from * failover, to * failover) / MILLISECOND);
+function absence(kind: string, interruptions: readonly string[]): NemesisDraw {
+  return (setting) =>
+    permitted('lag', setting, {
+      kinds: [kind],
+      behind: 100,
+      idle: milliseconds(setting.idle),
+      restart: 0,
+      interruptions,
+      duration: milliseconds(setting.timeLimit / 6),
+      interval: milliseconds(setting.timeLimit / 4),
+    });
 }

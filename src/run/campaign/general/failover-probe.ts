@@ -10,11 +10,14 @@ import { drawParameters } from './draw-parameters.ts';
 
 const SEED = 'failover';
 
-/** How long successive probes wait for a new leader, in seconds. A slow server gets only the last. */
-const WAITS = [4, 12, 40];
+/** How long successive probes pause a node, in seconds. A slow server gets only the last. */
+const PAUSES = [2, 6, 20];
+
+/** The number of leaders that a probe pauses, on average. */
+const SAMPLES = 3;
 
 /** Operations in each probe. They also determine how often it looks for a new leader. */
-const OPERATIONS = 50;
+const OPERATIONS = 48;
 
 /** Shorter faults would hardly outlast a restart or a TCP retransmission. */
 const MIN_FAILOVER: Nanos = 400 * MILLISECOND;
@@ -22,7 +25,7 @@ const MIN_FAILOVER: Nanos = 400 * MILLISECOND;
 /** Results are rounded up to a multiple of this. */
 const RESOLUTION: Nanos = 100 * MILLISECOND;
 
-/** Measures the failover time of one variant of a system, in a short run that pauses its leader. That run has a fixed seed. */
+/** Measures the failover time of one variant of a system, in a run that pauses successive leaders. That run has a fixed seed. */
 export class FailoverProbe implements Failover {
   measured: Nanos | undefined;
   private readonly subject: Subject;
@@ -37,9 +40,13 @@ export class FailoverProbe implements Failover {
     this.given = given;
   }
 
+  get estimate(): Nanos {
+    return Math.round(slownessOf(this.subject.deployment) * SECOND);
+  }
+
   /** The measured time, or else an estimate. */
   get time(): Nanos {
-    return this.measured ?? Math.round(slownessOf(this.subject.deployment) * SECOND);
+    return this.measured ?? this.estimate;
   }
 
   measure(perform: Parameters<Failover['measure']>[0]): Promise<void> {
@@ -49,14 +56,17 @@ export class FailoverProbe implements Failover {
   private async probe(perform: Parameters<Failover['measure']>[0]): Promise<void> {
     const { deployment } = this.subject;
     if (!mayHaveLeader(this.subject)) return;
-    for (const seconds of slownessOf(deployment) > 1 ? WAITS.slice(-1) : WAITS) {
+    const isBlind = deployment.leads === undefined;
+    // The longest pause is too expensive to try on every node.
+    const pauses = isBlind ? PAUSES.slice(0, -1) : PAUSES;
+    for (const seconds of slownessOf(deployment) > 1 ? pauses.slice(-1) : pauses) {
       const spec = this.specFor(seconds);
       const result = spec && (await perform(spec));
       if (result === undefined) return;
       if (result.failover === undefined) continue;
-      // Without `leads`, a short time may only mean that the probe has missed the leader.
-      const least = deployment.leads === undefined ? this.time : MIN_FAILOVER;
-      this.measured = Math.max(least, Math.ceil(result.failover / RESOLUTION) * RESOLUTION);
+      // Without `leads`, a short wait may be only the time between two writes.
+      if (isBlind && result.failover < Math.max(this.estimate, (seconds * SECOND) / 3)) return;
+      this.measured = Math.max(MIN_FAILOVER, Math.ceil(result.failover / RESOLUTION) * RESOLUTION);
       return;
     }
   }
@@ -66,20 +76,21 @@ export class FailoverProbe implements Failover {
     const { cell, deployment } = this.subject;
     const { system, workload, settle } = cell.spec;
     const nodes = Math.max(SMALLEST_CLUSTER, deployment.nodes.min);
-    // Without `leads`, the nemesis must try several nodes.
-    const isBlind = deployment.leads === undefined;
-    const timeLimit = isBlind ? Math.max(12, seconds) : seconds;
-    const duration = `${isBlind ? timeLimit / 4 : 2 * timeLimit}s`;
+    const [target, pauses] = deployment.leads === undefined ? ['each', nodes + 1] : ['leader', SAMPLES];
+    const timeLimit = Math.ceil(1.2 * pauses * seconds);
     const input = {
       system,
       workload,
       systemParameters: drawParameters(cell, { given: this.given, keepsDefaults: false }, randomOf(SEED)),
       nemeses: [
-        { name: 'pause', parameters: { targets: ['leader'], interval: `${100 * seconds}ms`, duration } },
+        {
+          name: 'pause',
+          parameters: { targets: [target], interval: `${200 * seconds}ms`, duration: `${seconds}s` },
+        },
       ],
       nodes,
       concurrency: 4 * nodes,
-      rate: Math.ceil(OPERATIONS / timeLimit),
+      rate: Math.ceil((OPERATIONS * pauses) / SAMPLES / timeLimit),
       timeLimit: timeLimit * SECOND,
       timeout: Math.min(cell.spec.timeout, this.time),
       settle: isWeaklyConsistent(cell) || deployment.defaults?.settle !== undefined ? settle : 0,

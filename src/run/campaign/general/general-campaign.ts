@@ -11,7 +11,7 @@ import { own } from '../../../core/world/own.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { worldsOf } from '../../../core/world/system.ts';
 import { deployed, isCluster } from './cluster.ts';
-import { drawnRuns } from './draw-run.ts';
+import { drawnCell } from './drawn-cell.ts';
 import { FailoverProbe } from './failover-probe.ts';
 
 /** The first variant is the most productive, such as the strictest isolation level. It gets this many times the work of another. */
@@ -67,7 +67,7 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
         const [subject, given] = [deployed(resolved), Object.keys(systemParameters)];
         const probe = probes.get(variant) ?? new FailoverProbe(subject, registry, given);
         if (isCluster(subject.deployment.nodes.max)) probes.set(variant, probe);
-        const runs = drawnRuns(subject, registry, given, probe);
+        const runs = drawnCell({ ...subject, registry, given, probe });
         cells.set(cellId({ resolved }), { resolved, seeds, weight, ...runs });
         served.add(workload);
       } catch (error) {

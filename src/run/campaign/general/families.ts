@@ -1,0 +1,219 @@
+import type { Group } from '../../../core/spec/campaign/campaign.ts';
+import { COMPARE } from '../../../core/world/server-api.ts';
+import { isPath } from '../../user-files/user-module.ts';
+import {
+  builtInWorkloadOf,
+  isWeaklyConsistent,
+  mayAcceptConflicts,
+  mayHaveLeader,
+  type Subject,
+  showsLosses,
+} from './cluster.ts';
+import * as local from './draw-faults.ts';
+import { type LoadShape, MAX_SECONDS } from './draw-load.ts';
+import * as replicated from './draw-replication.ts';
+import { inTurn, type NemesisDraw } from './fault-setting.ts';
+
+/** A family of faults. It can be the focus of a run, or join a run that has another focus. */
+export interface Family {
+  readonly name: string;
+  /** Whether the module and the workload permit it. The system's model is checked for each nemesis. Default: always. */
+  readonly applies?: (subject: Subject) => boolean;
+  readonly needsCluster?: true;
+  /** Whether it must not share a run with another family. It suffices that either family says so. */
+  readonly excludes?: (other: string) => boolean;
+  /** The counter of `FaultCounts` that is zero if it had no effect. */
+  readonly counter?: string;
+  readonly focus?: Focus;
+  readonly joins?: readonly [probability: number, draw: NemesisDraw];
+}
+
+/** The runs that concentrate on one family. */
+export interface Focus extends LoadShape {
+  /** Default: `other`. */
+  readonly group?: Group;
+  /** Its share of its group's time. */
+  readonly weight: number | ((subject: Subject) => number);
+  /** Absent if it has no faults of its own. Its threads then always stall, because it can find only races. */
+  readonly draw?: NemesisDraw;
+  /** The probabilities of the families that must join more often than usual. */
+  readonly favours?: Readonly<Record<string, number>>;
+  /** The share of its clusters that have five nodes. */
+  readonly largeShare?: number;
+  /** The range of the time for which the clients are idle, in addition to the duration. */
+  readonly idleSeconds?: readonly [min: number, max: number];
+  readonly beyondModel?: true;
+}
+
+/** The focus whose seeds each stand for a batch of native runs. Its draw applies only if the servers cannot run natively. */
+export const NATIVE = 'native';
+
+const BURSTS = { seconds: 14, operations: [800, 1_600] } as const;
+
+/** An episode at a site takes seconds, and some crashes do harm only if the server has been idle. Most rare sites are in maintenance. */
+const AT_SITES = { seconds: MAX_SECONDS, operations: [200, 1_600], favours: { maintenance: 7 / 8 } } as const;
+
+/** A run without faults has the most concurrency. A power loss shows what it has left unsynced. */
+const QUIET = { ...BURSTS, seconds: 8, favours: { 'power losses': 1 / 2, maintenance: 2 / 3 } } as const;
+
+/** These runs cost mainly their operations, and need only a few for each fault. */
+const SPARSE = { group: 'replication', seconds: 180, failovers: 10, operations: [80, 160] } as const;
+
+export const FAMILIES: readonly Family[] = [
+  {
+    name: 'churn',
+    needsCluster: true,
+    applies: mayHaveLeader,
+    // The nemesis requests most operations itself.
+    focus: {
+      ...SPARSE,
+      weight: 10,
+      draw: replicated.churn,
+      failovers: 20,
+      operations: [10, 20],
+      clientFactor: 1.5,
+    },
+    joins: [1 / 8, replicated.churn],
+  },
+  {
+    name: 'partitions',
+    needsCluster: true,
+    counter: 'partitions',
+    focus: {
+      ...SPARSE,
+      weight: (subject) => (mayAcceptConflicts(subject) ? 8 : 3),
+      draw: replicated.frequentPartitions,
+      favours: { kills: 1 / 2, 'clock skew': 2 / 3 },
+      largeShare: 1 / 3,
+    },
+    joins: [1 / 4, replicated.partitions],
+  },
+  {
+    // Reconfiguration is usually the least tested part of a protocol. Three nodes can spare only one.
+    name: 'membership',
+    needsCluster: true,
+    applies: ({ cell }) => cell.memberRules !== undefined && builtInWorkloadOf(cell) !== COMPARE,
+    counter: 'membershipChanges',
+    focus: {
+      ...SPARSE,
+      weight: 8,
+      draw: inTurn(replicated.memberChanges('splits'), replicated.memberChanges('routine')),
+      favours: { maintenance: 1 / 2 },
+      failovers: 20,
+      operations: [40, 160],
+      largeShare: 2 / 3,
+    },
+    joins: [1 / 4, replicated.memberChanges('routine')],
+  },
+  {
+    // Only a node that has fallen behind reaches the code for catching up.
+    name: 'lag',
+    needsCluster: true,
+    focus: {
+      ...BURSTS,
+      group: 'replication',
+      weight: 4,
+      draw: inTurn(
+        replicated.lag('interrupted'),
+        replicated.lag('interrupted'),
+        replicated.lag('uninterrupted'),
+      ),
+      favours: { sites: 1 / 3, maintenance: 1 / 2 },
+    },
+    joins: [1 / 8, replicated.lag('uninterrupted')],
+  },
+  {
+    // This is the only family that kills for good. A minority of the nodes could be a majority of the remaining members.
+    name: 'lost minority',
+    needsCluster: true,
+    applies: ({ cell }) =>
+      cell.spec.model.nodes === 'crash-stop' ||
+      cell.liveness.some(({ property }) => property === 'majority-progress'),
+    excludes: (other) => other === 'membership',
+    counter: 'kills',
+    focus: { ...SPARSE, weight: 2, draw: replicated.lostMinority, largeShare: 1 / 3 },
+    joins: [1 / 16, replicated.lostMinority],
+  },
+  {
+    // Idle minutes are expensive with heartbeats, and more so with other faults. Expiry matters most without a leader.
+    name: 'long absence',
+    needsCluster: true,
+    excludes: () => true,
+    focus: {
+      ...SPARSE,
+      weight: ({ cell }) => (isWeaklyConsistent(cell) ? 4 : 1 / 4),
+      draw: replicated.longAbsence,
+      failovers: 8,
+      operations: [400, 600],
+      largeShare: 0,
+      idleSeconds: [70, 280],
+    },
+  },
+  {
+    name: 'sites',
+    focus: { ...AT_SITES, weight: 3, draw: local.trials('pause') },
+    joins: [1 / 8, local.trials('long')],
+  },
+  {
+    name: 'power losses',
+    counter: 'powerLosses',
+    focus: {
+      ...AT_SITES,
+      weight: (subject) => (showsLosses(subject) ? 3 : 1 / 2),
+      draw: inTurn(local.outages, local.trials('pause', ['power-loss'])),
+    },
+    joins: [1 / 6, local.powerLosses],
+  },
+  {
+    name: 'kills',
+    counter: 'kills',
+    focus: { ...BURSTS, weight: 1 / 2, draw: local.frequentKills },
+    joins: [1 / 4, local.kills],
+  },
+  {
+    // A later write to a lost page would repair it, so a whole retry must fit between two bursts.
+    name: 'disk errors',
+    counter: 'diskFaults',
+    focus: { weight: 1, draw: local.retries, seconds: MAX_SECONDS, operations: [270, 540], burstPeriod: 4 },
+    joins: [1 / 4, local.diskErrors],
+  },
+  {
+    name: 'slow disks',
+    counter: 'diskFaults',
+    focus: { ...AT_SITES, weight: 1, draw: local.hangs },
+    joins: [1 / 8, local.slowDisks],
+  },
+  {
+    // The intact majority must have every write, so no other fault may hold a node back. A server repairs corrupt data from its log,
+    // unless a graceful restart has replaced the log by a snapshot.
+    name: 'corruption',
+    needsCluster: true,
+    applies: (subject) => subject.cell.system.checksummedFiles !== undefined && showsLosses(subject),
+    excludes: (other) => !['maintenance', 'restarts', 'clock skew', 'lost responses'].includes(other),
+    counter: 'diskFaults',
+    focus: {
+      ...BURSTS,
+      weight: 2,
+      draw: local.corruption,
+      favours: { restarts: 1, maintenance: 2 / 3 },
+      beyondModel: true,
+    },
+  },
+  { name: 'maintenance', joins: [1 / 3, local.maintenance] },
+  { name: 'restarts', joins: [1 / 6, local.restarts] },
+  { name: 'pauses', counter: 'pauses', joins: [1 / 6, local.pauses] },
+  { name: 'clock skew', counter: 'clockFaults', joins: [1 / 6, local.clockSkew] },
+  { name: 'link faults', joins: [1 / 4, local.linkFaults] },
+  {
+    // The built-in clients never repeat a request.
+    name: 'lost responses',
+    applies: ({ cell }) => isPath(cell.spec.system) && builtInWorkloadOf(cell) !== COMPARE,
+    joins: [1 / 4, local.lostResponses],
+  },
+  { name: 'load', focus: { ...QUIET, weight: 3 } },
+  {
+    name: NATIVE,
+    applies: ({ cell }) => cell.spec.workload === COMPARE,
+    focus: { ...QUIET, group: 'native', weight: 3 },
+  },
+];
