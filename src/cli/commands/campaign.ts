@@ -403,7 +403,7 @@ function printJson(
         ...(stoppedSeeds.length > 0 && { stoppedSeeds }),
         sites: sites.coverageOf(cell.resolved.spec),
         ...(cell.focuses?.has(NATIVE) && { native: tally.native.of(id) }),
-        ...(cell.draw && drawFields(tally.draws, planned.cells)),
+        ...(cell.draw && drawFields(tally, planned.cells)),
         api: apiCoverageOf(tally, cell.resolved.spec.system),
         spec,
       }),

@@ -1,11 +1,21 @@
 import type { Cell } from '../../core/spec/campaign/campaign.ts';
 import { counted } from '../../core/text/counts.ts';
-import type { DrawTally } from '../../run/campaign/general/draw-tally.ts';
+import { printable } from '../../core/text/in-quotes.ts';
+import type { Tally } from '../../run/campaign/tally.ts';
 
 const MAX_PAIRS = 12;
+const MAX_AVOIDED = 8;
+
+interface Avoided {
+  readonly name: string;
+  readonly avoidedIn: number;
+  readonly usedIn: number;
+  readonly findings: readonly string[];
+}
 
 /** Says how a general campaign has spent its time, and what it has left out. */
-export function drawLines(draws: DrawTally, cells: readonly Cell[]): string[] {
+export function drawLines(tally: Tally, cells: readonly Cell[]): string[] {
+  const { draws } = tally;
   if (draws.time.runs === 0) return [];
   const { runs, replication, native, repeats } = draws.time;
   const shares = Object.entries({
@@ -23,10 +33,35 @@ export function drawLines(draws: DrawTally, cells: readonly Cell[]): string[] {
   return [
     ...(shares.length > 0 ? [`time of the runs: ${shares.join(', ')}`] : []),
     `families of faults: ${possible - neverMet.length} of ${counted(possible, 'pair')} met${missing}`,
+    ...avoidedLines(avoidedIn(tally)),
   ];
 }
 
 /** The fields of `--json` for a general campaign. They describe the whole campaign. */
-export function drawFields(draws: DrawTally, cells: readonly Cell[]): object {
-  return { time: draws.time, pairs: draws.pairsIn(cells) };
+export function drawFields(tally: Tally, cells: readonly Cell[]): Record<string, unknown> {
+  return { time: tally.draws.time, pairs: tally.draws.pairsIn(cells), avoided: avoidedIn(tally) };
+}
+
+/** The most often avoided ingredient comes first. */
+function avoidedIn({ draws, findings }: Tally): Avoided[] {
+  return [...draws.avoided]
+    .map(([name, { runs, causes }]) => ({
+      name,
+      avoidedIn: runs,
+      usedIn: draws.used.get(name) ?? 0,
+      findings: [...new Set([...causes].map((id) => findings.of(id)?.id ?? id))],
+    }))
+    .sort((a, b) => b.avoidedIn - a.avoidedIn);
+}
+
+function avoidedLines(all: readonly Avoided[]): string[] {
+  if (all.length === 0) return [];
+  const lines = all
+    .slice(0, MAX_AVOIDED)
+    .map(
+      ({ name, avoidedIn, usedIn, findings }) =>
+        `- ${printable(name)}: left out of ${counted(avoidedIn, 'run')}, used in ${usedIn} (${findings.join(', ')})`,
+    );
+  const more = all.length > lines.length ? [`and ${all.length - lines.length} more; --json lists all`] : [];
+  return ['avoided because of repeated or known findings, and so tested less:', ...lines, ...more];
 }

@@ -60,7 +60,7 @@ export function campaignReport(
     [
       ...failoverLines(result),
       ...coverageLines(result.tally),
-      ...drawLines(result.tally.draws, result.campaign.cells),
+      ...drawLines(result.tally, result.campaign.cells),
     ]
       .map((line) => wrap(line, style.width))
       .join('\n'),

@@ -15,7 +15,6 @@ import type { Finding, Reduction } from './findings/findings.ts';
 import type { KnownFinding } from './findings/known-findings.ts';
 import { ReductionQueue } from './findings/reduction-queue.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
-import { RepeatedCrashes } from './repeated-crashes.ts';
 import { withAllKinds } from './run-report.ts';
 import { Scheduler } from './scheduler.ts';
 import { Tally } from './tally.ts';
@@ -42,7 +41,6 @@ export class CampaignResults {
   protected readonly scheduler: Scheduler;
   protected readonly reductions: ReductionQueue;
   protected readonly folder: CampaignFolder;
-  private readonly crashes = new RepeatedCrashes();
   private readonly failedTrials: RunSummary[] = [];
   private readonly build: string;
   private readonly store: Store;
@@ -145,7 +143,7 @@ export class CampaignResults {
   /** Guides the next draw of a general campaign. With a fixed set of runs, each run must depend on its seed alone. */
   protected nextGuidance(): Guidance | undefined {
     if (!this.isGeneral || !this.isOpenEnded) return undefined;
-    return { met: this.tally.draws.met, avoided: this.crashes.faults };
+    return { met: this.tally.draws.met, avoided: this.tally.avoidance.draw() };
   }
 
   /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */
@@ -220,9 +218,11 @@ export class CampaignResults {
     const isNative = line.native !== undefined && line.native.unavailable === undefined;
     return {
       ...line,
-      parts: isNative ? { ...drawn, families: [] } : { ...drawn, ...(line.native && { group: 'other' }) },
+      parts: isNative
+        ? { ...drawn, families: [], ingredients: [], avoided: undefined }
+        : { ...drawn, ...(line.native && { group: 'other' }) },
       took: Math.round(Math.max(report.took, cpuTime + shrinkTime)),
-      ...(this.tally.findings.areRepeated(line.causes ?? []) && { isRepeat: true }),
+      ...(this.tally.findings.haveOldSymptoms(this.tally.causesOf(line)) && { isRepeat: true }),
     };
   }
 
@@ -232,7 +232,6 @@ export class CampaignResults {
   }
 
   private note(line: RunSummary, took?: number): RunSummary | undefined {
-    if (this.isGeneral && line.native === undefined) this.crashes.add(line);
     return this.scheduler.record(line, took, this.tally.findings.areRepeated(line.causes ?? []));
   }
 

@@ -1,4 +1,4 @@
-import type { Cell, Share } from '../../core/spec/campaign/campaign.ts';
+import type { Cell, Guidance, Share } from '../../core/spec/campaign/campaign.ts';
 import { positionOf, type SeedPlan, seedAt, seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
@@ -74,6 +74,12 @@ export class CellRuns {
     // A cell that ends at a failure has one chunk at a time, so that its seeds do not depend on the number of threads.
     if (trials === undefined && cell.cellFailures !== undefined && underWay.size > 0) return false;
     return this.left > underWay.size && this.nextPosition(focus) < (trials?.end ?? count);
+  }
+
+  /** Whether the next run of a focus can do without the avoided ingredients. */
+  suits(focus: string, guidance: Guidance): boolean {
+    const { draw, seeds } = this.cell;
+    return focus === NATIVE || draw!(seedAt(seeds, this.nextPosition(focus))!, guidance).isSuitable;
   }
 
   /** Begins at most `maxRuns` runs of a focus. In a general campaign, the caller draws the chunk's spec. */

@@ -156,7 +156,7 @@ export class CampaignRun extends CampaignResults {
     if (this.isOpenEnded && this.reductions.isDue(runs, this.isOverdue))
       return this.reduce(executor, listener);
     const guidance = this.nextGuidance();
-    const chunk = this.nextChunk(executor);
+    const chunk = this.nextChunk(executor, guidance);
     if (chunk !== undefined) return this.performChunk(chunk, guidance, executor, listener);
     return this.activeChunks.size === 0 && this.reductions.isDue(runs, true)
       ? this.reduce(executor, listener)
@@ -182,7 +182,7 @@ export class CampaignRun extends CampaignResults {
     }
   }
 
-  private nextChunk(executor: Executor): Chunk | undefined {
+  private nextChunk(executor: Executor, guidance?: Guidance): Chunk | undefined {
     const capacity = executor.capacity();
     // A run that waited for a local thread would be drawn without the latest results.
     const usual = this.isGeneral && executor.driver ? Math.ceil(capacity / 2) : capacity;
@@ -192,7 +192,7 @@ export class CampaignRun extends CampaignResults {
     let maxRuns = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
     maxRuns -= this.tally.total.runs;
     for (const { seeds } of this.activeChunks) maxRuns -= seeds.length;
-    const next = maxRuns > 0 ? this.scheduler.next(maxRuns, capacity) : undefined;
+    const next = maxRuns > 0 ? this.scheduler.next(maxRuns, capacity, guidance) : undefined;
     if (next === undefined) return undefined;
     const chunk = {
       ...next,

@@ -1,4 +1,4 @@
-import type { Cell, Group } from '../../core/spec/campaign/campaign.ts';
+import type { Cell, Group, Guidance } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { CellRuns } from './cell-runs.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
@@ -51,8 +51,10 @@ export class Scheduler {
   }
 
   /** Returns a chunk of at most `maxRuns` seeds, or undefined if no run can begin now. In a general campaign, a chunk is a single run. */
-  next(maxRuns: number, threads: number): Chunk | undefined {
-    const best = this.ranked().find(({ cell, focus }) => cell.mayBegin(focus));
+  next(maxRuns: number, threads: number, guidance?: Guidance): Chunk | undefined {
+    const ready = this.ranked().filter(({ cell, focus }) => cell.mayBegin(focus));
+    const best =
+      ready.find(({ cell, focus }) => !guidance?.avoided.size || cell.suits(focus, guidance)) ?? ready[0];
     if (best === undefined) return undefined;
     // Towards the end, chunks get smaller, so that each thread still gets several.
     const chunk = best.cell.take(best.focus, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));

@@ -3,9 +3,11 @@ import { BlindSpots } from '../../core/spec/blind-spots.ts';
 import { closedFaultGaps } from '../../core/spec/gaps.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunSummary } from './chunk.ts';
+import type { Cause } from './findings/causes.ts';
 import { type Finding, Findings } from './findings/findings.ts';
 import type { KnownFinding } from './findings/known-findings.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
+import { Avoidance } from './general/avoidance.ts';
 import { DrawTally } from './general/draw-tally.ts';
 import { NativeTally } from './native/native-tally.ts';
 import { SystemCoverage } from './system-coverage.ts';
@@ -42,6 +44,7 @@ export class Tally {
   /** For each system that has run the workload `compare`, whether each of its commands has succeeded. */
   readonly commands = new Map<string, Map<string, boolean>>();
   readonly coverage = new SystemCoverage();
+  readonly avoidance: Avoidance;
   readonly draws = new DrawTally();
   readonly native = new NativeTally();
   private readonly specs: ReadonlyMap<string, TestSpec>;
@@ -57,6 +60,7 @@ export class Tally {
     this.isGeneralCampaign = isGeneralCampaign;
     this.specs = specs;
     this.findings = new Findings(known);
+    this.avoidance = new Avoidance(this.findings);
     for (const id of specs.keys())
       this.cells.set(id, { ...noCounts(), kinds: new Map(), blindSpots: new BlindSpots() });
   }
@@ -92,12 +96,14 @@ export class Tally {
       const commands = this.commands.get(spec.system) ?? new Map<string, boolean>();
       this.commands.set(spec.system, commands.set(name, isUsed || commands.get(name) === true));
     }
+    const causes = this.causesOf(line);
+    this.avoidance.add(line, causes);
+    return line.valid === true ? [] : this.findings.add(line, spec, causes);
+  }
+
+  causesOf(line: RunSummary): readonly Cause[] {
     if (line.valid === true) return [];
-    return this.findings.add(
-      line,
-      spec,
-      line.causes ?? causesFromSummary(line, spec, this.isGeneralCampaign),
-    );
+    return line.causes ?? causesFromSummary(line, this.specs.get(line.cell)!, this.isGeneralCampaign);
   }
 }
 

@@ -88,7 +88,7 @@ function scheduled(runs: number, unavailable?: string) {
   const lines = Array.from({ length: runs }, () => {
     const chunk = scheduler.next(1, 1)!;
     const [cell, seed] = [chunk.cell, chunk.seeds[0]!];
-    const { parts } = byWorkload.get(cell)!.draw!(seed, { met: tally.met, avoided: new Set() });
+    const { parts } = byWorkload.get(cell)!.draw!(seed, { met: tally.met, avoided: new Map() });
     const native = chunk.native && { counts: noCounts(), unavailable };
     const line = { cell, seed, valid: true, parts, native, struck: {}, took: native ? 4_000 : 1_000 };
     scheduler.record(line as never, line.took);
@@ -105,7 +105,9 @@ test('40 runs try every workload, and nearly every pair of families', () => {
   const { possible, neverMet } = tally.pairsIn(cells);
   expect(possible).toBeGreaterThan(80);
   expect(neverMet.length).toBeLessThan(possible / 10);
-  expect(drawLines(scheduled(1).tally, cells).join()).toMatch(/pairs met; never met: \w.* \+ .*more/);
+  expect(drawLines({ draws: scheduled(1).tally } as never, cells).join()).toMatch(
+    /pairs met; never met: \w.* \+ .*more/,
+  );
 });
 
 test('replication gets half of even a short campaign, and native runs a tenth of a long campaign', () => {

@@ -6,7 +6,6 @@ import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts'
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
-import { RepeatedCrashes } from '../../../src/run/campaign/repeated-crashes.ts';
 import { FailoverMeter } from '../../../src/run/perform/failover-meter.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
@@ -33,7 +32,7 @@ test.each([{}, { nodes: 'crash-stop' }, { network: 'reliable' }, { timing: 'sync
     const options = { system: 'etcd', parameters: {}, workloads: ['set'], seeds: endless(1) };
     const { draw } = generalCampaign({ ...registry, systems }, options).cells[0]!;
     const removals = Array.from({ length: 80 }, (_, seed) => {
-      const drawn = draw!(seed, { met: new Set(), avoided: new Set() });
+      const drawn = draw!(seed, { met: new Set(), avoided: new Map() });
       expect(beyondAssumptions(drawn as SystemTest)).toEqual([]);
       return drawn.spec.nemeses.filter(
         ({ name, parameters }) => name === 'membership' || parameters.restart === false,
@@ -116,28 +115,3 @@ test.runIf(TRACING.isMet() && program('etcd').isMet())(
     expect((await run(spec)).fingerprint).toBe(first.fingerprint);
   },
 );
-
-test('the faults before a repeated crash are left out for a while', () => {
-  const crashes = new RepeatedCrashes();
-  const crash = (...faults: string[]) =>
-    crashes.add({ causes: [{ kind: 'crashed', symptom: 'panic', faults }] } as never);
-  crash('kill', 'partition');
-  crash('power loss');
-  expect(crashes.faults.size).toBe(0);
-  crash('clock skew', 'kill');
-  expect(crashes.faults).toEqual(new Set(['process/kill', 'disk/lose-unsynced', 'maintenance/restart']));
-  const cell = cellOf('etcd');
-  const drawn = (avoided?: typeof crashes.faults) =>
-    JSON.stringify(
-      ['partitions', 'churn'].flatMap((kind) =>
-        seedsOf(cell, kind).map(
-          (seed) => cell.draw!(seed, avoided && { avoided, met: new Set() }).spec.nemeses,
-        ),
-      ),
-    );
-  expect(drawn()).toMatch(/"kill"/);
-  expect(drawn(crashes.faults)).not.toMatch(/"kill"|vote|power-loss|lose-unsynced/);
-  expect(drawn(crashes.faults)).toMatch(/"partition".*"churn"/);
-  for (let i = 0; i < 24; i++) crashes.add({} as never);
-  expect(crashes.faults.size).toBe(0);
-});

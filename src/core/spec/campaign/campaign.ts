@@ -48,8 +48,8 @@ export interface Share {
 export interface Guidance {
   /** The pairs of families that have shared a run. */
   readonly met: ReadonlySet<string>;
-  /** The kinds of fault to leave out. */
-  readonly avoided: ReadonlySet<string>;
+  /** The ingredients to leave out, each with the ID of a failure's cause that needs it. */
+  readonly avoided: ReadonlyMap<string, string>;
 }
 
 /** The choices behind a run of a general campaign. Plain JSON data. */
@@ -58,9 +58,17 @@ export interface RunParts {
   readonly group: Group;
   /** The families that have nemeses in the run. */
   readonly families: readonly string[];
+  /** The parts that a later draw could leave out, such as `fault kill`. */
+  readonly ingredients: readonly string[];
+  /** The entries of `Guidance.avoided` that the run has left out. */
+  readonly avoided?: Readonly<Record<string, string>> | undefined;
 }
 
-export type DrawnTest = ResolvedSpec & { readonly parts: RunParts };
+export type DrawnTest = ResolvedSpec & {
+  readonly parts: RunParts;
+  /** False if the run has an avoided ingredient, or lacks the faults of its focus. */
+  readonly isSuitable: boolean;
+};
 
 /** The failover time of a system. Tests that are drawn before it has been measured use an estimate. */
 export interface Failover {

@@ -20,6 +20,11 @@ export function faultName(kind: string, value: unknown): string | undefined {
   return finding?.[1];
 }
 
+/** The maintenance operation that a name from `faultName` stands for, if any. */
+export function operationIn(name: string): string | undefined {
+  return name.endsWith(MAINTENANCE) ? name.slice(0, -MAINTENANCE.length) : undefined;
+}
+
 /** The names of the faults that began before the last of these events, or of all faults if there is no event. */
 export function faultsBefore(
   events: readonly number[],

@@ -5,7 +5,7 @@ import { type Cause, findingId, mayExplain } from './causes.ts';
 import { identifyingFaults } from './fault-names.ts';
 import { type KnownFinding, pathFrom } from './known-findings.ts';
 import { unsynced } from './lost-files.ts';
-import { normalized } from './symptoms.ts';
+import { keyAfter, normalized } from './symptoms.ts';
 import { type Sighting, type Traits, traitsOf, untriaged, type Variant } from './traits.ts';
 
 /** The result of reducing a failing run. `cause` is absent if no script reproduced the symptom. Plain JSON data. */
@@ -143,6 +143,15 @@ export class Findings {
     const isRepeated = (cause: Cause) =>
       cause.documented !== undefined || this.knownById.has(cause.id) || this.causes.has(cause.id);
     return causes.length > 0 && causes.every(isRepeated);
+  }
+
+  /** Whether every cause is repeated, or has the symptom of an earlier cause. Mixed faults give one bug many causes. */
+  haveOldSymptoms(causes: readonly Cause[]): boolean {
+    const symptomOf = ({ subject, symptom }: Cause) => `${subject} ${keyAfter({ key: symptom }, true)}`;
+    const seen = new Set([...this.causes.values()].map(symptomOf));
+    return (
+      causes.length > 0 && causes.every((cause) => seen.has(symptomOf(cause)) || this.areRepeated([cause]))
+    );
   }
 
   needsReduction({ id, follows }: Cause): boolean {

@@ -14,6 +14,7 @@ import {
   time,
   varied,
 } from './fault-setting.ts';
+import { ingredient } from './ingredients.ts';
 
 const POWER_LOSS = ['lose-unsynced', 'torn-write'];
 
@@ -175,8 +176,10 @@ export const restarts: NemesisDraw = (setting) =>
   permitted('maintenance', setting, { kinds: ['restart'], interval: time(setting, 'pause', 'recovery') });
 
 /** The maintenance operations that a run may use. */
-function operationsIn({ cell: { operations = [] }, deployment, nodes }: FaultSetting): string[] {
-  return operations.filter((name) => nodes > 1 || !deployment.maintenance?.[name]?.needsPeers);
+function operationsIn({ cell: { operations = [] }, deployment, nodes, avoided }: FaultSetting): string[] {
+  return operations
+    .filter((name) => !avoided.has(ingredient('operation', name)))
+    .filter((name) => nodes > 1 || !deployment.maintenance?.[name]?.needsPeers);
 }
 
 function briefly(setting: FaultSetting): PlainParameters {

@@ -84,11 +84,16 @@ export function drawLoad(shape: LoadSetting, random: RandomStream, boot: RandomS
     burstPeriod === undefined
       ? Math.min(Math.max(1, Math.floor(perBurst / concurrency)), fewest.burst * random.pick(FACTORS))
       : Math.ceil((burstPeriod * slowness * rate) / concurrency);
+  // Too few operations would make bursts, and the faults that wait for them, rare.
+  const isSteady =
+    failovers === undefined
+      ? holdsNodeBack && !burstPeriod && 2 * perBurst < concurrency
+      : perBurst < concurrency || random.chance(1 / 2);
   const patience = Math.round(early.pick(holdsNodeBack ? [1] : [1, 2, 5]) * slowness * SECOND);
   return {
     concurrency,
     rate,
-    burst: failovers !== undefined && (perBurst < concurrency || random.chance(1 / 2)) ? 0 : burst,
+    burst: isSteady ? 0 : burst,
     timeLimit: seconds * SECOND,
     timeout: Math.min(usual.timeout, patience),
   };

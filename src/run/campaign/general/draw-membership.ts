@@ -35,7 +35,7 @@ export function drawMembership({
   const failovers = (least: number, most: number) =>
     `${Math.ceil((failover * (least + random.float() * (most - least))) / MILLISECOND)}ms`;
   const parameters = {
-    kinds: kinds.join('+'),
+    kinds,
     removed: changes.keepsRunning === false ? 'stopped' : random.pick(['running', 'stopped+running']),
     overlap: changes.overlapping === true && random.chance(2 / 3),
     interval: partitions ? failovers(1 / 2, 1) : failovers(1, 2),

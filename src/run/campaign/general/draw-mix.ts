@@ -2,6 +2,7 @@ import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import { isCluster } from './cluster.ts';
 import { FAMILIES, type Family } from './families.ts';
 import type { FaultSetting, NemesisDraw } from './fault-setting.ts';
+import { ingredient } from './ingredients.ts';
 
 /** Each run multiplies the probabilities of joining by one of these. An aimed nemesis also needs runs that nothing disturbs. */
 const INTENSITIES = [0, 1, 0, 1.5, 1];
@@ -45,6 +46,7 @@ export function nemesesOf(
   setting: FaultSetting,
 ): NemesisSpec[] {
   if ((family.needsCluster && !isCluster(setting.nodes)) || family.applies?.(setting) === false) return [];
+  if (setting.avoided.has(ingredient('family', family.name))) return [];
   return draw?.({ ...setting, random: setting.random.fork(family.name) }) ?? [];
 }
 

@@ -1,28 +1,36 @@
+import type { Guidance } from '../../../core/spec/campaign/campaign.ts';
 import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
-
-/** The prefix of a tunable that sets a parameter of the system. Other tunables are settings of the server. */
-const PARAMETER_PREFIX = 'param.';
+import { PARAMETER_PREFIX, settingIngredients } from './ingredients.ts';
 
 export interface TunableOptions {
   /** The names of the user's parameters, which no draw may change. */
   readonly given: readonly string[];
   /** Whether a setting of the server may also keep its default. */
   readonly keepsDefaults: boolean;
+  readonly avoided?: Guidance['avoided'];
 }
 
 /** The parameters of the cell, with values for the tunables that they do not set yet. */
 export function drawParameters(
   { system, spec }: SystemTest,
-  { given, keepsDefaults }: TunableOptions,
+  { given, keepsDefaults, avoided }: TunableOptions,
   random: RandomStream,
 ): PlainParameters {
   const isParameter = (name: string) => name.startsWith(PARAMETER_PREFIX);
-  const drawn = Object.entries(
-    drawValues(system.tunables, random, (name) => keepsDefaults || isParameter(name)),
-  );
+  const choices = Object.entries(system.tunables ?? {}).map(([name, values]) => {
+    const kept = [...values, undefined].filter((value) => {
+      const effective =
+        value ??
+        (isParameter(name) ? system.parameters[name.slice(PARAMETER_PREFIX.length)]?.default : undefined);
+      return !settingIngredients(name, effective).some((one) => avoided?.has(one));
+    });
+    const usable = keepsDefaults || isParameter(name) ? kept : kept.filter((value) => value !== undefined);
+    return [name, usable.length > 0 ? usable : [undefined]] as const;
+  });
+  const drawn = Object.entries(drawValues(Object.fromEntries(choices), random));
   const parameters = drawn
     .flatMap(([name, value]) =>
       isParameter(name) ? [[name.slice(PARAMETER_PREFIX.length), value] as const] : [],
@@ -35,15 +43,14 @@ export function drawParameters(
   return { ...all, settings: [...settings, ...own].map(([name, value]) => `${name}=${value}`).join(';') };
 }
 
-/** Picks one value for each name. If `mayOmit` accepts a name, leaving it out is as likely as each of its values. */
+/** Picks one value for each name. The value undefined leaves the name out. */
 export function drawValues(
-  choices: Readonly<Record<string, readonly PlainParameters[string][]>> | undefined,
+  choices: Readonly<Record<string, readonly (PlainParameters[string] | undefined)[]>> | undefined,
   random: RandomStream,
-  mayOmit: (name: string) => boolean = () => false,
 ): PlainParameters {
   return Object.fromEntries(
     Object.entries(choices ?? {}).flatMap(([name, values]) => {
-      const value = values[random.int(values.length + Number(mayOmit(name)))];
+      const value = values[random.int(values.length)];
       return value === undefined ? [] : [[name, value]];
     }),
   );

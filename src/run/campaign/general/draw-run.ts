@@ -18,6 +18,7 @@ import { drawMix } from './draw-mix.ts';
 import { drawParameters, drawValues } from './draw-parameters.ts';
 import type { FailoverProbe } from './failover-probe.ts';
 import type { Family } from './families.ts';
+import { ingredientsOf } from './ingredients.ts';
 
 /** A cell of a general campaign, from which runs are drawn. */
 export interface Source extends Subject {
@@ -48,7 +49,7 @@ export function drawRun(
   const { deployment, registry, given, probe } = source;
   const { spec, system, workload } = source.cell;
   const focus = family.focus!;
-  const avoided = guidance?.avoided ?? new Set<string>();
+  const avoided = guidance?.avoided ?? new Map<string, string>();
   const random = randomOf(seed).fork(stream);
   // Seeds that boot alike also get the same servers and clients, so that they share a snapshot.
   const boot = randomOf(bootSeedOf({ ...source.cell, spec: { ...spec, seed } })).fork(stream);
@@ -56,7 +57,11 @@ export function drawRun(
   // With the default sizes of its logs, a server never needs a snapshot for a lagging node. A slow server has one boot for all focuses.
   const holdsNodeBack = isCluster(nodes) && focus.draw !== undefined && !system.slowStart;
   const keepsDefaults = !(holdsNodeBack && focus.group === 'replication');
-  const systemParameters = drawParameters(source.cell, { given, keepsDefaults }, boot.fork('tunables'));
+  const systemParameters = drawParameters(
+    source.cell,
+    { given, keepsDefaults, avoided },
+    boot.fork('tunables'),
+  );
   // Drawn parameters may enable further maintenance operations.
   const cell = resolveSpec({ ...spec, systemParameters }, registry);
   const slowness = slownessOf(deployment, isCluster(nodes) ? probe.measured : undefined);
@@ -90,8 +95,17 @@ export function drawRun(
     seed,
   } as const;
   const families = [...mix.keys()].map(({ name }) => name);
-  const parts = { focus: family.name, group: focus.group ?? 'other', families };
-  return { ...resolveSpec(input, registry), parts };
+  const test = resolveSpec(input, registry);
+  const ingredients = ingredientsOf(test, source.cell, families);
+  const omitted = [...avoided].filter(([name]) => !ingredients.includes(name));
+  const parts = {
+    focus: family.name,
+    group: focus.group ?? 'other',
+    families,
+    ingredients,
+    ...(omitted.length > 0 && { avoided: Object.fromEntries(omitted) }),
+  };
+  return { ...test, parts, isSuitable: omitted.length === avoided.size && (mix.has(family) || !focus.draw) };
 }
 
 /** A single node costs a fraction of a cluster, and has no peers that hide a loss. */

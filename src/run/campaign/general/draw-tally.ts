@@ -9,12 +9,21 @@ export class DrawTally {
   readonly met = new Set<string>();
   /** The time of all runs and of each group, in ms. `repeats` is the time of the failing runs that showed nothing new. */
   readonly time = { runs: 0, replication: 0, native: 0, other: 0, repeats: 0 };
+  /** The number of runs with each ingredient. */
+  readonly used = new Map<string, number>();
+  /** For each avoided ingredient, the number of runs that left it out, and the IDs of the causes that needed it. */
+  readonly avoided = new Map<string, { runs: number; causes: Set<string> }>();
 
   add({ parts, struck, took = 0, isRepeat }: RunSummary): void {
     if (parts === undefined) return;
     this.time.runs += took;
     this.time[parts.group] += took;
     if (isRepeat) this.time.repeats += took;
+    for (const name of parts.ingredients) this.used.set(name, (this.used.get(name) ?? 0) + 1);
+    for (const [name, cause] of Object.entries(parts.avoided ?? {})) {
+      const { runs = 0, causes = new Set<string>() } = this.avoided.get(name) ?? {};
+      this.avoided.set(name, { runs: runs + 1, causes: causes.add(cause) });
+    }
     if (struck === undefined) return;
     const active = FAMILIES.filter(
       ({ name, counter = '' }) => parts.families.includes(name) && struck[counter] !== 0,

@@ -8,6 +8,7 @@ import { nemesesOf, pairsOf } from './draw-mix.ts';
 import { drawRun, type Source } from './draw-run.ts';
 import { FAMILIES, type Family } from './families.ts';
 import type { NemesisDraw } from './fault-setting.ts';
+import { typeOf } from './ingredients.ts';
 
 /** Draws that a system may reject, such as a number of nodes that does not suit its topology, before the error is the user's. */
 const TRIES = 8;
@@ -30,7 +31,6 @@ export function drawnCell(
   const cycle = random.shuffle(
     focuses.flatMap((family) => Array<Family>(Math.ceil(weightOf(family, source))).fill(family)),
   );
-  const firstTurns = new Map(focuses.map((family) => [family, random.uint32()]));
   const familyOf = (seed: Seed) => cycle[numberOf(seed) % cycle.length]!;
 
   const draw = (seed: Seed, guidance?: Guidance): DrawnTest => {
@@ -38,13 +38,20 @@ export function drawnCell(
     const countIn = (some: readonly Family[]) => some.filter((other) => other === family).length;
     const earlier =
       Math.floor(number / cycle.length) * countIn(cycle) + countIn(cycle.slice(0, number % cycle.length));
-    const slot = { seed, family, turn: firstTurns.get(family)! + earlier };
-    for (let attempt = 1; ; attempt++)
+    const slot = { seed, family, turn: random.fork(`start/${family.name}`).uint32() + earlier };
+    let test: DrawnTest | undefined;
+    for (let attempt = 1; attempt <= TRIES; attempt++)
       try {
-        return drawRun(source, { ...slot, stream: `${name}/${attempt}` }, guidance);
+        test = drawRun(source, { ...slot, stream: `${name}/${attempt}` }, guidance);
+        // Options are avoided by drawing again.
+        if (!test.parts.ingredients.some((one) => typeOf(one) === 'option' && guidance?.avoided.has(one)))
+          break;
       } catch (error) {
-        if (!(error instanceof UsageError) || attempt === TRIES) throw error;
+        if (!(error instanceof UsageError) || (attempt === TRIES && !test && !guidance?.avoided.size))
+          throw error;
       }
+    // The system may reject the settings that are not avoided.
+    return test ?? { ...draw(seed), isSuitable: false };
   };
   return {
     focuses: sharesOf(focuses, source),
@@ -69,7 +76,7 @@ function isPossible(family: Family, draw: NemesisDraw | undefined, subject: Subj
     slowness: 1,
     idle: 0,
     turn: 0,
-    avoided: new Set<string>(),
+    avoided: new Map<string, string>(),
   };
   return nemesesOf(family, draw, setting).length > 0;
 }

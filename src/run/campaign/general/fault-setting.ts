@@ -1,5 +1,6 @@
 import { nemeses } from '../../../../nemeses/registry.ts';
 import { drawSwarm } from '../../../../nemeses/swarm-draw.ts';
+import type { Guidance } from '../../../core/spec/campaign/campaign.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import {
   type PlainParameters,
@@ -11,6 +12,7 @@ import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { beyond, type SystemModel } from '../../../core/world/system-model.ts';
 import type { Subject } from './cluster.ts';
+import { nemesisIngredients } from './ingredients.ts';
 
 /** The facts about a run that its nemeses depend on. */
 export interface FaultSetting extends Subject {
@@ -25,8 +27,7 @@ export interface FaultSetting extends Subject {
   readonly idle: Nanos;
   /** Counts the seeds that have the run's focus. */
   readonly turn: number;
-  /** See `Guidance`. */
-  readonly avoided: ReadonlySet<string>;
+  readonly avoided: Guidance['avoided'];
 }
 
 /** Draws some of the nemeses of a run. Returns none if the setting rules them out. */
@@ -52,7 +53,9 @@ export function permitted(name: string, setting: FaultSetting, parameters: Plain
     const values = readPlainParameters(nemesis.parameters, plain, name);
     return (
       beyond(setting.model, nemesis.permits(values)).length === 0 &&
-      [...nemesis.uses(values)].every((kind) => !setting.avoided.has(kind))
+      !nemesisIngredients({ nemesis, parameters: values }, setting.cell.operations).some((used) =>
+        setting.avoided.has(used),
+      )
     );
   };
   if (!Array.isArray(parameters.kinds)) return isPermitted(parameters) ? [{ name, parameters }] : [];
