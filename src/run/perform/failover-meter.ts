@@ -15,6 +15,7 @@ export class FailoverMeter implements Monitor {
   /** The waits for another leader, and for a change. A wait that lasted until the node resumed is infinite. */
   private readonly waits: Record<'leader' | 'change', Nanos[]> = { leader: [], change: [] };
   private hasSeenLeader = false;
+  private previousEventAt: Nanos = 0;
   private readonly primaries: () => readonly NodeId[];
   private readonly isChange: (f: string) => boolean;
   private pause: { at: Nanos; leaders: readonly NodeId[]; invokers: Set<Op['process']> } | undefined;
@@ -38,7 +39,7 @@ export class FailoverMeter implements Monitor {
     const { leader, change } = this.waits;
     // The pause of a follower hardly delays a change.
     const samples = this.hasSeenLeader ? leader : change.filter((wait) => wait >= Math.max(...change) / 2);
-    const failover = samples.toSorted((a, b) => a - b)[Math.floor(samples.length / 2)];
+    const failover = samples.toSorted((a, b) => a - b)[Math.ceil(samples.length / 2) - 1];
     return failover && Number.isFinite(failover) ? { counts: { failover } } : {};
   }
 
@@ -54,8 +55,11 @@ export class FailoverMeter implements Monitor {
         goal === 'leader'
           ? this.primaries().some((node) => !pause.leaders.includes(node))
           : type === 'ok' && this.isChange(f) && pause.invokers.has(process);
-      if (isOver || isResumed) waits[goal].push(isOver ? time - pause.at : Number.POSITIVE_INFINITY);
+      // The leader has changed at some time since the previous event.
+      const end = goal === 'leader' ? Math.ceil((this.previousEventAt + time) / 2) : time;
+      if (isOver || isResumed) waits[goal].push(isOver ? end - pause.at : Number.POSITIVE_INFINITY);
       if (isOver || isResumed || f === HEAL) this.pause = undefined;
     }
+    this.previousEventAt = time;
   }
 }

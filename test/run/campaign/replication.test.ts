@@ -66,7 +66,7 @@ test.each([
     meter.onEvent({ f, type, time, process: 0 } as never);
   for (const [i, wait] of waits.entries()) {
     send('process/pause', 'invoke', 20 * i);
-    send('add', 'invoke', 20 * i);
+    send('add', 'invoke', 20 * i + (wait ?? 1));
     if (wait !== null) leader++;
     send('add', wait === null ? 'info' : 'ok', 20 * i + (wait ?? 1));
     send('process/resume', 'invoke', 20 * i + 10);
@@ -107,8 +107,8 @@ test.runIf(TRACING.isMet() && program('etcd').isMet())(
       cellOf('etcd', { settings: `election-timeout=${ms};heartbeat-interval=40` }),
     );
     for (const cell of [fast!, slow!]) await cell.failover!.measure(async (spec) => (await run(spec)).counts);
-    expect(fast!.failover!.measured).toBeLessThan(0.7e9);
-    expect(slow!.failover!.measured).toBeGreaterThanOrEqual(0.7e9);
+    expect(fast!.failover!.measured).toBeLessThan(slow!.failover!.measured!);
+    expect(slow!.failover!.measured).toBeGreaterThanOrEqual(0.6e9);
     const spec = { ...fast!.draw!(seedsOf(fast!, 'churn')[0]!).spec, nodes: 3, timeLimit: 3e9 };
     const first = await run(spec);
     expect(first.valid).toBe(true);

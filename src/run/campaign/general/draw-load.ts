@@ -28,7 +28,7 @@ export interface LoadShape {
 export const MAX_SECONDS = 42;
 
 /** The nodes of a cluster use CPU time even while the clients are idle. Unless a run is measured in failovers, it gets these limits. */
-const CLUSTER = { seconds: 24, shareOfOperations: 0.3 };
+const CLUSTER = { seconds: 18, shareOfOperations: 0.3 };
 
 /** The operations of a dense load, which anomalies of isolation and causality need. */
 const DENSE = { withFailovers: [400, 1_200], otherwise: [2_400, 4_800] } as const;

@@ -69,7 +69,7 @@ export const FAMILIES: readonly Family[] = [
       ...SPARSE,
       weight: 10,
       draw: replicated.churn,
-      failovers: 20,
+      failovers: 16,
       operations: [10, 20],
       clientFactor: 1.5,
     },
@@ -152,7 +152,7 @@ export const FAMILIES: readonly Family[] = [
   {
     name: 'sites',
     focus: { ...AT_SITES, weight: 3, draw: local.trials('pause') },
-    joins: [1 / 8, local.trials('long')],
+    joins: [1 / 16, local.trials('long')],
   },
   {
     name: 'power losses',
