@@ -79,7 +79,7 @@ test('mixed faults overlap on three and five nodes, although the default is thre
   const specs = seedsOf(cell, 'partitions').map((seed) => cell.draw!(seed).spec);
   expect(new Set(specs.map(({ nodes }) => nodes))).toEqual(new Set([3, 5]));
   expect(specs.map(({ nemeses }) => nemeses.map(({ name }) => name))).toContainEqual(
-    expect.arrayContaining(['partition', 'kill', 'pause']),
+    expect.arrayContaining(['partition', 'kill', 'clock', 'disk']),
   );
   expect(cell.focuses!.has('membership')).toBe(false);
 });

@@ -2,13 +2,7 @@ import { SPEC_DEFAULTS, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { logScale } from '../../../core/world/log-scale.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import {
-  isCluster,
-  isTransactional,
-  isWeaklyConsistent,
-  mayAcceptConflicts,
-  type Subject,
-} from './cluster.ts';
+import { isCluster, isTransactional, isWeaklyConsistent, type Subject } from './cluster.ts';
 
 /** The duration and the usual load of a focus. */
 export interface LoadShape {
@@ -61,8 +55,9 @@ export function drawLoad(shape: LoadSetting, random: RandomStream, boot: RandomS
   const seconds = logScale(random, Math.ceil(longest / 2), longest);
   // A low default rate means costly operations. The servers of a slow system cost more than that even while they are idle.
   const economy = system.slowStart ? 1 : Math.min(1, usual.rate / SPEC_DEFAULTS.rate);
-  const needsDensity = isTransactional(shape) || (failovers !== undefined && mayAcceptConflicts(shape));
-  const isDense = random.chance(needsDensity ? 1 / 2 : 1 / 24) && burstPeriod === undefined;
+  const hasConflicts = failovers !== undefined && isWeaklyConsistent(cell);
+  const denseShare = hasConflicts ? 3 / 4 : isTransactional(shape) ? 1 / 2 : 1 / 24;
+  const isDense = random.chance(denseShare) && burstPeriod === undefined;
   const [min, max] = isDense ? DENSE[failovers ? 'withFailovers' : 'otherwise'] : shape.operations;
   const share = nodes > 1 && failovers === undefined ? CLUSTER.shareOfOperations : 1;
   const operations = logScale(random, min, max) * share * economy;

@@ -112,7 +112,7 @@ export const FAMILIES: readonly Family[] = [
     focus: {
       ...BURSTS,
       group: 'replication',
-      weight: 4,
+      weight: ({ cell }) => (isWeaklyConsistent(cell) ? 2 : 4),
       draw: inTurn(
         replicated.lag('interrupted'),
         replicated.lag('interrupted'),
@@ -141,7 +141,7 @@ export const FAMILIES: readonly Family[] = [
     excludes: () => true,
     focus: {
       ...SPARSE,
-      weight: ({ cell }) => (isWeaklyConsistent(cell) ? 4 : 1 / 4),
+      weight: ({ cell }) => (isWeaklyConsistent(cell) ? 3 : 1 / 4),
       draw: replicated.longAbsence,
       failovers: 8,
       operations: [400, 600],
