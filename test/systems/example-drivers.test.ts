@@ -62,7 +62,8 @@ describe.runIf([TRACING, REDIS, PYTHON_REDIS, GO].every(({ isMet }) => isMet()))
       nemeses.some(({ parameters }) => parameters.kind === 'lost-responses'),
     );
     const isValid = async (retries: number) =>
-      (await runSpec(resolveSpec({ ...spec!, systemParameters: { retries } }, registry))).outcome.valid;
+      (await runSpec(resolveSpec({ ...spec!, timeLimit: 4e9, systemParameters: { retries } }, registry)))
+        .outcome.valid;
     expect([await isValid(1), await isValid(0)]).toEqual([false, true]);
   });
 
