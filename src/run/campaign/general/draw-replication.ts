@@ -43,11 +43,7 @@ export const partitions: NemesisDraw = (setting) => cuts({ interval: seldom(sett
 export const frequentPartitions: NemesisDraw = (setting) => {
   const anyShape = cuts({ interval: failovers(setting, 3 / 4, 2) });
   if (!mayAcceptConflicts(setting)) return anyShape(setting);
-  const shapes = [
-    ['bridge', 'ring'],
-    ['random-halves', 'one'],
-    ['random-halves', 'bridge', 'one-way'],
-  ];
+  const shapes = [['bridge', 'ring'], ['random-halves', 'one'], ['bridge']];
   return inTurn(
     ...shapes.map((kinds) => cuts({ kinds, interval: failovers(setting, 1 / 4, 1) })),
     anyShape,

@@ -81,7 +81,7 @@ export const FAMILIES: readonly Family[] = [
     counter: 'partitions',
     focus: {
       ...SPARSE,
-      weight: (subject) => (mayAcceptConflicts(subject) ? 8 : 3),
+      weight: (subject) => (mayAcceptConflicts(subject) ? 10 : 3),
       draw: replicated.frequentPartitions,
       favours: { kills: 1 / 2, 'clock skew': 2 / 3 },
       largeShare: 1 / 3,
