@@ -55,9 +55,9 @@ test.each([
   expect(drawLines(tally, campaign.cells).join('\n')).toContain(`${name}: left out of`);
 });
 
-test('if every run fails, only the default settings are tried, once', async () => {
+test('if every run fails, nothing is left out more than once', async () => {
   const { avoided } = (await campaignWith('always', () => true)).draws;
-  expect([...avoided].filter(([name, { runs }]) => runs > 1 || !name.endsWith('=(any)'))).toEqual([]);
+  expect([...avoided].filter(([, { runs }]) => runs > 1)).toEqual([]);
 });
 
 /** The share of the draws that avoid each ingredient, after runs in which `x` stands for a failure after a kill. */
@@ -83,6 +83,10 @@ function sharesAfter(results: string, isKnown = false) {
 
 test('a suspect is mostly avoided, unlike a fault of every run or a fault after the failure', () => {
   expect(sharesAfter('x.x')).toEqual([expect.closeTo(0.93, 1), 0, 0]);
+});
+
+test('until a run passes, the faults of all failures are left out', () => {
+  expect(sharesAfter('xx').map(Math.round)).toEqual([1, 1, 0]);
 });
 
 test('one failure is avoided only if it is known, and a rare failure never', () => {

@@ -82,11 +82,7 @@ export class Avoidance {
   private *probabilitiesFor(symptom: string): Generator<[string, number]> {
     const { isKnown, needed } = this.knowledgeOf(symptom);
     let samples = this.samplesOf(symptom);
-    // Few runs have the default of a setting by chance, so it takes an experiment to learn whether the failure needs that setting.
-    if (samples.filter(({ hasFailed }) => hasFailed).length > Math.max(1, samples.length / 2))
-      for (const name of samples[0]!.ingredients)
-        if (name.endsWith(ANY_VALUE) && samples.every(({ ingredients }) => ingredients.has(name)))
-          yield [name, 3 / 4];
+    for (const name of experimentsFor(samples)) yield [name, 1 - MIN_KEPT];
     // A symptom may have several triggers, so the runs without the main suspect are examined again.
     for (
       let least = isKnown ? 1 : 2;
@@ -127,6 +123,21 @@ export class Avoidance {
     ];
     return { isKnown: entries.length > 0, needed: new Set(needs.map(ingredientFor)) };
   }
+}
+
+/**
+ * The ingredients of every run so far that one run should leave out, to learn whether a frequent failure needs them. Few runs have the
+ * default of a setting by chance. Faults vary more, so they need an experiment only while no run has passed.
+ */
+function experimentsFor(samples: readonly Sample[]): string[] {
+  const failures = samples.filter(({ hasFailed }) => hasFailed).length;
+  if (failures <= Math.max(1, samples.length / 2)) return [];
+  const types: readonly IngredientType[] = failures === samples.length ? ['fault', 'operation'] : [];
+  return [...samples[0]!.ingredients].filter(
+    (name) =>
+      (name.endsWith(ANY_VALUE) || types.includes(typeOf(name))) &&
+      samples.every(({ ingredients }) => ingredients.has(name)),
+  );
 }
 
 /** The share of the draws that may use an ingredient, so that its failure takes only the tolerated time. */
