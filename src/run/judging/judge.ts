@@ -141,13 +141,17 @@ export function checkersOf(resolved: SystemTest): Checker[] {
 const LEAST_SHARE_UNDER_CHURN = 0.01;
 
 /** The minimum fraction of operations that must succeed. */
-function minSuccessRate({ spec: { script, steering, nemeses }, servers }: SystemTest): number {
+function minSuccessRate({ spec, servers }: SystemTest): number {
+  const { script, steering, nemeses, failover } = spec;
   // A shrunk run has few operations left, and once the bug is fixed most of them may fail.
   if (script?.operations !== undefined) return 0;
   // Steered faults leave the system little time to serve requests. The search's unsteered runs check the success rate.
   if (steering !== undefined) return 0;
   // Churn leaves a correct cluster without a leader for most of the run.
   if (nemeses.some(({ name }) => name === 'churn')) return LEAST_SHARE_UNDER_CHURN;
+  // So do combined faults that each outlast a failover, as a campaign draws them.
+  if (failover !== undefined && nemeses.length > 1 && !semanticsOf(spec).untestedExcuses)
+    return LEAST_SHARE_UNDER_CHURN;
   return servers ? LEAST_SHARE_OF_SERVERS : LEAST_SHARE;
 }
 

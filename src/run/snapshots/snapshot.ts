@@ -42,7 +42,7 @@ export function branchPointOf({ steering, ...spec }: TestSpec): string {
  */
 export function worldKeyOf(resolved: SystemTest): string {
   const { seed, script, branch, steering, timeLimit, recovery, settle, failFast, ...others } = resolved.spec;
-  const { rate, burst, workloadParameters, nemeses, beyondModel, triedSites, fewSuccesses, ...rest } = others;
+  const { rate, burst, workloadParameters, nemeses, beyondModel, triedSites, ...rest } = others;
   const faults = faultKindsOf(resolved);
   const pollsLeaders = [nemeses.length > 0, tracksElections(resolved.spec)];
   // Include the nemeses of an upgrade test, because their versions are checked when the world is created.

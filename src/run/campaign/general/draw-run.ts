@@ -81,8 +81,6 @@ export function drawRun(
     workloadParameters: drawValues(shapes, random.fork('shape')),
     nemeses: [...mix.values()].flat(),
     beyondModel: focus.beyondModel === true && mix.has(family),
-    // Combined faults can keep a correct system unavailable. That is a blind spot, and the system must still recover.
-    ...(mix.size > 1 && { fewSuccesses: true }),
     nodes,
     ...load,
     timeLimit: load.timeLimit + idle,
