@@ -86,7 +86,7 @@ interface Job {
 /** Runs the directed tests instead of campaigns. Throws unless each exposes its mutant. */
 function verify(jobs: readonly Job[]): void {
   const directed = jobs.filter(({ row }) => row.mutant?.directed);
-  if (directed.length === 0) throw new Error('only the sets raft and held-out have directed runs');
+  if (directed.length === 0) throw new Error('only the sets raft, held-out and combined have directed runs');
   let verified = 0;
   for (const { row, checkout, seed, label } of directed) {
     const { store, judged } = runDirected(row.mutant!, checkout, seed);

@@ -1,3 +1,4 @@
+import { COMBINED_MUTANTS } from './combined/mutants.ts';
 import { GOSSIP_MUTANTS } from './gossip-mutants.ts';
 import { HELD_OUT_MUTANTS } from './held-out/mutants.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
@@ -13,7 +14,15 @@ import {
   type Subject,
 } from './subjects.ts';
 
-export type SetName = 'cost' | 'repeats' | 'raft' | 'gossip' | 'held-out' | 'recovery' | 'unmutated';
+export type SetName =
+  | 'cost'
+  | 'repeats'
+  | 'raft'
+  | 'gossip'
+  | 'held-out'
+  | 'combined'
+  | 'recovery'
+  | 'unmutated';
 
 /** The sets that the campaign was tuned on. By default they run from several seeds. */
 export const TUNED: readonly SetName[] = ['raft', 'gossip', 'recovery'];
@@ -40,6 +49,7 @@ export const ROWS: readonly Row[] = [
   ...rowsOf('raft', 120, RAFT_MUTANTS),
   ...rowsOf('gossip', 60, GOSSIP_MUTANTS),
   ...rowsOf('held-out', 120, HELD_OUT_MUTANTS),
+  ...rowsOf('combined', 120, COMBINED_MUTANTS),
   ...rowsOf('recovery', 120, RECOVERY_MUTANTS),
   ...[HASHICORP_RAFT, PYSYNCOBJ, GOSSIP, CAUSAL_GOSSIP].map(
     (subject): Row => ({
