@@ -17,8 +17,8 @@ test.each([
 ] as const)('%s: after %j, the step %j shows these writes at every isolation level', (workload, writes, read, right, wrong) => {
   const levelsThatAllow = (result: unknown) => {
     const history = historyOf([
-      { process: 0, type: 'invoke', f: 'txn', value: [...writes, [...read, null]] },
-      { process: 0, type: 'ok', f: 'txn', value: [...writes, [...read, result]] },
+      { process: 0, time: 0, type: 'invoke', f: 'txn', value: [...writes, [...read, null]] },
+      { process: 0, time: 1, type: 'ok', f: 'txn', value: [...writes, [...read, result]] },
     ]);
     return LEVELS.filter((level) =>
       checkersFor(workload, { guarantees: [level], inTime: [] }).every(
