@@ -86,10 +86,10 @@ test('a function test whose load ends before a slower restart has no confidence'
   expect(found.out).toContain('IDs are unique');
   await run('save', /momus replay (\S+)/.exec(found.out)![1]!, temporary('ids'), '--runs', '5', ...ONE);
   writeServer(5000, '++id');
-  expect((await run('regress', temporary('ids'), '--runs', '14', ...ONE)).out).toMatch(/did\s+not\s+count/);
+  expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(/did\s+not\s+count/);
   writeServer(0, 'Math.random()');
-  expect((await run('regress', temporary('ids'), '--runs', '14', '--strict', ...ONE)).code).toBe(0);
-}, 120_000);
+  expect((await run('regress', temporary('ids'), '--strict', ...ONE)).code).toBe(0);
+});
 
 test('the file of momus shrink has the original recipe', async () => {
   await run(

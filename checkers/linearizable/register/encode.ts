@@ -86,7 +86,7 @@ export class Registers {
  * Error codes that mean that the register did not hold the expected value. `precondition-failed` is
  * Maelstrom's.
  */
-const MISMATCH = ['mismatch', 'cas-mismatch', 'precondition-failed'];
+export const MISMATCH = ['mismatch', 'cas-mismatch', 'precondition-failed'];
 
 /**
  * Whether a compare-and-set's error shows that the register held another value. In Jepsen's histories, `fail`

@@ -1,3 +1,4 @@
+import { MISMATCH } from '../../../checkers/linearizable/register/encode.ts';
 import { ACROSS_NODES } from '../../../workloads/guarantees/checkers-for.ts';
 import { CONTRACTS } from '../../../workloads/operations/contracts.ts';
 import type { Operation } from '../../../workloads/operations/operation.ts';
@@ -28,7 +29,7 @@ export function resultRulesOf(
     {
       result: resultOf(operation),
       takesText: operation.takes?.includes('string') ?? false,
-      fails: operation.fails,
+      fails: operation.fails?.flatMap((error) => (error === 'mismatch' ? MISMATCH : error)),
     },
   ]);
   return {

@@ -1,4 +1,3 @@
-import { isMismatch } from '../../../../checkers/linearizable/register/encode.ts';
 import { RESULT_OMITTED, VALUE_OMITTED } from '../../../../histories/client-program-errors.ts';
 import { parseExactly, stringifyExactly } from '../../../../histories/json/exact-json.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
@@ -122,9 +121,8 @@ export class Protocol {
     const isResult = RESULT_NAME.test(name) || (result === 'steps' && Array.isArray(content));
     if (type === 'ok' && result !== 'none' && isResult && lacksValue()) return 'value';
     if (type !== 'ok' && !error && ERROR_NAME.test(name)) return 'error';
-    const isObservation = (text: unknown) =>
-      fails.includes(isMismatch(text as string) ? 'mismatch' : (text as string));
-    if (type === 'fail' && !error && isObservation(content === true ? name : content)) return 'error';
+    if (type === 'fail' && !error && fails.includes(content === true ? name : (content as string)))
+      return 'error';
     if (!node && /^node$/i.test(name)) return 'node';
     if (this.rules.movesSessions && session === undefined && /session|token/i.test(name)) return 'session';
     const expected = type === 'ok' ? 'value' : 'error';
