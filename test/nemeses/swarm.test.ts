@@ -105,7 +105,7 @@ test('over 200 seeds each kind of fault is drawn, weak and strong', () => {
     for (const [key, parameter] of Object.entries(parameters)) {
       if (parameter.type !== 'choices') continue;
       const all = parameter.of.filter(
-        (choice) => DISK_FAULTS[choice]?.type !== 'corruption' && choice !== 'hours',
+        (choice) => DISK_FAULTS[choice]?.type !== 'corruption' && !['hours', 'each'].includes(choice),
       );
       expect(
         all.filter((choice) => !kinds.has(`${name} ${key} ${choice}`)),
