@@ -1,32 +1,20 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { openKoffi } from '../../core/runtime/koffi.ts';
-import { openLibc } from '../../core/runtime/libc.ts';
-import { regionsOf } from '../../core/runtime/regions.ts';
 import { CALL } from '../../worlds/traced/trace/calls.ts';
 import { readMemory, writeMemory } from '../../worlds/traced/trace/libc.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
+import { wholeHeapForker } from './whole-heap.ts';
 
-const koffi = openKoffi();
-const libc = openLibc();
-const fork: () => number = libc.func('int fork()');
-const clone: (...numbers: number[]) => number = libc.func(
-  'int syscall(int64_t call, int64_t flags, int64_t stack, int64_t parentTid, int64_t childTid, int64_t tls)',
-);
-const madvise: (start: number, length: number, advice: number) => number = libc.func(
-  'int madvise(uint64_t start, uint64_t length, int advice)',
-);
-const node = koffi.load(null as never);
+const node = openKoffi().load(null as never);
 const defaultLoop: () => unknown = node.func('void *uv_default_loop()');
 const renewLoop: (loop: unknown) => number = node.func('int uv_loop_fork(void *loop)');
 
-const MADV_DOFORK = 11;
 const PR_GET_TID_ADDRESS = 40;
 const CLONE_PARENT = 0x8000;
 const CLONE_CHILD_CLEARTID = 0x20_0000;
 const CLONE_CHILD_SETTID = 0x100_0000;
 const SIGCHLD = 17;
 const O_CLOEXEC = 0o2000000;
-const END_OF_MEMORY = 0x7fff_ffff_f000;
 
 /** Maximum number of 1 ms waits for the other threads to block. */
 const MAX_WAITS = 5_000;
@@ -45,9 +33,9 @@ export function exitNow(code: number): never {
  * The descriptors in `silenced` never become readable in the child, so that its event loop does not read them.
  */
 export function forkNode(silenced: readonly number[]): number {
-  const advice = madviseCalls();
+  const fork = wholeHeapForker('fork');
   const futexes = waitForOtherThreads();
-  const pid = withWholeHeap(advice, fork);
+  const pid = fork();
   return pid === 0 ? beginChild(silenced, futexes) : pid;
 }
 
@@ -56,34 +44,25 @@ export function forkNode(silenced: readonly number[]): number {
  * must be a result of `forkNode`, so that it has no other threads.
  */
 export function siblingForker(): () => number {
-  const advice = madviseCalls();
   const address = Buffer.allocUnsafeSlow(128);
   // glibc's `fork` takes no flags. Like glibc, let the kernel store the new thread's ID in the thread's descriptor.
   const tidAddress =
     systemCall('prctl', PR_GET_TID_ADDRESS, address) < 0 ? 0 : Number(address.readBigUInt64LE());
   const flags = CLONE_PARENT | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID | SIGCHLD;
-  // Bind the arguments now, because a call that passes a large number allocates it.
   const forkSibling =
-    tidAddress === 0 ? forkOrphan : clone.bind(null, CALL.clone, flags, 0, 0, tidAddress, 0);
+    tidAddress === 0 ? forkOrphan : wholeHeapForker('syscall', CALL.clone, flags, 0, 0, tidAddress);
   return () => {
-    const pid = withWholeHeap(advice, forkSibling);
+    const pid = forkSibling();
     return pid === 0 ? beginChild([], []) : pid;
   };
 }
 
 /** Forks twice, so that the parent, a subreaper, adopts the new process. This copies the page tables twice. */
 function forkOrphan(): number {
+  const fork = wholeHeapForker('fork');
   const pid = fork();
   if (pid === 0) return fork() === 0 ? 0 : exitNow(0);
-  if (pid > 0) systemCall('wait4', pid);
-  return pid;
-}
-
-function withWholeHeap(advice: readonly (() => number)[], forkNow: () => number): number {
-  // V8 marks each of its pages MADV_DONTFORK, so nothing may allocate from here to the fork, not even an iterator.
-  for (let i = 0; i < advice.length; i++) advice[i]!();
-  const pid = forkNow();
-  if (pid < 0) throw new Error(`fork failed: errno ${koffi.errno()}`);
+  systemCall('wait4', pid);
   return pid;
 }
 
@@ -98,18 +77,6 @@ function beginChild(silenced: readonly number[], futexes: readonly number[]): 0 
     // Exit instead of throwing, because the caller's error handling must run only in the parent.
   }
   return exitNow(1);
-}
-
-/**
- * Returns the calls of `madvise` that cover the address space, excluding the vDSO and libuv's io_uring pages, at which it would stop.
- * Their arguments are bound, because V8 allocates a large number whenever it is computed or read from an array.
- */
-function madviseCalls(): (() => number)[] {
-  const special = regionsOf('self').filter(({ name }) => /\[(vvar\w*|vdso|io_uring)\]$/.test(name));
-  const starts = [0, ...special.map(({ end }) => end)];
-  return starts.map((start, i) =>
-    madvise.bind(null, start, (special[i]?.start ?? END_OF_MEMORY) - start, MADV_DOFORK),
-  );
 }
 
 /** Waits until every other thread blocks in a system call, so that none holds a lock. Returns the futexes on which they wait. */

@@ -1,17 +1,13 @@
-import { openKoffi } from '../../../core/runtime/koffi.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { addressOf } from './libc.ts';
-import { numberedCall, systemCall } from './system-calls.ts';
+import { loadRoutine } from './native-code.ts';
+import { numberedCall } from './system-calls.ts';
 
 /** An entry has six 64-bit words: the number of the call, four arguments, and the result. A negative number ends the batch. */
 const WORDS = 6;
 const RESULT = 5;
 
 const MAX_CALLS = 8;
-
-const PAGE_SIZE = 4096;
-const [PROT_READ, PROT_WRITE, PROT_EXEC] = [1, 2, 4];
-const MAP_PRIVATE_ANONYMOUS = 0x22;
 
 /**
  * Runs several of Momus's own system calls in one FFI call. A ptrace stop needs four system calls, and the FFI overhead is about as high as
@@ -25,7 +21,7 @@ export class CallBatch {
 
   /** Falls back to one FFI call per system call if there is no `code` or memory cannot be made executable. */
   constructor(code: Uint8Array | null = PROCESSOR.batchCode?.() ?? null) {
-    this.routine = code && load(code);
+    this.routine = code && loadRoutine(code, 'void');
   }
 
   /** Appends a call, and returns its index. Arguments must not be negative. */
@@ -62,14 +58,4 @@ export class CallBatch {
     this.halves[2 * word] = value;
     this.halves[2 * word + 1] = value / 2 ** 32;
   }
-}
-
-/** Turns machine code into a function with one address as its argument. */
-function load(code: Uint8Array): ((address: number) => void) | null {
-  const koffi = openKoffi();
-  const page = systemCall('mmap', 0, PAGE_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE_ANONYMOUS, -1);
-  if (page < 0) return null;
-  new Uint8Array(koffi.view(BigInt(page), code.length)).set(code);
-  if (systemCall('mprotect', page, PAGE_SIZE, PROT_READ | PROT_EXEC) !== 0) return null;
-  return koffi.decode(BigInt(page), koffi.proto('void', ['uint64_t']));
 }

@@ -1,10 +1,6 @@
-import { openKoffi } from '../../../core/runtime/koffi.ts';
 import { sigaction } from './libc.ts';
+import { symbolAddress } from './native-code.ts';
 import { systemCall } from './system-calls.ts';
-
-const dlsym: (library: null, name: string) => number | bigint = openKoffi()
-  .load(null as never)
-  .func('uint64_t dlsym(void *library, const char *name)');
 
 /** The tick signal. Node.js does not use it, and its default action is to ignore it. */
 const SIGURG = 23;
@@ -44,6 +40,6 @@ export function startCpuTicks(pid: number): () => void {
 /** Installs a handler without `SA_RESTART`, because otherwise the signal would not interrupt a call. `getpid` serves as a no-op handler. */
 function installHandler(): boolean {
   const action = Buffer.alloc(152);
-  action.writeBigUInt64LE(BigInt(dlsym(null, 'getpid')));
+  action.writeBigUInt64LE(symbolAddress('getpid'));
   return sigaction(SIGURG, action, null) === 0;
 }
