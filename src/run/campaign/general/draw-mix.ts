@@ -5,7 +5,7 @@ import type { FaultSetting, NemesisDraw } from './fault-setting.ts';
 import { ingredient } from './ingredients.ts';
 
 /** Each run multiplies the probabilities of joining by one of these. An aimed nemesis also needs runs that nothing disturbs. */
-const INTENSITIES = [0, 1, 0, 1.5, 1];
+const INTENSITIES = [0, 1, 0, 1 / 2, 1];
 
 /** The most families that join a run only because they have not met one of its families yet. */
 const MAX_INVITED = 2;

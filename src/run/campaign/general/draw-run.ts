@@ -1,3 +1,5 @@
+import { MAX_OUTAGE } from '../../../../checkers/any-run/final-state.ts';
+import { claimsConvergence } from '../../../../workloads/guarantees/checkers-for.ts';
 import type { DrawnTest, Guidance } from '../../../core/spec/campaign/campaign.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
@@ -73,6 +75,10 @@ export function drawRun(
   const mix = drawMix(family, { ...setting, random: random.fork('faults') }, guidance?.met);
   const shapes = { ...workload.shapes, ...(focus.failovers && workload.sparseShapes) };
   const needsQuiet = isWeaklyConsistent(cell) || deployment.defaults?.settle !== undefined;
+  // Peers that back off exponentially may retry only after a second absence. Replicas that differ get `MAX_OUTAGE` anyway.
+  const isAwaited =
+    claimsConvergence(cell.workloadOptions) && cell.liveness.every(({ isUnbounded }) => isUnbounded);
+  const backoff = isAwaited ? Math.max(0, idle - MAX_OUTAGE) : idle;
   const machine = boot.fork('machine');
   const input = {
     system: spec.system,
@@ -85,8 +91,8 @@ export function drawRun(
     ...load,
     timeLimit: load.timeLimit + idle,
     ...(isCluster(nodes) && { failover }),
-    // Healing already waits until every node is ready. Peers that back off exponentially may retry only after a second absence.
-    settle: needsQuiet ? spec.settle + idle : SECOND / 2,
+    // Healing already waits until every node is ready.
+    settle: needsQuiet ? spec.settle + backoff : SECOND / 2,
     schedule: machine.chance(2 / 3) || (focus.draw === undefined && !system.slowStart) ? 'stalls' : 'uniform',
     cores: machine.chance(1 / 8) ? 2 : 1,
     // A server that leaves its first files unsynced fails at every early power loss, which would hide its other bugs.
