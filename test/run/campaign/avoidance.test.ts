@@ -13,6 +13,7 @@ import { fakeExecutor } from './fake-executor.ts';
 
 const temporary = temporaryFolder();
 const RUNS = 50;
+let stores = 0;
 const campaign = {
   ...generalCampaign(registry, {
     system: 'etcd',
@@ -24,8 +25,8 @@ const campaign = {
 };
 
 /** Performs a campaign whose runs fail if their spec has a property. */
-async function campaignWith(name: string, fails: (spec: TestSpec) => boolean) {
-  const store = new Store(temporary(name));
+async function campaignWith(fails: (spec: TestSpec) => boolean) {
+  const store = new Store(temporary(`store-${++stores}`));
   store.prepare();
   const run = new CampaignRun(campaign, store, true);
   const executor = fakeExecutor((seed, { spec }) =>
@@ -42,9 +43,10 @@ test.each([
   ['fault any restart', has(/"restart":true|"restart"]|lose-unsynced|power-loss|kill-leader|"eio",/)],
   ['operation compact', has(/"operations":"compact"/)],
   ['setting snapshot-count=(any)', has(/snapshot-count/)],
+  ['operation compact', has(/snapshot-count|"operations":"compact"/)],
   ['workload append', has(/"workload":"append"/)],
 ])('a failure that needs the %s becomes rare, and the summary says so', async (name, fails) => {
-  const tally = await campaignWith(name, fails);
+  const tally = await campaignWith(fails);
   const { runs, repeats } = tally.draws.time;
   expect(repeats).toBeGreaterThan(0);
   expect(repeats / runs).toBeLessThan(0.15);
@@ -55,9 +57,9 @@ test.each([
   expect(drawLines(tally, campaign.cells).join('\n')).toContain(`${name}: left out of`);
 });
 
-test('if every run fails, nothing is left out more than once', async () => {
-  const { avoided } = (await campaignWith('always', () => true)).draws;
-  expect([...avoided].filter(([, { runs }]) => runs > 1)).toEqual([]);
+test('if every run fails, nothing is left out for long', async () => {
+  const { avoided } = (await campaignWith(() => true)).draws;
+  expect([...avoided].filter(([, { runs }]) => runs > RUNS / 4)).toEqual([]);
 });
 
 /** The share of the draws that avoid each ingredient, after runs in which `x` stands for a failure after a kill. */
@@ -81,8 +83,8 @@ function sharesAfter(results: string, isKnown = false) {
   return all.map((name) => draws.filter((avoided) => avoided.has(name)).length / draws.length);
 }
 
-test('a suspect is mostly avoided, unlike a fault of every run or a fault after the failure', () => {
-  expect(sharesAfter('x.x')).toEqual([expect.closeTo(0.93, 1), 0, 0]);
+test('a suspect is mostly avoided, unlike a fault of many passes or a fault after the failure', () => {
+  expect(sharesAfter('x.x.x.....')).toEqual([expect.closeTo(0.9, 1), 0, 0]);
 });
 
 test('until a run passes, the faults of all failures are left out', () => {

@@ -14,24 +14,38 @@ const WINDOW = 300;
 const TOLERATED = 0.03;
 
 /** At least this share of the draws may use any ingredient, because other bugs may need it too. */
-const MIN_KEPT = 1 / 16;
+const MIN_KEPT = 1 / 20;
 
-/** A suspect with this probability is fully avoided. Less likely suspects are avoided at random, which shows which of them matters. */
-const CONVINCING = 1 / 4;
+/**
+ * Multiplies the probability of a suspect, if repeats have taken little or all of the time. So a frequent failure is first avoided
+ * broadly. Then its suspects return at random, which shows which of them matter.
+ */
+const CAUTION = { least: 1.2, most: 300 };
 
 /** Less likely suspects are ignored. */
 const MIN_PROBABILITY = 0.03;
 
-/** The prior odds of each type of ingredient, and of an ingredient that a reduction could not remove. */
-const PRIORS: Readonly<Record<IngredientType | 'needed', number>> = {
-  needed: 10,
+/** The prior odds of each type of ingredient. */
+const PRIORS: Readonly<Record<IngredientType, number>> = {
   fault: 1,
   operation: 1,
   workload: 1,
-  setting: 1 / 2,
+  setting: 1 / 4,
   family: 1 / 8,
-  option: 1 / 8,
+  option: 1 / 16,
 };
+
+/** The prior odds of an ingredient that a reduction could not remove. */
+const NEEDED_PRIOR = 50;
+
+interface Suspect {
+  readonly name: string;
+  /** The ID of the cause. */
+  readonly id: string;
+  /** The share of the draws that ignore it, and the probability that any other draw avoids it. */
+  readonly kept: number;
+  readonly suspicion: number;
+}
 
 interface Run extends RunParts {
   readonly took: number;
@@ -48,12 +62,15 @@ export class Avoidance {
   private readonly findings: Findings;
   private readonly runs: Run[] = [];
   private readonly random = randomOf('avoidance');
+  /** Cached until the next run. */
+  private suspects: Suspect[] | undefined;
 
   constructor(findings: Findings) {
     this.findings = findings;
   }
 
   add({ parts, took, causes: listed }: RunSummary, causes: readonly Cause[]): void {
+    this.suspects = undefined;
     // A native batch has no ingredients. It avoids the commands of its earlier failures by itself.
     if (!parts?.ingredients.length) return;
     const primary = causes.filter(({ follows }) => follows === undefined);
@@ -70,34 +87,31 @@ export class Avoidance {
   /** Draws the ingredients that the next run should leave out, each with the ID of a cause that needs it. */
   draw(): Map<string, string> {
     const avoided = new Map<string, string>();
-    // All failures share one random number per ingredient, so that together they still keep `MIN_KEPT`.
-    const random = this.random.fork(String(this.random.uint32()));
-    for (const [symptom, { id }] of new Map(this.runs.flatMap(({ causes }) => [...causes])))
-      for (const [name, probability] of this.probabilitiesFor(symptom))
-        if (random.fork(name).float() < probability) avoided.set(name, id);
+    // One random number decides for all suspects, so that several of them together still keep `MIN_KEPT`.
+    const level = this.random.float();
+    this.suspects ??= [...new Map(this.runs.flatMap(({ causes }) => [...causes]))].flatMap(
+      ([symptom, { id }]) => this.suspectsOf(symptom, id),
+    );
+    for (const { name, id, suspicion, kept } of this.suspects)
+      if (level >= kept && this.random.float() < suspicion) avoided.set(name, id);
     return avoided;
   }
 
-  /** Yields the suspects of a symptom, each with the probability of leaving it out. */
-  private *probabilitiesFor(symptom: string): Generator<[string, number]> {
+  private suspectsOf(symptom: string, id: string): Suspect[] {
     const { isKnown, needed } = this.knowledgeOf(symptom);
-    let samples = this.samplesOf(symptom);
-    for (const name of experimentsFor(samples)) yield [name, 1 - MIN_KEPT];
-    // A symptom may have several triggers, so the runs without the main suspect are examined again.
-    for (
-      let least = isKnown ? 1 : 2;
-      samples.filter(({ hasFailed }) => hasFailed).length >= least;
-      least = 2
-    ) {
-      const suspects = suspectsIn(
-        samples,
-        (name) => PRIORS[needed.has(name) ? 'needed' : typeOf(name)],
-      ).filter(([, probability]) => probability >= MIN_PROBABILITY);
-      if (suspects.length === 0) return;
-      for (const [name, probability] of suspects)
-        yield [name, Math.min(1, probability / CONVINCING) * (1 - keptShare(name, samples))];
-      samples = samples.filter(({ ingredients }) => !ingredients.has(suspects[0]![0]));
-    }
+    const samples = this.samplesOf(symptom);
+    const failures = samples.filter(({ hasFailed }) => hasFailed);
+    const share = timeOf(failures.slice(1)) / timeOf(samples);
+    if (failures.length < (isKnown ? 1 : 2)) return [];
+    const caution = Math.max(CAUTION.least, CAUTION.most * share ** 2);
+    return suspectsIn(samples, (name) => (needed.has(name) ? NEEDED_PRIOR : priorOf(name)))
+      .filter(([, probability]) => probability >= MIN_PROBABILITY)
+      .map(([name, probability]) => ({
+        name,
+        id,
+        suspicion: caution * probability,
+        kept: keptShare(name, samples),
+      }));
   }
 
   /** A run with another failure may have ended too early to show this symptom, so it is no sample. */
@@ -125,24 +139,17 @@ export class Avoidance {
   }
 }
 
-/**
- * The ingredients of every run so far that one run should leave out, to learn whether a frequent failure needs them. Few runs have the
- * default of a setting by chance. Faults vary more, so they need an experiment only while no run has passed.
- */
-function experimentsFor(samples: readonly Sample[]): string[] {
-  const failures = samples.filter(({ hasFailed }) => hasFailed).length;
-  if (failures <= Math.max(1, samples.length / 2)) return [];
-  const types: readonly IngredientType[] = failures === samples.length ? ['fault', 'operation'] : [];
-  return [...samples[0]!.ingredients].filter(
-    (name) =>
-      (name.endsWith(ANY_VALUE) || types.includes(typeOf(name))) &&
-      samples.every(({ ingredients }) => ingredients.has(name)),
-  );
+/** A setting more often matters by differing from its default than by one value. */
+function priorOf(name: string): number {
+  return name.endsWith(ANY_VALUE) ? 1 : PRIORS[typeOf(name)];
+}
+
+function timeOf(samples: readonly TimedSample[]): number {
+  return samples.reduce((sum, { took }) => sum + took, 0);
 }
 
 /** The share of the draws that may use an ingredient, so that its failure takes only the tolerated time. */
 function keptShare(name: string, samples: readonly TimedSample[]): number {
-  const timeOf = (some: readonly TimedSample[]) => some.reduce((sum, { took }) => sum + took, 0);
   const unguided = samples.filter(({ avoided }) => avoided?.[name] === undefined);
   const wasted = timeOf(unguided.filter(({ hasFailed, ingredients }) => hasFailed && ingredients.has(name)));
   return Math.min(1, Math.max(MIN_KEPT, (TOLERATED * timeOf(unguided)) / wasted));

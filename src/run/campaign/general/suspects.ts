@@ -4,44 +4,63 @@ export interface Sample {
   readonly hasFailed: boolean;
 }
 
-/** Beta priors of a failure rate. Without an ingredient that it needs, a failure is rare. */
-const ANY_RATE = [1, 1] as const;
-const LOW_RATE = [0.05, 1] as const;
+/** A failure may have several triggers. For example, a setting and a maintenance operation both cause snapshots. */
+const MAX_TRIGGERS = 3;
+
+/** The prior odds that any run can fail. */
+const NO_TRIGGER = 3;
+
+/** The prior odds of each further trigger. */
+const FURTHER_TRIGGER = 1 / 30;
+
+/** If more runs than this have all had one of several triggers, these are probably unavoidable, such as all values of a setting. */
+const PATIENCE = 10;
 
 /**
- * Returns the probability that a failure needs each ingredient, most probable first. Each competes with the others, and with the
- * hypothesis that all runs fail equally often. `priorOf` is relative to that hypothesis; only an ingredient with a prior above 1 can be
- * a suspect although every run has had it.
+ * Returns the probability that each ingredient triggers a failure. A hypothesis is a set of triggers: runs with any of them fail at an
+ * unknown rate, and no other run fails.
  */
 export function suspectsIn(
   samples: readonly Sample[],
   priorOf: (ingredient: string) => number,
 ): [ingredient: string, probability: number][] {
-  const candidates = new Set(
-    samples.flatMap(({ hasFailed, ingredients }) => (hasFailed ? [...ingredients] : [])),
-  );
-  const baseline = likelihoodOf(samples, ANY_RATE);
-  const odds = [...candidates].flatMap((name): [string, number][] => {
-    const present = samples.filter(({ ingredients }) => ingredients.has(name));
-    const absent = samples.filter(({ ingredients }) => !ingredients.has(name));
-    const isPlausible = absent.length === 0 ? priorOf(name) > 1 : rateOf(present) > rateOf(absent);
-    const ratio = (likelihoodOf(present, ANY_RATE) * likelihoodOf(absent, LOW_RATE)) / baseline;
-    return isPlausible ? [[name, priorOf(name) * ratio]] : [];
-  });
-  const total = odds.reduce((sum, [, value]) => sum + value, 1);
-  return odds.map(([name, value]): [string, number] => [name, value / total]).sort((a, b) => b[1] - a[1]);
-}
-
-/** The marginal likelihood of these results under a beta prior. */
-function likelihoodOf(samples: readonly Sample[], [failures, passes]: readonly [number, number]): number {
-  let likelihood = 1;
-  for (const { hasFailed } of samples) {
-    const total = failures + passes;
-    likelihood *= (hasFailed ? failures++ : passes++) / total;
+  const failures = samples.filter(({ hasFailed }) => hasFailed);
+  const passes = samples.filter(({ hasFailed }) => !hasFailed);
+  // By the number of passes that had a trigger, under a uniform prior of the rate, and up to a constant factor.
+  const likelihoods = [1];
+  for (let n = 1; n <= passes.length; n++)
+    likelihoods.push((likelihoods[n - 1]! * n) / (failures.length + n + 1));
+  const doubt = Math.min(1, 2 ** (PATIENCE - samples.length));
+  const odds = new Map<string, number>();
+  let total = NO_TRIGGER * likelihoods[passes.length]!;
+  for (const triggers of hittingSets(failures, MAX_TRIGGERS, [])) {
+    const exposed = passes.filter(({ ingredients }) => triggers.some((name) => ingredients.has(name)));
+    const prior = triggers.reduce(
+      (product, name) => product * priorOf(name) * FURTHER_TRIGGER,
+      1 / FURTHER_TRIGGER,
+    );
+    const isInEveryRun = triggers.length > 1 && exposed.length === passes.length;
+    const weight = prior * likelihoods[exposed.length]! * (isInEveryRun ? doubt : 1);
+    total += weight;
+    for (const name of triggers) odds.set(name, (odds.get(name) ?? 0) + weight);
   }
-  return likelihood;
+  return [...odds].map(([name, weight]) => [name, weight / total]);
 }
 
-function rateOf(samples: readonly Sample[]): number {
-  return samples.filter(({ hasFailed }) => hasFailed).length / samples.length;
+/** Yields sets of at most `size` ingredients such that every failure has one. Each minimal set is yielded once. */
+function* hittingSets(
+  failures: readonly Sample[],
+  size: number,
+  excluded: readonly string[],
+): Generator<string[]> {
+  const candidates = [...failures[0]!.ingredients].filter((name) => !excluded.includes(name));
+  const common = candidates.filter((name) => failures.every(({ ingredients }) => ingredients.has(name)));
+  for (const name of common) yield [name];
+  if (size === 1) return;
+  const tried = [...excluded, ...common];
+  for (const name of candidates.filter((one) => !common.includes(one))) {
+    const others = failures.filter(({ ingredients }) => !ingredients.has(name));
+    for (const set of hittingSets(others, size - 1, tried)) yield [name, ...set];
+    tried.push(name);
+  }
 }
