@@ -73,19 +73,24 @@ test('a function test whose load ends before a slower restart has no confidence'
      import { test } from 'momus/test';
      test('ids', async ({ host, clients, faults, always }) => {
        await host('ids').start('ids.mjs');
+       await host('other').start('other.mjs');
        const seen = new Set();
        const load = clients(1, { rate: 10, for: '3 s' }, async () => {
+         connect(3000, 'other').on('error', () => {}).resume();
          const [id] = await once(connect(3000, 'ids').setEncoding('utf8'), 'data', { signal: AbortSignal.timeout(50) }).catch(() => []);
-         if (id !== undefined) always('IDs are unique', seen.size < seen.add(id).size);
+         if (Number(id)) always('IDs are unique', seen.size < seen.add(id).size);
        });
-       await Promise.all([load, faults({ for: '3 s', 'kill:interval=500ms': ['ids'] })]);
+       await Promise.all([load, faults({ for: '3 s', 'kill:interval=500ms': ['ids', 'other'] })]);
      });`,
   );
   writeServer(0, '++id');
+  writeFileSync(temporary('other.mjs'), readFileSync(temporary('ids.mjs')));
   const found = await run('test', temporary('ids.test.mjs'), '--seed', '1', '--no-report');
   expect(found.out).toContain('IDs are unique');
   await run('save', /momus replay (\S+)/.exec(found.out)![1]!, temporary('ids'), '--runs', '5', ...ONE);
   writeServer(5000, '++id');
+  expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(/did\s+not\s+count/);
+  writeServer(0, `performance.now() < 5000 ? 'loading' : ++id`);
   expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(/did\s+not\s+count/);
   writeServer(0, 'Math.random()');
   expect((await run('regress', temporary('ids'), '--strict', ...ONE)).code).toBe(0);

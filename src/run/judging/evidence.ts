@@ -56,17 +56,22 @@ export function finalOperations(history: History, { recovery, settle }: TestSpec
   return invocations;
 }
 
-/** Whether a node that a nemesis had restarted served an operation or crashed, before the faults had healed. */
-export function usesRestartedNode(history: History): boolean {
+/**
+ * Lists the nodes that served an operation or crashed after a nemesis had restarted them, and before the faults had healed. The node `*`
+ * stands for any of them.
+ */
+export function restartMilestonesIn(history: History): string[] {
   const restarted = new Set<unknown>();
+  const reached = new Set<unknown>();
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS && (history.type[i] !== OK || restarted.size === 0)) continue;
     const { process, type, f, value, node } = history.op(i);
     if (process === 'nemesis' && f === HEAL) break;
     if (f === 'process/start' && type === 'invoke') restarted.add((value as { node: string }).node);
-    else if ((process !== 'nemesis' || f === 'process/crash') && restarted.has(node)) return true;
+    else if ((process !== 'nemesis' || f === 'process/crash') && restarted.delete(node))
+      reached.add('*').add(node);
   }
-  return false;
+  return [...reached].map((node) => `${node}: response`);
 }
 
 /** Counts the operations that succeeded before the faults had healed. */

@@ -113,8 +113,8 @@ export interface JudgedRun {
   readonly logs?: Logs | undefined;
   /** For a spec test: the number of operations that succeeded before healing. */
   readonly served?: number | undefined;
-  /** Whether the workload has reached a restarted node before healing. */
-  readonly afterRestart?: boolean | undefined;
+  /** The milestones that restarted nodes have reached before healing. */
+  readonly afterRestart?: readonly string[] | undefined;
   /** The coverage, if the run was steered and found no violation. */
   readonly seen?: RunCoverage | undefined;
   /** The fault sites that it reached, if a nemesis watched them. */

@@ -20,12 +20,12 @@ export class RecipeLoad {
   /** The factor on the recipe's duration. */
   stretch = 1;
   private readonly needed: number;
-  private readonly needsRestart: boolean;
+  private readonly milestones: readonly string[];
   private hasSufficed = false;
   private misses = 0;
 
-  constructor({ served = 0, afterRestart = false }: Load) {
-    this.needsRestart = afterRestart;
+  constructor({ served = 0, afterRestart = [] }: Load) {
+    this.milestones = afterRestart;
     this.needed = served;
   }
 
@@ -39,8 +39,8 @@ export class RecipeLoad {
   }
 
   /** Receives the operations that a run has served, and returns whether it was long enough to count. */
-  note({ served = this.needed, afterRestart = false }: Load): boolean {
-    const lacksRestart = this.needsRestart && !afterRestart;
+  note({ served = this.needed, afterRestart = [] }: Load): boolean {
+    const lacksRestart = this.milestones.some((milestone) => !afterRestart.includes(milestone));
     if (served >= this.needed && !lacksRestart) return (this.hasSufficed = true);
     const shortfall = lacksRestart ? 2 : Math.min(2, (GROWTH * this.needed) / served);
     // Once the duration has sufficed, a much shorter run is an outlier.

@@ -26,6 +26,8 @@ const MIN_GAIN = 1.3;
 /** How often each narrowing may be applied. */
 const ROUNDS = 2;
 
+const MIN_FAILURES_TO_NAME_NODES = 5;
+
 export interface MeasureOptions {
   readonly pool: RunPool;
   readonly budget: RunBudget;
@@ -82,9 +84,19 @@ export async function measureBug(
     rate,
     cost: measured.cost,
     served: test.script ? undefined : measured.served,
-    afterRestart: measured.afterRestart || undefined,
+    afterRestart: neededMilestones(measured, resolved),
     script,
   };
+}
+
+/** The nodes of a system are usually equivalent, so a few failing runs may have restarted the same node by coincidence. */
+function neededMilestones(
+  { afterRestart = [], failed }: Sample,
+  { kind }: ResolvedSpec,
+): string[] | undefined {
+  const namesNodes = kind !== 'system' || failed >= MIN_FAILURES_TO_NAME_NODES;
+  const needed = afterRestart.filter((milestone) => namesNodes || milestone.startsWith('*'));
+  return needed.length > 0 ? needed.sort() : undefined;
 }
 
 /** Climbs from the original recipe, one change at a time, until a recipe fits well into the budget of a search. */
@@ -134,7 +146,7 @@ async function sample(
   const timings: Timing[] = [];
   let begun = 0;
   let served: number | undefined;
-  let afterRestart: boolean | undefined;
+  let afterRestart: readonly string[] | undefined;
   const work = async (): Promise<void> => {
     while (begun < size && hasTime(begun)) {
       onProgress(`${step}: ${counts.runs} of ${size} runs, ${counts.failed} with the bug`);
@@ -144,7 +156,7 @@ async function sample(
       if (result.state === 'judged') timings.push(timingOf(result));
       if (result.state === 'judged' && showsBug(result, bug)) {
         counts.failed++;
-        afterRestart = (afterRestart ?? true) && result.afterRestart === true;
+        afterRestart = (result.afterRestart ?? []).filter((one) => afterRestart?.includes(one) ?? true);
         served = result.served && Math.min(result.served, served ?? result.served);
       } else if (!isConclusive(result, bug)) counts.inconclusive++;
     }

@@ -91,8 +91,8 @@ export interface TestResult {
   readonly faults: readonly ScriptedFault[];
   /** When each call of `faults(...)` began. */
   readonly faultsBegan: readonly Nanos[];
-  /** Whether a host that `faults(...)` had restarted accepted a connection before healing. Only in virtual time. */
-  readonly afterRestart?: boolean | undefined;
+  /** The milestones of `RestartWatch`. Only in virtual time. */
+  readonly afterRestart?: readonly string[] | undefined;
   /** The programs that were traced in the simulator, named as in the spec. Absent in other worlds. */
   readonly traced?: readonly string[] | undefined;
   /** The number of initial calls that ran under a shared seed, if any did. */

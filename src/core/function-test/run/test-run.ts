@@ -125,6 +125,7 @@ export class TestRun {
         this.ledger.observe(event);
         this.operations.note(event);
         this.signals.note(event);
+        if (event.type === 'ok' && event.process !== 'nemesis') this.restarts.onProgress(`ok ${event.f}`);
         this.crashRun?.observe(event);
         if (this.failFast.onEvent(event) === 'stop') this.end();
       },
@@ -208,7 +209,7 @@ export class TestRun {
       counts: atReturn === undefined ? counts : { ...counts, nanos: atReturn.time },
       faults: this.injected.slice(0, atReturn?.faults),
       faultsBegan: this.faultStartTimes,
-      afterRestart: this.restarts.wasReached,
+      afterRestart: [...this.restarts.milestones],
       output,
       printed: outputs.printed(),
       servers: hosts.servers?.(),
@@ -316,6 +317,7 @@ export class TestRun {
       hosts: this.hosts,
       recording: this.recording,
       ledger: this.ledger,
+      restarts: this.restarts,
       semantics: semanticsOf({ ...this.task, written: true }),
       seed: () => this.task.seed,
       folder: dirname(this.task.file),

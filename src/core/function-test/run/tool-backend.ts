@@ -10,12 +10,14 @@ import type { Caller, Hosts, ProgramToStart } from './hosts.ts';
 import { inDirectory } from './in-directory.ts';
 import { manualFaults } from './manual-faults.ts';
 import type { Recording } from './recording.ts';
+import type { RestartWatch } from './restart-watch.ts';
 
 /** The parts of a run on which the functions of `momus/test` act (`start`, `cut`, `record` ...). */
 export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'playTemplates' | 'misuse'> {
   readonly hosts: Hosts;
   readonly recording: Recording;
   readonly ledger: Ledger;
+  readonly restarts: RestartWatch;
   readonly semantics: Semantics;
   /** Returns the run's seed, which changes when another seed continues from a snapshot of the startup. */
   seed(): Seed;
@@ -133,7 +135,10 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     withdraw: (error) => void ledger.withdraw(error),
     unanswered: (invariant, error) => ledger.addUnanswered(invariant, error),
     blindSpot: (name, description) => ledger.addBlindSpot(name, description),
-    verified: () => ledger.lastFault.onVerification(),
+    verified(invariant) {
+      ledger.lastFault.onVerification();
+      options.restarts.onProgress(invariant);
+    },
     misuse: options.misuse,
     note(f, value, place) {
       if (caller.isAlive()) recording.note(currentHost(), { f, value: withHint(value), stack: place?.stack });

@@ -161,7 +161,7 @@ export interface Backend {
   unanswered(invariant: string, error: string): void;
   blindSpot(name: BlindSpotName, description: string): void;
   /** Records that an invariant was evaluated. */
-  verified(): void;
+  verified(invariant: string): void;
   /** Ends the run with a usage error, which the test cannot catch. */
   misuse(error: Error): void;
 }

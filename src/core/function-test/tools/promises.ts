@@ -59,7 +59,7 @@ export function createInvariantTools(
   /** Registers a result, and returns whether it is new. Only a new result needs a stack trace, which is expensive to capture. */
   const isFirst = (kind: Kind, name: string, held: boolean): boolean => {
     const key = `${kind} ${name} ${held}`;
-    if (kind !== 'sometimes') backend.verified();
+    if (kind !== 'sometimes') backend.verified(`${kind} ${name}`);
     if (kind === 'always' && held) lastHeld.set(name, performance.now());
     if (recorded.has(key)) return false;
     recorded.add(key);

@@ -91,7 +91,7 @@ export function provideTestModules(
   let vitest: object | undefined;
   const getVitest = (): object =>
     (vitest ??= runner().createVitest(getSuites(), dependencyLoader('vitest', process, file), () =>
-      backend.verified(),
+      backend.verified('assertion'),
     ));
   modules.provide('vitest', getVitest);
   defineVitestGlobals(

@@ -124,7 +124,8 @@ export class VirtualHosts implements Hosts {
     const requests = new RequestLog(run.recording, this.interleaver);
     const recordsRequests = !this.sim.semantics.omitsRequests || this.interleaver !== undefined;
     this.lan.onConnection = (client, server) => {
-      run.restarts.onConnection(client.host.name, server.host.name);
+      const onWrite = run.restarts.onConnection(client.host.name, server.host.name);
+      if (onWrite) server.addTap({ onWrite });
       const isOfCommand = this.interleaver?.clients?.onConnection(client, server);
       if (isOfCommand || (recordsRequests && client.owner === this.tester.process))
         requests.watch(client, server);
