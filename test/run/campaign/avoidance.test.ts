@@ -12,7 +12,7 @@ import { temporaryFolder } from '../../histories/temporary.ts';
 import { fakeExecutor } from './fake-executor.ts';
 
 const temporary = temporaryFolder();
-const RUNS = 50;
+const RUNS = 60;
 let stores = 0;
 const campaign = {
   ...generalCampaign(registry, {
@@ -84,7 +84,7 @@ function sharesAfter(results: string, isKnown = false) {
 }
 
 test('a suspect is mostly avoided, unlike a fault of many passes or a fault after the failure', () => {
-  expect(sharesAfter('x.x.x.....')).toEqual([expect.closeTo(0.9, 1), 0, 0]);
+  expect(sharesAfter('x.x........')).toEqual([expect.closeTo(0.85, 1), 0, 0]);
 });
 
 test('until a run passes, the faults of all failures are left out', () => {

@@ -16,11 +16,17 @@ const TOLERATED = 0.03;
 /** At least this share of the draws may use any ingredient, because other bugs may need it too. */
 const MIN_KEPT = 1 / 20;
 
+/** `MIN_KEPT` does not apply while the repeats of a failure have taken more than this share of the time. */
+const DOMINANT = 0.1;
+
 /**
- * Multiplies the probability of a suspect, if repeats have taken little or all of the time. So a frequent failure is first avoided
+ * Multiplies the probability of a suspect, if few or all of the latest runs have failed. So a frequent failure is first avoided
  * broadly. Then its suspects return at random, which shows which of them matter.
  */
-const CAUTION = { least: 1.2, most: 300 };
+const CAUTION = { least: 1.2, most: 200 };
+
+/** The weight of a run in that failure rate, relative to the next run. */
+const RECENCY = 0.85;
 
 /** Less likely suspects are ignored. */
 const MIN_PROBABILITY = 0.03;
@@ -101,16 +107,16 @@ export class Avoidance {
     const { isKnown, needed } = this.knowledgeOf(symptom);
     const samples = this.samplesOf(symptom);
     const failures = samples.filter(({ hasFailed }) => hasFailed);
-    const share = timeOf(failures.slice(1)) / timeOf(samples);
     if (failures.length < (isKnown ? 1 : 2)) return [];
-    const caution = Math.max(CAUTION.least, CAUTION.most * share ** 2);
+    const isDominant = timeOf(failures.slice(1)) > DOMINANT * timeOf(samples);
+    const caution = Math.max(CAUTION.least, CAUTION.most * recentRate(samples) ** 2);
     return suspectsIn(samples, (name) => (needed.has(name) ? NEEDED_PRIOR : priorOf(name)))
       .filter(([, probability]) => probability >= MIN_PROBABILITY)
       .map(([name, probability]) => ({
         name,
         id,
         suspicion: caution * probability,
-        kept: keptShare(name, samples),
+        kept: isDominant ? 0 : keptShare(name, samples),
       }));
   }
 
@@ -142,6 +148,12 @@ export class Avoidance {
 /** A setting more often matters by differing from its default than by one value. */
 function priorOf(name: string): number {
   return name.endsWith(ANY_VALUE) ? 1 : PRIORS[typeOf(name)];
+}
+
+function recentRate(samples: readonly Sample[]): number {
+  const weights = samples.map((_, i) => RECENCY ** (samples.length - i));
+  const sum = (some: readonly number[]) => some.reduce((total, weight) => total + weight, 0);
+  return sum(weights.filter((_, i) => samples[i]!.hasFailed)) / sum(weights);
 }
 
 function timeOf(samples: readonly TimedSample[]): number {
