@@ -212,6 +212,8 @@ export interface Semantics {
   readonly readsOnce: boolean;
   /** An idle Go server wakes for each poll of its sysmon thread, and twice for each timer (`go-sysmon.ts`). */
   readonly wakesIdleGo: boolean;
+  /** The socket option IP_FREEBIND is not supported. */
+  readonly lacksFreeBind: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -307,6 +309,7 @@ export const NEWEST: Semantics = {
   trustsDeadlocks: false,
   readsOnce: false,
   wakesIdleGo: false,
+  lacksFreeBind: false,
   wording: [],
 };
 
@@ -432,6 +435,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     trustsDeadlocks: true,
     readsOnce: true,
     wakesIdleGo: true,
+    lacksFreeBind: true,
   }),
 ];
 

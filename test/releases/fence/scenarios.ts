@@ -168,6 +168,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     installed: ['perl', 'sh'],
   },
   loading: { command: './loading.test.mjs --seed 1', fences: ['fixedReadyTimeout'], installed: ['perl'] },
+  'free-bind': { command: './free-bind.test.mjs --seed 1', fences: ['lacksFreeBind'], installed: ['perl'] },
   'slow-start': {
     command: './slow-start.test.mjs --world virtual --seed 4',
     fences: ['separateStartups'],

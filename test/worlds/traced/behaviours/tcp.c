@@ -301,6 +301,13 @@ static void bind_twice(void) {
   ok("foreign", bind(b, (void *)&x, sizeof x));
 }
 
+static void free_bind(void) {
+  int a = socket(AF_INET, SOCK_STREAM, 0), on = 1;
+  struct sockaddr_in x = lo(0);
+  ok("set", setsockopt(a, IPPROTO_IP, IP_FREEBIND, &on, sizeof on));
+  ok("bind", bind(a, (void *)&x, sizeof x));
+}
+
 static void getpeername_after_fin(void) {
   int c, s;
   struct sockaddr_in a;
@@ -521,6 +528,7 @@ static const Behaviour BEHAVIOURS[] = {T(connect_again_after_refusal),
                                        T(bind_without_listen_excludes),
                                        T(bind_where_someone_listens),
                                        T(bind_twice),
+                                       T(free_bind),
                                        T(getpeername_after_fin),
                                        T(accepted_after_client_left),
                                        T(flags_of_accepted),

@@ -70,7 +70,7 @@ export const SOCKET_OPTIONS = new AllowList('socket option', 'choice', {
     },
     [SOL_IP]: {
       supported: {
-        ...{ IP_TOS: 1, IP_TTL: 2, IP_PKTINFO: 8, IP_RECVTTL: 12, IP_RECVTOS: 13 },
+        ...{ IP_TOS: 1, IP_TTL: 2, IP_PKTINFO: 8, IP_RECVTTL: 12, IP_RECVTOS: 13, IP_FREEBIND: 15 },
         ...{ IP_MULTICAST_IF: 32, IP_MULTICAST_TTL: 33, IP_MULTICAST_LOOP: 34 },
         ...{ IP_ADD_MEMBERSHIP: 35, IP_DROP_MEMBERSHIP: 36, MCAST_JOIN_GROUP: 42, MCAST_LEAVE_GROUP: 45 },
       },
@@ -79,7 +79,7 @@ export const SOCKET_OPTIONS = new AllowList('socket option', 'choice', {
         ...{ IP_OPTIONS: 4, IP_MTU_DISCOVER: 10, IP_RECVERR: 11, IP_MINTTL: 21 },
         ...{ IP_BIND_ADDRESS_NO_PORT: 24, IP_MULTICAST_ALL: 49 },
       },
-      optional: { IP_MTU: 14, IP_FREEBIND: 15, IP_RECVORIGDSTADDR: 20, SO_ORIGINAL_DST: 80 },
+      optional: { IP_MTU: 14, IP_RECVORIGDSTADDR: 20, SO_ORIGINAL_DST: 80 },
       missed: {
         ...{ IP_TRANSPARENT: 19, IP_BLOCK_SOURCE: 38, IP_ADD_SOURCE_MEMBERSHIP: 39 },
         ...{ MCAST_BLOCK_SOURCE: 43, MCAST_JOIN_SOURCE_GROUP: 46 },

@@ -3,6 +3,7 @@ import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Socket } from '../../descriptors/socket.ts';
 import { AF_UNIX } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
+import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { durationOf } from '../../kernel/time/clock.ts';
@@ -140,11 +141,25 @@ function optionValue(socket: Socket, key: number): Uint8Array | null {
   return value ?? (socket.hasNewPlaceholder ? (socket.options?.get(key)?.value ?? null) : null);
 }
 
+/** Fails the call if the option is not supported. */
+function checkOption(thread: Thread, key: number, isQuery = false): void {
+  const { lacksFreeBind, inexactCalls } = thread.process.machine.semantics;
+  if (key === OPTION.IP_FREEBIND && lacksFreeBind && !inexactCalls)
+    throw new CallError(thread.process.unsupported.add(thread, 'IP_FREEBIND', ERRNO.ENOPROTOOPT, false));
+  SOCKET_OPTIONS.check(thread, key, isQuery);
+}
+
+/** Whether IP_FREEBIND is in effect. */
+export function bindsFreely(thread: Thread, socket: Socket): boolean {
+  const option = socket.options?.get(OPTION.IP_FREEBIND!);
+  return option !== undefined && intOf(option.value) !== 0 && !thread.process.machine.semantics.lacksFreeBind;
+}
+
 /** Builds the handler of getsockopt(2). The real kernel answers if `lookUp` returns null. */
 export const getOption = (lookUp: typeof optionValue): Handler =>
   socketHandler((thread, socket) => {
     const key = keyOf(thread.int(1), thread.int(2));
-    SOCKET_OPTIONS.check(thread, key, true);
+    checkOption(thread, key, true);
     const value = lookUp(socket, key);
     return value === null ? PASS_THROUGH : writeOption(thread, value);
   });
@@ -175,7 +190,7 @@ export const SOCKET_OPTION_CALLS: HandlerTable = {
   getsockopt: getOption(optionValue),
   setsockopt: socketHandler((thread, socket) => {
     const [level, option, length] = [thread.int(1), thread.int(2), thread.int(4)];
-    SOCKET_OPTIONS.check(thread, keyOf(level, option));
+    checkOption(thread, keyOf(level, option));
     if (length < 0) return ERRNO.EINVAL;
     if (isTimestampOption(level, option) && !(socket instanceof DatagramDescription))
       return thread.process.unsupported.add(thread, 'SO_TIMESTAMP without UDP', ERRNO.ENOPROTOOPT, false);

@@ -23,7 +23,7 @@ import { recordCreator } from '../files/owners.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
 import { unsupported } from '../unsupported.ts';
 import { requiredAddress, writeAddress } from './addresses.ts';
-import { inheritOptions } from './options.ts';
+import { bindsFreely, inheritOptions } from './options.ts';
 import { creatorOf, socketHandler, typeOf } from './socket-handler.ts';
 
 export const SOCK_TYPE_MASK = 0xf;
@@ -92,7 +92,11 @@ export const SOCKET_CALLS: HandlerTable = {
       // Old programs omit the family when they bind to the wildcard address.
       const hasValidFamily =
         address.family !== AF_UNSPEC || (socket.family === AF_INET && address.address === ANY);
-      return hasValidFamily ? socket.bind(address, socket.isV6Only ?? false) : ERRNO.EAFNOSUPPORT;
+      const result = hasValidFamily ? socket.bind(address, socket.isV6Only ?? false) : ERRNO.EAFNOSUPPORT;
+      // Such a program expects the address to move to its host, but addresses never change.
+      return result === ERRNO.EADDRNOTAVAIL && bindsFreely(thread, socket)
+        ? unsupported(thread, 'IP_FREEBIND with a nonlocal address', result)
+        : result;
     }
     if (socket.local.length > UNNAMED_LENGTH) return ERRNO.EINVAL;
     if (address.address === '') return autobind(socket);
