@@ -1,3 +1,4 @@
+import { UsageError } from '../src/core/errors/usage-error.ts';
 import type { NodeId } from '../src/core/faults/fault.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
@@ -70,16 +71,20 @@ interface Severity extends Pick<Strength, 'partial'> {
 }
 
 function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof parameters>): Episodes {
-  const { mayFail: nodes, primaries, random, semantics } = options;
+  const { mayFail: nodes, primaries, random, semantics, group } = options;
   const { kinds, targets, duration, spread, eio, share, slow, overlap, files } = values;
   const feasibleTargets = feasibleChoices(targets, nodes.length, nodesForTarget, 'nemesis disk: targets');
-  const troubles = feasibleChoices(kinds, nodes.length, () => 1, 'nemesis disk: kinds').map(
-    (kind) => DISK_FAULTS[kind]!,
-  );
+  const troubles = feasibleChoices(kinds, nodes.length, () => 1, 'nemesis disk: kinds')
+    .map((kind) => DISK_FAULTS[kind]!)
+    .filter(({ type }) => type !== 'corruption' || group?.tolerates !== 0 || targets.length < TARGETS.length);
+  if (troubles.length === 0)
+    throw new UsageError(
+      'nemesis disk: corruption needs a role that tolerates the loss of a node, or explicit targets',
+    );
   const processes = trackProcesses();
   // These choices use a separate stream, so that they do not change a seed's times and targets.
   const extraRandom = random.fork('harsh');
-  const corruptibleCount = Math.max(1, minority((options.aim ?? options.nodes).length));
+  const corruptibleCount = group?.tolerates ?? Math.max(1, minority((options.aim ?? options.nodes).length));
   const { corruptible, partial, overlaps }: Severity = semantics?.simpleDiskFaults
     ? { corruptible: nodes, partial: () => 'prefix', overlaps: () => false }
     : {

@@ -2,6 +2,7 @@ import { UsageError } from '../src/core/errors/usage-error.ts';
 import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
+import { toleratesLoss } from '../src/core/world/topology.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
@@ -27,7 +28,7 @@ export const kill = episodic({
   parameters,
   permits: ({ restart }) => (restart ? { ...BENIGN, nodes: 'crash-recovery' } : BENIGN),
   uses: ({ restart }): FaultKind[] => (restart ? ['process/kill', 'process/start'] : ['process/kill']),
-  episodes({ mayFail: nodes, primaries, random }, { targets, duration, spread, restart }) {
+  episodes({ mayFail: nodes, primaries, random, group }, { targets, duration, spread, restart }) {
     const choices = restart ? targets : targets.filter((target) => target !== 'majority' && target !== 'all');
     if (choices.length === 0 && targets.length > 0) {
       const setting = `targets=${targets.join('+')} with restart=no`;
@@ -35,18 +36,24 @@ export const kill = episodic({
         `nemesis kill: ${setting} would kill a majority permanently; use one, leader or minority`,
       );
     }
-    const minNodes = restart ? nodesForTarget : () => 3;
+    if (!restart && group?.tolerates === 0)
+      throw new UsageError('nemesis kill: restart=no needs a role that tolerates the loss of a node');
+    const minNodes = restart ? nodesForTarget : () => (group ? 1 : 3);
     const feasibleTargets = feasibleChoices(choices, nodes.length, minNodes, 'nemesis kill: targets');
     const processes = trackProcesses();
-    let killsLeft = restart ? Number.POSITIVE_INFINITY : minority(nodes.length);
+    let killsLeft = restart ? Number.POSITIVE_INFINITY : (group?.tolerates ?? minority(nodes.length));
     return {
       observe: processes.observe,
       *episode() {
         const up = nodes.filter(processes.isUp);
-        const drawn = drawTargets(random.pick(feasibleTargets), nodes.length, up, primaries(), random);
+        const target = random.pick(feasibleTargets);
+        // The minority that a group can lose is as large as its role tolerates.
+        const takesMost = group && !restart && target === 'minority';
+        const drawn = drawTargets(takesMost ? 'all' : target, nodes.length, up, primaries(), random);
         const victims: NodeId[] = [];
         for (const node of drawn.slice(0, killsLeft)) {
           if (!processes.isUp(node)) continue;
+          if (group && !restart && !toleratesLoss([group], new Set([...processes.gone, node]))) break;
           victims.push(node);
           yield restart ? { kind: 'process/kill', node } : { kind: 'process/kill', node, forever: true };
         }

@@ -92,6 +92,7 @@ export const lag = episodic({
   name: 'lag',
   about: 'lets a node fall behind while the others restart, and interrupts it as it catches up',
   parameters,
+  scope: 'group',
   permits: () => ({
     ...BENIGN,
     network: 'fair-loss',

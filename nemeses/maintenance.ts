@@ -50,7 +50,11 @@ export const maintenance = episodic({
   episodes(options, { kinds, operations: requested, version, interval, duration, spread }) {
     const { mayFail: nodes, primaries, random } = options;
     const operations = (kind: string) =>
-      kinds.includes(kind) ? selectOperations(requested, options.operations ?? []) : [];
+      kinds.includes(kind)
+        ? selectOperations(requested, options.operations ?? []).filter(
+            (name) => options.group?.operations?.includes(name) ?? true,
+          )
+        : [];
     // Each operation is as likely as a restart.
     const choices = [
       ...operations('operation').map((operation) => ({ operation })),

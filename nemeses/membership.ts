@@ -52,6 +52,7 @@ export const membership = episodic({
   name: 'membership',
   about: 'removes nodes from the cluster and adds them again',
   parameters,
+  scope: 'group',
   permits: (values) => (isolates(values) ? { ...BENIGN, network: 'fair-loss' } : BENIGN),
   uses: (values) => [
     'members/leave',
@@ -60,10 +61,12 @@ export const membership = episodic({
   ],
   episodes(options, values) {
     const { nodes, aim = nodes, random, memberRules = {} } = options;
+    if (options.group?.mayChangeMembers === false)
+      throw new UsageError('nemesis membership: needs a role with members: true');
     const { minMembers = 0, keepsRunning = true } = memberRules;
     if (nodes.length <= minMembers)
       throw new UsageError(
-        `nemesis membership: the system keeps at least ${minMembers} members, so it needs --nodes ${minMembers + 1} or more`,
+        `nemesis membership: the system keeps at least ${minMembers} members, so it needs ${options.group ? 'a group of' : '--nodes'} ${minMembers + 1} or more`,
       );
     const feasible = (name: 'kinds' | 'removed' | 'targets', minNodes: (choice: string) => number) =>
       feasibleChoices(values[name], aim.length, minNodes, `nemesis membership: ${name}`);

@@ -10,6 +10,7 @@ import type { RandomStream } from '../src/core/world/random.ts';
 import type { Semantics } from '../src/core/world/semantics.ts';
 import type { Sites, TriedSites } from '../src/core/world/sites.ts';
 import type { SystemModel } from '../src/core/world/system-model.ts';
+import type { NodeGroup, Topology } from '../src/core/world/topology.ts';
 import type { Calls } from './shared/calls.ts';
 
 /** The argument of `Nemesis.generator`. */
@@ -24,6 +25,12 @@ export interface NemesisOptions {
   readonly mayLie: readonly NodeId[];
   /** The target nodes: only they fail, are partitioned or get bad links. Default: all nodes. */
   readonly aim?: readonly NodeId[] | undefined;
+  /** The groups of the nodes. Absent in a function test. */
+  readonly topology?: Topology | undefined;
+  /** In a system with roles: the group that an episode targets. */
+  readonly group?: NodeGroup | undefined;
+  /** If set, a network fault hits only the links between `aim` and these nodes. */
+  readonly peers?: readonly NodeId[] | undefined;
   /** Whether there are separate clients, whose connections a fault can target under the name `clients`. */
   readonly clients?: boolean | undefined;
   /** The names of the maintenance operations that the system declares. */

@@ -5,6 +5,7 @@ import type { Parameters, ParameterValues } from '../src/core/world/parameters.t
 import { BENIGN, combineModels, type SystemModel } from '../src/core/world/system-model.ts';
 import { aimAtOneCall } from './shared/calls.ts';
 import { episodic } from './shared/episodes.ts';
+import { isTargetLink } from './shared/group-places.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { drawTargets, feasibleChoices, nodesForTarget } from './shared/targets.ts';
 
@@ -56,10 +57,11 @@ export const packet = episodic({
   name: 'packet',
   about: 'delays, loses, duplicates and reorders packets between nodes',
   parameters,
+  scope: 'links',
   permits: ({ kinds }) => kinds.map((kind) => REQUIRED_MODELS[kind]!).reduce(combineModels, BENIGN),
   uses: (): FaultKind[] => ['network/shape', 'network/unshape'],
   shapes: (values) => policyOf(values.kinds, values),
-  episodes({ nodes, aim, random, calls }, values) {
+  episodes({ nodes, aim, random, calls, peers }, values) {
     const { kinds, targets, duration, spread } = values;
     feasibleChoices(kinds, nodes.length, () => 2, 'nemesis packet: kinds');
     const candidates = aim ?? nodes;
@@ -70,7 +72,7 @@ export const packet = episodic({
         const chosenKinds = random.shuffle(kinds).slice(0, random.between(1, kinds.length));
         const policy = policyOf(chosenKinds, values);
         const victims = drawTargets(random.pick(feasibleTargets), candidates.length, candidates, [], random);
-        const links = linksOf(victims, nodes);
+        const links = linksOf(victims, nodes).filter((link) => isTargetLink({ peers }, link));
         const oneCall =
           kinds.includes('delay') && calls && aimAtOneCall(calls, links, ['slow-request', 'slow-response']);
         yield { kind: 'network/shape', links, policy, ...oneCall };

@@ -1,5 +1,6 @@
 import { UsageError } from '../src/core/errors/usage-error.ts';
 import type { Grudge, NodeId } from '../src/core/faults/fault.ts';
+import { cutLinks, grudgeOf } from '../src/core/faults/grudge.ts';
 import type { CutMode } from '../src/core/faults/link.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
@@ -8,6 +9,7 @@ import { BENIGN } from '../src/core/world/system-model.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { someOf } from './shared/aim.ts';
 import { episodic } from './shared/episodes.ts';
+import { isTargetLink } from './shared/group-places.ts';
 import { bridge, halves, isolate, isolateGroup, oneWay, ring } from './shared/grudges.ts';
 import { around, lasting, PACE } from './shared/pace.ts';
 import type { Script } from './shared/script.ts';
@@ -99,6 +101,7 @@ export const partition = episodic({
   name: 'partition',
   about: 'partitions the network, and heals it',
   parameters,
+  scope: 'links',
   permits: () => ({ ...BENIGN, network: 'fair-loss' }),
   uses: () => ['network/cut', 'network/heal'],
   episodes(options, { kinds, duration, spread, mode, flap }) {
@@ -128,8 +131,11 @@ export const partition = episodic({
     return {
       *episode() {
         const kind = random.pick(feasibleKinds);
-        const grudge =
+        const drawn =
           aim === undefined ? CUTS[kind]!.draw(nodes, primaries(), random) : AIMED_CUTS[kind]!(aim, options);
+        const grudge = options.peers
+          ? grudgeOf(cutLinks(drawn).filter((link) => isTargetLink(options, link)))
+          : drawn;
         yield* kind === 'flapping' ? flapping(grudge) : cutFor(grudge, lasting(random, { duration, spread }));
       },
     };

@@ -51,10 +51,11 @@ export const reconnect = episodic({
   name: 'reconnect',
   about: 'stalls connections, often in one direction first, then resets them and allows reconnecting',
   parameters,
+  scope: 'links',
   permits: () => ({ ...BENIGN, network: 'fair-loss' }),
   uses: () => ['network/cut', 'network/reset', 'network/heal'],
   episodes(
-    { nodes, aim = nodes, clients = false, random, calls, load, hasEvents },
+    { nodes, aim = nodes, clients = false, random, calls, load, hasEvents, peers },
     { kind, between, duration, spread },
   ) {
     const available = between.filter((kind) => kind === 'nodes' || clients);
@@ -67,7 +68,9 @@ export const reconnect = episodic({
         const targetsClients = random.pick(feasibleKinds) === 'clients';
         const endpoints = targetsClients ? [...nodes, CLIENTS] : nodes;
         const victims = someOf(aim, { nodes: endpoints, random });
-        const others = targetsClients ? [CLIENTS] : nodes.filter((node) => !victims.includes(node));
+        const others = targetsClients
+          ? [CLIENTS]
+          : (peers ?? nodes.filter((node) => !victims.includes(node)));
         const links = [...cutLinks(oneWay(victims, others)), ...cutLinks(oneWay(others, victims))];
         if (kind === 'lost-responses') {
           if (targetsClients) load?.request(random.pick(victims), 1, 'change');

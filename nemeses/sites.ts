@@ -10,8 +10,10 @@ import {
   type SiteWatcher,
 } from '../src/core/world/sites.ts';
 import { BENIGN, beyond, type SystemModel } from '../src/core/world/system-model.ts';
+import { groupOf, hasRoles } from '../src/core/world/topology.ts';
 import type { Nemesis, NemesisOptions } from './nemesis.ts';
 import { aimed } from './shared/aim.ts';
+import { targetNodesOf } from './shared/group-places.ts';
 import { trackProcesses } from './shared/processes.ts';
 import { scripted } from './shared/script.ts';
 import { type Opportunity, SiteChooser } from './shared/site-chooser.ts';
@@ -72,7 +74,13 @@ export const sites: Nemesis = {
   },
   uses: (values) => new Set((values as Values).kinds.flatMap((kind) => KINDS[kind as Kind])),
   ignoresBursts: () => true,
-  generator: (options) => trials(aimed(options), options.parameters as Values),
+  generator: (options) =>
+    trials(
+      aimed(
+        hasRoles(options.topology) ? { ...options, aim: targetNodesOf(options, SITES_NEMESIS) } : options,
+      ),
+      options.parameters as Values,
+    ),
 };
 
 /** The kinds of trial that a model permits. With `faults`, only those that inject one of these. */
@@ -121,7 +129,8 @@ function trials(options: NemesisOptions, { kinds, interval, longest }: Values): 
     const idle = active.length > 0 ? 0 : now - lastActive!;
     const permitted = streak.permits(now, idle);
     const isStarting = starting.get(node) === true;
-    const leaders = primaries();
+    const group = groupOf(options.topology ?? [], node);
+    const leaders = primaries().filter((leader) => group?.nodes.includes(leader) ?? true);
     const isFollower = leaders.length > 0 && !leaders.includes(node);
     // A node that is starting only stays down longer after a delay or an error. A delay of a follower seldom matters either, and it
     // would use up the trials of the sites that the leader shares.

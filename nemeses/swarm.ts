@@ -5,9 +5,11 @@ import { type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import { type Parameters, type ParameterValues, readParameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN, formatModel } from '../src/core/world/system-model.ts';
+import { hasRoles } from '../src/core/world/topology.ts';
 import type { Nemesis, NemesisOptions } from './nemesis.ts';
 import { aimed } from './shared/aim.ts';
 import type { Episodes } from './shared/episodes.ts';
+import { targetNodesOf } from './shared/group-places.ts';
 import { around } from './shared/pace.ts';
 import { placesOf } from './shared/places.ts';
 import { type Script, scripted } from './shared/script.ts';
@@ -59,7 +61,14 @@ export const swarm: Nemesis = {
       ),
     ),
   generator(baseOptions) {
-    const places = placesOf(baseOptions, 'swarm');
+    const {
+      topology = [],
+      parameters: { hosts, links },
+    } = baseOptions;
+    const places =
+      hasRoles(topology) && (hosts ?? links) !== undefined
+        ? [{ aim: targetNodesOf(baseOptions, 'swarm') }]
+        : placesOf(baseOptions, 'swarm');
     const options = aimed(
       places.length === 0
         ? baseOptions
@@ -67,15 +76,25 @@ export const swarm: Nemesis = {
     );
     const { faults } = typed(options.parameters);
     const { random, model, nodes, mayFail, mayLie } = options;
-    const draw = drawSwarm(faults, {
-      random: random.fork('draw'),
-      model,
-      nodes: nodes.length,
-      mayFail: mayFail.length,
-      mayLie: mayLie.length,
-      aim: options.aim?.length,
-      clients: options.clients,
-    });
+    // With roles, each member must be possible in some group.
+    const sizes = topology.map((group) => group.nodes.filter((node) => mayFail.includes(node)).length);
+    const largest = hasRoles(topology) ? Math.max(...sizes) : undefined;
+    const mayKill =
+      largest === undefined ||
+      model.nodes !== 'crash-stop' ||
+      topology.some(({ tolerates }, i) => tolerates > 0 && sizes[i]! > 0);
+    const draw = drawSwarm(
+      faults.filter((name) => name !== 'kill' || mayKill),
+      {
+        random: random.fork('draw'),
+        model,
+        nodes: nodes.length,
+        mayFail: largest ?? mayFail.length,
+        mayLie: mayLie.length,
+        aim: largest ?? options.aim?.length,
+        clients: options.clients,
+      },
+    );
     if (draw.members.length === 0) {
       const where = `on ${nodes.length} node${nodes.length === 1 ? '' : 's'} within ${formatModel(model)}`;
       throw new UsageError(`nemesis swarm: none of ${faults.join(', ')} is possible ${where}`);

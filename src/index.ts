@@ -42,6 +42,7 @@ export type {
   StartOptions,
 } from './core/world/process-deployment.ts';
 export { RandomStream, randomOf, type Seed } from './core/world/random.ts';
+export type { Role, Roles } from './core/world/roles.ts';
 export type {
   Bug,
   ClientContext,

@@ -31,7 +31,8 @@ interface Tracked {
   readonly assertion: NodeAssertion;
   /** The observation to compare with, by key. */
   readonly previous: ObservationTable;
-  firstNode?: string;
+  /** The first node of each group that reported anything. */
+  readonly firstNodes: Map<string, string>;
   compared: number;
   violation?: Anomaly;
   error?: string;
@@ -54,6 +55,8 @@ export class NodeAssertions {
   firstViolation: Anomaly | undefined;
   /** The first elections of the run, for timelines. */
   readonly elections: NonNullable<ClusterFacts['elections']>[number][] = [];
+  /** Names a node's group. Nodes need to agree only within their group. */
+  groupOf: (node: string) => string = () => '';
   private readonly tracked = new Map<string, Tracked>();
   private readonly starts = new Map<string, number>();
 
@@ -69,10 +72,11 @@ export class NodeAssertions {
 
   observe(assertion: NodeAssertion, observed: Observed): void {
     const tracked = this.track(assertion);
-    tracked.firstNode ??= observed.node;
+    const group = this.groupOf(observed.node);
+    if (!tracked.firstNodes.has(group)) tracked.firstNodes.set(group, observed.node);
     this.noteElection(assertion, observed);
     if (tracked.violation !== undefined) return;
-    if (assertion.form === 'agree') this.checkAgreement(tracked, observed);
+    if (assertion.form === 'agree') this.checkAgreement(tracked, observed, group);
     else if (assertion.form === 'increases') this.checkIncrease(tracked, observed, assertion);
     else tracked.violation = forbiddenLine(assertion.name, observed);
     this.firstViolation ??= tracked.violation;
@@ -113,7 +117,12 @@ export class NodeAssertions {
   private track(assertion: NodeAssertion): Tracked {
     const id = `${assertion.form} ${assertion.name}`;
     if (!this.tracked.has(id))
-      this.tracked.set(id, { assertion, previous: new ObservationTable(), compared: 0 });
+      this.tracked.set(id, {
+        assertion,
+        previous: new ObservationTable(),
+        firstNodes: new Map(),
+        compared: 0,
+      });
     return this.tracked.get(id)!;
   }
 
@@ -125,14 +134,15 @@ export class NodeAssertions {
       this.elections.push({ node, time, term });
   }
 
-  private checkAgreement(tracked: Tracked, observed: Observed): void {
+  private checkAgreement(tracked: Tracked, observed: Observed, group: string): void {
     const { node, time, key = '' } = observed;
     const isClaim = observed.value === undefined;
     const [id, value] = [abridged(key), abridged(observed.value ?? node)];
-    const first = tracked.previous.get(id);
+    const slot = group === '' ? id : `${group} ${id}`;
+    const first = tracked.previous.get(slot);
     // Correct nodes never claim the same key, so every claim of a second node counts as a comparison.
-    if (isClaim ? node !== tracked.firstNode : first !== undefined) tracked.compared++;
-    if (first === undefined) tracked.previous.set(id, { node, time, value });
+    if (isClaim ? node !== tracked.firstNodes.get(group) : first !== undefined) tracked.compared++;
+    if (first === undefined) tracked.previous.set(slot, { node, time, value });
     else if (first.value !== value)
       tracked.violation = disagreement(tracked.assertion.name, id, first, { ...observed, value }, isClaim);
   }
@@ -175,14 +185,14 @@ function numberOf(text: string): number | bigint | undefined {
   return text.trim() !== '' && Number.isFinite(Number(text)) ? Number(text) : undefined;
 }
 
-function goalsOf({ assertion: { form, name }, firstNode, compared }: Tracked): Goal[] {
+function goalsOf({ assertion: { form, name }, firstNodes, compared }: Tracked): Goal[] {
   if (form === 'forbid') return [];
   const goal = (problem: string, isReached: boolean) => ({
     name: `unreached:${name}`,
     text: `the assertion "${name}" ${problem}`,
     isReached,
   });
-  const matched = goal('never matched', firstNode !== undefined);
+  const matched = goal('never matched', firstNodes.size > 0);
   return matched.isReached ? [matched, goal('never compared two values', compared > 0)] : [matched];
 }
 

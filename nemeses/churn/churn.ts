@@ -1,3 +1,4 @@
+import { UsageError } from '../../src/core/errors/usage-error.ts';
 import type { FaultKind } from '../../src/core/faults/fault.ts';
 import { SECOND } from '../../src/core/world/nanos.ts';
 import type { Parameters } from '../../src/core/world/parameters.ts';
@@ -46,6 +47,7 @@ export const churn = episodic({
   name: 'churn',
   about: 'deposes successive leaders without healing in between, on slow links and disks',
   parameters,
+  scope: 'group',
   permits: ({ kinds, slow }) =>
     kinds.reduce<SystemModel>((model, kind) => combineModels(model, { ...BENIGN, ...STRIKES[kind]!.needs }), {
       ...BENIGN,
@@ -64,6 +66,8 @@ export const churn = episodic({
       : {},
   ignoresBursts: () => true,
   episodes(options, values) {
+    if (options.group?.mayHaveLeader === false)
+      throw new UsageError('nemesis churn: needs a role with leader: true');
     const nodes = options.aim ?? options.nodes;
     feasibleChoices(values.kinds, nodes.length, () => 2, 'nemesis churn: kinds');
     const cluster = new ClusterView({ ...options, nodes });

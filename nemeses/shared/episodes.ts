@@ -1,12 +1,15 @@
 import type { Op } from '../../histories/op.ts';
+import { UsageError } from '../../src/core/errors/usage-error.ts';
 import type { FaultKind } from '../../src/core/faults/fault.ts';
 import type { LinkPolicy } from '../../src/core/faults/link.ts';
 import type { Nanos } from '../../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../src/core/world/parameters.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
 import type { SystemModel } from '../../src/core/world/system-model.ts';
+import { hasRoles } from '../../src/core/world/topology.ts';
 import type { Nemesis, NemesisOptions } from '../nemesis.ts';
 import { aimed } from './aim.ts';
+import { groupPlacesOf, type Scope } from './group-places.ts';
 import { around, type PACE, requirePace } from './pace.ts';
 import { placesOf } from './places.ts';
 import { type Script, scripted } from './script.ts';
@@ -30,6 +33,8 @@ export interface EpisodicDefinition<P extends Parameters & typeof PACE> {
   readonly name: string;
   readonly about: string;
   readonly parameters: P;
+  /** The target of an episode in a system with roles. Default: `nodes`. */
+  readonly scope?: Scope;
   permits(parameters: ParameterValues<P>): SystemModel;
   uses(parameters: ParameterValues<P>): Iterable<FaultKind>;
   shapes?(parameters: ParameterValues<P>): Partial<LinkPolicy>;
@@ -50,6 +55,13 @@ export function episodic<const P extends Parameters & typeof PACE>(
   const episodes = (options: NemesisOptions) => {
     const values = typed(options.parameters);
     requirePace(values, name);
+    if (hasRoles(options.topology)) {
+      const groups = groupPlacesOf(options, name, definition.scope ?? 'nodes');
+      return oneOf(
+        wherePossible(groups, (place) => definition.episodes(aimed(place), values)),
+        options.random,
+      );
+    }
     const places = placesOf(options, name);
     if (places.length === 0) return definition.episodes(aimed(options), values);
     const sources = places.map((place) => definition.episodes(aimed({ ...options, ...place }), values));
@@ -71,6 +83,26 @@ export function episodic<const P extends Parameters & typeof PACE>(
       return scripted(script, (event) => source.observe?.(event));
     },
   };
+}
+
+/** Leaves out the places that a nemesis rejects, such as groups that are too small. Throws if it rejects all. */
+function wherePossible(
+  places: readonly NemesisOptions[],
+  create: (place: NemesisOptions) => Episodes,
+): Episodes[] {
+  const problems = new Set<string>();
+  const sources = places.flatMap((place) => {
+    try {
+      return create(place);
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      problems.add(error.message);
+      return [];
+    }
+  });
+  if (sources.length > 0) return sources;
+  const groups = [...new Set(places.flatMap(({ group }) => group?.name ?? []))].join(', ');
+  throw new UsageError([...problems].join('; ') + (groups && ` (groups tried: ${groups})`));
 }
 
 /** Draws each episode from one of several sources, chosen at random. */

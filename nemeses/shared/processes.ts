@@ -5,6 +5,8 @@ import { faultOfOp, type NodeId } from '../../src/core/faults/fault.ts';
 export interface Processes {
   /** False if a nemesis has killed the node's process and not restarted it yet. */
   isUp(node: NodeId): boolean;
+  /** The nodes that any nemesis has killed permanently. */
+  readonly gone: ReadonlySet<NodeId>;
   observe(event: Op): void;
 }
 
@@ -14,12 +16,15 @@ export interface Processes {
  */
 export function trackProcesses(): Processes {
   const down = new Set<NodeId>();
+  const gone = new Set<NodeId>();
   return {
+    gone,
     isUp: (node) => !down.has(node),
     observe(event) {
       if (event.process !== 'nemesis' || event.type !== 'invoke') return;
       const fault = faultOfOp(event.f, event.value);
       if (fault.kind === 'process/kill' || fault.kind === 'disk/lose-unsynced') down.add(fault.node);
+      if (fault.kind === 'process/kill' && fault.forever) gone.add(fault.node);
       if (fault.kind === 'process/start') down.delete(fault.node);
     },
   };

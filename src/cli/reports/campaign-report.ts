@@ -19,7 +19,7 @@ import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunSummary } from '../../run/campaign/chunk.ts';
 import type { CellCounts, Tally } from '../../run/campaign/tally.ts';
-import { describeFaultCounts } from '../../run/perform/fault-counts.ts';
+import { describeFaultCounts, describeRoleCounts } from '../../run/perform/fault-counts.ts';
 import { drawLines } from './campaign-draws.ts';
 import { type FindingReport, findingList, findingTable } from './finding-list.ts';
 
@@ -170,6 +170,9 @@ export function coverageLines({ coverage }: Tally): string[] {
   const [only, ...others] = coverage.guarantees.values();
   return [
     ...[...coverage.struck.values()].map((counts) => `faults and changes: ${describeFaultCounts(counts)}`),
+    ...[...coverage.struck.values()]
+      .map(describeRoleCounts)
+      .flatMap((text) => (text ? `faults per role: ${text}` : [])),
     ...(others.length > 0 ? [] : guaranteeLines(only)),
   ];
 }

@@ -232,7 +232,11 @@ export class Interpreter {
       this.inject(op);
       return;
     }
-    const node = op.node ?? this.world.nodes[thread % this.world.nodes.length]!;
+    const { clientNodes } = this.world;
+    const nodes = clientNodes ?? this.world.nodes;
+    const node = op.node ?? nodes[thread % nodes.length]!;
+    if (clientNodes?.includes(node) === false)
+      throw new Error(`the generator gave an operation "${op.f}" to ${node}, which has no clients`);
     const client = this.clients[thread]!;
     const invocation = client.prepare(op, node);
     const origin = { f: op.f, key: op.key, process: client.process, node };
@@ -333,6 +337,13 @@ export class Interpreter {
 
   private context(): GeneratorContext {
     const { random, clients, threads, free, world } = this;
-    return { time: world.now(), random, nodes: world.nodes, concurrency: clients.length, threads, free };
+    return {
+      time: world.now(),
+      random,
+      nodes: world.clientNodes ?? world.nodes,
+      concurrency: clients.length,
+      threads,
+      free,
+    };
   }
 }

@@ -13,7 +13,7 @@ export interface GeneratorContext {
   readonly time: Nanos;
   /** Seeded random numbers. Use no other source, or the run will not replay. */
   readonly random: RandomStream;
-  /** The nodes of the cluster. */
+  /** The nodes that clients connect to. */
   readonly nodes: readonly NodeId[];
   /** Number of client threads in the test; process `p` runs on thread `p % concurrency`. */
   readonly concurrency: number;

@@ -4,6 +4,7 @@ import type { AnyParameterValues } from '../world/parameters.ts';
 import { randomOf } from '../world/random.ts';
 import type { System } from '../world/system.ts';
 import { beyond, formatModel, type SystemModel } from '../world/system-model.ts';
+import type { Topology } from '../world/topology.ts';
 import { faultyNodes } from './faulty-nodes.ts';
 import { readNemesisParameters } from './nemesis-parameters.ts';
 import type { NemesisSpec } from './nemesis-text.ts';
@@ -31,6 +32,7 @@ interface FaultBounds {
   readonly system: System;
   readonly bears: number | undefined;
   readonly nodes: readonly NodeId[];
+  readonly topology: Topology;
   readonly model: SystemModel;
   readonly beyondModel: boolean;
   readonly operations: readonly string[] | undefined;
@@ -54,6 +56,7 @@ export function resolveNemeses(
       const faulty = faultyNodes(nodes, bounds, random);
       nemesis.generator({
         nodes,
+        topology: bounds.topology,
         ...faulty,
         model,
         parameters,

@@ -14,6 +14,7 @@ import { COMPARE, type ServerApi } from '../world/server-api.ts';
 import { installationOf } from '../world/server-parameters.ts';
 import { type Guarantee, type System, worldsOf } from '../world/system.ts';
 import { BENIGN, beyond, combineModels, type SystemModel } from '../world/system-model.ts';
+import { clientNodesIn, nodesIn, singleGroup, type Topology, topologyOf } from '../world/topology.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
 import { mergeAccept } from './accept.ts';
 import { autoWorld, chosenWorld } from './auto-world.ts';
@@ -44,6 +45,7 @@ import {
   validateMachineSettings,
   validateSemantics,
 } from './validate-machine.ts';
+import { validateRoles } from './validate-roles.ts';
 import { validateScript } from './validate-script.ts';
 
 export type { ResolvedNemesis };
@@ -57,6 +59,7 @@ export interface SystemTest {
   readonly spec: TestSpec;
   readonly system: System;
   readonly systemParameters: AnyParameterValues;
+  readonly topology: Topology;
   /** Defaults of this system for settings that the spec leaves out. */
   readonly defaults: RunSettings;
   readonly workload: Workload;
@@ -89,11 +92,7 @@ export function nodeNames(nodes: number, first = 1): NodeId[] {
 
 /** Returns the nodes of a test. For a function test the list is empty, since its hosts are known only once it runs. */
 export function nodesOf(resolved: ResolvedSpec): NodeId[] {
-  return resolved.kind === 'function' ? [] : nodesIn(resolved.system, resolved.spec.nodes);
-}
-
-function nodesIn(system: System, count: number): NodeId[] {
-  return system.nodeNames === undefined ? nodeNames(count, system.firstNode) : [...system.nodeNames];
+  return resolved.kind === 'function' ? [] : nodesIn(resolved.topology);
 }
 
 type NamedInput = SpecInput & { readonly system: string; readonly seed: Seed };
@@ -126,8 +125,11 @@ export function resolveSpec(
 
   const world = resolveWorld(system, input, mistakes);
   const deployed = resolveSystem(system, bugs, input, mistakes);
+  const roles = deployed?.kind === 'servers' ? deployed.deployment.roles : undefined;
+  const isTolerant = Object.values(roles ?? {}).some(({ tolerates }) => tolerates);
   const liveness = promisesInTime([
     ...system.guarantees.liveness,
+    ...(isTolerant ? ['majority-progress'] : []),
     ...((deployed && system.promisesInTime?.(deployed.parameters)) ?? []),
   ]);
   const inTime = boundsIn(world, liveness);
@@ -144,7 +146,18 @@ export function resolveSpec(
     mistakes.add(['systemParameters'], 'version: remote hosts run the version that is on their PATH');
   rejectTooLongRun(settings, mistakes);
   rejectNodes(system, deployed?.deployment, settings.nodes, mistakes);
-  const nodes = nodesIn(system, settings.nodes);
+  const topology = roles
+    ? topologyOf(roles, settings.nodes)
+    : singleGroup(system.nodeNames ?? nodeNames(settings.nodes, system.firstNode));
+  const nodes = nodesIn(topology);
+  if (roles !== undefined) {
+    const name = workloadName(system, bugs, input);
+    validateRoles(
+      { system, topology, workload: own(registry.workloads, name)?.like ?? name, liveness, isTolerant },
+      input,
+      mistakes,
+    );
+  }
   if (input.script !== undefined)
     validateScript(input.script as Script, nodes, settings.concurrency, mistakes);
   const assumes = (deployed && system.assumesWith?.(deployed.parameters)) ?? system.assumes;
@@ -158,7 +171,7 @@ export function resolveSpec(
   if (deployed === undefined && workloadName(system, bugs, input) === COMPARE) return mistakes.throwAll();
   const api = deployed?.kind === 'servers' ? deployed.deployment.api : undefined;
   const workload = resolveWorkload(
-    { system, bugs, promises, inTime, settings, api },
+    { system, bugs, promises, inTime, settings, api, topology },
     input,
     registry,
     mistakes,
@@ -167,7 +180,7 @@ export function resolveSpec(
   const members = deployed?.kind === 'servers' ? deployed.deployment.members : undefined;
   const nemeses = resolveNemeses(
     input.nemeses ?? defaultNemeses(system, bugs, world),
-    { system, nodes, bears, model, operations, beyondModel: input.beyondModel ?? false },
+    { system, nodes, topology, bears, model, operations, beyondModel: input.beyondModel ?? false },
     registry,
     mistakes,
   );
@@ -223,6 +236,7 @@ export function resolveSpec(
     spec,
     system,
     systemParameters,
+    topology,
     defaults,
     ...workload,
     nemeses,
@@ -237,7 +251,9 @@ export function resolveSpec(
     hasLeaders:
       deployed.kind === 'servers' &&
       deployed.deployment.leads !== undefined &&
-      deployed.deployment.nodes.max > 1,
+      (roles
+        ? topology.some((group) => group.mayHaveLeader && group.nodes.length > 1)
+        : deployed.deployment.nodes.max > 1),
     memberRules: members && memberRulesOf(members, workload.workloadOptions.guarantees),
   };
 }
@@ -344,7 +360,7 @@ function rejectNodes(
 }
 
 function resolveWorkload(
-  { system, bugs, promises, inTime, settings, api }: WorkloadContext,
+  { system, bugs, promises, inTime, settings, api, topology }: WorkloadContext,
   input: SpecInput,
   registry: Registry,
   mistakes: SpecErrors,
@@ -362,7 +378,7 @@ function resolveWorkload(
   }
   return mistakes.attempt(['workloadParameters'], () => {
     const workloadOptions: WorkloadOptions = {
-      nodes: nodesIn(system, settings.nodes),
+      nodes: clientNodesIn(topology),
       concurrency: settings.concurrency,
       functions,
       guarantees: promises ?? system.guarantees.safety,
@@ -389,6 +405,7 @@ interface WorkloadContext {
   readonly inTime: readonly Promised[];
   readonly settings: RunSettings;
   readonly api: ServerApi | undefined;
+  readonly topology: Topology;
 }
 
 /** Returns the number of faulty nodes that a system tolerates, if it declares a limit. */

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import { CALL_FAULTS, FAULT_EVENTS } from '../faults/aim.ts';
-import { CLIENTS, type NodeId } from '../faults/fault.ts';
+import { CLIENTS, type Fault, type NodeId } from '../faults/fault.ts';
 import { FAULT_KINDS, type FaultKind, type Field, type FieldType, KINDS } from '../faults/kinds.ts';
 import { LIES } from '../faults/lie.ts';
 import { inQuotes } from '../text/in-quotes.ts';
 import { type DataPath, rewordZodMessage } from './file/yaml-file.ts';
-import type { Script, ScriptedFault } from './script.ts';
+import type { Script } from './script.ts';
 import { EXPECTED_DURATION } from './settings/values.ts';
 import type { SpecErrors } from './spec-errors.ts';
 
@@ -103,7 +103,7 @@ export function validateScript(
   }
 }
 
-function nodesNamedBy(fault: ScriptedFault): NodeId[] {
+export function nodesNamedBy(fault: Fault): NodeId[] {
   if (fault.kind === 'members/leave' && fault.via !== undefined) return [fault.node, fault.via];
   if ('node' in fault) return [fault.node];
   if ('grudge' in fault) return Object.entries(fault.grudge ?? {}).flatMap(([to, from]) => [to, ...from]);

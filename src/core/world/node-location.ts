@@ -5,6 +5,10 @@ export interface NodeLocation {
   readonly id: NodeId;
   /** The node's number, starting at 1. */
   readonly number: number;
+  /** Its role, if the deployment declares `roles`. */
+  readonly role?: string;
+  /** With `roles`: the number of its group within its role, starting at 1. */
+  readonly group?: number;
   /** The IPv4 address at which peers and clients reach the node. It may use any port. */
   readonly address: string;
   /** Data directory, subject to disk faults. Initially empty, and owned by the deployment's user. */

@@ -1,6 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
 import type { ProcessDeployment } from './process-deployment.ts';
+import { nodesIn, placementOf, topologyOf } from './topology.ts';
 
 /** The script that a `node` command line runs. */
 export interface NodeScript {
@@ -16,19 +17,27 @@ export function runsOnNode(deployment: ProcessDeployment): boolean {
   return firstCommands(deployment).every((command) => nodeScript(command) !== null);
 }
 
-/** The commands with which a deployment starts the first node of its smallest cluster. */
+/** The commands with which a deployment starts the first node of each role in its smallest cluster. */
 export function firstCommands({
   processes,
   nodes,
-}: Pick<ProcessDeployment, 'processes'> & Partial<Pick<ProcessDeployment, 'nodes'>>): (readonly string[])[] {
-  const cluster = Array.from({ length: nodes?.min || 1 }, (_, i) => ({
-    id: `n${i + 1}`,
+  roles,
+}: Pick<ProcessDeployment, 'processes'> &
+  Partial<Pick<ProcessDeployment, 'nodes' | 'roles'>>): (readonly string[])[] {
+  const length = nodes?.min || 1;
+  const ids = roles ? nodesIn(topologyOf(roles, length)) : Array.from({ length }, (_, i) => `n${i + 1}`);
+  const cluster = ids.map((id, i) => ({
+    id,
+    ...placementOf(roles, id),
     number: i + 1,
     address: `10.0.0.${i + 1}`,
     data: '/data',
     home: '/home',
   }));
-  return processes(cluster[0]!, cluster, { bootstrap: true }).map(({ command }) => command);
+  return cluster
+    .filter(({ role }, i) => i === 0 || role !== cluster[i - 1]!.role)
+    .flatMap((node) => processes(node, cluster, { bootstrap: true }))
+    .map(({ command }) => command);
 }
 
 /** Executables that take the script's path as their first positional argument. */

@@ -7,6 +7,7 @@ import type { MemberRules } from './member-rules.ts';
 import type { Nanos } from './nanos.ts';
 import type { NodeLocation, NodeSite } from './node-location.ts';
 import type { RandomStream } from './random.ts';
+import type { Roles } from './roles.ts';
 import type { ServerApi } from './server-api.ts';
 import type { StopRules } from './stop-rules.ts';
 import type { Observation } from './world.ts';
@@ -27,6 +28,8 @@ export interface ProcessDeployment extends StopRules {
   readonly npm?: readonly NpmPackage[];
   /** The supported numbers of nodes. */
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
+  /** The kinds of node, in start order. They determine `nodes`, which a module then omits. Default: one group of equal nodes. */
+  readonly roles?: Roles;
   /** Overrides the global defaults for this system. */
   readonly defaults?: {
     readonly concurrency?: number;
@@ -56,7 +59,7 @@ export interface ProcessDeployment extends StopRules {
     nodes: readonly NodeLocation[],
     start: StartOptions,
   ): readonly ServerProcess[];
-  /** Brings up an empty cluster. Default: start all nodes at once and wait until they are ready. */
+  /** Brings up an empty cluster. Default: for each role in turn, start all its nodes and wait until they are ready. */
   bootstrap?(cluster: Cluster): Promise<void>;
   /** Restarts dead nodes after healing, leaving running nodes alone. Default: start each dead node. */
   recover?(cluster: Cluster): Promise<void>;

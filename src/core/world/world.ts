@@ -107,6 +107,8 @@ export interface ServerHealth {
 export interface World {
   readonly kind: WorldKind;
   readonly nodes: readonly NodeId[];
+  /** The nodes that clients connect to. Default: all. */
+  readonly clientNodes?: readonly NodeId[];
   /** The simulated disks, for mutation tests; absent in real time. */
   readonly disks?: Disks;
   /** The places in programs at which a fault can strike. Absent in real time. */

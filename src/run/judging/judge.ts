@@ -39,6 +39,7 @@ import { platformOf } from '../../worlds/traced/platform.ts';
 import { isPath } from '../user-files/user-module.ts';
 import { withCheckedGuarantees } from './checked-guarantees.ts';
 import { omittedResult, withClientProblems } from './client-problems.ts';
+import { withDependenciesNamed } from './dependencies.ts';
 import { evidence, finalOperations } from './evidence.ts';
 import { withoutLateReplicas } from './late-replicas.ts';
 import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
@@ -190,7 +191,11 @@ export function outcomeOf(
   const isCutShort = endedBy !== undefined && !endedBy.hasFinalReads && !resolved.spec.failFast;
   const verdicts = withStrictVerdict(
     withHints(withClientProblems(allVerdicts), isCutShort ? [CUT_SHORT] : []).map((verdict) =>
-      withoutShortTimeouts(verdict, history, resolved.spec.timeout),
+      withoutShortTimeouts(
+        withDependenciesNamed(verdict, history, resolved.topology),
+        history,
+        resolved.spec.timeout,
+      ),
     ),
     resolved.spec,
   );

@@ -2,9 +2,12 @@ import { faultsOf, hadEffect } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
+import { faultOfOp } from '../../core/faults/fault.ts';
 import { FAULT_KINDS, findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
+import { nodesNamedBy } from '../../core/spec/validate-script.ts';
 import { counted } from '../../core/text/counts.ts';
+import { groupOf, rolesIn, type Topology } from '../../core/world/topology.ts';
 
 /** The counters of what struck the servers, each with its noun. */
 const NOUNS = {
@@ -26,23 +29,26 @@ const COUNTERS = Object.keys(NOUNS).filter((name) =>
 /** The prefix of the counter for the requests of one maintenance operation. */
 export const MAINTENANCE = 'maintenance:';
 
+/** The prefix of the counter for the faults that hit the nodes or the links of one role. */
+const ROLE = 'role:';
+
 /** The counters for leader changes, membership changes and maintenance exist only if the system declares these. */
 export type FaultCounts = Readonly<Record<string, number>>;
 
 /** Counts the faults that took effect in a run of servers, and the changes of leaders and members. */
 export class FaultCounter {
-  private leaders: readonly NodeId[] = [];
+  private readonly leaders = new Map<string, readonly NodeId[]>();
   private leaderChanges = 0;
 
-  /** Receives the nodes that claim to lead. A change counts once a former leader no longer does, and another node does. */
-  noteLeaders(current: readonly NodeId[]): void {
-    const former = this.leaders;
-    if (former.length === 0) this.leaders = current;
+  /** Receives the nodes of a group that claim to lead. A change counts once a former leader no longer does, and another node does. */
+  noteLeaders(current: readonly NodeId[], group = ''): void {
+    const former = this.leaders.get(group) ?? [];
+    if (former.length === 0) this.leaders.set(group, current);
     else if (
       current.some((node) => !former.includes(node)) &&
       former.some((node) => !current.includes(node))
     ) {
-      this.leaders = current;
+      this.leaders.set(group, current);
       this.leaderChanges++;
     }
   }
@@ -54,13 +60,23 @@ export class FaultCounter {
       memberRules,
       operations = [],
     }: Pick<SystemTest, 'hasLeaders' | 'memberRules' | 'operations'>,
+    topology: Topology = [],
   ): FaultCounts {
-    const names = [...COUNTERS, ...operations.map((name) => MAINTENANCE + name)];
+    const names = [
+      ...COUNTERS,
+      ...operations.map((name) => MAINTENANCE + name),
+      ...rolesIn(topology).map((role) => ROLE + role),
+    ];
     const counts = Object.fromEntries(names.map((name) => [name, 0]));
     for (const span of faultsOf(history).spans) {
       const { kind, from } = span;
       const name = findFaultDeclaration(kind)?.counter;
       if (name !== undefined && hadEffect(span, history)) counts[name]!++;
+      if (rolesIn(topology).length > 0 && name !== undefined && hadEffect(span, history)) {
+        const nodes = nodesNamedBy(faultOfOp(kind, history.value(from)));
+        for (const role of rolesIn(nodes.flatMap((node) => groupOf(topology, node) ?? [])))
+          counts[ROLE + role]!++;
+      }
       if (kind !== 'maintenance/run') continue;
       const key = MAINTENANCE + (history.value(from) as { readonly operation: string }).operation;
       counts[key] = (counts[key] ?? 0) + 1;
@@ -78,7 +94,9 @@ export class FaultCounter {
 export function faultCountsIn(counts: Readonly<Record<string, number>>): FaultCounts | undefined {
   if (counts.clockFaults === undefined) return undefined;
   return Object.fromEntries(
-    Object.entries(counts).filter(([name]) => name in NOUNS || name.startsWith(MAINTENANCE)),
+    Object.entries(counts).filter(
+      ([name]) => name in NOUNS || name.startsWith(MAINTENANCE) || name.startsWith(ROLE),
+    ),
   );
 }
 
@@ -87,5 +105,12 @@ export function describeFaultCounts(counts: FaultCounts): string {
   return Object.entries(NOUNS)
     .filter(([name]) => name in counts)
     .map(([name, noun]) => counted(counts[name]!, noun))
+    .join(', ');
+}
+
+/** Formats the faults per role as `router 3, shard 12`. Empty for a system without roles. */
+export function describeRoleCounts(counts: FaultCounts): string {
+  return Object.entries(counts)
+    .flatMap(([name, count]) => (name.startsWith(ROLE) ? `${name.slice(ROLE.length)} ${count}` : []))
     .join(', ');
 }

@@ -14,7 +14,11 @@ export function metersOf(test: SystemTest, world: World): Monitor[] {
     crashPoints(spec, world),
     spec.world === 'virtual' ? bootTime(world) : undefined,
     servers ? faultCounts(test, world) : undefined,
-    FailoverMeter.of(spec, () => world.primaries()),
+    FailoverMeter.of(spec, () => {
+      // A probe pauses the nodes of one group.
+      const group = test.topology.find(({ name }) => name === spec.nemeses[0]!.parameters.hosts);
+      return world.primaries().filter((node) => group?.nodes.includes(node) ?? true);
+    }),
   ].filter((monitor) => monitor !== undefined);
 }
 
@@ -43,7 +47,14 @@ function bootTime(world: World): Monitor {
 function faultCounts(test: SystemTest, world: World): Monitor {
   const counter = new FaultCounter();
   return {
-    onEvent: () => counter.noteLeaders(world.primaries()),
-    results: (history) => ({ counts: counter.countsOf(history, test) }),
+    onEvent() {
+      const leaders = world.primaries();
+      for (const { name, nodes } of test.topology)
+        counter.noteLeaders(
+          leaders.filter((node) => nodes.includes(node)),
+          name,
+        );
+    },
+    results: (history) => ({ counts: counter.countsOf(history, test, test.topology) }),
   };
 }

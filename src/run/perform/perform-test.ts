@@ -206,7 +206,7 @@ async function worldFor(
     ...listeners,
     coverage,
     lineFileOf: ledger.lineFileOf,
-    onDeployed: (deployment) => ledger.configure(deployment),
+    onDeployed: (deployment) => ledger.configure(deployment, resolved.topology),
     onTraced: resumable?.onTraced,
   });
   return { world: boot?.watch(world) ?? world, random, coverage, boot };

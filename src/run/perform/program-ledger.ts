@@ -19,6 +19,7 @@ import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
 import { REFERENCE } from '../../core/world/server-api.ts';
+import { groupOf, type Topology } from '../../core/world/topology.ts';
 import { isSimulated, type Observation, type World } from '../../core/world/world.ts';
 import type { UnjudgedRun } from '../judging/judge.ts';
 import { ClientErrors } from './client-errors.ts';
@@ -124,7 +125,8 @@ export class ProgramLedger implements Monitor {
     };
   }
 
-  configure({ mayEnd = [], assertions = [] }: ProcessDeployment): void {
+  configure({ mayEnd = [], assertions = [] }: ProcessDeployment, topology: Topology): void {
+    if (topology.length > 1) this.ledger.assertions.groupOf = (node) => groupOf(topology, node)?.name ?? '';
     this.ledger.permitted = mayEnd;
     this.matcher = new LogMatcher(assertions, this.ledger.assertions);
   }

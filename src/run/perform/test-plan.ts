@@ -7,10 +7,11 @@ import { guessTraits, showsProgress } from '../../../workloads/operations/traits
 import type { TestPlan } from '../../core/controller/run-test.ts';
 import { type Steerer, steererOf } from '../../core/controller/steering/steerer.ts';
 import type { Cues } from '../../core/coverage/coverage.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
 import { burstsOf } from '../../core/generator/bursts.ts';
 import { any } from '../../core/generator/choice.ts';
 import type { Generator } from '../../core/generator/generator.ts';
-import { LoadControl } from '../../core/generator/load-control.ts';
+import { type Load, LoadControl } from '../../core/generator/load-control.ts';
 import { sleep } from '../../core/generator/pace.ts';
 import { timeline } from '../../core/generator/timeline.ts';
 import { faultyNodes } from '../../core/spec/faulty-nodes.ts';
@@ -84,7 +85,7 @@ export function planFor(
       script === undefined
         ? drawnFaults(resolved, world, random.fork('nemeses'), steerer, {
             acknowledged: clients.acknowledged,
-            load,
+            load: throughClientNodes(load, workloadOptions.nodes),
           })
         : scriptedFaults(script),
     rate: operations === undefined ? spec.rate : null,
@@ -96,13 +97,23 @@ export function planFor(
   };
 }
 
+/** Sends the operations that a nemesis requests for a node without clients to the other nodes in turn. */
+function throughClientNodes(load: Load, nodes: readonly NodeId[]): Load {
+  let turn = 0;
+  return {
+    suspend: () => load.suspend(),
+    request: (node, ...rest) =>
+      load.request(nodes.includes(node) ? node : nodes[turn++ % nodes.length]!, ...rest),
+  };
+}
+
 function scriptedFaults({ faults }: Script): Generator | null {
   return faults.length === 0 ? null : timeline(nemesisMoves(faults));
 }
 
 /** Combines the generators of all nemeses, each with its own random stream. */
 function drawnFaults(
-  { spec, nemeses, bears, operations, memberRules }: SystemTest,
+  { spec, nemeses, bears, operations, memberRules, topology }: SystemTest,
   world: World,
   random: RandomStream,
   steerer: Steerer | undefined,
@@ -117,6 +128,7 @@ function drawnFaults(
   const generators = nemeses.map(({ nemesis, parameters }, i) => {
     const options: NemesisOptions = {
       nodes: world.nodes,
+      topology,
       ...faulty,
       clients: true,
       operations,

@@ -1,11 +1,12 @@
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { problemWithAssertions } from '../../core/world/log-assertion.ts';
+import { problemWithRoles } from '../../core/world/roles.ts';
 import { problemWithStopRules } from '../../core/world/stop-rules.ts';
 import type { Deployment } from '../../core/world/system.ts';
 
 /** Calls a user's `deploy` and validates the result. Throws a `UsageError` prefixed with `where` if either step fails. */
-export function checkedDeploy(deploy: () => Deployment, where: string): Deployment {
+export function checkedDeploy(deploy: () => unknown, where: string): Deployment {
   let deployment: unknown;
   try {
     deployment = deploy();
@@ -36,6 +37,12 @@ function problemWith(deployment: unknown): string | undefined {
   if (!isServers && /^class\b/.test(Function.prototype.toString.call(fields.program)))
     return 'deploy returns a class as its program; write program: (context) => new MyProgram(context)';
   if (isServers && !('greetings' in fields))
-    return problemWithAssertions(fields.assertions) ?? problemWithStopRules(fields);
-  return undefined;
+    return (
+      problemWithAssertions(fields.assertions) ?? problemWithStopRules(fields) ?? problemWithRoles(fields)
+    );
+  // Any other value is the module's own field.
+  const declaresRoles = Object.values(fields.roles ?? {}).some((role) => role?.nodes !== undefined);
+  return declaresRoles
+    ? 'roles are supported only for servers, not for actors or programs that use stdin and stdout'
+    : undefined;
 }

@@ -2,6 +2,7 @@ import { deploy } from '../../core/world/deploy.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { type AnyParameterValues, readParameters } from '../../core/world/parameters.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
+import type { Roles } from '../../core/world/roles.ts';
 import { SERVER_PARAMETERS } from '../../core/world/server-parameters.ts';
 import type { DeployOptions, SimDeployment, System } from '../../core/world/system.ts';
 import { worldsFor } from '../worlds/table.ts';
@@ -17,7 +18,9 @@ export type UserSystem = Omit<System, 'lecture' | 'how' | 'sources' | 'bugs' | '
 /** `greetings?: undefined` discriminates the union, so that editors can infer which kind of deployment is meant. */
 type UserDeployment =
   | MessageDeployment
-  | ((SimDeployment | ProcessDeployment) & { readonly greetings?: undefined });
+  | ((SimDeployment | ProcessDeployment | (Omit<ProcessDeployment, 'nodes'> & { readonly roles: Roles })) & {
+      readonly greetings?: undefined;
+    });
 
 const DEFAULTS = {
   lecture: 'case studies',

@@ -4,6 +4,7 @@ import { deploy } from '../../core/world/deploy.ts';
 import { allOf } from '../../core/world/happening.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { REFERENCE } from '../../core/world/server-api.ts';
+import { clientNodesIn, hasRoles } from '../../core/world/topology.ts';
 import type { World } from '../../core/world/world.ts';
 import { guardedCall } from '../../worlds/sim/guard/guarded-call.ts';
 import { faultKindsOf, rejectUnsupportedFaults } from '../perform/fault-kinds.ts';
@@ -54,5 +55,5 @@ export async function makeWorld(
     await world.stop();
     throw error;
   }
-  return world;
+  return hasRoles(resolved.topology) ? { ...world, clientNodes: clientNodesIn(resolved.topology) } : world;
 }

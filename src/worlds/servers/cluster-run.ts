@@ -6,6 +6,7 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import type { MemberOperator, NodeLocation, ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { randomOf } from '../../core/world/random.ts';
 import type { StopRules } from '../../core/world/stop-rules.ts';
+import { placementOf } from '../../core/world/topology.ts';
 import type { Artifacts, Observation, ServerHealth, ServerListener, World } from '../../core/world/world.ts';
 import { every } from './every.ts';
 import { checkIntegrity } from './integrity.ts';
@@ -72,7 +73,8 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   constructor({ deployment, locations, processesOf, onStart, explainExit }: ClusterRunOptions<Processes>) {
     // The failure is reported by `World.run`.
     this.failure.catch(() => {});
-    const servers = locations.map((location) => {
+    const servers = locations.map((host) => {
+      const location = { ...host, ...placementOf(deployment.roles, host.id) };
       const processes = processesOf(location, (exit, wasAsked) =>
         wasAsked ? this.supervisor.stopped(location.id, exit) : this.supervisor.exited(server, exit),
       );

@@ -48,7 +48,12 @@ export class MemberSteps {
     const { cluster } = this;
     // A paused member would execute the request long after its retry.
     const others = cluster.members.filter(
-      ({ id }) => id !== node && cluster.running(id) && !cluster.node(id).processes.paused && isEligible(id),
+      ({ id }) =>
+        id !== node &&
+        cluster.groupOf(node).includes(id) &&
+        cluster.running(id) &&
+        !cluster.node(id).processes.paused &&
+        isEligible(id),
     );
     const via = others[this.failuresOf(node) % others.length];
     try {

@@ -96,8 +96,8 @@ export class Operator implements MemberOperator {
         (await this.becomesReady(node))
       )
         continue;
-      // If no node is ready, a removal is not the cause.
-      if ((await cluster.serving()).length === 0) return;
+      // If no node of its group is ready, a removal is not the cause.
+      if (!(await cluster.serving()).some((id) => cluster.groupOf(node).includes(id))) return;
       cluster.departures.set(node, 'leaving');
       this.report(MEMBER_UNCONFIRMED, node, 'it is not ready, so an unanswered request may have removed it');
       this.schedule();
@@ -173,8 +173,9 @@ export class Operator implements MemberOperator {
         ![...cluster.departures.values()].includes('leaving') &&
         ![...tasks.values()].includes('add')
       );
-    const minMembers = minMembersOf(changes, cluster.nodes.length);
-    const idle = cluster.members.filter(({ id }) => !tasks.has(id));
+    const group = cluster.groupOf(node);
+    const minMembers = minMembersOf(changes, group.length);
+    const idle = cluster.members.filter(({ id }) => group.includes(id) && !tasks.has(id));
     if (task === 'confirm')
       return (
         departure === 'leaving' && !this.acknowledged.has(node) && idle.length > (changes.minMembers ?? 1)
@@ -226,7 +227,7 @@ export class Operator implements MemberOperator {
     const { cluster } = this;
     const { via } = this.removals.get(node)!;
     // An isolated `via` may answer from an uncommitted configuration, so the other members get a round first.
-    for (let turnsWithoutVia = cluster.nodes.length; !this.isOver; ) {
+    for (let turnsWithoutVia = cluster.groupOf(node).length; !this.isOver; ) {
       const outcome = await this.steps.attempt(node, this.leave, (id) => id !== via || turnsWithoutVia <= 0);
       if (outcome === 'done') return this.noteRemoved(node);
       if (outcome === 'unknown') cluster.lateRemovals.add(node);

@@ -13,6 +13,7 @@ import type {
   ServerProcess,
   StartOptions,
 } from '../../core/world/process-deployment.ts';
+import { inSameGroup } from '../../core/world/topology.ts';
 import { CommandError, type ServerProcesses } from './server-processes.ts';
 import { exitText, refusalsText, type UnexpectedExit } from './unexpected-exit.ts';
 
@@ -23,7 +24,7 @@ const CHECK_TIMEOUT_MS = 2_000;
 /** The parts of a deployment that a cluster needs. */
 export type ClusterDeployment = Pick<
   ProcessDeployment,
-  'processes' | 'ready' | 'startsWithin' | 'bootstrap' | 'recover' | 'leads'
+  'processes' | 'ready' | 'startsWithin' | 'bootstrap' | 'recover' | 'leads' | 'roles'
 >;
 
 /** A node, with its location and its processes. */
@@ -113,6 +114,11 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   /** Nodes that have not left. */
   get members(): readonly NodeLocation[] {
     return this.nodes.filter(({ id }) => this.departures.get(id) !== 'left');
+  }
+
+  /** The nodes of a node's group, including those that have left. */
+  groupOf(id: NodeId): NodeId[] {
+    return this.nodes.filter((other) => inSameGroup(other, this.node(id).location)).map((other) => other.id);
   }
 
   get hasEnded(): boolean {
@@ -224,8 +230,11 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   async bootstrap(): Promise<void> {
     try {
       if (this.deployment.bootstrap !== undefined) return await this.deployment.bootstrap(this);
-      for (const { id } of this.nodes) await this.start(id, { bootstrap: true });
-      await Promise.all(this.nodes.map(({ id }) => this.ready(id)));
+      for (const role of new Set(this.nodes.map((node) => node.role))) {
+        const nodes = this.nodes.filter((node) => node.role === role);
+        for (const { id } of nodes) await this.start(id, { bootstrap: true });
+        await Promise.all(nodes.map(({ id }) => this.ready(id)));
+      }
     } catch (error) {
       if (this.ended || error instanceof UsageError) throw error;
       // Only traced processes have a list of refused calls.
@@ -274,10 +283,10 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
 
   /** Returns the members that currently claim to be the leader. With `only`, no other node is asked. */
   async leaders(only?: NodeId): Promise<NodeId[]> {
-    const { leads } = this.deployment;
+    const { leads, roles } = this.deployment;
     if (leads === undefined) return [];
     const running = this.members
-      .filter(({ id }) => id === (only ?? id))
+      .filter(({ id, role }) => id === (only ?? id) && (role === undefined || roles![role]!.leader))
       .map(({ id }) => this.node(id))
       .filter(({ processes }) => processes.alive && !processes.paused);
     const failures = await Promise.all(running.map(({ location }) => this.failureOf(() => leads(location))));

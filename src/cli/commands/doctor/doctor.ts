@@ -1,5 +1,6 @@
 import { requirementsOf } from '../../../core/spec/requirements.ts';
 import type { NpmPackage, ServerBinary } from '../../../core/world/process-deployment.ts';
+import type { NodeGroup, Topology } from '../../../core/world/topology.ts';
 import { table } from '../../../report/layout.ts';
 import { isPath } from '../../../run/user-files/user-module.ts';
 import { imageSupport } from '../../../worlds/compose/images/support.ts';
@@ -29,7 +30,7 @@ import { jsonOutput } from '../../terminal/json-output.ts';
 import { becomeRoot } from '../../terminal/need-root.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { builtInSystems, namedSystems } from './named-systems.ts';
-import { type Undeclared, undeclaredIn } from './undeclared.ts';
+import { topologyIn, type Undeclared, undeclaredIn } from './undeclared.ts';
 
 /** A system with the status of its required programs and npm packages. */
 interface Server {
@@ -41,6 +42,7 @@ interface Server {
 /** A user's server module. */
 interface Module {
   readonly module: string;
+  readonly topology: Topology | undefined;
   readonly undeclared: readonly Undeclared[];
 }
 
@@ -132,12 +134,35 @@ async function examineModules(names: readonly string[]): Promise<Module[]> {
   const modules: Module[] = [];
   for (const module of new Set(names.filter(isPath))) {
     const undeclared = await undeclaredIn(module);
-    if (undeclared !== undefined) modules.push({ module, undeclared });
+    if (undeclared !== undefined) modules.push({ module, undeclared, topology: await topologyIn(module) });
   }
   return modules;
 }
 
-function printModule({ module, undeclared }: Module, { out, paint }: Terminal): void {
+function groupRow(group: NodeGroup): string[] {
+  const traits = {
+    clients: group.hasClients,
+    leader: group.mayHaveLeader,
+    members: group.mayChangeMembers,
+    dependency: group.isDependency,
+  };
+  const declared = Object.entries(traits).flatMap(([name, isSet]) => (isSet ? name : []));
+  return [group.name, group.nodes.join(' '), String(group.tolerates), declared.join(', ')];
+}
+
+function printModule({ module, undeclared, topology }: Module, { out, paint }: Terminal): void {
+  if (topology !== undefined) {
+    out(`\n${paint.bold(`The topology of ${module}, in start order`)}`);
+    out(
+      table(
+        [
+          ['group', 'nodes', 'tolerates', 'declares'].map((title) => paint.dim(title)),
+          ...topology.map(groupRow),
+        ],
+        '  ',
+      ),
+    );
+  }
   out(`\n${paint.bold(`The campaign of ${module}`)}`);
   if (undeclared.length === 0) {
     out('  The module declares everything that the campaign can use.');

@@ -7,10 +7,12 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { worldsOf } from '../../../core/world/system.ts';
+import { hasRoles, type Topology } from '../../../core/world/topology.ts';
 import {
   deployed,
   isCluster,
   isWeaklyConsistent,
+  largestGroupOf,
   type Subject,
   showsLosses,
 } from '../../../run/campaign/general/cluster.ts';
@@ -28,7 +30,8 @@ interface Capability extends Undeclared {
   readonly suits?: (subject: Subject) => boolean;
 }
 
-const isReplicated = ({ deployment }: Subject) => isCluster(deployment.nodes.max);
+const isReplicated = ({ deployment }: Subject) => isCluster(largestGroupOf(deployment, deployment.nodes.max));
+const hasEqualNodes = ({ cell }: Subject) => !hasRoles(cell.topology);
 const hasQuorums = (subject: Subject) => isReplicated(subject) && !isWeaklyConsistent(subject.cell);
 const hasEntries = (field: object = {}) => Object.keys(field).length > 0;
 
@@ -93,14 +96,20 @@ const CAPABILITIES: readonly Capability[] = [
   {
     declare: "liveness: ['majority-progress']",
     tests: 'progress while a minority stays down',
-    suits: isReplicated,
+    suits: (subject) => isReplicated(subject) && hasEqualNodes(subject),
     isDeclared: ({ cell }) => cell.liveness.some(({ property }) => property === 'majority-progress'),
+  },
+  {
+    declare: 'tolerates',
+    tests: 'progress while some nodes of a role stay down',
+    suits: (subject) => !hasEqualNodes(subject),
+    isDeclared: ({ cell }) => cell.topology.some(({ tolerates }) => tolerates > 0),
   },
   {
     declare: 'nodes.max: 5',
     tests: 'minorities of two nodes',
     suits: isReplicated,
-    isDeclared: ({ deployment }) => deployment.nodes.max >= 5,
+    isDeclared: ({ deployment }) => largestGroupOf(deployment, deployment.nodes.max) >= 5,
   },
   {
     declare: 'tunables',
@@ -126,6 +135,7 @@ const CAPABILITIES: readonly Capability[] = [
   {
     declare: 'api, serves.compare',
     tests: 'the whole API, by comparing replicas and restarts',
+    suits: hasEqualNodes,
     isDeclared: ({ cell }) => cell.spec.workload === 'compare',
   },
 ];
@@ -137,6 +147,11 @@ export async function undeclaredIn(module: string): Promise<Undeclared[] | undef
   return CAPABILITIES.filter(
     ({ suits = () => true, isDeclared }) => subjects.some(suits) && !subjects.some(isDeclared),
   ).map(({ declare, tests }) => ({ declare, tests }));
+}
+
+/** The default topology of a module, if it declares roles. */
+export async function topologyIn(module: string): Promise<Topology | undefined> {
+  return (await subjectsOf(module)).map(({ cell }) => cell.topology).find(hasRoles);
 }
 
 async function subjectsOf(module: string): Promise<Subject[]> {

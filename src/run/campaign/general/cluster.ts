@@ -5,6 +5,8 @@ import type { SystemTest } from '../../../core/spec/resolve.ts';
 import { deploy } from '../../../core/world/deploy.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
+import { groupSizeOf } from '../../../core/world/roles.ts';
+import { type NodeGroup, topologyOf } from '../../../core/world/topology.ts';
 
 /** The fewest nodes that keep a majority if one fails. */
 export const SMALLEST_CLUSTER = 3;
@@ -13,9 +15,29 @@ export const SMALLEST_CLUSTER = 3;
 const LARGE_CLUSTER = 5;
 
 /** The most nodes that a campaign uses. */
-export function largeSizeOf({ nodes }: ProcessDeployment): number {
+export function largeSizeOf({ nodes, roles }: ProcessDeployment): number {
+  if (roles !== undefined)
+    return Object.values(roles).reduce((sum, role) => {
+      const { min, max } = groupSizeOf(role);
+      return sum + (role.groups ?? 1) * Math.min(max, Math.max(min, LARGE_CLUSTER));
+    }, 0);
   if (!isCluster(nodes.max)) return nodes.min;
   return Math.max(nodes.default, nodes.max >= LARGE_CLUSTER ? LARGE_CLUSTER : SMALLEST_CLUSTER);
+}
+
+/** The size of the largest eligible group in a cluster of `nodes`. */
+export function largestGroupOf(
+  { roles }: ProcessDeployment,
+  nodes: number,
+  isEligible: (group: NodeGroup) => boolean = () => true,
+): number {
+  return roles
+    ? Math.max(
+        ...topologyOf(roles, nodes)
+          .filter(isEligible)
+          .map((group) => group.nodes.length),
+      )
+    : nodes;
 }
 
 export function isCluster(nodes: number): boolean {
@@ -44,6 +66,7 @@ export function isWeaklyConsistent({ workloadOptions }: SystemTest): boolean {
 
 /** A strongly consistent system usually has a leader, even if its module does not say which node that is. */
 export function mayHaveLeader({ cell, deployment }: Subject): boolean {
+  if (deployment.roles !== undefined) return cell.topology.some((group) => group.mayHaveLeader);
   return deployment.leads !== undefined || !isWeaklyConsistent(cell);
 }
 

@@ -1,9 +1,12 @@
 // The faults that need a cluster.
+
+import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
 import { MINUTE } from '../../../core/world/nanos.ts';
-import { mayAcceptConflicts } from './cluster.ts';
+import { largestGroupOf, mayAcceptConflicts } from './cluster.ts';
 import { drawMembership } from './draw-membership.ts';
 import {
+  type FaultSetting,
   failovers,
   inTurn,
   milliseconds,
@@ -12,6 +15,7 @@ import {
   seldom,
   time,
   varied,
+  withinModel,
 } from './fault-setting.ts';
 
 /** One series of leaders that lasts for the whole run. */
@@ -37,7 +41,37 @@ export const churn: NemesisDraw = inTurn(
   series(0, ['power-loss', 'vote', 'kill', 'hold']),
 );
 
-export const partitions: NemesisDraw = (setting) => cuts({ interval: seldom(setting) })(setting);
+export const partitions: NemesisDraw = (setting) => {
+  const interval = seldom(setting);
+  const isBetweenRoles = setting.cell.topology.length > 1 && setting.random.chance(1 / 2);
+  return isBetweenRoles ? cutsBetweenRoles(setting, interval) : cuts({ interval })(setting);
+};
+
+export const rolePartitions: NemesisDraw = (setting) =>
+  cutsBetweenRoles(setting, failovers(setting, 3 / 4, 2));
+
+/** Separates a group, its leader or another of its nodes from one other group. Successive runs take the pairs of roles in turn. */
+function cutsBetweenRoles(setting: FaultSetting, interval: string): NemesisSpec[] {
+  const {
+    cell: { topology },
+    random,
+    turn,
+  } = setting;
+  const tested = topology.filter(({ isDependency }) => !isDependency);
+  const pairs = [
+    ...new Set(tested.flatMap((a) => topology.flatMap((b) => (a === b ? [] : `${a.role}/${b.role}`)))),
+  ];
+  if (pairs.length === 0) return [];
+  return withinModel('partition', setting, {
+    kinds: ['leader', 'one', 'halves', 'one-way'],
+    mode: random.pick(['drop', 'reset']),
+    duration: failovers(setting, 1, 2.5),
+    interval,
+  }).map(({ name, parameters }) => ({
+    name,
+    parameters: { ...parameters, between: pairs[turn % pairs.length]! },
+  }));
+}
 
 /** Without a leader, both sides accept conflicting writes, and partial partitions let an update overtake its dependencies. */
 export const frequentPartitions: NemesisDraw = (setting) => {
@@ -62,9 +96,12 @@ function cuts(changes: PlainParameters): NemesisDraw {
 /** Routine membership changes, or changes with partitions at their steps. */
 export function memberChanges(style: 'routine' | 'splits'): NemesisDraw {
   return (setting) =>
-    drawMembership({ ...setting, changes: setting.deployment.members!, isAimed: style === 'splits' }).flatMap(
-      ({ name, parameters }) => permitted(name, setting, parameters),
-    );
+    drawMembership({
+      ...setting,
+      nodes: largestGroupOf(setting.deployment, setting.nodes, (group) => group.mayChangeMembers),
+      changes: setting.deployment.members!,
+      isAimed: style === 'splits',
+    }).flatMap(({ name, parameters }) => permitted(name, setting, parameters));
 }
 
 /** A node falls behind, and then catches up. */

@@ -6,6 +6,7 @@ import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { logScale } from '../../../core/world/log-scale.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import { type RandomStream, randomOf, type Seed } from '../../../core/world/random.ts';
+import { clientNodesIn, topologyOf } from '../../../core/world/topology.ts';
 import { bootSeedOf } from '../../snapshots/boot.ts';
 import {
   isCluster,
@@ -69,7 +70,13 @@ export function drawRun(
   const slowness = slownessOf(deployment, isCluster(nodes) ? probe.measured : undefined);
   const failover = isCluster(nodes) ? probe.time : probe.estimate;
   const scale = { cell, deployment, nodes, slowness, failover };
-  const load = drawLoad({ ...focus, ...scale, holdsNodeBack }, random.fork('load'), boot.fork('clients'));
+  // The load grows only with the nodes that have clients.
+  const served = deployment.roles ? clientNodesIn(topologyOf(deployment.roles, nodes)).length : nodes;
+  const load = drawLoad(
+    { ...focus, ...scale, nodes: Math.min(nodes, Math.max(SMALLEST_CLUSTER, served)), holdsNodeBack },
+    random.fork('load'),
+    boot.fork('clients'),
+  );
   const idle = focus.idleSeconds ? logScale(random.fork('idle'), ...focus.idleSeconds) * SECOND : 0;
   const setting = { ...scale, timeLimit: load.timeLimit, model: spec.model, idle, turn, avoided };
   const mix = drawMix(family, { ...setting, random: random.fork('faults') }, guidance?.met);

@@ -5,6 +5,7 @@ import { resolveSpec } from '../../../core/spec/resolve.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { randomOf } from '../../../core/world/random.ts';
+import type { NodeGroup } from '../../../core/world/topology.ts';
 import { isWeaklyConsistent, mayHaveLeader, SMALLEST_CLUSTER, type Subject, slownessOf } from './cluster.ts';
 import { drawParameters } from './draw-parameters.ts';
 
@@ -54,29 +55,44 @@ export class FailoverProbe implements Failover {
   }
 
   private async probe(perform: Parameters<Failover['measure']>[0]): Promise<void> {
-    const { deployment } = this.subject;
     if (!mayHaveLeader(this.subject)) return;
+    const groups = this.subject.cell.topology.filter(
+      (group) => group.role === undefined || (group.mayHaveLeader && group.nodes.length > 1),
+    );
+    // One group stands for its role. Faults must outlast the slowest failover.
+    for (const group of new Map(groups.map((one) => [one.role, one])).values())
+      await this.probeGroup(group, perform);
+  }
+
+  private async probeGroup(group: NodeGroup, perform: Parameters<Failover['measure']>[0]): Promise<void> {
+    const { deployment } = this.subject;
     const isBlind = deployment.leads === undefined;
     // The longest pause is too expensive to try on every node.
     const pauses = isBlind ? PAUSES.slice(0, -1) : PAUSES;
     for (const seconds of slownessOf(deployment) > 1 ? pauses.slice(-1) : pauses) {
-      const spec = this.specFor(seconds);
+      const spec = this.specFor(seconds, group);
       const result = spec && (await perform(spec));
       if (result === undefined) return;
       if (result.failover === undefined) continue;
       // Without `leads`, a short wait may be only the time between two writes.
       if (isBlind && result.failover < Math.max(this.estimate, (seconds * SECOND) / 3)) return;
-      this.measured = Math.max(MIN_FAILOVER, Math.ceil(result.failover / RESOLUTION) * RESOLUTION);
+      this.measured = Math.max(
+        this.measured ?? MIN_FAILOVER,
+        Math.ceil(result.failover / RESOLUTION) * RESOLUTION,
+      );
       return;
     }
   }
 
   /** Returns undefined if the system rules out this test, for example by its model. */
-  private specFor(seconds: number): TestSpec | undefined {
+  private specFor(seconds: number, group: NodeGroup): TestSpec | undefined {
     const { cell, deployment } = this.subject;
     const { system, workload, settle } = cell.spec;
     const nodes = Math.max(SMALLEST_CLUSTER, deployment.nodes.min);
-    const [target, pauses] = deployment.leads === undefined ? ['each', nodes + 1] : ['leader', SAMPLES];
+    const [target, pauses] =
+      deployment.leads === undefined
+        ? ['each', (group.role ? group.nodes.length : nodes) + 1]
+        : ['leader', SAMPLES];
     const timeLimit = Math.ceil(1.2 * pauses * seconds);
     const input = {
       system,
@@ -85,7 +101,12 @@ export class FailoverProbe implements Failover {
       nemeses: [
         {
           name: 'pause',
-          parameters: { targets: [target], interval: `${200 * seconds}ms`, duration: `${seconds}s` },
+          parameters: {
+            targets: [target],
+            interval: `${200 * seconds}ms`,
+            duration: `${seconds}s`,
+            ...(group.role && { hosts: group.name }),
+          },
         },
       ],
       nodes,

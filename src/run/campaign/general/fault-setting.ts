@@ -11,7 +11,9 @@ import { logScale } from '../../../core/world/log-scale.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { beyond, type SystemModel } from '../../../core/world/system-model.ts';
+import { aimedAtRoles } from './aim-at-roles.ts';
 import type { Subject } from './cluster.ts';
+import { largestGroupOf } from './cluster.ts';
 import { nemesisIngredients } from './ingredients.ts';
 
 /** The facts about a run that its nemeses depend on. */
@@ -46,8 +48,13 @@ const TIMES = {
   longest: 8_000,
 };
 
-/** A nemesis without the `kinds` that exceed the model or are avoided. Every nemesis of a run passes this filter. */
+/** Like `withinModel`, aimed at the system's roles. */
 export function permitted(name: string, setting: FaultSetting, parameters: PlainParameters): NemesisSpec[] {
+  return withinModel(name, setting, parameters).flatMap((spec) => aimedAtRoles(spec, setting));
+}
+
+/** A nemesis without the `kinds` that exceed the model or are avoided. Every nemesis of a run passes this filter. */
+export function withinModel(name: string, setting: FaultSetting, parameters: PlainParameters): NemesisSpec[] {
   const nemesis = nemeses[name]!;
   const isPermitted = ({ on: _, ...plain }: PlainParameters) => {
     const values = readPlainParameters(nemesis.parameters, plain, name);
@@ -66,7 +73,15 @@ export function permitted(name: string, setting: FaultSetting, parameters: Plain
 /** A permitted nemesis with the random parameters of a swarm, and these changes. */
 export function varied(name: string, setting: FaultSetting, changes: PlainParameters): NemesisSpec[] {
   const { random, nodes, model } = setting;
-  const swarm = { random: random.fork('swarm'), nodes, mayFail: nodes, mayLie: 0, clients: true, model };
+  const mayFail = largestGroupOf(setting.deployment, nodes);
+  const swarm = {
+    random: random.fork('swarm'),
+    nodes: Math.max(mayFail, Math.min(2, nodes)),
+    mayFail,
+    mayLie: 0,
+    clients: true,
+    model,
+  };
   return drawSwarm([name], swarm).members.flatMap(({ nemesis, parameters }) =>
     permitted(name, setting, { ...plainParameters(nemesis.parameters, parameters), ...changes }),
   );

@@ -15,7 +15,7 @@ export function continuedLater(
 ): Generator {
   const generator = scripted ?? workload.generator(workloadOptions);
   if (state === undefined) return generator;
-  const drawsOf = (source: Generator) => new Draws(source, spec, state.world.nodes, state.world.now());
+  const drawsOf = (source: Generator) => new Draws(source, spec, workloadOptions.nodes, state.world.now());
   if (scripted === undefined) {
     state.continueWorkload = () => drawsOf(generator);
     return generator;

@@ -45,7 +45,7 @@ export class MemberWatch implements Monitor {
         response: printable(response),
         waited: outage.until - outage.began.time,
         ...(load !== undefined && { load }),
-        lines: bound.lines.of(state.liveNodes),
+        lines: bound.lines.of(state.liveServers),
       };
       state.isStuck = true;
       world.after(0, () => state.report({ f: STUCK_CHANGE, node, value }));

@@ -54,7 +54,7 @@ export class Prober {
     this.state = state;
     this.kinds = state.baseline.kinds;
     this.process = state.baseline.maxProcess;
-    this.draws = new Draws(workload.generator(workloadOptions), state.test.spec, state.world.nodes, 0);
+    this.draws = new Draws(workload.generator(workloadOptions), state.test.spec, workloadOptions.nodes, 0);
     this.draws.skipPast(state.baseline.invocations);
   }
 

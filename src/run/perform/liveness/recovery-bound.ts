@@ -5,6 +5,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Promised } from '../../../core/world/liveness.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
+import { toleratesLoss } from '../../../core/world/topology.ts';
 import type { Observation } from '../../../core/world/world.ts';
 import type { Monitor } from '../monitor.ts';
 import { RepeatedLines } from './repeated-lines.ts';
@@ -56,6 +57,18 @@ export class RecoveryBound implements Monitor {
 
   get declared(): Promised | undefined {
     return this.state.test.liveness.find(({ property }) => property === this.property);
+  }
+
+  /** With nodes that stay down, only a system that claims it must recover. */
+  get isRequired(): boolean {
+    const { declared, state } = this;
+    const { gone } = state.excuses;
+    return (
+      gone.size === 0 ||
+      (declared !== undefined &&
+        toleratesLoss(state.test.topology, gone) &&
+        gone.size <= (declared.tolerates ?? gone.size))
+    );
   }
 
   /** The excuse of an undecided outage. */
@@ -131,7 +144,7 @@ export class RecoveryBound implements Monitor {
     const { state, restarts } = this;
     if (state.failedDisks.size === 0) return false;
     if (until - began.time >= after && until - restarts.endedAt >= RESTART_AFTER)
-      restarts.begin(nodes ?? state.liveNodes);
+      restarts.begin(nodes ?? state.liveServers);
     return !restarts.hasExamined;
   }
 

@@ -75,7 +75,7 @@ export class RecoveryCheck implements Monitor {
     const { state } = this;
     if (state.isStuck) return;
     disconnect();
-    if (!this.isRequired || state.test.spec.workload === COMPARE || this.isDown) return;
+    if (!this.bound.isRequired || state.test.spec.workload === COMPARE || this.isDown) return;
     if (state.baseline.served.length === 0)
       return this.skip('no operation succeeded that a new client could repeat');
     const prober = new Prober(state);
@@ -218,13 +218,13 @@ export class RecoveryCheck implements Monitor {
 
   /** Why a correct system may fail operations now. */
   protected excuseFor({ failures }: Failures, nodes?: readonly NodeId[]): string | undefined {
-    const { excuses, world, test, liveNodes } = this.state;
+    const { excuses, world, test, liveServers } = this.state;
     if (failures.filter(({ error }) => isClientProgramError(error)).length > failures.length / 2)
       return 'the client program failed';
     if (excuses.mayReject) return 'a disk has failed or been full';
     if (test.spec.timeout < SECOND && failures.some(({ error }) => /time|deadline|abort/i.test(error!)))
       return 'clients time out in less than a second';
-    if (this.excusesExits && liveNodes.some((node) => world.health?.isUp(node) === false))
+    if (this.excusesExits && liveServers.some((node) => world.health?.isUp(node) === false))
       return 'a server has exited';
     const mayBeRemoved = nodes?.every((node) => excuses.possiblyRemoved.has(node));
     return excuses.reasonBesidesCrashes ?? (mayBeRemoved ? POSSIBLY_REMOVED : undefined);
@@ -297,19 +297,11 @@ export class RecoveryCheck implements Monitor {
     return baseline.shortfallOn(liveNodes);
   }
 
-  /** With nodes that stay down, only a system that claims it must recover. */
-  private get isRequired(): boolean {
-    const { size } = this.state.excuses.gone;
-    const { declared } = this.bound;
-    return (
-      size === 0 ||
-      (declared !== undefined && size < this.state.liveNodes.length && size <= (declared.tolerates ?? size))
-    );
-  }
-
   /** The servers' load, if it shows a livelock without an excuse. */
   private loadIn(outage: Failures): number | undefined {
-    return this.isRequired && this.excuseFor(outage) === undefined ? this.bound.loadIn(outage) : undefined;
+    return this.bound.isRequired && this.excuseFor(outage) === undefined
+      ? this.bound.loadIn(outage)
+      : undefined;
   }
 
   /** Ends the final reads of busy servers that serve nothing, since further retries would take many CPU minutes. */
@@ -325,7 +317,7 @@ export class RecoveryCheck implements Monitor {
       );
       return 'stop';
     }
-    const status = this.isRequired
+    const status = this.bound.isRequired
       ? bound.statusWhenBusy({ ...outage, until: state.world.now() })
       : 'pending';
     // The report must wait until this event has been recorded.

@@ -1,6 +1,7 @@
 import { RESTART } from '../../../../histories/fault-events.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
+import { groupOf } from '../../../core/world/topology.ts';
 import type { RunState } from './run-state.ts';
 
 /** A request or a probe that fails after at least this time has timed out. A faster failure is a response. */
@@ -35,13 +36,16 @@ export class Restarts {
   }
 
   private async restartAll(failing: readonly NodeId[]): Promise<void> {
-    const { world, failedDisks, liveNodes } = this.state;
+    const { world, failedDisks, liveServers, test } = this.state;
     // The caller may be a generator or the world itself.
     await this.state.sleep(0);
-    const candidates = liveNodes.filter((node) => failedDisks.has(node));
-    const needs = await Promise.all(
-      candidates.map((node) => this.needsRestart(node, failing.includes(node))),
-    );
+    const candidates = liveServers.filter((node) => failedDisks.has(node));
+    // A node may fail because of any node of another group, as a router does because of a shard.
+    const mayBeCause = (node: NodeId): boolean =>
+      failing.some(
+        (other) => other === node || groupOf(test.topology, other) !== groupOf(test.topology, node),
+      );
+    const needs = await Promise.all(candidates.map((node) => this.needsRestart(node, mayBeCause(node))));
     const nodes = candidates.filter((_, i) => needs[i]);
     if (nodes.length === 0) return;
     this.endedAt = Number.POSITIVE_INFINITY;

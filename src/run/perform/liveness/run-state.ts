@@ -14,6 +14,7 @@ import type { Variation } from '../../../core/spec/variation.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import { type Semantics, semanticsOf } from '../../../core/world/semantics.ts';
+import { hasRoles, toleratesLoss } from '../../../core/world/topology.ts';
 import type { Observation, World } from '../../../core/world/world.ts';
 import { ReplicaReads } from '../../judging/replica-reads.ts';
 import type { Monitor } from '../monitor.ts';
@@ -123,7 +124,13 @@ export class RunState implements Monitor {
     return this.phase === 'healing' || this.phase === 'healed';
   }
 
+  /** The nodes that clients connect to, without those that have crashed permanently. */
   get liveNodes(): NodeId[] {
+    return this.test.workloadOptions.nodes.filter((node) => !this.excuses.gone.has(node));
+  }
+
+  /** Like `liveNodes`, including the nodes without clients. */
+  get liveServers(): NodeId[] {
     return this.world.nodes.filter((node) => !this.excuses.gone.has(node));
   }
 
@@ -171,6 +178,15 @@ export class RunState implements Monitor {
   aroundFault(fault: Fault, inject: () => Promise<unknown>): Promise<unknown> {
     const { kind } = fault;
     if (kind === 'maintenance/run') return inject();
+    const { topology } = this.test;
+    // Only a user's nemesis can ask for this. The checkers would blame the system for the outage.
+    if (
+      kind === 'process/kill' &&
+      fault.forever &&
+      hasRoles(topology) &&
+      !toleratesLoss(topology, this.excuses.gone)
+    )
+      throw new Error('the roles do not tolerate this permanent kill');
     // The start of a spared node has no effect.
     const isStart = kind === 'process/start' && !this.lockSuspects?.isSpared(fault.node);
     this.disrupt((isStart || destroys(kind, 'memory')) && 'node' in fault ? fault.node : undefined);

@@ -91,7 +91,7 @@ export class StuckWatch implements Monitor {
     const { nodes, isStuck, faultFreeTime, world } = this.state;
     // A fault at a site must strike at once, while the thread is held there.
     if (!destroys(fault.kind, 'memory') || fault.site !== undefined || isStuck) return [];
-    return [...nodes].flatMap(([node, { answeredAt, hasWorked, waitingSince }]) => {
+    const suspects = [...nodes].flatMap(([node, { answeredAt, hasWorked, waitingSince }]) => {
       const silence = faultFreeTime - answeredAt;
       const isSuspect =
         waitingSince === null
@@ -100,6 +100,20 @@ export class StuckWatch implements Monitor {
       const isFrozen = () => waitingSince !== null && this.health.isFrozen(node);
       return (isSuspect && this.isFaultFree) || isFrozen() ? [node] : [];
     });
+    // A node without clients shows its hang only by the silence of other nodes.
+    const mayBeCause = suspects.length > 0 && 'node' in fault && !this.hasClients(fault.node);
+    return mayBeCause ? [...new Set([fault.node, ...suspects])] : suspects;
+  }
+
+  private hasClients(node: NodeId): boolean {
+    return this.state.test.workloadOptions.nodes.includes(node);
+  }
+
+  /** After tolerated permanent crashes, the recovery check sees only the nodes with clients. The other survivors must become ready. */
+  private mustSurvive(node: NodeId): boolean {
+    const { excuses, hasCrashed } = this.state;
+    if (this.hasClients(node) || excuses.gone.has(node) || hasCrashed) return false;
+    return excuses.reasonBesidesCrashes === undefined && this.liveness.bound.isRequired;
   }
 
   /** Whether a fault would end a node that may be deadlocked, but cannot be probed now. A later probe decides. */
@@ -141,7 +155,10 @@ export class StuckWatch implements Monitor {
     const mayBeRemoved = () =>
       excuses.departed.has(node) || (before !== undefined && excuses.possiblyRemoved.has(node));
     const mustRespond = () =>
-      !mayBeRemoved() && (this.isUnexplained(silence, before) || health.isFrozen(node));
+      !mayBeRemoved() &&
+      (this.isUnexplained(silence, before) ||
+        health.isFrozen(node) ||
+        (before === undefined && this.mustSurvive(node)));
     activity.hasWorked = false;
     let { sample } = silence;
     for (let backoff = FIRST_PAUSE; mustRespond(); backoff *= 2) {

@@ -47,6 +47,6 @@ export function unrecoveredOf(
     error: printable(commonest?.[0] ?? 'none recorded'),
     ...(successes.length > 0 && { lastSuccess: Math.max(...successes) }),
     ...(load !== undefined && { load }),
-    lines: bound.lines.of(affected),
+    lines: bound.lines.of(nodes ?? state.liveServers),
   };
 }

@@ -8,6 +8,7 @@ import { claimsLinearizability } from '../../../core/world/claims-linearizabilit
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import { semanticsOf } from '../../../core/world/semantics.ts';
+import { toleratesLoss } from '../../../core/world/topology.ts';
 import { isSimulated, type Observation } from '../../../core/world/world.ts';
 import type { UnjudgedRun } from '../../judging/judge.ts';
 import type { Monitor } from '../monitor.ts';
@@ -42,17 +43,12 @@ export class WindDown implements Monitor {
   private failure: EarlyEnd | undefined;
   private readonly isFailure = watchFailure();
   private readonly loops = watchCrashLoops();
-  /** The number of nodes in a crash loop that the final reads tolerate. */
-  private readonly tolerated: number;
+
   private waitingSince: Nanos | undefined;
   private onCrashLoop = () => {};
 
   constructor(state: RunState) {
     this.state = state;
-    // In a weaker system, a write that only the crashed node holds would look lost.
-    this.tolerated = claimsLinearizability(state.test.workloadOptions.guarantees)
-      ? Math.floor((state.world.nodes.length - 1) / 2)
-      : 0;
   }
 
   onObservation(observation: Observation): void {
@@ -91,7 +87,12 @@ export class WindDown implements Monitor {
   }
 
   private get mustStop(): boolean {
-    return this.state.crashLoops.size > this.tolerated || (this.end !== undefined && !this.end.hasFinalReads);
+    const { crashLoops, test } = this.state;
+    // In a weaker system, a write that only the crashed node holds would look lost.
+    const isTolerated =
+      crashLoops.size === 0 ||
+      (claimsLinearizability(test.workloadOptions.guarantees) && toleratesLoss(test.topology, crashLoops));
+    return !isTolerated || (this.end !== undefined && !this.end.hasFinalReads);
   }
 
   private endOfGrace(): Promise<void> {

@@ -19,6 +19,7 @@ import { lineObservation, PROGRAM_OUTPUT } from '../../../core/world/program-lin
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
 import { STOP_SIGNALS } from '../../../core/world/stop-rules.ts';
+import { placementOf } from '../../../core/world/topology.ts';
 import type { IntegrityResult, ServerHealth, ServerListener, World } from '../../../core/world/world.ts';
 import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
@@ -138,6 +139,7 @@ class ServersRun {
     this.locations = nodes.map((id, i) => ({
       id,
       number: i + 1,
+      ...placementOf(deployment.roles, id),
       address: networks[i]!.address,
       data: DATA,
       home: HOME,
@@ -313,7 +315,9 @@ class ServersRun {
     if (this.options.tracksElections && this.options.deployment.leads !== undefined)
       this.tracker = new LeaderTracker({
         clock: this.sim,
-        nodes: this.options.nodes,
+        nodes: this.locations
+          .filter(({ role }) => role === undefined || this.options.deployment.roles![role]!.leader)
+          .map(({ id }) => id),
         leads: (node) => this.control.ask((remote, done) => remote.leads(node, done)) as Promise<boolean>,
         onChange: (leaders) => this.setLeaders(leaders),
       });
