@@ -17,12 +17,25 @@ export function equivalentNodes(resolved: ResolvedSpec, leaderChanges = 0): Node
     leaderChanges > 0 ||
     spec.nemeses.some(({ name }) => name === 'churn') ||
     liveness.some(({ property }) => property === 'majority-progress');
-  const words = JSON.stringify([spec.systemParameters, spec.workloadParameters, spec.nemeses]).split(/\W+/);
-  return elects ? nodesOf(resolved).filter((node) => !words.includes(node)) : [];
+  const text = JSON.stringify([spec.systemParameters, spec.workloadParameters, spec.nemeses]);
+  return elects ? nodesOf(resolved).filter((node) => !new RegExp(`\\b${node}\\b`).test(text)) : [];
+}
+
+/** Exchanges equivalent nodes within each group that may elect its leader. The first exchange changes nothing. */
+export function exchangesIn(resolved: ResolvedSpec, leaderChanges?: number): Exchange[] {
+  const equivalent = equivalentNodes(resolved, leaderChanges);
+  const byGroup = (resolved.kind === 'system' ? resolved.topology : [])
+    .filter(({ mayHaveLeader }) => mayHaveLeader)
+    .map(({ nodes }) => exchangesOf(nodes.filter((node) => equivalent.includes(node))));
+  const length = Math.max(1, ...byGroup.map((exchanges) => exchanges.length));
+  return Array.from(
+    { length },
+    (_, i) => new Map(byGroup.flatMap((exchanges) => [...exchanges[i % exchanges.length]!])),
+  );
 }
 
 /** The rotations of the nodes, which put each node in each place, and then their mirror images. The first changes nothing. */
-export function exchangesOf(nodes: readonly NodeId[]): Exchange[] {
+function exchangesOf(nodes: readonly NodeId[]): Exchange[] {
   if (nodes.length < 2) return [new Map()];
   return (nodes.length === 2 ? [nodes] : [nodes, nodes.toReversed()]).flatMap((order) =>
     order.map((_, shift) => new Map(nodes.map((node, i) => [node, order[(i + shift) % order.length]!]))),

@@ -4,7 +4,7 @@ import { withoutBranches, withRecipe } from '../../core/spec/recipe.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { SECOND } from '../../core/world/nanos.ts';
-import { equivalentNodes, exchanged, exchangesOf } from './exchange-nodes.ts';
+import { exchanged, exchangesIn } from './exchange-nodes.ts';
 
 /** An endless sequence of runs, by index. */
 export type Variants = (index: number) => TestSpec;
@@ -58,9 +58,7 @@ export function scriptTestOf(spec: TestSpec, { faults = [], recipe }: PastFailur
  * follow, every second one with an exchange.
  */
 export function scriptVariantsOf(resolved: ResolvedSpec, test: TestSpec, leaderChanges?: number): Variants {
-  const all = exchangesOf(equivalentNodes(resolved, leaderChanges)).map((one) =>
-    exchanged(test.script!, one),
-  );
+  const all = exchangesIn(resolved, leaderChanges).map((one) => exchanged(test.script!, one));
   const scripts = [...new Map(all.map((script) => [JSON.stringify(script), script])).values()];
   const reseeded = drawsOf(test, 'script');
   return (index) => {

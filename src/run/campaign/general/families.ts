@@ -89,6 +89,12 @@ export const FAMILIES: readonly Family[] = [
     joins: [1 / 4, replicated.partitions],
   },
   {
+    // These cuts join other runs as part of the family `partitions`.
+    name: 'partitions between roles',
+    counter: 'partitions',
+    focus: { ...SPARSE, weight: 8, draw: replicated.rolePartitions, favours: { kills: 1 / 2 } },
+  },
+  {
     // Reconfiguration is usually the least tested part of a protocol. Three nodes can spare only one.
     name: 'membership',
     needsCluster: true,

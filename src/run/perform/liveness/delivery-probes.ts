@@ -229,7 +229,7 @@ export class DeliveryProbes {
     const unseen = this.unseen.get(node);
     const { workload, workloadOptions, spec } = state.test;
     const { kinds } = state.baseline;
-    const finale = new Draws(workload.finale(workloadOptions), spec, state.world.nodes, 0);
+    const finale = new Draws(workload.finale(workloadOptions), spec, workloadOptions.nodes, 0);
     let hasRead = false;
     for (let empty = 0; missing.size > 0 || unseen?.size; ) {
       const op = finale.begin(() => true, MAX_DRAWS, 0);
