@@ -4,7 +4,7 @@ import { forComparison } from './comparison.ts';
 import { withErrorCodes } from './maintenance.ts';
 import type { ClusterOptions } from './options.ts';
 import type { Settings } from './parameters.ts';
-import { patroniDeployment, patroniPrimary } from './patroni.ts';
+import { patroniDeployment, patroniPrimary, patroniWithRoles } from './patroni.ts';
 import { acceptsQueries, tablesUsedBy } from './server.ts';
 import { openSession } from './session.ts';
 import { firstNode, singleDeployment } from './single.ts';
@@ -21,7 +21,12 @@ const LOW_FILE_LIMIT = { max_files_per_process: '128' };
 
 export function postgresDeployment(deployOptions: DeployOptions): ProcessDeployment {
   const { workload, parameters } = deployOptions;
-  const { isolation, replication, 'standby-reads': readsStandbys } = parameters as Settings;
+  const {
+    isolation,
+    replication,
+    'standby-reads': readsStandbys,
+    'separate-etcd': separatesEtcd,
+  } = parameters as Settings;
   if (readsStandbys && (replication !== 'streaming' || workload !== 'sql'))
     throw new UsageError('postgres: standby-reads needs --param replication=streaming and --workload sql');
   const userSettings = ownSettings(parameters);
@@ -40,8 +45,10 @@ export function postgresDeployment(deployOptions: DeployOptions): ProcessDeploym
     readsStandbys,
     failsOver: replication === 'async' || replication === 'sync',
   };
+  if (separatesEtcd && !options.failsOver)
+    throw new UsageError('postgres: separate-etcd needs --param replication=async or sync');
   const deployment = options.failsOver
-    ? patroniDeployment(options, replication === 'sync')
+    ? (separatesEtcd ? patroniWithRoles : patroniDeployment)(options, replication === 'sync')
     : replication === 'streaming'
       ? streamingDeployment(options)
       : { ...singleDeployment(options), ...(deployOptions.legacyClients && { leads: acceptsQueries }) };

@@ -23,6 +23,12 @@ export const PARAMETERS = {
     about:
       'none: one server; streaming: a fixed primary with standbys; async, sync: Patroni promotes a standby when the primary fails',
   },
+  'separate-etcd': {
+    type: 'boolean',
+    default: false,
+    omitsDefault: true,
+    about: "whether Patroni's etcd runs on three nodes of its own, which gives the roles etcd and postgres",
+  },
   'standby-reads': {
     type: 'boolean',
     default: false,

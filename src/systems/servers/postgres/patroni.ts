@@ -66,8 +66,39 @@ export function patroniDeployment(options: ClusterOptions, synchronous: boolean)
   };
 }
 
-/** The address of the primary, according to Patroni on this node. */
-export async function patroniPrimary({ address }: NodeLocation): Promise<string> {
+/** Like `patroniDeployment`, with etcd on its own nodes. */
+export function patroniWithRoles(options: ClusterOptions, synchronous: boolean): ProcessDeployment {
+  // Only PostgreSQL reports its time precisely enough.
+  const { wallClock: _, ...shared } = patroniDeployment(options, synchronous);
+  return {
+    ...shared,
+    nodes: { default: 5, min: 5, max: 8 },
+    roles: {
+      etcd: { nodes: 3, tolerates: 'minority', dependency: true },
+      // Patroni does not promote a standby that may lack commits, so the loss of the primary can need an operator.
+      postgres: { nodes: { min: 2, max: 5 }, clients: true, leader: true },
+    },
+    files: (node, nodes) => (isEtcd(node) ? {} : shared.files!(node, nodes.filter(isEtcd))),
+    processes: (node, nodes, start) =>
+      shared
+        .processes(node, nodes.filter(isEtcd), start)
+        .filter(({ name }) => (name === 'etcd') === isEtcd(node)),
+    ready: async (node) =>
+      isEtcd(node) ? (await ask(`http://${node.address}:${CLIENT_PORT}/health`)).ok : acceptsQueries(node),
+    async bootstrap(cluster) {
+      await startAll(cluster, cluster.nodes.filter(isEtcd));
+      await bootstrap(cluster, schemaFor(options));
+    },
+  };
+}
+
+function isEtcd({ role }: NodeLocation): boolean {
+  return role === 'etcd';
+}
+
+/** The address of the primary, according to Patroni on this node, or else on the first node that runs Patroni. */
+export async function patroniPrimary(node: NodeLocation, nodes: readonly NodeLocation[]): Promise<string> {
+  const { address } = [node, ...nodes].find((other) => !isEtcd(other))!;
   const { text } = await ask(`http://${address}:${REST_PORT}/cluster`, {
     signal: AbortSignal.timeout(2_000),
   });
@@ -126,11 +157,10 @@ function configuration(
   };
 }
 
-/** Starts all nodes, then tries to create the tables on each node in turn until the primary accepts them. */
+/** Starts the nodes of PostgreSQL, then tries to create the tables on each node in turn until the primary accepts them. */
 async function bootstrap(cluster: Cluster, schema: string): Promise<void> {
-  const { nodes } = cluster;
-  await Promise.all(nodes.map(({ id }) => cluster.start(id, { bootstrap: true })));
-  await Promise.all(nodes.map(({ id }) => cluster.ready(id)));
+  const nodes = cluster.nodes.filter((node) => !isEtcd(node));
+  await startAll(cluster, nodes);
   const create = nodes.map(({ address }) => `psql -h ${address} -U postgres -c "${schema}"`).join(' || ');
   await cluster.run(nodes[0]!.id, [
     'timeout',
@@ -139,4 +169,9 @@ async function bootstrap(cluster: Cluster, schema: string): Promise<void> {
     '-c',
     `until ${create}; do sleep 0.5; done`,
   ]);
+}
+
+async function startAll(cluster: Cluster, nodes: readonly NodeLocation[]): Promise<void> {
+  await Promise.all(nodes.map(({ id }) => cluster.start(id, { bootstrap: true })));
+  await Promise.all(nodes.map(({ id }) => cluster.ready(id)));
 }
