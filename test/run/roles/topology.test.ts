@@ -1,0 +1,98 @@
+import { expect, test } from 'vitest';
+import { type Fault, faultOfOp } from '../../../src/core/faults/fault.ts';
+import { cutLinks } from '../../../src/core/faults/grudge.ts';
+import { timeLimit } from '../../../src/core/generator/limits.ts';
+import { simulateGenerator } from '../../../src/core/generator/simulate.ts';
+import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
+import type { PlainParameters } from '../../../src/core/spec/plain-parameters.ts';
+import { nodesOf, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
+import type { SpecInput } from '../../../src/core/spec/schema.ts';
+import { nodesNamedBy } from '../../../src/core/spec/validate-script.ts';
+import { MINUTE } from '../../../src/core/world/nanos.ts';
+import { randomOf } from '../../../src/core/world/random.ts';
+import { problemWithRoles } from '../../../src/core/world/roles.ts';
+import type { World } from '../../../src/core/world/world.ts';
+import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
+import { planFor } from '../../../src/run/perform/test-plan.ts';
+import { exchangesIn } from '../../../src/run/regress/exchange-nodes.ts';
+import { layered } from './layered.ts';
+
+async function resolved(input: SpecInput): Promise<SystemTest> {
+  const { system, registry } = await layered();
+  return resolveSpec({ nemeses: [], ...input, system, seed: 1 }, registry);
+}
+
+async function faultsOf(name: string, ...each: PlainParameters[]): Promise<Fault[]> {
+  const subject = await resolved({ nodes: 8, nemeses: each.map((parameters) => ({ name, parameters })) });
+  const world = { nodes: nodesOf(subject), primaries: () => ['store1-2', 'store2-1'] } as unknown as World;
+  const events = simulateGenerator(timeLimit(MINUTE, planFor(subject, world, randomOf(1)).nemesis!), {
+    maxEvents: 200,
+  });
+  return events.filter(({ type }) => type === 'invoke').map(({ f, value }) => faultOfOp(f, value));
+}
+
+const groupsOf = (nodes: readonly string[]) => nodes.map((node) => node.split('-')[0]);
+
+test.each([
+  [{ nodes: 0 }, 'roles.db.nodes'],
+  [{ nodes: null }, 'roles.db.nodes'],
+  [{ nodes: { min: 3, max: 2 } }, 'roles.db.nodes'],
+  [{ groups: 1.5 }, 'roles.db.groups'],
+  [{ tolerates: 3 }, 'roles.db.tolerates'],
+  [{ tolerate: 1 }, 'did you mean "tolerates"'],
+  [{ members: true }, 'roles.db.members'],
+  [{ maintenance: ['vacuum'] }, 'roles.db.maintenance'],
+  [{ clients: false }, 'set clients: true'],
+])('the role %j is rejected', (change, message) => {
+  expect(problemWithRoles({ roles: { db: { nodes: 3, clients: true, ...change } } })).toContain(message);
+});
+
+test('further nodes go to the groups that can grow', async () => {
+  expect(nodesOf(await resolved({ nodes: 7 })).join(' ')).toBe(
+    'monitor1 store1-1 store1-2 store1-3 store2-1 store2-2 gateway1',
+  );
+});
+
+test.each(['kill', 'pause', 'clock', 'disk', 'lag', 'churn', 'membership', 'maintenance'])(
+  '%s stays within the named group',
+  async (name) => {
+    const faults = await faultsOf(name, { hosts: 'store2' });
+    expect(new Set(groupsOf(faults.flatMap(nodesNamedBy)))).toEqual(new Set(['store2']));
+  },
+);
+
+test('a partition separates a leader from one role alone', async () => {
+  const faults = await faultsOf('partition', { between: 'store1/monitor', kinds: 'leader' });
+  const links = faults.flatMap((fault) => (fault.kind === 'network/cut' ? cutLinks(fault.grudge) : []));
+  expect(new Set(links.map(String))).toEqual(new Set(['store1-2,monitor1', 'monitor1,store1-2']));
+});
+
+test('all nemeses together kill only what the roles tolerate, and so must a script', async () => {
+  const faults = await faultsOf('kill', { restart: false }, { restart: false });
+  expect(groupsOf(faults.flatMap(nodesNamedBy)).sort()).toEqual(['store1', 'store2']);
+  const script = { faults: [{ at: 0, kind: 'process/kill' as const, node: 'monitor1', forever: true }] };
+  await expect(resolved({ script })).rejects.toThrow('roles.monitor.tolerates');
+});
+
+test('a regression exchanges nodes only within their group', async () => {
+  const exchanges = exchangesIn(await resolved({}));
+  expect(exchanges).toHaveLength(2);
+  for (const exchange of exchanges)
+    expect(groupsOf([...exchange.values()])).toEqual(groupsOf([...exchange.keys()]));
+});
+
+test('the general campaign aims at roles, groups and the links between them', async () => {
+  const { system, registry } = await layered();
+  const [cell] = generalCampaign(registry, { system, parameters: {}, seeds: seedRange(1, 1) }).cells;
+  const drawn = Array.from({ length: 150 }, (_, i) => cell!.draw!(i).spec.nemeses).flat();
+  const targetsOf = (nemesis: string) =>
+    new Set(
+      drawn
+        .filter(({ name }) => name === nemesis)
+        .map(({ parameters }) => parameters.hosts ?? parameters.between),
+    );
+  expect([...targetsOf('partition')]).toEqual(expect.arrayContaining(['store/monitor', 'gateway/store']));
+  expect(targetsOf('churn')).toEqual(new Set(['store', 'store1', 'store2']));
+  expect([...targetsOf('kill')].join()).toContain('monitor');
+  expect([...targetsOf('disk')].join()).not.toContain('monitor');
+});
