@@ -4,6 +4,7 @@ import type { Parameters } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
 import { toleratesLoss } from '../src/core/world/topology.ts';
 import { episodic } from './shared/episodes.ts';
+import { drawProcess, ONE_PROCESS } from './shared/one-process.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
 import { drawTargets, feasibleChoices, minority, nodesForTarget, TARGETS } from './shared/targets.ts';
@@ -16,6 +17,7 @@ const parameters = {
     default: true,
     about: 'whether crashed nodes are restarted; if not, at most a minority crashes',
   },
+  ...ONE_PROCESS,
 } as const satisfies Parameters;
 
 /**
@@ -27,8 +29,13 @@ export const kill = episodic({
   about: 'kills processes, and optionally restarts them',
   parameters,
   permits: ({ restart }) => (restart ? { ...BENIGN, nodes: 'crash-recovery' } : BENIGN),
-  uses: ({ restart }): FaultKind[] => (restart ? ['process/kill', 'process/start'] : ['process/kill']),
-  episodes({ mayFail: nodes, primaries, random, group }, { targets, duration, spread, restart }) {
+  uses({ restart, process }): FaultKind[] {
+    if (process) return ['process/kill-one', 'process/restore', 'process/start'];
+    return restart ? ['process/kill', 'process/start'] : ['process/kill'];
+  },
+  episodes({ mayFail: nodes, primaries, random, group }, { targets, duration, spread, restart, process }) {
+    if (process && !restart)
+      throw new UsageError('nemesis kill: restart=no applies to whole nodes, not to one process');
     const choices = restart ? targets : targets.filter((target) => target !== 'majority' && target !== 'all');
     if (choices.length === 0 && targets.length > 0) {
       const setting = `targets=${targets.join('+')} with restart=no`;
@@ -55,11 +62,16 @@ export const kill = episodic({
           if (!processes.isUp(node)) continue;
           if (group && !restart && !toleratesLoss([group], new Set([...processes.gone, node]))) break;
           victims.push(node);
-          yield restart ? { kind: 'process/kill', node } : { kind: 'process/kill', node, forever: true };
+          if (process) yield { kind: 'process/kill-one', node, ...drawProcess(process, random) };
+          else yield restart ? { kind: 'process/kill', node } : { kind: 'process/kill', node, forever: true };
         }
         killsLeft -= victims.length;
         yield { wait: lasting(random, { duration, spread }) };
-        if (restart) for (const node of victims) yield { kind: 'process/start', node };
+        for (const node of restart ? victims : []) {
+          if (process) yield { kind: 'process/restore', node };
+          // Another nemesis may have killed the whole node meanwhile.
+          if (!process || processes.isUp(node)) yield { kind: 'process/start', node };
+        }
       },
     };
   },

@@ -1,6 +1,8 @@
+import type { FaultKind } from '../src/core/faults/fault.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
+import { drawProcess, ONE_PROCESS } from './shared/one-process.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
 import { drawTargets, feasibleChoices, nodesForTarget, TARGETS } from './shared/targets.ts';
@@ -13,6 +15,7 @@ const parameters = {
     about: 'which nodes to pause; `each` takes one node after another',
   },
   ...PACE,
+  ...ONE_PROCESS,
 } as const satisfies Parameters;
 
 /**
@@ -25,8 +28,9 @@ export const pause = episodic({
   about: 'suspends processes, and resumes them',
   parameters,
   permits: () => ({ ...BENIGN, timing: 'partially-synchronous' }),
-  uses: () => ['process/pause', 'process/resume'],
-  episodes({ mayFail: nodes, primaries, random }, { targets, duration, spread }) {
+  uses: ({ process }): FaultKind[] =>
+    process ? ['process/pause-one', 'process/restore'] : ['process/pause', 'process/resume'],
+  episodes({ mayFail: nodes, primaries, random }, { targets, duration, spread, process }) {
     const feasibleTargets = feasibleChoices(targets, nodes.length, nodesForTarget, 'nemesis pause: targets');
     const processes = trackProcesses();
     let turn = 0;
@@ -39,9 +43,12 @@ export const pause = episodic({
           target === 'each'
             ? [nodes[turn++ % nodes.length]!].filter(processes.isUp)
             : drawTargets(target, nodes.length, up, primaries(), random);
-        for (const node of victims) yield { kind: 'process/pause', node };
+        for (const node of victims)
+          yield process
+            ? { kind: 'process/pause-one', node, ...drawProcess(process, random) }
+            : { kind: 'process/pause', node };
         yield { wait: lasting(random, { duration, spread }) };
-        for (const node of victims) yield { kind: 'process/resume', node };
+        for (const node of victims) yield { kind: process ? 'process/restore' : 'process/resume', node };
       },
     };
   },

@@ -201,7 +201,12 @@ function hitNothing(history: History, { spans }: Faults): BlindSpot[] {
   const hasHit = new Map<string, boolean>();
   for (const { kind, from } of spans) {
     const end = history.pair[from]!;
-    hasHit.set(kind, hasHit.get(kind) === true || end < 0 || history.value(end) !== 'was dead');
+    hasHit.set(
+      kind,
+      hasHit.get(kind) === true ||
+        end < 0 ||
+        !['was dead', 'no such process'].includes(history.value(end) as string),
+    );
   }
   // A restart after a power loss begins with a kill, which finds no running process.
   if (spans.some(({ kind }) => destroys(kind, 'unsynced'))) hasHit.delete('process/kill');

@@ -97,7 +97,7 @@ function healedAt({ kind, node, to, end }: FaultSpan, history: History): Nanos {
 /** False for a fault whose completion or repair reports that it hit nothing: no process, no file, or no packet. */
 export function hadEffect({ kind, from, to, part }: FaultSpan, history: History): boolean {
   const result = history.pair[from]! < 0 ? undefined : history.value(history.pair[from]!);
-  if (result === 'was dead' || result === 'no such file') return false;
+  if (result === 'was dead' || result === 'no such file' || result === 'no such process') return false;
   const repair =
     kind === 'network/cut' && part === undefined && to < history.length ? history.value(to) : undefined;
   return (repair as { readonly lostToCuts?: number } | null | undefined)?.lostToCuts !== 0;

@@ -41,6 +41,9 @@ function harmOf(fault: Fault): string[] {
       return [`dead ${fault.node}`];
     case 'process/pause':
       return [`paused ${fault.node}`];
+    case 'process/kill-one':
+    case 'process/pause-one':
+      return [`process ${fault.node}`];
     case 'process/lie':
       return [`lying ${fault.node}`];
     case 'members/leave':
@@ -72,6 +75,8 @@ function repairs(fault: Fault, ailment: string): boolean {
     case 'process/kill':
     case 'disk/lose-unsynced':
       return ailment === `paused ${fault.node}`;
+    case 'process/restore':
+      return ailment === `process ${fault.node}`;
     case 'process/honest':
       return ailment === `lying ${fault.node}`;
     case 'members/join':

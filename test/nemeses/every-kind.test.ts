@@ -11,7 +11,8 @@ test('every kind of fault and repair is used by a nemesis, with all that it can 
     Object.values(nemeses).flatMap((nemesis) => {
       const { kinds } = nemesis.parameters;
       const given = kinds?.type === 'choices' ? { kinds: kinds.of } : {};
-      return [...nemesis.uses(valuesOf(nemesis, given))];
+      const variants = 'process' in nemesis.parameters ? [given, { process: 'db' }] : [given];
+      return variants.flatMap((values) => [...nemesis.uses(valuesOf(nemesis, values))]);
     }),
   );
   expect([...used].sort()).toEqual([...FAULT_KINDS].sort());
@@ -26,6 +27,10 @@ test('a repair is no fault itself', () => {
 
 /** Faults that need a cluster: `test/systems/membership.test.ts` and `test/systems/servers/maintenance.test.ts` show their effects. */
 const SHOWN_ELSEWHERE: readonly FaultKind[] = [
+  // See `test/run/roles/one-process.test.ts`.
+  'process/kill-one',
+  'process/pause-one',
+  'process/restore',
   'members/leave',
   'members/join',
   'maintenance/run',

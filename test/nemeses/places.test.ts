@@ -70,7 +70,7 @@ test('a spec keeps where faults hit, and is read back as the same', () => {
     expect(resolveSpec(resolved.spec, registry).spec).toEqual(resolved.spec);
   }
   expect(Object.keys(resolve('kill').spec.nemeses[0]!.parameters)).toEqual(
-    Object.keys(nemeses.kill!.parameters),
+    Object.keys(nemeses.kill!.parameters).filter((name) => name !== 'process'),
   );
 });
 

@@ -45,7 +45,8 @@ const anySetting = fc.constantFrom(...EPISODIC).chain((name) => {
   // Only what a crash-stop kill can do to five nodes, of which no more than five can lie.
   const fit = (values: Record<string, unknown>) => ({
     ...values,
-    ...(values.restart === false ? { targets: ['one', 'leader', 'minority'] } : {}),
+    ...(values.restart === false ? { targets: ['one', 'leader', 'minority'], process: '' } : {}),
+    ...(typeof values.process === 'string' && values.process.length % 2 === 0 ? { process: '' } : {}),
     ...('operations' in values ? { operations: '' } : {}),
     ...(typeof values.liars === 'number' ? { liars: values.liars % 6 } : {}),
   });

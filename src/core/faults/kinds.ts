@@ -103,6 +103,15 @@ const MEMBERSHIP_SUPPORT = { ...EVERYWHERE, stdio: 'its programs have no command
 const MAINTENANCE_SUPPORT = { ...EVERYWHERE, stdio: 'its programs have no maintenance operations' } as const;
 const BYZANTINE_SUPPORT = { ...EXCEPT_RUNNING, stdio: 'external programs cannot be made Byzantine' } as const;
 
+export const NO_SINGLE_PROCESS =
+  'a fault can hit a single process only in a system of servers, with --world virtual';
+const SINGLE_PROCESS_SUPPORT = {
+  simulator: true,
+  linux: NO_SINGLE_PROCESS,
+  stdio: NO_SINGLE_PROCESS,
+  running: NO_SINGLE_PROCESS,
+} as const;
+
 export const KINDS = declare({
   'network/cut': {
     about: 'cuts the links of a grudge, in addition to those already cut',
@@ -236,6 +245,41 @@ export const KINDS = declare({
     fields: { node: 'node' },
     phrase: 'is resumed',
     worlds: EVERYWHERE,
+  },
+  'process/kill-one': {
+    about:
+      "kills one of the node's processes (SIGKILL), or the descendant of that process that `child` selects",
+    fields: { node: 'node', process: 'text', child: 'index?' },
+    label: 'one process killed',
+    repair: 'process/restore',
+    process: null,
+    isFaulty: true,
+    destroys: ['connections', 'memory'],
+    explains: 'stalls',
+    finding: ['damage', 'kill'],
+    noun: 'kill',
+    counter: 'kills',
+    worlds: SINGLE_PROCESS_SUPPORT,
+  },
+  'process/pause-one': {
+    about:
+      "suspends one of the node's processes (SIGSTOP), or the descendant of that process that `child` selects",
+    fields: { node: 'node', process: 'text', child: 'index?' },
+    label: 'one process paused',
+    repair: 'process/restore',
+    process: null,
+    isFaulty: false,
+    explains: 'stalls',
+    finding: ['delay', 'pause'],
+    noun: 'pause',
+    counter: 'pauses',
+    worlds: SINGLE_PROCESS_SUPPORT,
+  },
+  'process/restore': {
+    about:
+      'resumes single processes; if a declared process was killed, it kills the rest of the node, which can then be started',
+    fields: { node: 'node' },
+    worlds: SINGLE_PROCESS_SUPPORT,
   },
   'process/lie': {
     about: 'makes the node Byzantine: it falsifies or withholds this share of its messages',

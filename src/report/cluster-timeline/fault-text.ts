@@ -33,6 +33,8 @@ const PHRASES: Readonly<Record<string, (value: never, kind: string) => string>> 
   lasts: (time: number) => `for ${formatTime(time)}`,
   how: (how: string) => (how === 'truncate' ? 'truncated file' : `${how} block`),
   file: (file: string) => file && `in ${file}`,
+  process: (name: string) => name,
+  child: () => 'a child process',
   operation: (name: string) => name,
   version: (version: string) => `to ${version || "this machine's version"}`,
 };

@@ -1,4 +1,5 @@
 import { requireSupportedFaults } from '../../core/controller/supported-faults.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FaultKind } from '../../core/faults/fault.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { kindsIn, policyIn } from '../../core/spec/script.ts';
@@ -16,7 +17,14 @@ export function mayLosePower(resolved: SystemTest): boolean {
 }
 
 /** Throws a `UsageError` if a nemesis or the script of a test needs a fault that the world cannot inject. */
-export function rejectUnsupportedFaults({ spec, nemeses }: SystemTest, world: World): void {
+export function rejectUnsupportedFaults(test: SystemTest, world: World): void {
+  const { spec, nemeses, workload } = test;
+  // Their checkers assume that a kill ends the whole node.
+  if (
+    ['compare', 'lease'].includes(workload.like ?? workload.name) &&
+    faultKindsOf(test).has('process/kill-one')
+  )
+    throw new UsageError(`the workload ${workload.name} does not support the kill of a single process`);
   for (const { nemesis, parameters } of nemeses) {
     const kinds = nemesis.uses(parameters, spec.model);
     requireSupportedFaults(`nemesis ${nemesis.name}`, kinds, world, nemesis.shapes?.(parameters));

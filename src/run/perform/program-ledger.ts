@@ -52,6 +52,8 @@ export class ProgramLedger implements Monitor {
   /** A longer line ends the run, which can no longer pass. */
   private readonly maxLine: number;
   private hasLongLine = false;
+  /** The node of the latest kill of a single process. */
+  private struck: NodeId = '';
 
   constructor({ lossyOutput }: Semantics) {
     this.maxLine = lossyOutput ? Number.POSITIVE_INFINITY : MAX_LINE;
@@ -112,6 +114,10 @@ export class ProgramLedger implements Monitor {
     this.cluster.onEvent(event);
     if (this.ledger.assertions.hasViolation) this.violatedAt ??= event.index;
     if (event.process === 'nemesis') this.ledger.observe(event);
+    // The replacement of a killed child process has lost its volatile state.
+    if (event.f === 'process/kill-one' && event.type === 'invoke')
+      this.struck = (event.value as { readonly node: NodeId }).node;
+    else if (event.f === 'process/kill-one') this.ledger.assertions.noteStart(this.struck);
     const { health, leadingActors } = this.world!;
     if (health === undefined && leadingActors) this.cluster.noteLeaders(leadingActors(), event.time);
     return this.hasLongLine ? 'stop' : undefined;

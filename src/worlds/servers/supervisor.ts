@@ -72,6 +72,11 @@ export class Supervisor {
       exit,
       this.circumstancesOf(id, [
         this.followsRemoval(id, exit) && { kind: 'left-cluster', text: 'it was taken out of the cluster' },
+        exit.followsKill &&
+          isDeliberate(exit) && {
+            kind: 'sibling-exited',
+            text: 'a fault had killed another process of its node',
+          },
         // The processes of a node depend on each other, so an exit is expected once a sibling has exited.
         earlierExit !== null && {
           kind: 'sibling-exited',

@@ -25,6 +25,8 @@ export interface UnexpectedExit {
   readonly log: readonly string[];
   /** For a traced process, the system calls that Momus has refused it. */
   readonly refused?: readonly string[] | undefined;
+  /** Whether a fault has recently killed another process of its node. */
+  readonly followsKill?: boolean | undefined;
   /** The position and stack of an uncaught exception, if the world could observe it. */
   readonly thrown?: { readonly at: string | null; readonly stack: readonly string[] };
 }

@@ -1,6 +1,6 @@
 import type { ClockState } from '../../core/faults/clock.ts';
 import type { DiskPolicy } from '../../core/faults/disk.ts';
-import type { Corruption, NodeId, UnsyncedFate } from '../../core/faults/fault.ts';
+import type { Corruption, FaultOf, NodeId, UnsyncedFate } from '../../core/faults/fault.ts';
 import type { LiePolicy } from '../../core/faults/lie.ts';
 import type { Damage } from '../../core/faults/storage/corruption.ts';
 import type { CrashStates } from '../../core/faults/storage/crash-states.ts';
@@ -59,8 +59,15 @@ export interface Machine {
   drift(ppm: number): void;
   /** Makes the machine Byzantine, or honest again if `policy` is null. Absent if its programs cannot be made to lie. */
   lie?(policy: LiePolicy | null): void;
+  /** Injects a fault of one process, and returns its outcome. Only the traced servers of a deployment support that. */
+  strikeProcess?(fault: SingleProcessFault): string;
   /** Asks the program to add a node to the cluster, or to remove it. Absent if the programs have no membership changes. */
   wantMember?(member: NodeId, isWanted: boolean): void;
   /** Whether the machine believes that it is the leader. */
   leads(): boolean;
 }
+
+export type SingleProcessFault =
+  | FaultOf<'process/kill-one'>
+  | FaultOf<'process/pause-one'>
+  | FaultOf<'process/restore'>;

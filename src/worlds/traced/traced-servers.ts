@@ -13,6 +13,7 @@ import type { NodeServers, NodeServersOptions } from '../node/servers/node-serve
 import { ServerLog } from '../node/servers/server-log.ts';
 import { OrphanShutdown } from '../servers/orphan-shutdown.ts';
 import type { CommandOptions } from '../servers/server-processes.ts';
+import type { Machine } from '../sim/machine.ts';
 import { blindSpotReporters } from './blind-spot-reporters.ts';
 import { ChildCrashes } from './child-crashes.ts';
 import { isFrozen, sampleStacks } from './debug/stuck-stacks.ts';
@@ -25,6 +26,7 @@ import { signalFrom } from './kernel/signals.ts';
 import { isFoldedIntoExit, seesChildCrash } from './legacy-crashes.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import { placeSetupDirectory } from './setup-directory.ts';
+import { SingleProcessFaults } from './single-process-faults.ts';
 import type { Command } from './trace/launch.ts';
 
 /** The servers of one node as traced Linux processes on a `VirtualKernel`. */
@@ -41,6 +43,7 @@ export class TracedServers implements NodeServers {
   /** The completion callbacks of the running commands. */
   private readonly commands = new Map<Job, (ended: EndedCommand) => void>();
   private readonly childCrashes: ChildCrashes;
+  private singleFaults = new SingleProcessFaults(this);
   private readonly orphans = new OrphanShutdown({
     pids: () =>
       [...this.machine.processes.values()]
@@ -81,6 +84,7 @@ export class TracedServers implements NodeServers {
       onKill: () => {
         this.childCrashes.flush();
         this.servers.clear();
+        this.singleFaults = new SingleProcessFaults(this);
         this.stopping.clear();
         const commands = [...this.commands.values()];
         this.commands.clear();
@@ -88,7 +92,9 @@ export class TracedServers implements NodeServers {
         listener.onKilled(location.id);
       },
     });
-    sim.machines.set(location.id, this.machine);
+    const machine: Machine = this.machine;
+    machine.strikeProcess = (fault) => this.singleFaults.inject(fault);
+    sim.machines.set(location.id, machine);
     for (const path of [location.data, location.home])
       outside(() => mkdirSync(this.machine.files.real(path), { recursive: true }));
   }
@@ -117,6 +123,7 @@ export class TracedServers implements NodeServers {
     const { listener, location, network, sim } = this.options;
     this.childCrashes.flush();
     network.regainPower();
+    this.singleFaults = new SingleProcessFaults(this);
     this.expected = processes.length;
     for (const { name, command, env, folder, installedIn } of processes) {
       this.log.begin(name);
@@ -131,12 +138,13 @@ export class TracedServers implements NodeServers {
           this.servers.delete(job);
           const wasAsked = this.stopping.delete(job);
           this.orphans.noteExit(code, this.stopping.size === 0);
-          if (wasAsked && sim.semantics.missesCrashes) return;
+          if ((wasAsked && sim.semantics.missesCrashes) || this.singleFaults.killed.has(job)) return;
           exitCode = code;
           listener.onExit(location.id, {
             process: name,
             code,
             wasAsked,
+            ...(this.singleFaults.explainsExit && { followsKill: true }),
             frames: crashFramesOf(job, code),
             refused: refusedTo(job, sim.semantics),
           });
@@ -229,7 +237,8 @@ export class TracedServers implements NodeServers {
   }
 
   isFrozen(): boolean {
-    return isFrozen(this.machine);
+    const { paused, explainsExit } = this.singleFaults;
+    return paused.size === 0 && !explainsExit && isFrozen(this.machine);
   }
 
   sample(least?: number): () => Stacks {

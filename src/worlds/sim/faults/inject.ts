@@ -61,6 +61,7 @@ const MACHINE_REPAIRS: Readonly<Record<Extract<RepairKind, MachineFault['kind']>
   'disk/heal': true,
   'process/honest': true,
   'process/resume': true,
+  'process/restore': true,
   'process/start': true,
 };
 
@@ -120,6 +121,10 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
       const wasStalled = sim.machines.sites.resume(machine.id);
       return machine.resume() || wasStalled ? 'resumed' : 'was not paused';
     }
+    case 'process/kill-one':
+    case 'process/pause-one':
+    case 'process/restore':
+      return methodFor(fault.kind, machine)(fault);
     case 'process/lie':
       return methodFor(fault.kind, machine)({ lies: fault.lies, share: fault.share });
     case 'process/honest':

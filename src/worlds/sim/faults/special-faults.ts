@@ -1,9 +1,13 @@
 import type { FaultKind } from '../../../core/faults/fault.ts';
+import { NO_SINGLE_PROCESS } from '../../../core/faults/kinds.ts';
 import { NO_BYZANTINE_REASON } from '../../../core/faults/worlds.ts';
 import type { Machine } from '../machine.ts';
 
 /** Faults that need an optional method of `Machine`, with the explanation to give if it is absent. */
 const NEEDS = {
+  'process/kill-one': ['strikeProcess', NO_SINGLE_PROCESS],
+  'process/pause-one': ['strikeProcess', NO_SINGLE_PROCESS],
+  'process/restore': ['strikeProcess', NO_SINGLE_PROCESS],
   'process/lie': ['lie', NO_BYZANTINE_REASON],
   'process/honest': ['lie', NO_BYZANTINE_REASON],
 } as const satisfies Partial<Record<FaultKind, readonly [method: keyof Machine, why: string]>>;

@@ -105,14 +105,14 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     checkIntegrity: (done) => respond(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
     killed: (node) => cluster.noteKill(node),
     exited(node, end) {
-      const { process, code, error, wasAsked, refused, frames }: EndedServer = JSON.parse(end);
+      const { process, code, error, wasAsked, refused, frames, followsKill }: EndedServer = JSON.parse(end);
       const exit = unexpectedExit(
         { process, code, signal: null, frames },
         simulation.printed(node, process),
         task.semantics,
       );
       if (wasAsked) supervisor.stopped(node, exit);
-      else if (error === undefined) supervisor.exited(cluster.node(node), { ...exit, refused });
+      else if (error === undefined) supervisor.exited(cluster.node(node), { ...exit, refused, followsKill });
       else {
         const { error: message, at = null, stack } = thrownBy(Object.assign(new Error(), error));
         supervisor.exited(cluster.node(node), { ...exit, error: message, thrown: { at, stack } });

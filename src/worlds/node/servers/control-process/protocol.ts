@@ -104,6 +104,8 @@ export interface EndedServer {
   readonly frames?: readonly string[] | undefined;
   /** The system calls that Momus has refused it. */
   readonly refused?: readonly string[];
+  /** Whether a fault has recently killed another process of its node. */
+  readonly followsKill?: boolean | undefined;
   /** Whether it had been sent a stop signal. */
   readonly wasAsked?: boolean | undefined;
 }

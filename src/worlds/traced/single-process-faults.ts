@@ -1,0 +1,64 @@
+import { outside } from '../../core/determinism/thread-state.ts';
+import { type Nanos, SECOND } from '../../core/world/nanos.ts';
+import type { NodeServers } from '../node/servers/node-servers.ts';
+import type { SingleProcessFault } from '../sim/machine.ts';
+import type { Job } from './kernel/job.ts';
+import type { VirtualKernel } from './kernel/machine.ts';
+import type { LinuxProcess } from './kernel/process.ts';
+import { SIGCONT, SIGKILL, SIGSTOP, signalFrom } from './kernel/signals.ts';
+
+/** The time after the repair in which the node's other processes may still react to a kill. */
+const REACTION_TIME: Nanos = 5 * SECOND;
+
+/** The faults of single processes on a node, since its last start or kill. */
+export class SingleProcessFaults {
+  /** The servers that a fault has killed. The supervisor must not restart them. */
+  readonly killed = new Set<Job>();
+  readonly paused = new Set<LinuxProcess>();
+  private reactsUntil: Nanos = Number.NEGATIVE_INFINITY;
+  private readonly node: NodeServers & { readonly machine: VirtualKernel };
+
+  constructor(node: SingleProcessFaults['node']) {
+    this.node = node;
+  }
+
+  /** Whether a kill may explain the exit of another process now. */
+  get explainsExit(): boolean {
+    return this.node.machine.now <= this.reactsUntil;
+  }
+
+  inject(fault: SingleProcessFault): string {
+    if (fault.kind === 'process/restore') return this.restore();
+    const { node } = this;
+    const { child } = fault;
+    const candidates = [...node.machine.processes.values()].filter(
+      (process) =>
+        process.job.name === fault.process && (process === process.job.process) === (child === undefined),
+    );
+    const victim = candidates[(child ?? 0) % candidates.length];
+    if (victim === undefined || node.paused || node.isStopping) return 'no such process';
+    if (fault.kind === 'process/pause-one') {
+      this.paused.add(victim);
+      this.signal(victim, SIGSTOP);
+      return 'paused';
+    }
+    if (child === undefined) this.killed.add(victim.job);
+    this.reactsUntil = Number.POSITIVE_INFINITY;
+    this.signal(victim, SIGKILL);
+    return 'killed';
+  }
+
+  private restore(): string {
+    for (const process of this.paused) this.signal(process, SIGCONT);
+    this.paused.clear();
+    this.reactsUntil = Math.min(this.reactsUntil, this.node.machine.now + REACTION_TIME);
+    if (this.killed.size === 0) return 'restored';
+    this.node.kill();
+    return 'killed the rest';
+  }
+
+  private signal(process: LinuxProcess, signal: number): void {
+    const { machine } = this.node;
+    machine.at(machine.now, () => void outside(() => process.signals.receive(signalFrom(null, signal))));
+  }
+}

@@ -1,0 +1,58 @@
+// @module-tag slow
+// @module-tag traced
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import type { ScriptedFault } from '../../../src/core/spec/script.ts';
+import { SECOND } from '../../../src/core/world/nanos.ts';
+import { judge } from '../../../src/run/judging/judge.ts';
+import { performTest } from '../../../src/run/perform/perform-test.ts';
+import { registryWith } from '../../../src/run/user-files/registry-with.ts';
+import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { projectWith } from '../../worlds/hosts/project-with.ts';
+
+const MODULE = `export const system = {
+  name: 'pair',
+  about: 'two processes that print their names, and exit if a child fails',
+  assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+  guarantees: { safety: [], liveness: [] },
+  serves: { echo: ['echo'] },
+  worlds: ['virtual'],
+  deploy: () => ({
+    nodes: { default: 1, min: 1, max: 1 },
+    startsWithin: 1e9,
+    defaults: { rate: 2, timeLimit: 7e9, settle: 0 },
+    processes: () => ['a', 'b'].map((name) => ({ name, command: ['sh', '-c', 'while sleep 0.7; do echo $0; done', name] })),
+    ready: async () => true,
+    newClient: () => ({ async open() {}, invoke: async () => ({ type: 'ok' }), async close() {} }),
+  }),
+};`;
+
+test.runIf((await whyNoVirtualTime()) === undefined)(
+  'a fault of one process spares the rest of its node',
+  async () => {
+    const system = join(projectWith([], { 'pair.mjs': MODULE }), 'pair.mjs');
+    const node = 'n1';
+    const faults: ScriptedFault[] = [
+      { at: SECOND, kind: 'process/pause-one', node, process: 'a' },
+      { at: 2 * SECOND, kind: 'process/restore', node },
+      { at: 3 * SECOND, kind: 'process/kill-one', node, process: 'b' },
+      { at: 5 * SECOND, kind: 'process/restore', node },
+      { at: 5 * SECOND, kind: 'process/start', node },
+      { at: 6 * SECOND, kind: 'process/kill-one', node, process: 'a', child: 0 },
+    ];
+    const resolved = resolveSpec(
+      { system, seed: 1, nemeses: [], script: { faults } },
+      await registryWith({ system }),
+    );
+    const printed = Array.from({ length: 6 }, () => new Set<string>());
+    const performed = await performTest(resolved, {
+      onHappening(event) {
+        if (event.what === 'console') printed[Math.floor(event.time / SECOND)]?.add(event.text.trim());
+      },
+    });
+    expect(printed.map((names) => [...names].sort().join(''))).toEqual(['ab', 'b', 'ab', 'a', 'a', 'ab']);
+    const crashes = judge(resolved, performed).verdicts.find(({ checker }) => checker === 'crashes');
+    expect(crashes?.counts).toMatchObject({ crashed: 0, expected: 1 });
+  },
+);
