@@ -2,4 +2,4 @@
 // @module-tag randomized
 import { describeFence } from './describe-fence.ts';
 
-describeFence(['startup', 'loading', 'slow-start', 'driver']);
+describeFence(['startup', 'loading', 'slow-start', 'driver', 'free-bind']);
