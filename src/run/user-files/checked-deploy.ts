@@ -1,9 +1,10 @@
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { problemWithAssertions } from '../../core/world/log-assertion.ts';
-import { problemWithRoles } from '../../core/world/roles.ts';
+import { hasPrivateRoles, problemWithRoles } from '../../core/world/roles.ts';
 import { problemWithStopRules } from '../../core/world/stop-rules.ts';
 import type { Deployment } from '../../core/world/system.ts';
+import { warnOnce } from './server-fields.ts';
 
 /** Calls a user's `deploy` and validates the result. Throws a `UsageError` prefixed with `where` if either step fails. */
 export function checkedDeploy(deploy: () => unknown, where: string): Deployment {
@@ -19,7 +20,25 @@ export function checkedDeploy(deploy: () => unknown, where: string): Deployment 
   }
   const problem = problemWith(deployment);
   if (problem !== undefined) throw new UsageError(`${where}: ${problem}`);
-  return deployment as Deployment;
+  if (!hasPrivateRoles(deployment as object)) return deployment as Deployment;
+  warnOnce(
+    `${where}: ignored: "roles" beside "nodes"; remove "nodes" or, if it is your own field, name it "_roles"`,
+  );
+  return withoutRoles(deployment as Deployment);
+}
+
+/** Hides the field from Momus. The deployment's own methods still see it. */
+function withoutRoles(deployment: Deployment): Deployment {
+  return new Proxy(
+    { ...deployment },
+    {
+      has: (_, name) => name in deployment,
+      get(_, name) {
+        const value = name === 'roles' ? undefined : Reflect.get(deployment, name);
+        return typeof value === 'function' ? value.bind(deployment) : value;
+      },
+    },
+  );
 }
 
 function problemWith(deployment: unknown): string | undefined {

@@ -15,6 +15,7 @@ import type { World } from '../../../src/core/world/world.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { planFor } from '../../../src/run/perform/test-plan.ts';
 import { exchangesIn } from '../../../src/run/regress/exchange-nodes.ts';
+import { checkedDeploy } from '../../../src/run/user-files/checked-deploy.ts';
 import { layered } from './layered.ts';
 
 async function resolved(input: SpecInput): Promise<SystemTest> {
@@ -45,6 +46,20 @@ test.each([
   [{ clients: false }, 'set clients: true'],
 ])('the role %j is rejected', (change, message) => {
   expect(problemWithRoles({ roles: { db: { nodes: 3, clients: true, ...change } } })).toContain(message);
+});
+
+test('a module with equal nodes may have a private field named roles', () => {
+  const module = {
+    nodes: { default: 2, min: 2, max: 2 },
+    roles: ['primary', 'backup'],
+    processes() {
+      return this.roles;
+    },
+    ready() {},
+    newClient() {},
+  };
+  const deployment = checkedDeploy(() => module, 'own.mjs') as unknown as typeof module;
+  expect([deployment.roles, deployment.processes()]).toEqual([undefined, ['primary', 'backup']]);
 });
 
 test('further nodes go to the groups that can grow', async () => {

@@ -62,7 +62,7 @@ export function compatibleServer({ protocol: name, login, deploy, ...overrides }
     parameters: { ...protocol.parameters, version: SERVER_PARAMETERS.version, ...overrides.parameters },
     deploy(options) {
       const { api: ownApi, ...userDeployment } = deploy(options);
-      if (userDeployment.roles !== undefined)
+      if (Object.values(userDeployment.roles ?? {}).some((role) => role?.clients))
         throw new UsageError('compatibleServer does not support roles; write a module with its own client');
       const primary = (node: NodeLocation, nodes: readonly NodeLocation[]) =>
         leaderOf(userDeployment, node, nodes);
