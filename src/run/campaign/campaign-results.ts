@@ -143,7 +143,8 @@ export class CampaignResults {
   /** Guides the next draw of a general campaign. With a fixed set of runs, each run must depend on its seed alone. */
   protected nextGuidance(): Guidance | undefined {
     if (!this.isGeneral || !this.isOpenEnded) return undefined;
-    return { met: this.tally.draws.met, avoided: this.tally.avoidance.draw() };
+    const { met, focused } = this.tally.draws;
+    return { met, focused, avoided: this.tally.avoidance.draw() };
   }
 
   /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */

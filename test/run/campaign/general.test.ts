@@ -88,7 +88,7 @@ function scheduled(runs: number, unavailable?: string) {
   const lines = Array.from({ length: runs }, () => {
     const chunk = scheduler.next(1, 1)!;
     const [cell, seed] = [chunk.cell, chunk.seeds[0]!];
-    const { parts } = byWorkload.get(cell)!.draw!(seed, { met: tally.met, avoided: new Map() });
+    const { parts } = byWorkload.get(cell)!.draw!(seed, { ...tally, avoided: new Map() });
     const native = chunk.native && { counts: noCounts(), unavailable };
     const line = { cell, seed, valid: true, parts, native, struck: {}, took: native ? 4_000 : 1_000 };
     scheduler.record(line as never, line.took);

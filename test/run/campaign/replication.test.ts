@@ -32,7 +32,7 @@ test.each([{}, { nodes: 'crash-stop' }, { network: 'reliable' }, { timing: 'sync
     const options = { system: 'etcd', parameters: {}, workloads: ['set'], seeds: endless(1) };
     const { draw } = generalCampaign({ ...registry, systems }, options).cells[0]!;
     const removals = Array.from({ length: 80 }, (_, seed) => {
-      const drawn = draw!(seed, { met: new Set(), avoided: new Map() });
+      const drawn = draw!(seed, { met: new Set(), focused: new Map(), avoided: new Map() });
       expect(beyondAssumptions(drawn as SystemTest)).toEqual([]);
       return drawn.spec.nemeses.filter(
         ({ name, parameters }) => name === 'membership' || parameters.restart === false,

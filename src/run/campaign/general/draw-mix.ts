@@ -1,3 +1,4 @@
+import type { Guidance } from '../../../core/spec/campaign/campaign.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import { isCluster } from './cluster.ts';
 import { FAMILIES, type Family } from './families.ts';
@@ -14,7 +15,7 @@ const MAX_INVITED = 2;
 export function drawMix(
   focus: Family,
   setting: FaultSetting,
-  met?: ReadonlySet<string>,
+  guidance?: Guidance,
 ): Map<Family, NemesisSpec[]> {
   const { random, turn } = setting;
   const mix = new Map<Family, NemesisSpec[]>();
@@ -24,16 +25,17 @@ export function drawMix(
     if (nemeses.length > 0) mix.set(family, nemeses);
   };
   add(focus, focus.focus!.draw, turn);
-  const intensity = INTENSITIES[turn % INTENSITIES.length]!;
+  const isEarly = guidance && (guidance.focused.get(focus.name) ?? 0) < (focus.focus!.unmixedRuns ?? 0);
+  const intensity = isEarly ? 0 : INTENSITIES[turn % INTENSITIES.length]!;
   const others = random.shuffle(FAMILIES.filter((family) => family.joins && mayMeet(family, focus)));
   for (const family of others) {
     const [probability, draw] = family.joins!;
     if (random.chance(focus.focus!.favours?.[family.name] ?? intensity * probability)) add(family, draw);
   }
-  if (met === undefined || intensity === 0) return mix;
+  if (guidance === undefined || intensity === 0) return mix;
   const limit = mix.size + MAX_INVITED;
   const unmet = ({ name }: Family) =>
-    [...mix.keys()].filter((other) => !met.has(pairName(name, other.name))).length;
+    [...mix.keys()].filter((other) => !guidance.met.has(pairName(name, other.name))).length;
   for (const family of others.sort((a, b) => unmet(b) - unmet(a)))
     if (mix.size < limit && unmet(family) > 0) add(family, family.joins![1]);
   return mix;

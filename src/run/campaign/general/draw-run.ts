@@ -79,7 +79,7 @@ export function drawRun(
   );
   const idle = focus.idleSeconds ? logScale(random.fork('idle'), ...focus.idleSeconds) * SECOND : 0;
   const setting = { ...scale, timeLimit: load.timeLimit, model: spec.model, idle, turn, avoided };
-  const mix = drawMix(family, { ...setting, random: random.fork('faults') }, guidance?.met);
+  const mix = drawMix(family, { ...setting, random: random.fork('faults') }, guidance);
   const shapes = { ...workload.shapes, ...(focus.failovers && workload.sparseShapes) };
   const needsQuiet = isWeaklyConsistent(cell) || deployment.defaults?.settle !== undefined;
   // Peers that back off exponentially may retry only after a second absence. Replicas that differ get `MAX_OUTAGE` anyway.

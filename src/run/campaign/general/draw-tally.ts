@@ -7,6 +7,8 @@ import { FAMILIES } from './families.ts';
 export class DrawTally {
   /** The pairs of families that have shared a run. */
   readonly met = new Set<string>();
+  /** The number of runs with each focus. */
+  readonly focused = new Map<string, number>();
   /** The time of all runs and of each group, in ms. `repeats` is the time of the failing runs that showed nothing new. */
   readonly time = { runs: 0, replication: 0, native: 0, other: 0, repeats: 0 };
   /** The number of runs with each ingredient. */
@@ -16,6 +18,7 @@ export class DrawTally {
 
   add({ parts, struck, took = 0, isRepeat }: RunSummary): void {
     if (parts === undefined) return;
+    this.focused.set(parts.focus, (this.focused.get(parts.focus) ?? 0) + 1);
     this.time.runs += took;
     this.time[parts.group] += took;
     if (isRepeat) this.time.repeats += took;

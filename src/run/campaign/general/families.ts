@@ -38,6 +38,8 @@ export interface Focus extends LoadShape {
   readonly draw?: NemesisDraw;
   /** The probabilities of the families that must join more often than usual. */
   readonly favours?: Readonly<Record<string, number>>;
+  /** How many of its first runs only the favoured families join. Most protocol bugs show soonest under one aimed nemesis. */
+  readonly unmixedRuns?: number;
   /** The share of its clusters that have five nodes. */
   readonly largeShare?: number;
   /** The range of the time for which the clients are idle, in addition to the duration. */
@@ -57,7 +59,13 @@ const AT_SITES = { seconds: MAX_SECONDS, operations: [200, 1_600], favours: { ma
 const QUIET = { ...BURSTS, seconds: 8, favours: { 'power losses': 1 / 2, maintenance: 2 / 3 } } as const;
 
 /** These runs cost mainly their operations, and need only a few for each fault. */
-const SPARSE = { group: 'replication', seconds: 180, failovers: 10, operations: [80, 160] } as const;
+const SPARSE = {
+  group: 'replication',
+  seconds: 180,
+  failovers: 10,
+  operations: [80, 160],
+  unmixedRuns: 1,
+} as const;
 
 export const FAMILIES: readonly Family[] = [
   {
@@ -69,6 +77,7 @@ export const FAMILIES: readonly Family[] = [
       ...SPARSE,
       weight: 10,
       draw: replicated.churn,
+      unmixedRuns: 4,
       failovers: 16,
       operations: [10, 20],
       clientFactor: 1.5,
