@@ -96,6 +96,7 @@ export function drawRun(
     beyondModel: focus.beyondModel === true && mix.has(family),
     nodes,
     ...load,
+    ...([...mix.keys()].some(({ isPermanent }) => isPermanent) && { timeout: spec.timeout }),
     timeLimit: load.timeLimit + idle,
     ...(isCluster(nodes) && { failover }),
     // Healing already waits until every node is ready.

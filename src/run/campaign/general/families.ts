@@ -20,6 +20,8 @@ export interface Family {
   /** Whether the module and the workload permit it. The system's model is checked for each nemesis. Default: always. */
   readonly applies?: (subject: Subject) => boolean;
   readonly needsCluster?: true;
+  /** Whether its faults outlast the healing. They may slow down the final reads, so the clients keep their usual timeout. */
+  readonly isPermanent?: true;
   /** Whether it must not share a run with another family. It suffices that either family says so. */
   readonly excludes?: (other: string) => boolean;
   /** The counter of `FaultCounts` that is zero if it had no effect. */
@@ -140,6 +142,7 @@ export const FAMILIES: readonly Family[] = [
   {
     // This is the only family that kills for good. A minority of the nodes could be a majority of the remaining members.
     name: 'lost minority',
+    isPermanent: true,
     needsCluster: true,
     applies: ({ cell }) =>
       cell.spec.model.nodes === 'crash-stop' ||
