@@ -74,8 +74,8 @@ export interface PastFailure extends Positions {
   readonly cost?: Nanos | undefined;
   /** The fewest successful operations in a run of the recipe that showed the bug. */
   readonly served?: number | undefined;
-  /** The milestones that restarted nodes reached in every failing run of the recipe, such as `db: response`. */
-  readonly afterRestart?: readonly string[] | undefined;
+  /** Sets of milestones that restarted nodes reached in failing runs of the recipe, such as `db: response`. */
+  readonly afterRestart?: readonly (readonly string[])[] | undefined;
   /** How the script fared under other seeds. */
   readonly script?: Measurement | undefined;
   /** A digest of the spec from which `momus save` shrank this test. */

@@ -57,8 +57,8 @@ export function finalOperations(history: History, { recovery, settle }: TestSpec
 }
 
 /**
- * Lists the nodes that served an operation or crashed after a nemesis had restarted them, and before the faults had healed. The node `*`
- * stands for any of them.
+ * Lists the nodes that served an operation or crashed after a nemesis had restarted them, and before the faults had healed. A name such
+ * as `n*` or `shard*` stands for any node of a role.
  */
 export function restartMilestonesIn(history: History): string[] {
   const restarted = new Set<unknown>();
@@ -69,7 +69,7 @@ export function restartMilestonesIn(history: History): string[] {
     if (process === 'nemesis' && f === HEAL) break;
     if (f === 'process/start' && type === 'invoke') restarted.add((value as { node: string }).node);
     else if ((process !== 'nemesis' || f === 'process/crash') && restarted.delete(node))
-      reached.add('*').add(node);
+      reached.add(node!.replace(/[\d-]*$/, '*')).add(node);
   }
   return [...reached].map((node) => `${node}: response`);
 }

@@ -1,6 +1,8 @@
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
+import type { JudgedRun } from '../pool/run-task.ts';
+import { type Milestones, reachesAny } from './milestones.ts';
 
 /** The least factor by which a short run lengthens the recipe. */
 const GROWTH = 1.1;
@@ -10,7 +12,7 @@ const MAX_STRETCH = 4;
 /** The recipe is given up if this many runs are too short before any suffices. */
 const MAX_MISSES = 10;
 
-type Load = Pick<PastFailure, 'served' | 'afterRestart'>;
+type Load = 'served' | 'afterRestart';
 
 /**
  * Lengthens a recipe until its runs serve as many operations as the bug needed. After an edit such as a slower startup, the
@@ -20,11 +22,11 @@ export class RecipeLoad {
   /** The factor on the recipe's duration. */
   stretch = 1;
   private readonly needed: number;
-  private readonly milestones: readonly string[];
+  private readonly milestones: readonly Milestones[];
   private hasSufficed = false;
   private misses = 0;
 
-  constructor({ served = 0, afterRestart = [] }: Load) {
+  constructor({ served = 0, afterRestart = [] }: Pick<PastFailure, Load>) {
     this.milestones = afterRestart;
     this.needed = served;
   }
@@ -39,8 +41,8 @@ export class RecipeLoad {
   }
 
   /** Receives the operations that a run has served, and returns whether it was long enough to count. */
-  note({ served = this.needed, afterRestart = [] }: Load): boolean {
-    const lacksRestart = this.milestones.some((milestone) => !afterRestart.includes(milestone));
+  note({ served = this.needed, afterRestart = [] }: Pick<JudgedRun, Load>): boolean {
+    const lacksRestart = this.milestones.length > 0 && !reachesAny(afterRestart, this.milestones);
     if (served >= this.needed && !lacksRestart) return (this.hasSufficed = true);
     const shortfall = lacksRestart ? 2 : Math.min(2, (GROWTH * this.needed) / served);
     // Once the duration has sufficed, a much shorter run is an outlier.

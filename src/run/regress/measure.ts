@@ -9,6 +9,7 @@ import type { RunBudget } from '../pool/run-budget.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { JudgedRun } from '../pool/run-task.ts';
 import { runsForConfidence } from './confidence.ts';
+import { type Milestones, neededMilestones } from './milestones.ts';
 import { isSequential, narrowingsOf } from './narrow.ts';
 import { SEARCH_BUDGET } from './plan.ts';
 import { isConclusive, type SavedBug, showsBug } from './same-bug.ts';
@@ -26,8 +27,6 @@ const MIN_GAIN = 1.3;
 /** How often each narrowing may be applied. */
 const ROUNDS = 2;
 
-const MIN_FAILURES_TO_NAME_NODES = 5;
-
 export interface MeasureOptions {
   readonly pool: RunPool;
   readonly budget: RunBudget;
@@ -37,7 +36,8 @@ export interface MeasureOptions {
 }
 
 /** `inconclusive` counts the runs that neither showed the bug nor would count towards a pass. */
-type Sample = Measurement & Pick<PastFailure, 'served' | 'afterRestart'> & { readonly inconclusive: number };
+type Sample = Measurement &
+  Pick<PastFailure, 'served'> & { readonly inconclusive: number; readonly failures: readonly Milestones[] };
 
 /**
  * Chooses the recipe that shows a bug most often per CPU second, and then measures it on other seeds. Returns undefined if the pool
@@ -84,19 +84,9 @@ export async function measureBug(
     rate,
     cost: measured.cost,
     served: test.script ? undefined : measured.served,
-    afterRestart: neededMilestones(measured, resolved),
+    afterRestart: neededMilestones(measured.failures, resolved.kind === 'system'),
     script,
   };
-}
-
-/** The nodes of a system are usually equivalent, so a few failing runs may have restarted the same node by coincidence. */
-function neededMilestones(
-  { afterRestart = [], failed }: Sample,
-  { kind }: ResolvedSpec,
-): string[] | undefined {
-  const namesNodes = kind !== 'system' || failed >= MIN_FAILURES_TO_NAME_NODES;
-  const needed = afterRestart.filter((milestone) => namesNodes || milestone.startsWith('*'));
-  return needed.length > 0 ? needed.sort() : undefined;
 }
 
 /** Climbs from the original recipe, one change at a time, until a recipe fits well into the budget of a search. */
@@ -146,7 +136,7 @@ async function sample(
   const timings: Timing[] = [];
   let begun = 0;
   let served: number | undefined;
-  let afterRestart: readonly string[] | undefined;
+  const failures: Milestones[] = [];
   const work = async (): Promise<void> => {
     while (begun < size && hasTime(begun)) {
       onProgress(`${step}: ${counts.runs} of ${size} runs, ${counts.failed} with the bug`);
@@ -156,13 +146,13 @@ async function sample(
       if (result.state === 'judged') timings.push(timingOf(result));
       if (result.state === 'judged' && showsBug(result, bug)) {
         counts.failed++;
-        afterRestart = (result.afterRestart ?? []).filter((one) => afterRestart?.includes(one) ?? true);
+        failures.push(result.afterRestart ?? []);
         served = result.served && Math.min(result.served, served ?? result.served);
       } else if (!isConclusive(result, bug)) counts.inconclusive++;
     }
   };
   await Promise.all(Array.from({ length: pool.threads }, work));
-  return { ...counts, served, afterRestart, cost: costOf(timings, processTreeCpuTime() - cpuBefore) };
+  return { ...counts, served, failures, cost: costOf(timings, processTreeCpuTime() - cpuBefore) };
 }
 
 /** The real time of a run, and an estimate of its real time if it had passed, in ms. */

@@ -172,7 +172,7 @@ test('a recipe that serves fewer operations than the bug needs is lengthened', a
 });
 
 test('runs whose restarted nodes never serve do not count for a bug that followed a restart', async () => {
-  const found = await search(() => 'valid', { past: { ...PAST, afterRestart: ['*: response'] } });
+  const found = await search(() => 'valid', { past: { ...PAST, afterRestart: [['n*: response']] } });
   expect(found.confidence).toMatchObject({ level: 0 });
 });
 

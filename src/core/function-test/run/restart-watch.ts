@@ -2,9 +2,6 @@ import type { Op } from '../../../../histories/op.ts';
 import { HEAL } from '../../controller/interpreter.ts';
 import type { NodeId } from '../../faults/fault.ts';
 
-/** Stands for every host, because the failing runs of a test may each restart a different replica. */
-const ANY_HOST = '*';
-
 /** How HTTP servers, Redis and PostgreSQL respond while they are starting. */
 const NOT_READY = /^(HTTP\/1\.. 5|-LOADING|E\0)/;
 
@@ -47,6 +44,6 @@ export class RestartWatch {
   }
 
   private reach(host: NodeId, step: string): void {
-    this.milestones.add(`${host}: ${step}`).add(`${ANY_HOST}: ${step}`);
+    this.milestones.add(`${host}: ${step}`);
   }
 }

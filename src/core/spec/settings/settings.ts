@@ -262,7 +262,7 @@ export const SETTINGS = {
         runs: z.int().min(1).max(10_000_000).optional(),
         cost: time.optional(),
         served: z.int().min(0).optional(),
-        afterRestart: z.array(z.string()).readonly().optional(),
+        afterRestart: z.array(z.array(z.string()).readonly()).readonly().optional(),
         recipe: recipe.optional(),
         script: settings({ failed: z.int().min(0), runs: z.int().min(1), cost: time }).optional(),
         errors: z.array(z.string()).readonly().optional(),

@@ -1,0 +1,35 @@
+/** How far the restarted nodes of one run got before healing, each as `NODE: STEP`. */
+export type Milestones = readonly string[];
+
+/** Fewer alternatives let fewer runs count, and keep the regression file short. */
+const MAX_ALTERNATIVES = 4;
+
+/** Fewer failing runs may have restarted the same one of several equivalent nodes by coincidence. */
+const MIN_FAILURES_TO_NAME_NODES = 5;
+
+/**
+ * Returns the smallest sets of milestones among the failing runs, or undefined if the bug needs no restart. It is unknown which node of
+ * such a run had the bug, so a later run counts only if it has a whole set.
+ */
+export function neededMilestones(
+  failures: readonly Milestones[],
+  hasEquivalentNodes: boolean,
+): Milestones[] | undefined {
+  const isInAll = (matches: (milestone: string) => boolean) => failures.every((run) => run.some(matches));
+  const matters = (milestone: string): boolean =>
+    hasEquivalentNodes
+      ? milestone.includes('*') ||
+        (failures.length >= MIN_FAILURES_TO_NAME_NODES && isInAll((other) => other === milestone))
+      : isInAll((other) => stepOf(other) === stepOf(milestone));
+  const sets = failures.map((run) => run.filter(matters).sort()).sort((a, b) => a.length - b.length);
+  const minimal = sets.filter((set, i) => !reachesAny(set, sets.slice(0, i)));
+  return minimal[0]?.length ? minimal.slice(0, MAX_ALTERNATIVES) : undefined;
+}
+
+export function reachesAny(reached: Milestones, alternatives: readonly Milestones[]): boolean {
+  return alternatives.some((set) => set.every((milestone) => reached.includes(milestone)));
+}
+
+function stepOf(milestone: string): string {
+  return milestone.slice(milestone.indexOf(':'));
+}
