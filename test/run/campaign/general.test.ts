@@ -126,17 +126,28 @@ test('an operation that needs peers is drawn only for clusters', () => {
 
 test('16 seeds of a slow system can share the snapshot of one boot, although their faults and rates differ', () => {
   const { draw } = campaignOf('zookeeper', {}, ['register']).cells[0]!;
-  const tests = Array.from({ length: 96 }, (_, i) => draw!(i + 1) as SystemTest);
+  // A run that loses a minority has a longer client timeout.
+  const tests = Array.from({ length: 96 }, (_, i) => draw!(i + 1)).filter(
+    ({ parts }) => !parts.families.includes('lost minority'),
+  ) as SystemTest[];
   // Only a run with nemeses polls for leaders, so a run without them has another world. So have a single node and changing members.
   const boots = tests.map(
-    ({ spec }, i) =>
-      `${Math.floor(i / 16)} ${spec.nodes} ${spec.nemeses.some(({ name }) => name === 'membership')} ${spec.nemeses.length > 0}`,
+    ({ spec }) =>
+      `${Math.floor((Number(spec.seed) - 1) / 16)} ${spec.nodes} ${spec.nemeses.some(({ name }) => name === 'membership')} ${spec.nemeses.length > 0}`,
   );
   const firstAlike = (all: string[]) => all.map((one) => all.indexOf(one));
   expect(firstAlike(tests.map(worldKeyOf))).toEqual(firstAlike(boots));
   expect(boots.some((boot) => boot.endsWith('false'))).toBe(true);
   expect(new Set(tests.map(({ spec }) => JSON.stringify(spec.nemeses))).size).toBeGreaterThan(24);
   expect(new Set(tests.map(({ spec }) => spec.rate)).size).toBeGreaterThan(16);
+});
+
+test('clients keep their usual timeout if a minority stays down during the final reads', () => {
+  const { draw, resolved } = campaignOf('etcd', {}, ['set']).cells[0]!;
+  const losses = Array.from({ length: 60 }, (_, i) => draw!(i)).filter(({ parts }) =>
+    parts.families.includes('lost minority'),
+  );
+  expect(new Set(losses.map(({ spec }) => spec.timeout))).toEqual(new Set([resolved.spec.timeout]));
 });
 
 test('a parameter leaves out the variants that contradict it', () => {
