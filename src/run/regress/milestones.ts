@@ -15,19 +15,20 @@ export function neededMilestones(
   failures: readonly Milestones[],
   hasEquivalentNodes: boolean,
 ): Milestones[] | undefined {
-  const isInAll = (matches: (milestone: string) => boolean) => failures.every((run) => run.some(matches));
+  const keyOf = (milestone: string): string => (hasEquivalentNodes ? milestone : stepOf(milestone));
+  const keys = failures.map((run) => new Set(run.map(keyOf)));
+  const namesNodes = !hasEquivalentNodes || failures.length >= MIN_FAILURES_TO_NAME_NODES;
   const matters = (milestone: string): boolean =>
-    hasEquivalentNodes
-      ? milestone.includes('*') ||
-        (failures.length >= MIN_FAILURES_TO_NAME_NODES && isInAll((other) => other === milestone))
-      : isInAll((other) => stepOf(other) === stepOf(milestone));
+    (hasEquivalentNodes && milestone.includes('*')) ||
+    (namesNodes && keys.every((run) => run.has(keyOf(milestone))));
   const sets = failures.map((run) => run.filter(matters).sort()).sort((a, b) => a.length - b.length);
   const minimal = sets.filter((set, i) => !reachesAny(set, sets.slice(0, i)));
   return minimal[0]?.length ? minimal.slice(0, MAX_ALTERNATIVES) : undefined;
 }
 
 export function reachesAny(reached: Milestones, alternatives: readonly Milestones[]): boolean {
-  return alternatives.some((set) => set.every((milestone) => reached.includes(milestone)));
+  const all = new Set(reached);
+  return alternatives.some((set) => set.every((milestone) => all.has(milestone)));
 }
 
 function stepOf(milestone: string): string {

@@ -104,10 +104,13 @@ export class Avoidance {
   }
 
   private suspectsOf(symptom: string, id: string): Suspect[] {
-    const { isKnown, needed } = this.knowledgeOf(symptom);
+    const { ids, isKnown, needed } = this.knowledgeOf(symptom);
     const samples = this.samplesOf(symptom);
     const failures = samples.filter(({ hasFailed }) => hasFailed);
     if (failures.length < (isKnown ? 1 : 2)) return [];
+    // The search for suspects is too expensive for each of the many rare failures of a long campaign.
+    const wasAvoided = samples.some(({ avoided = {} }) => Object.values(avoided).some((one) => ids.has(one)));
+    if (!wasAvoided && timeOf(failures) <= TOLERATED * timeOf(samples)) return [];
     const isDominant = timeOf(failures.slice(1)) > DOMINANT * timeOf(samples);
     const caution = Math.max(CAUTION.least, CAUTION.most * recentRate(samples) ** 2);
     return suspectsIn(samples, (name) => (needed.has(name) ? NEEDED_PRIOR : priorOf(name)))
@@ -131,7 +134,7 @@ export class Avoidance {
   }
 
   /** Collects the results of reductions. `--update-known` writes those of earlier campaigns at the end of an entry's description. */
-  private knowledgeOf(symptom: string): { isKnown: boolean; needed: Set<string> } {
+  private knowledgeOf(symptom: string): { ids: Set<string>; isKnown: boolean; needed: Set<string> } {
     const ids = new Set(this.runs.flatMap(({ causes }) => causes.get(symptom)?.id ?? []));
     const findings = [...ids].flatMap((id) => this.findings.of(id) ?? []);
     const entries = this.findings.known.filter((entry) =>
@@ -141,7 +144,7 @@ export class Avoidance {
       ...findings.flatMap((finding) => (finding.isReduced ? finding.needs : [])),
       ...entries.flatMap(({ finding = '' }) => /; needs ([^;]+)$/.exec(finding)?.[1]?.split(', ') ?? []),
     ];
-    return { isKnown: entries.length > 0, needed: new Set(needs.map(ingredientFor)) };
+    return { ids, isKnown: entries.length > 0, needed: new Set(needs.map(ingredientFor)) };
   }
 }
 
