@@ -18,7 +18,8 @@ export function equivalentNodes(resolved: ResolvedSpec, leaderChanges = 0): Node
     spec.nemeses.some(({ name }) => name === 'churn') ||
     liveness.some(({ property }) => property === 'majority-progress');
   const text = JSON.stringify([spec.systemParameters, spec.workloadParameters, spec.nemeses]);
-  return elects ? nodesOf(resolved).filter((node) => !new RegExp(`\\b${node}\\b`).test(text)) : [];
+  const wordsOf = (some: string): string => ` ${some.replace(/\W+/g, ' ')} `;
+  return elects ? nodesOf(resolved).filter((node) => !wordsOf(text).includes(wordsOf(node))) : [];
 }
 
 /** Exchanges equivalent nodes within each group that may elect its leader. The first exchange changes nothing. */
