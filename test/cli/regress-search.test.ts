@@ -22,6 +22,14 @@ const ONE = ['--threads', '1'];
 
 let text: string;
 
+/** Replaces the measured CPU times in a saved file, since they limit the number of runs. Returns the new text. */
+function pinCosts(saved: { out: string }): string {
+  const { file } = JSON.parse(saved.out);
+  const pinned = readFileSync(file, 'utf8').replace(/cost: [\w.]+/g, 'cost: 0.1s');
+  writeFileSync(file, pinned);
+  return pinned;
+}
+
 /** Copies the saved regression into a new directory, for another version of the register. */
 function regressionFor(name: string, read: string, settings: object = {}): string {
   mkdirSync(temporary(name));
@@ -47,7 +55,7 @@ beforeAll(async () => {
     '--no-report',
   );
   const saved = await run('save', 'own-1', temporary('saved'), '--json', ...ONE);
-  text = readFileSync(JSON.parse(saved.out).file, 'utf8');
+  text = pinCosts(saved);
 }, 120_000);
 
 test('save shrinks a run once, begins with what fails, and keeps the original recipe', async () => {
@@ -76,22 +84,27 @@ test('a function test whose load ends before a slower restart has no confidence'
        await host('other').start('other.mjs');
        const seen = new Set();
        const load = clients(1, { rate: 10, for: '3 s' }, async () => {
-         connect(3000, 'other').on('error', () => {}).resume();
-         const [id] = await once(connect(3000, 'ids').setEncoding('utf8'), 'data', { signal: AbortSignal.timeout(50) }).catch(() => []);
-         if (Number(id)) always('IDs are unique', seen.size < seen.add(id).size);
+         for (const name of ['ids', 'other']) {
+           const [id] = await once(connect(3000, name).setEncoding('utf8'), 'data', { signal: AbortSignal.timeout(50) }).catch(() => []);
+           if (Number(id)) always('IDs are unique', seen.size < seen.add(id).size);
+         }
        });
-       await Promise.all([load, faults({ for: '3 s', 'kill:interval=500ms': ['ids', 'other'] })]);
+       await Promise.all([load, faults({ for: '3 s', 'kill:interval=500ms,duration=200ms': ['ids', 'other'] })]);
      });`,
   );
-  writeServer(0, '++id');
+  writeServer(0, 'Math.random()');
   writeFileSync(temporary('other.mjs'), readFileSync(temporary('ids.mjs')));
+  writeServer(0, '++id');
   const found = await run('test', temporary('ids.test.mjs'), '--seed', '1', '--no-report');
   expect(found.out).toContain('IDs are unique');
-  await run('save', /momus replay (\S+)/.exec(found.out)![1]!, temporary('ids'), '--runs', '5', ...ONE);
+  const name = /momus replay (\S+)/.exec(found.out)![1]!;
+  pinCosts(await run('save', name, temporary('ids'), '--runs', '5', '--json', ...ONE));
   writeServer(5000, '++id');
   expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(/did\s+not\s+count/);
   writeServer(0, `performance.now() < 5000 ? 'loading' : ++id`);
-  expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(/did\s+not\s+count/);
+  expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(
+    /lacked\s+"ids:\s+response/,
+  );
   writeServer(0, 'Math.random()');
   expect((await run('regress', temporary('ids'), '--strict', ...ONE)).code).toBe(0);
 });

@@ -27,7 +27,14 @@ export function confidenceSpots(confidence: Confidence | undefined, isSimulated:
   return [blindSpot('low-confidence', text)];
 }
 
-function shortfallOf({ level, rate, counted: conclusive, inconclusive, sufficientRuns }: Confidence): string {
+function shortfallOf({
+  level,
+  rate,
+  counted: conclusive,
+  inconclusive,
+  missing = [],
+  sufficientRuns,
+}: Confidence): string {
   const remedy = 'on a commit where this test fails, run momus save FILE DIR --budget';
   if (rate === undefined) return `the file does not say how often new runs showed the bug; ${remedy} 5m`;
   if (rate.failed === 0)
@@ -36,7 +43,11 @@ function shortfallOf({ level, rate, counted: conclusive, inconclusive, sufficien
     `the old bug would have shown with only ${percent(level)} confidence`,
     inconclusive > 0 &&
       `${grouped(inconclusive)} of ${counted(conclusive + inconclusive, 'new run')} did not count (unknown, vacuous, with too few successful operations, none after a restart, or another violation)`,
-    sufficientRuns === undefined ? 'fix that first' : `${WANTED} needs --runs ${sufficientRuns}`,
+    missing.length > 0
+      ? `after a restart, the closest run lacked ${missing.map((one) => JSON.stringify(one)).join(', ')}; lengthen the test, or update afterRestart in the file if the fix has removed these steps`
+      : sufficientRuns === undefined
+        ? 'fix that first'
+        : `${WANTED} needs --runs ${sufficientRuns}`,
   ]
     .filter(Boolean)
     .join('; ');

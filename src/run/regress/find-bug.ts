@@ -29,6 +29,8 @@ export interface Confidence {
   /** The conclusive runs of the recipe. A harmless edit can make every run of a script miss, so those runs do not count. */
   readonly counted: number;
   readonly inconclusive: number;
+  /** If no run reached a whole set of the file's `afterRestart`: the milestones that the closest run lacked. */
+  readonly missing?: readonly string[] | undefined;
   /** How often the recipe showed the bug when it was saved. */
   readonly rate: FailureRate | undefined;
   /** The value of `--runs` that would give the wanted confidence, if there is one. */
@@ -77,6 +79,7 @@ class BugFinder {
   private readonly past: PastFailure;
   private readonly options: FindBugOptions;
   private readonly attempts: Attempt[] = [];
+  private readonly load: RecipeLoad;
   private decisive: Attempt | undefined;
   /** See `Confidence.counted`. */
   private counted = 0;
@@ -85,6 +88,7 @@ class BugFinder {
     this.resolved = resolved;
     this.past = past;
     this.options = options;
+    this.load = new RecipeLoad(past);
   }
 
   async search(): Promise<BugSearch> {
@@ -147,7 +151,7 @@ class BugFinder {
   }
 
   private async tryVariants({ outcome: { counts } }: JudgedRun): Promise<void> {
-    const { resolved, past, options } = this;
+    const { resolved, past, options, load } = this;
     const { spec } = resolved;
     const scripted = scriptTestOf(spec, past);
     const variants = {
@@ -168,7 +172,6 @@ class BugFinder {
 
     const { threads } = options.driver;
     const lookAhead = new LookAhead<RunResult>(threads);
-    const load = new RecipeLoad(past);
     let unusedIndex = steps.length;
     const taskOf = ([source, index]: Step): SearchTask<RunResult> => {
       const drawn = variants[source]!(index);
@@ -200,6 +203,7 @@ class BugFinder {
       level: confidenceAfter(counted, rate),
       counted,
       inconclusive: draws.length - counted,
+      missing: this.load.missing,
       rate,
       sufficientRuns: Number.isFinite(needed) ? needed + MIN_SCRIPTS : undefined,
     };

@@ -2,7 +2,7 @@ import type { PastFailure } from '../../core/spec/past-failure.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import type { JudgedRun } from '../pool/run-task.ts';
-import { type Milestones, reachesAny } from './milestones.ts';
+import { type Milestones, missingMilestones } from './milestones.ts';
 
 /** The least factor by which a short run lengthens the recipe. */
 const GROWTH = 1.1;
@@ -21,6 +21,8 @@ type Load = 'served' | 'afterRestart';
 export class RecipeLoad {
   /** The factor on the recipe's duration. */
   stretch = 1;
+  /** The fewest milestones that a run has lacked. */
+  missing: Milestones | undefined;
   private readonly needed: number;
   private readonly milestones: readonly Milestones[];
   private hasSufficed = false;
@@ -42,7 +44,9 @@ export class RecipeLoad {
 
   /** Receives the operations that a run has served, and returns whether it was long enough to count. */
   note({ served = this.needed, afterRestart = [] }: Pick<JudgedRun, Load>): boolean {
-    const lacksRestart = this.milestones.length > 0 && !reachesAny(afterRestart, this.milestones);
+    const missing = missingMilestones(afterRestart, this.milestones);
+    if (this.missing === undefined || missing.length < this.missing.length) this.missing = missing;
+    const lacksRestart = missing.length > 0;
     if (served >= this.needed && !lacksRestart) return (this.hasSufficed = true);
     const shortfall = lacksRestart ? 2 : Math.min(2, (GROWTH * this.needed) / served);
     // Once the duration has sufficed, a much shorter run is an outlier.

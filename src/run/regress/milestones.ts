@@ -1,4 +1,4 @@
-/** How far the restarted nodes of one run got before healing, each as `NODE: STEP`. */
+/** How far the restarted nodes of one run got, each as `NODE: STEP`. */
 export type Milestones = readonly string[];
 
 /** Fewer alternatives let fewer runs count, and keep the regression file short. */
@@ -22,15 +22,17 @@ export function neededMilestones(
     (hasEquivalentNodes && milestone.includes('*')) ||
     (namesNodes && keys.every((run) => run.has(keyOf(milestone))));
   const sets = failures.map((run) => run.filter(matters).sort()).sort((a, b) => a.length - b.length);
-  const minimal = sets.filter((set, i) => !reachesAny(set, sets.slice(0, i)));
+  const minimal = sets.filter((set, i) => i === 0 || missingMilestones(set, sets.slice(0, i)).length > 0);
   return minimal[0]?.length ? minimal.slice(0, MAX_ALTERNATIVES) : undefined;
 }
 
-export function reachesAny(reached: Milestones, alternatives: readonly Milestones[]): boolean {
+/** The milestones that a run lacks of the set that it came closest to. */
+export function missingMilestones(reached: Milestones, alternatives: readonly Milestones[]): Milestones {
   const all = new Set(reached);
-  return alternatives.some((set) => set.every((milestone) => all.has(milestone)));
+  const missing = alternatives.map((set) => set.filter((milestone) => !all.has(milestone)));
+  return missing.sort((a, b) => a.length - b.length)[0] ?? [];
 }
 
 function stepOf(milestone: string): string {
-  return milestone.slice(milestone.indexOf(':'));
+  return milestone.slice(milestone.indexOf(':')).replace(' after healing', '');
 }

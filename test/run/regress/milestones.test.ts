@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { neededMilestones, reachesAny } from '../../../src/run/regress/milestones.ts';
+import { missingMilestones, neededMilestones } from '../../../src/run/regress/milestones.ts';
 
 test('an unrelated host cannot replace either of two replicas', () => {
   const needed = neededMilestones(
@@ -7,10 +7,9 @@ test('an unrelated host cannot replace either of two replicas', () => {
     false,
   )!;
   expect(needed).toEqual([['a: accept'], ['b: accept']]);
-  expect([['web: accept'], ['b: accept', 'web: accept']].map((run) => reachesAny(run, needed))).toEqual([
-    false,
-    true,
-  ]);
+  expect(
+    [['web: accept'], ['b: accept', 'web: accept']].map((run) => missingMilestones(run, needed)),
+  ).toEqual([['a: accept'], []]);
 });
 
 test('a bug that also shows without a restart needs none', () => {

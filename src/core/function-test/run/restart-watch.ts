@@ -1,49 +1,80 @@
 import type { Op } from '../../../../histories/op.ts';
 import { HEAL } from '../../controller/interpreter.ts';
 import type { NodeId } from '../../faults/fault.ts';
+import { killsProcess } from '../../faults/kinds.ts';
+import { ResponseSamples, type ServerTap } from './response-samples.ts';
 
-/** How HTTP servers, Redis and PostgreSQL respond while they are starting. */
-const NOT_READY = /^(HTTP\/1\.. 5|-LOADING|E\0)/;
+type Phase = 'original' | 'restarted' | 'healed';
 
-/** Records how far a test gets with each host that `faults(...)` has restarted, before those faults heal. */
+/** Records how far a test gets with each restarted host. The time after healing counts separately, because the load has usually ended. */
 export class RestartWatch {
-  /** Such as `db: response`, or `db: always IDs are unique` for an invariant that was evaluated after `db` had a connection again. */
-  readonly milestones = new Set<string>();
-  private readonly restarted = new Set<NodeId>();
+  private readonly reached = new Set<string>();
+  /** Only the restarted hosts. */
+  private readonly phases = new Map<NodeId, Phase>();
+  private readonly crashed = new Set<NodeId>();
   private readonly connected = new Set<NodeId>();
+  /** For each host, the server whose response has reached it last. */
+  private readonly lastServers = new Map<NodeId | undefined, NodeId>();
+  private readonly responses = new ResponseSamples<Phase>();
 
-  onFault({ type, f, value }: Pick<Op, 'type' | 'f' | 'value'>): void {
-    if (f === HEAL) {
-      this.restarted.clear();
+  onEvent({ process, type, f, value, node }: Op): void {
+    if (process !== 'nemesis') {
+      if (type === 'ok') this.onProgress(`ok ${f}`, node);
+    } else if (f === HEAL) {
+      for (const host of [...this.phases.keys(), ...this.crashed]) this.phases.set(host, 'healed');
       this.connected.clear();
-    } else if (f === 'process/start' && type === 'invoke')
-      this.restarted.add((value as { node: NodeId }).node);
+      this.lastServers.clear();
+    } else if (type === 'invoke') {
+      if (f === 'process/start') this.phases.set((value as { node: NodeId }).node, 'restarted');
+      else if (killsProcess(f)) this.crashed.add((value as { node: NodeId }).node);
+    }
   }
 
-  /** Returns a listener for the server's writes, if they matter. */
-  onConnection(client: NodeId, server: NodeId): ((bytes: Uint8Array) => void) | undefined {
-    if (client === server) return undefined;
-    for (const host of [client, server].filter((one) => this.restarted.has(one))) {
+  /** Returns the taps for both ends of a new connection. */
+  onConnection(
+    client: NodeId,
+    server: NodeId,
+    port: number,
+  ): { readonly client: { onReceive(): void }; readonly server: ServerTap } {
+    for (const host of [client, server].filter((one) => this.phases.get(one) === 'restarted')) {
       this.connected.add(host);
-      this.reach(host, host === server ? 'accept' : 'connect');
+      this.reached.add(`${host}: ${host === server ? 'accept' : 'connect'}`);
     }
-    if (!this.restarted.has(server)) return undefined;
-    let isHttpError = false;
-    return (bytes) => {
-      const start = String.fromCharCode(...bytes.subarray(0, 10));
-      // The body of an HTTP error may follow in further writes.
-      if (start.startsWith('HTTP/')) isHttpError = NOT_READY.test(start);
-      if (!isHttpError && !NOT_READY.test(start) && this.restarted.has(server))
-        this.reach(server, 'response');
+    const isRestarted = this.phases.has(server);
+    return {
+      client: {
+        onReceive: () =>
+          void (isRestarted ? this.lastServers.set(client, server) : this.lastServers.delete(client)),
+      },
+      server: this.responses.tap(server, port, () => this.phases.get(server) ?? 'original'),
     };
   }
 
-  /** Receives each evaluated invariant and each successful operation. A server may accept connections long before either happens. */
-  onProgress(step: string): void {
-    for (const host of this.connected) this.reach(host, step);
+  /** Receives each invariant that `host` evaluates, and each of its successful operations. */
+  onProgress(step: string, host: NodeId | undefined): void {
+    for (const connected of this.connected) this.reached.add(`${connected}: ${step}`);
+    // Another replica may have led to the step, so a direct cause is a milestone of its own.
+    const server = this.lastServers.get(host);
+    if (server === undefined) return;
+    this.reached.add(`${responseOf(server, this.phases.get(server)!)}, then ${step}`);
   }
 
-  private reach(host: NodeId, step: string): void {
-    this.milestones.add(`${host}: ${step}`);
+  /**
+   * Such as `db: accept` or `db: response, then always IDs are unique`. In a failed run, an unusual response may be the bug itself, so
+   * any response is a milestone.
+   */
+  milestones(hasFailed: boolean): string[] {
+    const { responses } = this;
+    const served = [...this.phases.keys()].flatMap((host) =>
+      (['restarted', 'healed'] as const)
+        .filter((phase) => responses.hasResponded(host, phase))
+        .filter((phase) => hasFailed || !responses.hasRejected(host, phase, 'original'))
+        .map((phase) => responseOf(host, phase)),
+    );
+    return [...this.reached, ...served];
   }
+}
+
+function responseOf(host: NodeId, phase: Phase): string {
+  return `${host}: response${phase === 'healed' ? ' after healing' : ''}`;
 }

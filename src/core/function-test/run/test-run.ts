@@ -125,7 +125,7 @@ export class TestRun {
         this.ledger.observe(event);
         this.operations.note(event);
         this.signals.note(event);
-        if (event.type === 'ok' && event.process !== 'nemesis') this.restarts.onProgress(`ok ${event.f}`);
+        this.restarts.onEvent(event);
         this.crashRun?.observe(event);
         if (this.failFast.onEvent(event) === 'stop') this.end();
       },
@@ -201,15 +201,18 @@ export class TestRun {
     const findings = isReal ? undefined : hosts.asWorld().findings?.();
     for (const spot of findings?.blindSpots ?? []) ledger.addBlindSpot('ineffective-fault:event', spot);
     const history = atReturn?.history ?? recording.history;
+    const verdicts = ledger.verdicts(history, this.failure?.checker);
     return {
       history,
-      verdicts: ledger.verdicts(history, this.failure?.checker),
+      verdicts,
       evidence: { ...ledger.evidence, flaws: recording.flaws.all },
       sabotaged: this.saboteur?.log,
       counts: atReturn === undefined ? counts : { ...counts, nanos: atReturn.time },
       faults: this.injected.slice(0, atReturn?.faults),
       faultsBegan: this.faultStartTimes,
-      afterRestart: [...this.restarts.milestones],
+      afterRestart: this.restarts.milestones(
+        this.failure !== undefined || verdicts.some(({ valid }) => valid === false),
+      ),
       output,
       printed: outputs.printed(),
       servers: hosts.servers?.(),
@@ -408,7 +411,6 @@ export class TestRun {
       onNemesis: (nemesis) => this.ledger.addNemesis(nemesis),
       onEvent: ({ index, time, ...event }) => {
         record(event);
-        this.restarts.onFault(event);
         const isFirst = this.injected.length === injectedBefore;
         this.noteInjected(event);
         if (isFirst && this.injected.length > injectedBefore) this.ledger.lastFault.onFault('faults(...)');

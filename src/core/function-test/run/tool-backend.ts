@@ -137,7 +137,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     blindSpot: (name, description) => ledger.addBlindSpot(name, description),
     verified(invariant) {
       ledger.lastFault.onVerification();
-      options.restarts.onProgress(invariant);
+      options.restarts.onProgress(invariant, currentHost());
     },
     misuse: options.misuse,
     note(f, value, place) {

@@ -124,8 +124,11 @@ export class VirtualHosts implements Hosts {
     const requests = new RequestLog(run.recording, this.interleaver);
     const recordsRequests = !this.sim.semantics.omitsRequests || this.interleaver !== undefined;
     this.lan.onConnection = (client, server) => {
-      const onWrite = run.restarts.onConnection(client.host.name, server.host.name);
-      if (onWrite) server.addTap({ onWrite });
+      if (client.host !== server.host) {
+        const taps = run.restarts.onConnection(client.host.name, server.host.name, server.local.port);
+        client.addTap(taps.client);
+        server.addTap(taps.server);
+      }
       const isOfCommand = this.interleaver?.clients?.onConnection(client, server);
       if (isOfCommand || (recordsRequests && client.owner === this.tester.process))
         requests.watch(client, server);

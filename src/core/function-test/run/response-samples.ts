@@ -1,0 +1,107 @@
+import type { NodeId } from '../../faults/fault.ts';
+
+/** How HTTP servers, Redis and PostgreSQL reject requests while they are starting. */
+const NOT_READY = /^(HTTP\/1\.. (5|408|425|429)|-LOADING|E\0)/;
+
+/** Further routes of a host share one sample, since a path may contain a key. */
+const MAX_ROUTES = 16;
+const MAX_RESPONSES = 256;
+const MAX_BYTES = 1_024;
+
+/** A new kind of response must repeat this often to be taken for a rejection. A single one may be the result of a fix. */
+const MIN_REPEATS = 3;
+
+/** The beginning of a response. It grows while the server writes. */
+interface Response {
+  text: string;
+}
+
+/** Every `stride`th response, in order. */
+interface Sample {
+  responses: Response[];
+  seen: number;
+  stride: number;
+}
+
+/** Observes the server's end of a connection. */
+export interface ServerTap {
+  onReceive(bytes: Uint8Array): void;
+  onWrite(bytes: Uint8Array): void;
+}
+
+/** Samples the responses of each host by route and by phase of the run, to tell in any protocol whether a host serves requests. */
+export class ResponseSamples<Phase> {
+  private readonly hosts = new Map<NodeId, Map<string, Map<Phase, Sample>>>();
+
+  tap(host: NodeId, port: number, phaseNow: () => Phase): ServerTap {
+    let route = String(port);
+    let response: Response | undefined;
+    let hasBegun = false;
+    return {
+      onReceive: (bytes) => {
+        route = /^[A-Z]+ \/[^ ?]*/.exec(textOf(bytes, 128))?.[0].replace(/[^/]*\d[^/]*/g, '#') ?? route;
+        hasBegun = false;
+      },
+      onWrite: (bytes) => {
+        if (!hasBegun) response = this.begin(host, route, phaseNow());
+        hasBegun = true;
+        if (response) response.text += textOf(bytes, MAX_BYTES - response.text.length);
+      },
+    };
+  }
+
+  hasResponded(host: NodeId, phase: Phase): boolean {
+    return [...(this.hosts.get(host)?.values() ?? [])].some((phases) => phases.has(phase));
+  }
+
+  /** Whether some route got only rejections: known errors, or repeated responses unlike those of the phase `baseline`. */
+  hasRejected(host: NodeId, phase: Phase, baseline: Phase): boolean {
+    return [...(this.hosts.get(host)?.values() ?? [])].some((phases) => {
+      if (!phases.has(phase)) return false;
+      const shapes = shapesIn(phases.get(phase));
+      if (shapes.length === 0) return true;
+      const usual = new Set(afterStartup(shapesIn(phases.get(baseline))));
+      const isRepetitive = shapes.length >= MIN_REPEATS * new Set(shapes).size;
+      return usual.size > 0 && isRepetitive && !shapes.some((shape) => usual.has(shape));
+    });
+  }
+
+  /** Returns undefined if the response is not sampled. */
+  private begin(host: NodeId, route: string, phase: Phase): Response | undefined {
+    const routes = this.hosts.get(host) ?? new Map<string, Map<Phase, Sample>>();
+    const key = routes.has(route) || routes.size < MAX_ROUTES ? route : '';
+    const phases = routes.get(key) ?? new Map<Phase, Sample>();
+    const sample = phases.get(phase) ?? { responses: [], seen: 0, stride: 1 };
+    if (sample.seen === 0) this.hosts.set(host, routes.set(key, phases.set(phase, sample)));
+    if (sample.seen++ % sample.stride !== 0) return undefined;
+    if (sample.responses.length === MAX_RESPONSES) {
+      sample.responses = sample.responses.filter((_, i) => i % 2 === 0);
+      sample.stride *= 2;
+    }
+    const response = { text: '' };
+    sample.responses.push(response);
+    return response;
+  }
+}
+
+function textOf({ buffer, byteOffset, length }: Uint8Array, limit: number): string {
+  return Buffer.from(buffer, byteOffset, Math.min(length, limit)).toString('latin1');
+}
+
+/** Omits the known errors. */
+function shapesIn(sample: Sample | undefined): string[] {
+  return (sample?.responses ?? []).flatMap(({ text }) => (NOT_READY.test(text) ? [] : shapeOf(text)));
+}
+
+/** The HTTP status and the first distinct words of the body. Any word with a digit is `#`. */
+function shapeOf(text: string): string {
+  const [head = '', status = ''] = /^HTTP\/1\.. (\d+).*?(?:\r\n\r\n(?:[\da-f]+\r\n)?|$)/s.exec(text) ?? [];
+  const words = text.slice(head.length).match(/[\w-]+/g) ?? [];
+  return [status, ...new Set(words.map((word) => (/\d/.test(word) ? '#' : word)))].slice(0, 8).join(' ');
+}
+
+/** A server may also have rejected requests when it first started. */
+function afterStartup(shapes: readonly string[]): readonly string[] {
+  const firstChange = shapes.findIndex((shape) => shape !== shapes[0]);
+  return shapes.slice(Math.max(0, firstChange));
+}
