@@ -44,7 +44,7 @@ function shortfallOf({
     inconclusive > 0 &&
       `${grouped(inconclusive)} of ${counted(conclusive + inconclusive, 'new run')} did not count (unknown, vacuous, with too few successful operations, none after a restart, or another violation)`,
     missing.length > 0
-      ? `after a restart, the closest run lacked ${missing.map((one) => JSON.stringify(one)).join(', ')}; lengthen the test, or update afterRestart in the file if the fix has removed these steps`
+      ? `after a restart, the closest run lacked ${missing.map((one) => JSON.stringify(one)).join(', ')} (a rejected request is no response); lengthen the test, or delete these steps from afterRestart in the file if the bug did not need them`
       : sufficientRuns === undefined
         ? 'fix that first'
         : `${WANTED} needs --runs ${sufficientRuns}`,

@@ -31,7 +31,8 @@ test.each([
     [...Array(900).fill('wait'), ...Array(9).fill('8')],
     true,
   ],
-  ['one new response', [http(201, 'paid')], [http(409, 'duplicate')], true],
+  ['one new response', [http(201, 'paid')], [http(200, 'duplicate')], true],
+  ['refused duplicates', [http(201, 'paid')], Array(5).fill(http(409, 'duplicate')), true],
   ['varying data', ['ab'], ['cd', 'ef', 'gh', 'ij'], true],
 ])('a restarted host with %s', (_, before, after, serves) => {
   const { watch, fault, respond } = watched();
@@ -40,6 +41,7 @@ test.each([
   respond('a', [http(200, 'ok')], '/health');
   respond('a', after);
   expect(watch.milestones(false).includes('a: response')).toBe(serves);
+  expect(watch.milestones(false).includes('a: response on GET /id')).toBe(serves);
   expect(watch.milestones(true)).toContain('a: response');
 });
 
@@ -60,5 +62,19 @@ test('a response after healing does not replace one under load', () => {
   fault('process/kill');
   fault(HEAL);
   respond('a', ['1']);
-  expect(watch.milestones(false)).toEqual(['a: response after healing']);
+  expect(watch.milestones(false)).toEqual([
+    'a: response after healing',
+    'a: response after healing on GET /id',
+  ]);
+});
+
+test('new responses that the test checks are no rejections', () => {
+  const { watch, fault, respond } = watched();
+  respond('a', ['fresh 1']);
+  fault('process/start');
+  for (const id of [2, 3, 4]) {
+    respond('a', [`recovered ${id}`]);
+    watch.onProgress('always unique', 'test');
+  }
+  expect(watch.milestones(false)).toContain('a: response');
 });

@@ -3,6 +3,9 @@ import type { NodeId } from '../../faults/fault.ts';
 /** How HTTP servers, Redis and PostgreSQL reject requests while they are starting. */
 const NOT_READY = /^(HTTP\/1\.. (5|408|425|429)|-LOADING|E\0)/;
 
+/** These statuses judge the request itself, as when a fixed server refuses a duplicate. */
+const REFUSAL = /^HTTP\/1\.. 4(0[0-39]|1[02]|22)/;
+
 /** Further routes of a host share one sample, since a path may contain a key. */
 const MAX_ROUTES = 16;
 const MAX_RESPONSES = 256;
@@ -11,14 +14,19 @@ const MAX_BYTES = 1_024;
 /** A new kind of response must repeat this often to be taken for a rejection. A single one may be the result of a fix. */
 const MIN_REPEATS = 3;
 
-/** The beginning of a response. It grows while the server writes. */
-interface Response {
+/** A test accepts a route's responses if it checks this share of them. Concurrent requests can make a smaller share seem checked. */
+const MIN_CHECKED = 3 / 4;
+
+export interface SampledResponse {
+  /** Its beginning, which grows while the server writes. */
   text: string;
+  /** Whether an invariant or a successful operation followed it directly. */
+  isChecked: boolean;
 }
 
 /** Every `stride`th response, in order. */
 interface Sample {
-  responses: Response[];
+  responses: SampledResponse[];
   seen: number;
   stride: number;
 }
@@ -27,6 +35,7 @@ interface Sample {
 export interface ServerTap {
   onReceive(bytes: Uint8Array): void;
   onWrite(bytes: Uint8Array): void;
+  latest(): SampledResponse | undefined;
 }
 
 /** Samples the responses of each host by route and by phase of the run, to tell in any protocol whether a host serves requests. */
@@ -34,14 +43,15 @@ export class ResponseSamples<Phase> {
   private readonly hosts = new Map<NodeId, Map<string, Map<Phase, Sample>>>();
 
   tap(host: NodeId, port: number, phaseNow: () => Phase): ServerTap {
-    let route = String(port);
-    let response: Response | undefined;
+    let route = `port ${port}`;
+    let response: SampledResponse | undefined;
     let hasBegun = false;
     return {
       onReceive: (bytes) => {
         route = /^[A-Z]+ \/[^ ?]*/.exec(textOf(bytes, 128))?.[0].replace(/[^/]*\d[^/]*/g, '#') ?? route;
         hasBegun = false;
       },
+      latest: () => response,
       onWrite: (bytes) => {
         if (!hasBegun) response = this.begin(host, route, phaseNow());
         hasBegun = true;
@@ -50,26 +60,21 @@ export class ResponseSamples<Phase> {
     };
   }
 
-  hasResponded(host: NodeId, phase: Phase): boolean {
-    return [...(this.hosts.get(host)?.values() ?? [])].some((phases) => phases.has(phase));
-  }
-
-  /** Whether some route got only rejections: known errors, or repeated responses unlike those of the phase `baseline`. */
-  hasRejected(host: NodeId, phase: Phase, baseline: Phase): boolean {
-    return [...(this.hosts.get(host)?.values() ?? [])].some((phases) => {
-      if (!phases.has(phase)) return false;
-      const shapes = shapesIn(phases.get(phase));
-      if (shapes.length === 0) return true;
-      const usual = new Set(afterStartup(shapesIn(phases.get(baseline))));
-      const isRepetitive = shapes.length >= MIN_REPEATS * new Set(shapes).size;
-      return usual.size > 0 && isRepetitive && !shapes.some((shape) => usual.has(shape));
-    });
+  /** The routes on which a host responded in a phase, the busiest first. The phase `baseline` has the usual responses. */
+  routesOf(host: NodeId, phase: Phase, baseline: Phase): { route: string; isServed: boolean }[] {
+    return [...(this.hosts.get(host) ?? [])]
+      .filter(([, phases]) => phases.has(phase))
+      .sort(([, a], [, b]) => b.get(phase)!.seen - a.get(phase)!.seen)
+      .map(([route, phases]) => ({
+        route,
+        isServed: !hasOnlyRejections(phases.get(phase)!, phases.get(baseline)),
+      }));
   }
 
   /** Returns undefined if the response is not sampled. */
-  private begin(host: NodeId, route: string, phase: Phase): Response | undefined {
+  private begin(host: NodeId, route: string, phase: Phase): SampledResponse | undefined {
     const routes = this.hosts.get(host) ?? new Map<string, Map<Phase, Sample>>();
-    const key = routes.has(route) || routes.size < MAX_ROUTES ? route : '';
+    const key = routes.has(route) || routes.size < MAX_ROUTES ? route : 'other routes';
     const phases = routes.get(key) ?? new Map<Phase, Sample>();
     const sample = phases.get(phase) ?? { responses: [], seen: 0, stride: 1 };
     if (sample.seen === 0) this.hosts.set(host, routes.set(key, phases.set(phase, sample)));
@@ -78,7 +83,7 @@ export class ResponseSamples<Phase> {
       sample.responses = sample.responses.filter((_, i) => i % 2 === 0);
       sample.stride *= 2;
     }
-    const response = { text: '' };
+    const response = { text: '', isChecked: false };
     sample.responses.push(response);
     return response;
   }
@@ -88,13 +93,24 @@ function textOf({ buffer, byteOffset, length }: Uint8Array, limit: number): stri
   return Buffer.from(buffer, byteOffset, Math.min(length, limit)).toString('latin1');
 }
 
-/** Omits the known errors. */
-function shapesIn(sample: Sample | undefined): string[] {
-  return (sample?.responses ?? []).flatMap(({ text }) => (NOT_READY.test(text) ? [] : shapeOf(text)));
+/** Whether a sample has only known errors, and repeated responses that the test ignored and that are unlike those of `baseline`. */
+function hasOnlyRejections(sample: Sample, baseline: Sample | undefined): boolean {
+  const responses = withoutErrors(sample);
+  if (responses.length === 0) return true;
+  const accepted = responses.filter(({ text, isChecked }) => isChecked || REFUSAL.test(text));
+  if (accepted.length >= MIN_CHECKED * responses.length) return false;
+  const shapes = responses.map(shapeOf);
+  const usual = new Set(afterStartup(withoutErrors(baseline).map(shapeOf)));
+  const isRepetitive = shapes.length >= MIN_REPEATS * new Set(shapes).size;
+  return usual.size > 0 && isRepetitive && !shapes.some((shape) => usual.has(shape));
+}
+
+function withoutErrors(sample: Sample | undefined): SampledResponse[] {
+  return sample?.responses.filter(({ text }) => !NOT_READY.test(text)) ?? [];
 }
 
 /** The HTTP status and the first distinct words of the body. Any word with a digit is `#`. */
-function shapeOf(text: string): string {
+function shapeOf({ text }: SampledResponse): string {
   const [head = '', status = ''] = /^HTTP\/1\.. (\d+).*?(?:\r\n\r\n(?:[\da-f]+\r\n)?|$)/s.exec(text) ?? [];
   const words = text.slice(head.length).match(/[\w-]+/g) ?? [];
   return [status, ...new Set(words.map((word) => (/\d/.test(word) ? '#' : word)))].slice(0, 8).join(' ');

@@ -2,9 +2,12 @@ import type { Op } from '../../../../histories/op.ts';
 import { HEAL } from '../../controller/interpreter.ts';
 import type { NodeId } from '../../faults/fault.ts';
 import { killsProcess } from '../../faults/kinds.ts';
-import { ResponseSamples, type ServerTap } from './response-samples.ts';
+import { ResponseSamples, type SampledResponse, type ServerTap } from './response-samples.ts';
 
 type Phase = 'original' | 'restarted' | 'healed';
+
+/** A failed run names only this many routes of a host, since the others may differ only in their keys. */
+const NAMED_ROUTES = 3;
 
 /** Records how far a test gets with each restarted host. The time after healing counts separately, because the load has usually ended. */
 export class RestartWatch {
@@ -13,8 +16,11 @@ export class RestartWatch {
   private readonly phases = new Map<NodeId, Phase>();
   private readonly crashed = new Set<NodeId>();
   private readonly connected = new Set<NodeId>();
-  /** For each host, the server whose response has reached it last. */
-  private readonly lastServers = new Map<NodeId | undefined, NodeId>();
+  /** For each host, the last response that reached it, if that came from a restarted server. */
+  private readonly lastResponses = new Map<
+    NodeId | undefined,
+    readonly [NodeId, SampledResponse | undefined]
+  >();
   private readonly responses = new ResponseSamples<Phase>();
 
   onEvent({ process, type, f, value, node }: Op): void {
@@ -23,7 +29,7 @@ export class RestartWatch {
     } else if (f === HEAL) {
       for (const host of [...this.phases.keys(), ...this.crashed]) this.phases.set(host, 'healed');
       this.connected.clear();
-      this.lastServers.clear();
+      this.lastResponses.clear();
     } else if (type === 'invoke') {
       if (f === 'process/start') this.phases.set((value as { node: NodeId }).node, 'restarted');
       else if (killsProcess(f)) this.crashed.add((value as { node: NodeId }).node);
@@ -41,21 +47,21 @@ export class RestartWatch {
       this.reached.add(`${host}: ${host === server ? 'accept' : 'connect'}`);
     }
     const isRestarted = this.phases.has(server);
-    return {
-      client: {
-        onReceive: () =>
-          void (isRestarted ? this.lastServers.set(client, server) : this.lastServers.delete(client)),
-      },
-      server: this.responses.tap(server, port, () => this.phases.get(server) ?? 'original'),
+    const tap = this.responses.tap(server, port, () => this.phases.get(server) ?? 'original');
+    const onReceive = (): void => {
+      if (isRestarted) this.lastResponses.set(client, [server, tap.latest()]);
+      else this.lastResponses.delete(client);
     };
+    return { client: { onReceive }, server: tap };
   }
 
   /** Receives each invariant that `host` evaluates, and each of its successful operations. */
   onProgress(step: string, host: NodeId | undefined): void {
     for (const connected of this.connected) this.reached.add(`${connected}: ${step}`);
     // Another replica may have led to the step, so a direct cause is a milestone of its own.
-    const server = this.lastServers.get(host);
+    const [server, response] = this.lastResponses.get(host) ?? [];
     if (server === undefined) return;
+    if (response) response.isChecked = true;
     this.reached.add(`${responseOf(server, this.phases.get(server)!)}, then ${step}`);
   }
 
@@ -64,14 +70,16 @@ export class RestartWatch {
    * any response is a milestone.
    */
   milestones(hasFailed: boolean): string[] {
-    const { responses } = this;
-    const served = [...this.phases.keys()].flatMap((host) =>
-      (['restarted', 'healed'] as const)
-        .filter((phase) => responses.hasResponded(host, phase))
-        .filter((phase) => hasFailed || !responses.hasRejected(host, phase, 'original'))
-        .map((phase) => responseOf(host, phase)),
-    );
-    return [...this.reached, ...served];
+    const milestones = [...this.reached];
+    for (const host of this.phases.keys())
+      for (const phase of ['restarted', 'healed'] as const) {
+        const routes = this.responses.routesOf(host, phase, 'original');
+        const served = routes.filter(({ isServed }) => isServed || hasFailed);
+        if (served.length > 0 && served.length === routes.length) milestones.push(responseOf(host, phase));
+        for (const { route } of hasFailed ? served.slice(0, NAMED_ROUTES) : served)
+          milestones.push(`${responseOf(host, phase)} on ${route}`);
+      }
+    return milestones;
   }
 }
 
