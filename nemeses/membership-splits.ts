@@ -30,8 +30,8 @@ export class Splits {
 
   /** Waits for these removals. Sometimes it then leaves the leader with only the removed nodes, which it must no longer count. */
   *afterRemoving(nodes: readonly NodeId[]): Script {
-    const { cluster, removed } = this;
-    yield* cluster.until(() => nodes.every((node) => removed.has(node)), CHANGE_TIMEOUT * cluster.failover);
+    const { cluster } = this;
+    yield* this.untilRemoved(nodes);
     const member = this.leaderAmong(cluster.options.nodes.filter((node) => !nodes.includes(node)));
     if (cluster.random.chance(1 / 4)) yield* this.split([member, ...nodes]);
     else yield* this.exercise([member, ...nodes]);
@@ -39,15 +39,37 @@ export class Splits {
 
   /** Waits for these joins, and then cuts off either a new node as it starts, or a minority of old members with their leader. */
   *afterAdding(nodes: readonly NodeId[]): Script {
-    const { cluster, removed } = this;
-    const { random, failover, options } = cluster;
-    const hasJoined = (node: NodeId) => !removed.has(node);
-    if (random.chance(1 / 3)) {
-      yield* cluster.until(() => nodes.some(hasJoined), CHANGE_TIMEOUT * failover);
-      return yield* this.split([nodes.find(hasJoined) ?? nodes[0]!]);
-    }
-    yield* cluster.until(() => nodes.every(hasJoined), CHANGE_TIMEOUT * failover);
-    yield { wait: cluster.time(1 / 4, 1) };
+    if (this.cluster.random.chance(1 / 3)) return yield* this.isolateNewMember(nodes);
+    yield* this.untilJoined(nodes);
+    yield* this.isolateOldMembers(nodes);
+  }
+
+  /** Waits until a leader has committed a change. */
+  *untilLeader(): Script {
+    const leader = yield* this.cluster.nextLeader();
+    if (leader !== undefined) yield* this.cluster.commit(leader);
+  }
+
+  *untilRemoved(nodes: readonly NodeId[]): Script {
+    yield* this.untilChanged(() => nodes.every((node) => this.removed.has(node)));
+  }
+
+  /** Also gives the nodes some time to catch up. */
+  *untilJoined(nodes: readonly NodeId[]): Script {
+    yield* this.untilChanged(() => nodes.every((node) => !this.removed.has(node)));
+    yield { wait: this.cluster.time(1 / 4, 1) };
+  }
+
+  /** Cuts off the first of these nodes that joins, as it starts. */
+  *isolateNewMember(nodes: readonly NodeId[]): Script {
+    const hasJoined = (node: NodeId): boolean => !this.removed.has(node);
+    yield* this.untilChanged(() => nodes.some(hasJoined));
+    yield* this.split([nodes.find(hasJoined) ?? nodes[0]!]);
+  }
+
+  /** Cuts off a minority with the leader, and without these new members. */
+  *isolateOldMembers(nodes: readonly NodeId[]): Script {
+    const { random, options } = this.cluster;
     const old = options.nodes.filter((node) => !nodes.includes(node));
     const group = new Set([this.leaderAmong(old), ...random.shuffle(old)]);
     yield* this.split([...group].slice(0, minority(options.nodes.length)));
@@ -62,6 +84,10 @@ export class Splits {
         yield* cluster.send(node, 1, wanted);
     }
     yield { wait: 4 * cluster.roundTrip };
+  }
+
+  private untilChanged(condition: () => boolean): Script {
+    return this.cluster.until(condition, CHANGE_TIMEOUT * this.cluster.failover);
   }
 
   private *split(group: readonly NodeId[]): Script {

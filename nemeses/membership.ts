@@ -14,11 +14,12 @@ import { drawTargets, feasibleChoices, nodesForTarget } from './shared/targets.t
 const parameters = {
   kinds: {
     type: 'choices',
-    of: ['replace', 'rolling', 'shrink', 'isolated-leader', 'split'],
+    of: ['replace', 'rolling', 'shrink', 'isolated-leader', 'split', 'quorums'],
     default: ['replace'],
     about:
       'remove the targets and add them again; replace every node in turn; shrink to the fewest members and grow again; ' +
-      'isolate the leader and ask it to remove its peers; partition the cluster just after it has shrunk or grown',
+      'isolate the leader and ask it to remove its peers; partition the cluster just after it has shrunk or grown; ' +
+      'cut off in turn the old members after two replacements, a new node, and a leader that removes its peers',
   },
   targets: {
     type: 'choices',
@@ -42,7 +43,8 @@ const parameters = {
 
 type Values = ParameterValues<typeof parameters>;
 
-const isolates = ({ kinds }: Values): boolean => kinds.includes('isolated-leader') || kinds.includes('split');
+const isolates = ({ kinds }: Values): boolean =>
+  kinds.some((kind) => ['isolated-leader', 'split', 'quorums'].includes(kind));
 
 /**
  * Removes nodes from a running cluster and adds them again, as operators do when they replace machines. No node fails, so every
@@ -82,11 +84,13 @@ export const membership = episodic({
         const drawn = pick(kinds);
         // Both sides of a partition must keep serving clients to show a split brain.
         const kind = drawn === 'isolated-leader' && !keepsRunning ? 'replace' : drawn;
-        const runsOn = keepsRunning && (kind === 'isolated-leader' || pick(removed) === 'running');
+        const runsOn =
+          keepsRunning && (kind === 'isolated-leader' || kind === 'quorums' || pick(removed) === 'running');
         const episode = new Episode(options, values, runsOn);
         if (kind === 'replace') return episode.replace(random.pick(targets));
         if (kind === 'rolling') return episode.rolling();
         if (kind === 'split') return episode.split(splits);
+        if (kind === 'quorums') return episode.quorums(splits);
         return kind === 'shrink' ? episode.shrink() : episode.isolatedLeader(splits);
       },
     };
@@ -142,11 +146,11 @@ class Episode {
   }
 
   /** Asks the leader before it notices the partition. It removes all its peers, or one peer while the majority removes another node. */
-  *isolatedLeader(splits: Splits): Script {
+  *isolatedLeader(splits: Splits, alwaysRemovesAll = false): Script {
     const { nodes, primaries, random, memberRules = {} } = this.options;
     const leader = drawTargets('leader', nodes.length, this.aim, primaries(), random)[0]!;
     const peers = random.shuffle(this.aim.filter((node) => node !== leader));
-    const removesAll = random.chance(2 / 3);
+    const removesAll = alwaysRemovesAll || random.chance(2 / 3);
     const leaving = peers.slice(0, removesAll ? nodes.length - (memberRules.minMembers ?? 1) : 1);
     const grudge = isolate(nodes, leader);
     yield { kind: 'network/cut', grudge, mode: 'drop' };
@@ -164,6 +168,34 @@ class Episode {
     // This cancels the requests that the leader has rejected so far, before it could complete them.
     yield* this.join([...leaving, ...competing]);
     yield { kind: 'network/heal', grudge };
+  }
+
+  /** Leaves no step to a random choice, since a short campaign has only one or two runs with membership changes. */
+  *quorums(splits: Splits): Script {
+    const { random, primaries } = this.options;
+    const followers = (): NodeId[] => random.shuffle(this.aim.filter((node) => !primaries().includes(node)));
+    if (this.spare().length === 0) return yield* this.wait(1);
+    yield* splits.untilLeader();
+    const replaced = followers().slice(0, 2);
+    for (const node of replaced) {
+      yield* this.rejoin(node, splits);
+      yield* splits.untilJoined([node]);
+    }
+    yield* splits.isolateOldMembers(replaced);
+    for (const node of followers().slice(0, 1)) {
+      yield* this.rejoin(node, splits);
+      yield* splits.isolateNewMember([node]);
+    }
+    // The new node must catch up, or the leader's peers could not elect a successor.
+    yield* this.wait(1);
+    yield* splits.untilLeader();
+    if (this.keepsRunning) yield* this.isolatedLeader(splits, true);
+  }
+
+  private *rejoin(node: NodeId, splits: Splits): Script {
+    yield* this.leave([node]);
+    yield* splits.untilRemoved([node]);
+    yield* this.join([node]);
   }
 
   /** As many random nodes as may leave. */

@@ -13,7 +13,13 @@ const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 function drawnRemovals(changes: MemberRules, guarantee = 'linearizable') {
   return Array.from({ length: 100 }, (_, seed) => {
     const random = randomOf(seed);
-    const [spec] = drawMembership({ random, nodes: 5, failover: 1e9, changes, isAimed: seed % 2 === 0 });
+    const [spec] = drawMembership({
+      random,
+      nodes: 5,
+      failover: 1e9,
+      changes,
+      style: (['routine', 'splits', 'quorums'] as const)[seed % 3]!,
+    });
     const episodes = membership.episodes({
       nodes,
       mayFail: nodes,
@@ -70,7 +76,7 @@ test('a cluster without a spare node gets no membership changes', () => {
       nodes: 3,
       failover: 1e9,
       changes: { minMembers: 3 },
-      isAimed: false,
+      style: 'routine',
     }),
   ).toEqual([]);
 });
@@ -104,4 +110,25 @@ test('a split separates a majority of the old members from a majority of the new
     return sides.size;
   });
   expect(new Set(writtenSides)).toEqual(new Set([0, 2]));
+});
+
+test('one episode of quorums cuts off the old member, a new node, and a leader that removes its peers', () => {
+  const three = nodes.slice(0, 3);
+  const episodes = membership.episodes({
+    nodes: three,
+    mayFail: three,
+    mayLie: [],
+    primaries: () => ['n1'],
+    random: randomOf(1),
+    model: BENIGN,
+    parameters: readParameters(membership.parameters, { kinds: 'quorums' }, 'membership'),
+  });
+  const steps = Array.from(episodes.episode()).flatMap((move) => {
+    if (!('kind' in move)) return [];
+    if (move.kind === 'network/cut') return `cut ${three.find((node) => move.grudge[node]!.length === 2)}`;
+    return move.kind === 'members/leave' ? `-${move.node}` : move.kind === 'members/join' ? '+' : 'heal';
+  });
+  expect(steps.join(' ')).toMatch(
+    /^-(n[23]) \+ -(?!\1)n[23] \+ cut n1 heal -(n[23]) \+ cut \2 heal cut n1 -n[23] -n[23] \+ \+ heal$/,
+  );
 });

@@ -90,7 +90,11 @@ test('every fault is repaired within one and a half of its duration, or within w
         spread: number;
       };
       // These kinds wait for operations and elections.
-      if (name === 'membership' && kinds!.some((one) => ['split', 'isolated-leader'].includes(one))) return;
+      if (
+        name === 'membership' &&
+        kinds!.some((one) => ['split', 'isolated-leader', 'quorums'].includes(one))
+      )
+        return;
       const drawn = spread === 1 ? 1.5 * duration : spread * duration;
       // Losing one response takes a fixed time.
       const alone = kind === 'lost-responses' ? SECOND / 10 : drawn;

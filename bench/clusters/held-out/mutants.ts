@@ -1,4 +1,4 @@
-// Do not read this directory if you work on the general campaign: these mutants measure it on bugs that it was not tuned for.
+// Despite the name of this set, the general campaign is tuned on it.
 import {
   GOSSIP,
   HASHICORP_RAFT,

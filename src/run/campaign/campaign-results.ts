@@ -141,9 +141,14 @@ export class CampaignResults {
   }
 
   /** Guides the next draw of a general campaign. With a fixed set of runs, each run must depend on its seed alone. */
-  protected nextGuidance(): Guidance | undefined {
+  protected nextGuidance(active: Iterable<Chunk>): Guidance | undefined {
     if (!this.isGeneral || !this.isOpenEnded) return undefined;
-    const { met, focused } = this.tally.draws;
+    const { met } = this.tally.draws;
+    const focused = new Map(this.tally.draws.focused);
+    for (const { cell, seeds } of active) {
+      const focus = this.cells.get(cell)!.focusOf!(seeds[0]!);
+      focused.set(focus, (focused.get(focus) ?? 0) + 1);
+    }
     return { met, focused, avoided: this.tally.avoidance.draw() };
   }
 

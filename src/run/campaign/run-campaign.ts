@@ -155,7 +155,7 @@ export class CampaignRun extends CampaignResults {
     // With a fixed set of runs, reductions wait until the end, so that they do not depend on the order in which runs finish.
     if (this.isOpenEnded && this.reductions.isDue(runs, this.isOverdue))
       return this.reduce(executor, listener);
-    const guidance = this.nextGuidance();
+    const guidance = this.nextGuidance(this.activeChunks);
     const chunk = this.nextChunk(executor, guidance);
     if (chunk !== undefined) return this.performChunk(chunk, guidance, executor, listener);
     return this.activeChunks.size === 0 && this.reductions.isDue(runs, true)

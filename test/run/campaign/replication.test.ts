@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { STRIKES } from '../../../nemeses/churn/strikes.ts';
 import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts';
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
@@ -72,6 +73,16 @@ test.each([
     send('process/resume', 'invoke', 20 * i + 10);
   }
   expect(meter.results().counts?.failover).toBe(expected);
+});
+
+test("a campaign's first churn runs try every way to depose a leader, whatever their seeds", () => {
+  const cell = cellOf('etcd');
+  const [seed] = seedsOf(cell, 'churn');
+  const kinds = [0, 1, 2, 3].flatMap((earlier) => {
+    const guidance = { met: new Set<string>(), focused: new Map([['churn', earlier]]), avoided: new Map() };
+    return cell.draw!(seed!, guidance).spec.nemeses[0]!.parameters.kinds;
+  });
+  expect(new Set(kinds)).toEqual(new Set(Object.keys(STRIKES)));
 });
 
 test('mixed faults overlap on three and five nodes, although the default is three', () => {

@@ -48,7 +48,7 @@ export interface Share {
 export interface Guidance {
   /** The pairs of families that have shared a run. */
   readonly met: ReadonlySet<string>;
-  /** The number of runs that have had each focus. */
+  /** The number of finished and active runs with each focus. */
   readonly focused: ReadonlyMap<string, number>;
   /** The ingredients to leave out, each with the ID of a failure's cause that needs it. */
   readonly avoided: ReadonlyMap<string, string>;

@@ -11,33 +11,34 @@ export interface MembershipDraw {
   readonly failover: Nanos;
   /** The deployment's `members`. */
   readonly changes: MemberRules;
-  /** Whether the nemesis makes its own partitions, at the steps of a change. */
-  readonly isAimed: boolean;
+  /** Except for routine changes, the nemesis makes its own partitions, at the steps of a change. */
+  readonly style: 'routine' | 'splits' | 'quorums';
   /** The system's model. Default: one that permits partitions. */
   readonly model?: SystemModel | undefined;
 }
 
-/** Draws the membership changes of a run of 10 to 20 failover times. Returns no nemesis if the cluster cannot spare a node. */
+/** Draws the membership changes of a run of 12 to 24 failover times. Returns no nemesis if the cluster cannot spare a node. */
 export function drawMembership({
   random,
   nodes,
   failover,
   changes,
   model,
-  isAimed,
+  style,
 }: MembershipDraw): NemesisSpec[] {
   const spare = nodes - minMembersOf(changes, nodes);
   if (spare < 1) return [];
   const routine = ['replace', ...(nodes >= 3 ? ['rolling'] : []), ...(spare >= 2 ? ['shrink'] : [])];
-  const partitions = isAimed && nodes >= 3 && model?.network !== 'reliable';
+  const partitions = style !== 'routine' && nodes >= 3 && model?.network !== 'reliable';
+  const aimed = style === 'quorums' ? [style] : ['split', 'isolated-leader'];
   // A run has only a few episodes, so it concentrates on two kinds.
-  const kinds = partitions ? ['split', 'isolated-leader'] : random.shuffle(routine).slice(0, 2);
+  const kinds = partitions ? aimed : random.shuffle(routine).slice(0, 2);
   const failovers = (least: number, most: number) =>
     `${Math.ceil((failover * (least + random.float() * (most - least))) / MILLISECOND)}ms`;
   const parameters = {
     kinds,
     removed: changes.keepsRunning === false ? 'stopped' : random.pick(['running', 'stopped+running']),
-    overlap: changes.overlapping === true && random.chance(2 / 3),
+    overlap: changes.overlapping === true && (style === 'quorums' || random.chance(2 / 3)),
     interval: partitions ? failovers(1 / 2, 1) : failovers(1, 2),
     // The majority needs time to elect a leader, and then to serve clients.
     duration: partitions ? failovers(2, 3) : failovers(1, 3),

@@ -24,8 +24,9 @@ export function drawMix(
     const nemeses = nemesesOf(family, draw, { ...setting, turn: ownTurn });
     if (nemeses.length > 0) mix.set(family, nemeses);
   };
-  add(focus, focus.focus!.draw, turn);
-  const isEarly = guidance && (guidance.focused.get(focus.name) ?? 0) < (focus.focus!.unmixedRuns ?? 0);
+  const earlier = guidance?.focused.get(focus.name) ?? 0;
+  const isEarly = guidance && earlier < (focus.focus!.unmixedRuns ?? 0);
+  add(focus, focus.focus!.draw, isEarly ? earlier : turn);
   const intensity = isEarly ? 0 : INTENSITIES[turn % INTENSITIES.length]!;
   const others = random.shuffle(FAMILIES.filter((family) => family.joins && mayMeet(family, focus)));
   for (const family of others) {

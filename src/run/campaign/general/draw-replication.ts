@@ -4,7 +4,7 @@ import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
 import { MINUTE } from '../../../core/world/nanos.ts';
 import { largestGroupOf, mayAcceptConflicts } from './cluster.ts';
-import { drawMembership } from './draw-membership.ts';
+import { drawMembership, type MembershipDraw } from './draw-membership.ts';
 import {
   type FaultSetting,
   failovers,
@@ -21,9 +21,9 @@ import {
 /** One series of leaders that lasts for the whole run. */
 function series(early: number, strikes: readonly string[]): NemesisDraw {
   return (setting) => {
-    const { cell, model, timeLimit, random } = setting;
-    // A clock jump lengthens the wait for a stuck cluster. It may add to a jump of the family `clock skew`.
-    const mayJump = (model.clockError ?? Number.POSITIVE_INFINITY) >= 2 * MINUTE && random.chance(1 / 2);
+    const { cell, model, timeLimit } = setting;
+    // A clock jump may add to a jump of the family `clock skew`.
+    const mayJump = (model.clockError ?? Number.POSITIVE_INFINITY) >= 2 * MINUTE;
     const kinds = strikes.filter(
       (kind) => (kind !== 'clock' || mayJump) && (kind !== 'maintenance' || cell.operations?.length),
     );
@@ -37,8 +37,9 @@ function series(early: number, strikes: readonly string[]): NemesisDraw {
 /** The ways to depose a leader that suit each other. A restart rebuilds a node's state from its log, which hides an earlier divergence. */
 export const churn: NemesisDraw = inTurn(
   series(0.75, ['isolate']),
-  series(0, ['pause', 'hang', 'hold', 'late', 'one-way', 'bridge', 'clock', 'maintenance']),
+  series(0, ['pause', 'clock', 'maintenance']),
   series(0, ['power-loss', 'vote', 'kill', 'hold']),
+  series(0, ['hang', 'hold', 'late', 'one-way', 'bridge']),
 );
 
 export const partitions: NemesisDraw = (setting) => {
@@ -94,13 +95,13 @@ function cuts(changes: PlainParameters): NemesisDraw {
 }
 
 /** Routine membership changes, or changes with partitions at their steps. */
-export function memberChanges(style: 'routine' | 'splits'): NemesisDraw {
+export function memberChanges(style: MembershipDraw['style']): NemesisDraw {
   return (setting) =>
     drawMembership({
       ...setting,
       nodes: largestGroupOf(setting.deployment, setting.nodes, (group) => group.mayChangeMembers),
       changes: setting.deployment.members!,
-      isAimed: style === 'splits',
+      style,
     }).flatMap(({ name, parameters }) => permitted(name, setting, parameters));
 }
 

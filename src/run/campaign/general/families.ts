@@ -40,7 +40,10 @@ export interface Focus extends LoadShape {
   readonly draw?: NemesisDraw;
   /** The probabilities of the families that must join more often than usual. */
   readonly favours?: Readonly<Record<string, number>>;
-  /** How many of its first runs only the favoured families join. Most protocol bugs show soonest under one aimed nemesis. */
+  /**
+   * How many of a campaign's first runs take its draws in order, and are joined only by the favoured families. Most protocol bugs show
+   * soonest under one aimed nemesis.
+   */
   readonly unmixedRuns?: number;
   /** The share of its clusters that have five nodes. */
   readonly largeShare?: number;
@@ -114,11 +117,15 @@ export const FAMILIES: readonly Family[] = [
     focus: {
       ...SPARSE,
       weight: 8,
-      draw: inTurn(replicated.memberChanges('splits'), replicated.memberChanges('routine')),
+      draw: inTurn(
+        replicated.memberChanges('quorums'),
+        replicated.memberChanges('routine'),
+        replicated.memberChanges('splits'),
+      ),
       favours: { maintenance: 1 / 2 },
-      failovers: 20,
+      failovers: 24,
       operations: [40, 160],
-      largeShare: 2 / 3,
+      largeShare: 1 / 2,
     },
     joins: [1 / 4, replicated.memberChanges('routine')],
   },
