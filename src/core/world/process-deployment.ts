@@ -59,7 +59,7 @@ export interface ProcessDeployment extends StopRules {
     nodes: readonly NodeLocation[],
     start: StartOptions,
   ): readonly ServerProcess[];
-  /** Brings up an empty cluster. Default: for each role in turn, start all its nodes and wait until they are ready. */
+  /** Brings up an empty cluster. Default: `startRoles`. */
   bootstrap?(cluster: Cluster): Promise<void>;
   /** Restarts dead nodes after healing, leaving running nodes alone. Default: start each dead node. */
   recover?(cluster: Cluster): Promise<void>;
@@ -74,7 +74,7 @@ export interface ProcessDeployment extends StopRules {
   /** Generates requests and dumps contents, for the workload `compare`. */
   readonly api?: ServerApi;
   /** Whether the node can serve clients. Polled repeatedly; a rejection counts as false. */
-  ready(node: NodeLocation, cluster: Pick<Cluster, 'run'>): Promise<boolean>;
+  ready(node: NodeLocation, cluster: Pick<Cluster, 'nodes' | 'run'>): Promise<boolean>;
   /** Whether the node considers itself leader or primary. Omit it if the system has no leader. A rejection counts as false. */
   leads?(node: NodeLocation): Promise<boolean>;
   /**

@@ -106,7 +106,7 @@ export async function startCluster(
     },
     async ready(id) {
       for (let waited = 0; waited < READY_TIMEOUT; waited += POLL_INTERVAL) {
-        if (await deployment.ready(location(id), { run }).catch(() => false)) return;
+        if (await deployment.ready(location(id), { nodes: locations, run }).catch(() => false)) return;
         await sleep(POLL_INTERVAL);
       }
       throw new Error(`${name} on ${id} was not ready after ${READY_TIMEOUT / 1_000} s`);

@@ -53,6 +53,7 @@ export type {
 export type { RandomStream } from '../../core/world/random.ts';
 export type { ApiCheck, RequestContext, ServerApi } from '../../core/world/server-api.ts';
 export { ownSettings, SERVER_PARAMETERS } from '../../core/world/server-parameters.ts';
+export { startRoles } from '../../core/world/start-roles.ts';
 export type { StopRules } from '../../core/world/stop-rules.ts';
 export type { DeployOptions, Guarantee, System, Weakness } from '../../core/world/system.ts';
 export { initdbFlags, OPEN_TO_ALL, POSTGRES, postgresFlags } from '../../worlds/servers/postgres.ts';

@@ -4,6 +4,7 @@ import type { Cluster, NodeLocation, ProcessDeployment } from '../../core/world/
 import { randomOf } from '../../core/world/random.ts';
 import { COMPARE, REFERENCE, type ServerApi } from '../../core/world/server-api.ts';
 import { referenceVersionOf } from '../../core/world/server-parameters.ts';
+import { startRoles } from '../../core/world/start-roles.ts';
 import type { DeployOptions, System } from '../../core/world/system.ts';
 import { ComparingClients } from './comparing-clients.ts';
 import type { ServerCluster } from './server-cluster.ts';
@@ -73,7 +74,8 @@ export function comparingDeployment(
     ...(recover && { recover: (whole) => recover(restricted(whole, subjectsIn(whole.nodes))) }),
     processes: (node, nodes, start) =>
       deploymentOf(node).processes(locationOf(node), peersOf(node, nodes), start),
-    ready: (node, whole) => deploymentOf(node).ready(locationOf(node), whole),
+    ready: (node, whole) =>
+      deploymentOf(node).ready(locationOf(node), restricted(whole as Cluster, peersOf(node, whole.nodes))),
     async bootstrap(whole) {
       cluster = whole as ServerCluster;
       const references = referenceIn(whole.nodes);
@@ -120,8 +122,7 @@ function restricted(cluster: Cluster, nodes: readonly NodeLocation[]): Cluster {
 
 async function bootstrap(deployment: ProcessDeployment, cluster: Cluster): Promise<void> {
   if (deployment.bootstrap !== undefined) return deployment.bootstrap(cluster);
-  for (const { id } of cluster.nodes) await cluster.start(id, { bootstrap: true });
-  await Promise.all(cluster.nodes.map(({ id }) => cluster.ready(id)));
+  await startRoles(cluster);
 }
 
 /** A cluster that may be able to start servers on a copy of its files. Otherwise a kill has to do. */

@@ -13,6 +13,7 @@ import type {
   ServerProcess,
   StartOptions,
 } from '../../core/world/process-deployment.ts';
+import { startRoles } from '../../core/world/start-roles.ts';
 import { inSameGroup } from '../../core/world/topology.ts';
 import { CommandError, type ServerProcesses } from './server-processes.ts';
 import { exitText, refusalsText, type UnexpectedExit } from './unexpected-exit.ts';
@@ -230,11 +231,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   async bootstrap(): Promise<void> {
     try {
       if (this.deployment.bootstrap !== undefined) return await this.deployment.bootstrap(this);
-      for (const role of new Set(this.nodes.map((node) => node.role))) {
-        const nodes = this.nodes.filter((node) => node.role === role);
-        for (const { id } of nodes) await this.start(id, { bootstrap: true });
-        await Promise.all(nodes.map(({ id }) => this.ready(id)));
-      }
+      await startRoles(this);
     } catch (error) {
       if (this.ended || error instanceof UsageError) throw error;
       // Only traced processes have a list of refused calls.

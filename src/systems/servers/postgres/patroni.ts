@@ -10,6 +10,7 @@ import {
   POSTGRES,
   type ProcessDeployment,
   SECOND,
+  startRoles,
 } from '../toolkit.ts';
 import { amcheck } from './amcheck.ts';
 import { newClient } from './clients.ts';
@@ -85,10 +86,6 @@ export function patroniWithRoles(options: ClusterOptions, synchronous: boolean):
         .filter(({ name }) => (name === 'etcd') === isEtcd(node)),
     ready: async (node) =>
       isEtcd(node) ? (await ask(`http://${node.address}:${CLIENT_PORT}/health`)).ok : acceptsQueries(node),
-    async bootstrap(cluster) {
-      await startAll(cluster, cluster.nodes.filter(isEtcd));
-      await bootstrap(cluster, schemaFor(options));
-    },
   };
 }
 
@@ -157,10 +154,10 @@ function configuration(
   };
 }
 
-/** Starts the nodes of PostgreSQL, then tries to create the tables on each node in turn until the primary accepts them. */
+/** Starts the nodes, then tries to create the tables on each node in turn until the primary accepts them. */
 async function bootstrap(cluster: Cluster, schema: string): Promise<void> {
   const nodes = cluster.nodes.filter((node) => !isEtcd(node));
-  await startAll(cluster, nodes);
+  await startRoles(cluster);
   const create = nodes.map(({ address }) => `psql -h ${address} -U postgres -c "${schema}"`).join(' || ');
   await cluster.run(nodes[0]!.id, [
     'timeout',
@@ -169,9 +166,4 @@ async function bootstrap(cluster: Cluster, schema: string): Promise<void> {
     '-c',
     `until ${create}; do sleep 0.5; done`,
   ]);
-}
-
-async function startAll(cluster: Cluster, nodes: readonly NodeLocation[]): Promise<void> {
-  await Promise.all(nodes.map(({ id }) => cluster.start(id, { bootstrap: true })));
-  await Promise.all(nodes.map(({ id }) => cluster.ready(id)));
 }
