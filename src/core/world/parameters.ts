@@ -11,6 +11,11 @@ import { own } from './own.ts';
 export type Parameter = TypedParameter & {
   /** Whether a stored spec omits the parameter when it has its default, which therefore must never change. */
   readonly omitsDefault?: true;
+  /**
+   * Marks a boolean that deploys the same servers with roles. The general campaign turns it on wherever the system
+   * accepts it, and the IDs of findings ignore it.
+   */
+  readonly enablesRoles?: true;
 };
 
 type TypedParameter =

@@ -211,13 +211,14 @@ export function systemOf({ system, bugs = [], written, workload }: TestSpec): st
 
 /**
  * Names a system with its non-default parameters, so that a finding in a weak configuration does not hide the same symptom
- * in a strong configuration. Omits the version, so that findings survive an upgrade.
+ * in a strong configuration. Omits the version and the use of roles, so that findings survive a change of either.
  */
 export function subjectOf(test: ResolvedSpec): string {
   if (test.kind !== 'system') return systemOf(test.spec);
   const { system, spec, systemParameters } = test;
   const changed = Object.keys(spec.systemParameters)
     .filter((name) => !['version', 'reference-version', 'settings'].includes(name))
+    .filter((name) => !system.parameters[name]?.enablesRoles)
     .filter((name) => systemParameters[name] !== system.parameters[name]?.default)
     .map((name) => `${name}=${spec.systemParameters[name]}`);
   // Ignore the settings of the system's variants, which only make the search more effective.

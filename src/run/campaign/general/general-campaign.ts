@@ -5,7 +5,7 @@ import type { Campaign, Cell } from '../../../core/spec/campaign/campaign.ts';
 import { cellId } from '../../../core/spec/campaign/cell-id.ts';
 import type { SeedPlan } from '../../../core/spec/campaign/seed-plan.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
-import { resolveSpec } from '../../../core/spec/resolve.ts';
+import { resolveSpec, type SystemTest } from '../../../core/spec/resolve.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { own } from '../../../core/world/own.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
@@ -61,7 +61,7 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
         seed: 1,
       } as const;
       try {
-        const resolved = resolveSpec(input, registry);
+        const resolved = withRoles(resolveSpec(input, registry), input, registry);
         if (!resolved.servers) throw notServers(name);
         const weight = (resolved.workload.weight ?? 1) * (variant === variants[0] ? FIRST_WEIGHT : 1);
         const [subject, given] = [deployed(resolved), Object.keys(systemParameters)];
@@ -80,6 +80,25 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
   if (unserved !== undefined) throw refusals.get(unserved);
   if (cells.size === 0) throw [...refusals.values()][0] ?? notServers(name);
   return { name: nameOf(options), cells: [...cells.values()], stop: { time }, expect: 'valid' };
+}
+
+/** Turns on the parameters that give the system roles, unless they are set, or the variant or the workload rules them out. */
+function withRoles(
+  test: SystemTest,
+  input: Parameters<typeof resolveSpec>[0],
+  registry: Registry,
+): SystemTest {
+  const enabled = Object.entries(test.system.parameters).flatMap(([name, { enablesRoles }]) =>
+    enablesRoles ? [[name, true]] : [],
+  );
+  if (enabled.length === 0) return test;
+  try {
+    const systemParameters = { ...Object.fromEntries(enabled), ...input.systemParameters };
+    return resolveSpec({ ...input, systemParameters }, registry);
+  } catch (error) {
+    if (error instanceof UsageError) return test;
+    throw error;
+  }
 }
 
 /** The variants that agree with the user's parameters; if there is none, the first. The rest of another variant may not suit those parameters. */

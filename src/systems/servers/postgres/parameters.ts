@@ -27,6 +27,7 @@ export const PARAMETERS = {
     type: 'boolean',
     default: false,
     omitsDefault: true,
+    enablesRoles: true,
     about: "whether Patroni's etcd runs on three nodes of its own, which gives the roles etcd and postgres",
   },
   'standby-reads': {
