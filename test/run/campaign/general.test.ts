@@ -6,6 +6,7 @@ import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { parseDuration } from '../../../src/core/world/nanos.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
+import { subjectOf } from '../../../src/run/campaign/findings/causes.ts';
 import { DrawTally } from '../../../src/run/campaign/general/draw-tally.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { noCounts } from '../../../src/run/campaign/native/protocol.ts';
@@ -162,6 +163,22 @@ test('a parameter leaves out the variants that contradict it', () => {
     'repeatable-read as repeatable-read',
   ]);
   expect(levels('mysql', { 'judged-as': 'serializable' })).toEqual(['serializable as serializable']);
+});
+
+test('servers get their roles where they can, and their findings keep their subjects', () => {
+  const testsOf = (system: string, parameters = {}) =>
+    campaignOf(system, parameters, ['set']).cells.map(({ resolved }) => resolved);
+  const groups = (system: string, parameters = {}) =>
+    testsOf(system, parameters).map(
+      (one) => one.kind === 'system' && one.topology.map(({ name }) => name).join(),
+    );
+  const sharded = 'config,shard1,shard2,router';
+  expect(groups('mongodb')).toEqual(['nodes', sharded, sharded]);
+  expect(groups('postgres')).toEqual(['nodes', 'nodes']);
+  expect(groups('postgres', { replication: 'sync' })).toEqual(['etcd,postgres', 'etcd,postgres']);
+  expect(groups('redis-cluster')).toEqual(['shard1,shard2,shard3']);
+  expect(groups('redis-cluster', { roles: 'false' })).toEqual(['nodes']);
+  expect(testsOf('redis-cluster').map(subjectOf)).toEqual(['redis-cluster']);
 });
 
 test('a workload gets the focuses whose effects it can observe', () => {

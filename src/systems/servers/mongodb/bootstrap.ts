@@ -6,15 +6,7 @@ import { hello, onPrimary, onServer, type Run } from './commands.ts';
 import type { Endpoint } from './connection.ts';
 import { CODES, ignoring } from './errors.ts';
 import { readAll, upsert } from './statements.ts';
-import {
-  entryPoints,
-  memberOn,
-  membersOf,
-  type ReplicaSet,
-  replicaSets,
-  SHARDS,
-  seedList,
-} from './topology.ts';
+import { entryPoints, membersOf, type ReplicaSet, replicaSets, SHARDS, seedList } from './topology.ts';
 
 export const START_TIMEOUT: Nanos = 120 * SECOND;
 
@@ -38,8 +30,7 @@ export async function bootstrap(cluster: Cluster, topology: string, workload: st
   for (const { id } of nodes) await cluster.start(id, { bootstrap: true });
   const sets = replicaSets(topology);
   // Initiate each replica set on a different node, so that the first primaries are likely to be spread out.
-  for (const [i, set] of sets.entries())
-    await withRetries(cluster, () => initiate(set, nodes, nodes[i % nodes.length]!));
+  for (const [i, set] of sets.entries()) await withRetries(cluster, () => initiate(set, nodes, i));
   for (const member of sets.flatMap((set) => membersOf(set, nodes)))
     await withRetries(cluster, async () => {
       if (!(await isServing(member)))
@@ -65,7 +56,7 @@ export async function createCollections(cluster: Cluster, topology: string, work
     for (const router of servers) await withRetries(cluster, () => onServer(router, (run) => readAll(run)));
 }
 
-async function initiate(set: ReplicaSet, nodes: readonly NodeLocation[], via: NodeLocation): Promise<void> {
+async function initiate(set: ReplicaSet, nodes: readonly NodeLocation[], via: number): Promise<void> {
   const members = membersOf(set, nodes);
   for (const member of members) await hello(member);
   const configuration: Document = {
@@ -74,9 +65,9 @@ async function initiate(set: ReplicaSet, nodes: readonly NodeLocation[], via: No
     members: members.map(({ address, port }, _id) => ({ _id, host: `${address}:${port}` })),
     settings: ELECTION_SETTINGS,
   };
-  await onServer(memberOn(via, set), (run) => run('admin', { replSetInitiate: configuration })).catch(
-    ignoring(CODES.AlreadyInitialized),
-  );
+  await onServer(members[via % members.length]!, (run) =>
+    run('admin', { replSetInitiate: configuration }),
+  ).catch(ignoring(CODES.AlreadyInitialized));
 }
 
 async function createUnsharded(run: Run): Promise<void> {

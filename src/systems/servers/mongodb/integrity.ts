@@ -3,7 +3,7 @@ import type { IntegrityCheck, NodeLocation } from '../toolkit.ts';
 import type { Document, Timestamp } from './bson.ts';
 import { COLLECTIONS, DATABASE } from './collections.ts';
 import { onServer } from './commands.ts';
-import { dataSets, memberOn, type ReplicaSet } from './topology.ts';
+import { dataSets, memberOn, nodesOf, type ReplicaSet } from './topology.ts';
 
 /** How many times the replicas are hashed while waiting for them to settle, and the pause between rounds in ms. */
 const MAX_ROUNDS = 20;
@@ -23,11 +23,12 @@ export function integrityOf(topology: string): Readonly<Record<string, Integrity
   return {
     validate: {
       about: 'on every member, `validate` finds the collections and their indexes consistent',
-      check: (nodes) => violationsOf(sets.flatMap((set) => nodes.map((node) => validate(set, node)))),
+      check: (nodes) =>
+        violationsOf(sets.flatMap((set) => nodesOf(set, nodes).map((node) => validate(set, node)))),
     },
     'db-hash': {
       about: 'members that have applied the same oplog entries have the same `dbHash`',
-      check: (nodes) => violationsOf(sets.map((set) => compareReplicas(set, nodes))),
+      check: (nodes) => violationsOf(sets.map((set) => compareReplicas(set, nodesOf(set, nodes)))),
     },
   };
 }

@@ -3,7 +3,7 @@ import type { Document } from './bson.ts';
 import { COLLECTIONS, DATABASE } from './collections.ts';
 import { find, onPrimary, onServer, type Run } from './commands.ts';
 import { CODES, ignoring } from './errors.ts';
-import { dataSets, entryPoints, memberOn, membersOf, replicaSets, SHARDS } from './topology.ts';
+import { dataSets, entryPoints, memberOn, membersOf, replicaSets, SHARDS, setsOn } from './topology.ts';
 
 type MaintenanceOperations = Readonly<Record<string, MaintenanceOperation>>;
 
@@ -20,7 +20,7 @@ function replicaSetOperations(topology: string): MaintenanceOperations {
       about: 'makes the primary of a replica set step down',
       needsPeers: true,
       async run(node, { nodes, random, signal }) {
-        const members = membersOf(random.pick(replicaSets(topology)), nodes, node);
+        const members = membersOf(random.pick(setsOn(node, replicaSets(topology))), nodes, node);
         const command = { replSetStepDown: 3, secondaryCatchUpPeriodSecs: 2 };
         await onPrimary(members, (run) => run('admin', command), signal);
       },
@@ -28,7 +28,7 @@ function replicaSetOperations(topology: string): MaintenanceOperations {
     compact: {
       about: 'compacts a collection on one member',
       async run(node, { random, signal }) {
-        const member = memberOn(node, random.pick(dataSets(topology)));
+        const member = memberOn(node, random.pick(setsOn(node, dataSets(topology))));
         const command = { compact: random.pick(COLLECTIONS), force: true };
         await onServer(member, (run) => run(DATABASE, command), signal);
       },
@@ -36,7 +36,7 @@ function replicaSetOperations(topology: string): MaintenanceOperations {
     fsync: {
       about: 'makes one member write a checkpoint',
       async run(node, { random, signal }) {
-        const member = memberOn(node, random.pick(replicaSets(topology)));
+        const member = memberOn(node, random.pick(setsOn(node, replicaSets(topology))));
         await onServer(member, (run) => run('admin', { fsync: 1 }), signal);
       },
     },
@@ -50,7 +50,7 @@ function replicaSetOperations(topology: string): MaintenanceOperations {
   };
 }
 
-const SHARDING_OPERATIONS: MaintenanceOperations = {
+export const SHARDING_OPERATIONS: MaintenanceOperations = {
   'split-chunk': onRouter('splits a chunk at a random hash', (run, namespace, random) => {
     const hash = BigInt.asIntN(64, BigInt(random.uint32()) << 32n);
     return run('admin', { split: namespace, middle: { _id: hash } });

@@ -8,7 +8,7 @@ export const mongodb: System = {
   lecture: 'real servers',
   how: [
     'The primary of a replica set records every write in its oplog, which the secondaries copy. A write with write concern majority survives every election. With --param write-concern=1 the primary acknowledges alone, and its latest writes are rolled back if another member is elected. Registers and sets are checked for linearizability at every read concern and write concern, to show the trade-off.',
-    'With --param topology=sharded every node runs a config server and a member of each of two shards, and the first two nodes run a mongos router. Keys are spread over two collections, which are sharded by hash. A transaction that writes to both shards uses two-phase commit.',
+    'With --param topology=sharded every node runs a config server and a member of each of two shards, and the first two nodes run a mongos router. With --param roles=true each of these servers has its own node. Keys are spread over two collections, which are sharded by hash. A transaction that writes to both shards uses two-phase commit.',
     'Transactions with read concern snapshot and write concern majority have snapshot isolation. With a weaker --param txn-read-concern each shard may use a different snapshot, so the append workload is checked for read committed. Bank transfers are atomic updates, and must keep the total at every read concern.',
     "Clients follow the retry rules of MongoDB's drivers. A write or a commit with an unknown outcome is sent again with the same transaction number, and a transaction that a transient error aborted runs again.",
   ],

@@ -7,6 +7,13 @@ export const PARAMETERS = {
     default: 'replica-set',
     about: 'one replica set, or two shards with config servers and mongos routers',
   },
+  roles: {
+    type: 'boolean',
+    default: false,
+    omitsDefault: true,
+    enablesRoles: true,
+    about: 'whether each server of a sharded cluster has its own node, with the role config, shard or router',
+  },
   'write-concern': {
     type: 'choice',
     of: ['majority', '1'],

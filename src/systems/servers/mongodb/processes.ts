@@ -7,6 +7,7 @@ import {
   type ReplicaSet,
   replicaSets,
   seedList,
+  setsOn,
 } from './topology.ts';
 
 /** A setting of mongod: a command-line option if its name begins with `--`, and otherwise a server parameter. */
@@ -34,7 +35,7 @@ export function processesOf(
 ): ServerProcess[] {
   // Deduplicate, because mongod rejects an option that is given twice. The user's value wins.
   const settings = [...new Map<string, string>([...DEFAULTS, ...userSettings])].flatMap(flagsOf);
-  const members = replicaSets(topology).map((set) => memberProcess(set, node, settings));
+  const members = setsOn(node, replicaSets(topology)).map((set) => memberProcess(set, node, settings));
   return hasRouter(topology, node) ? [...members, routerProcess(node, nodes)] : members;
 }
 

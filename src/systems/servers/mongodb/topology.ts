@@ -1,7 +1,7 @@
 import type { NodeLocation } from '../toolkit.ts';
 import type { Endpoint } from './connection.ts';
 
-/** A replica set. It has one member on every node. */
+/** A replica set. It has one member on each node of its group or, without roles, on every node. */
 export interface ReplicaSet {
   readonly name: string;
   readonly port: number;
@@ -22,7 +22,7 @@ export const SHARDS: readonly ReplicaSet[] = [
 const UNSHARDED: ReplicaSet = { name: 'rs', port: CLIENT_PORT };
 
 /** With two routers, one can have a stale routing table, or recover a commit that the other started. */
-const ROUTER_COUNT = 2;
+export const ROUTER_COUNT = 2;
 
 /** The replica sets that hold the workload's documents. */
 export function dataSets(topology: string): readonly ReplicaSet[] {
@@ -35,8 +35,23 @@ export function replicaSets(topology: string): readonly ReplicaSet[] {
 }
 
 /** Whether a node runs a mongos. */
-export function hasRouter(topology: string, { number }: NodeLocation): boolean {
-  return topology === 'sharded' && number <= ROUTER_COUNT;
+export function hasRouter(topology: string, { number, role }: NodeLocation): boolean {
+  return topology === 'sharded' && (role === undefined ? number <= ROUTER_COUNT : role === 'router');
+}
+
+function hasMember({ role, group }: NodeLocation, set: ReplicaSet): boolean {
+  if (role === 'shard') return set === SHARDS[group! - 1];
+  return role === undefined || (role === 'config' && set === CONFIG_SERVERS);
+}
+
+/** The replica sets among `sets` that have a member on the node. */
+export function setsOn(node: NodeLocation, sets: readonly ReplicaSet[]): ReplicaSet[] {
+  return sets.filter((set) => hasMember(node, set));
+}
+
+/** The nodes that have a member of the replica set. */
+export function nodesOf(set: ReplicaSet, nodes: readonly NodeLocation[]): NodeLocation[] {
+  return nodes.filter((node) => hasMember(node, set));
 }
 
 /** The member of a replica set on a node. */
@@ -46,7 +61,7 @@ export function memberOn({ address }: NodeLocation, { port }: ReplicaSet): Endpo
 
 /** The members of a replica set, beginning with the member on the node `first`. */
 export function membersOf(set: ReplicaSet, nodes: readonly NodeLocation[], first?: NodeLocation): Endpoint[] {
-  return rotated(nodes, first).map((node) => memberOn(node, set));
+  return rotated(nodesOf(set, nodes), first).map((node) => memberOn(node, set));
 }
 
 /** The servers that clients may connect to, beginning at the node `first`. */
@@ -61,8 +76,9 @@ export function entryPoints(
 }
 
 /** A replica set's seed list, in the format of `--configdb` and `addShard`. */
-export function seedList({ name, port }: ReplicaSet, nodes: readonly NodeLocation[]): string {
-  return `${name}/${nodes.map(({ address }) => `${address}:${port}`).join(',')}`;
+export function seedList(set: ReplicaSet, nodes: readonly NodeLocation[]): string {
+  const members = membersOf(set, nodes).map(({ address, port }) => `${address}:${port}`);
+  return `${set.name}/${members.join(',')}`;
 }
 
 function rotated(nodes: readonly NodeLocation[], first: NodeLocation | undefined): NodeLocation[] {

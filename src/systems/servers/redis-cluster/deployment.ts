@@ -1,10 +1,8 @@
 import { RedisClient } from '../shared/redis/client.ts';
 import { IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
 import { MAINTENANCE, MANUAL_FAILOVER } from '../shared/redis/maintenance.ts';
-import type { Settings } from '../shared/redis/parameters.ts';
 import { isPrimary, REDIS_SERVER, respondsToPing, serverTime } from '../shared/redis/server.ts';
 import {
-  type Cluster,
   type DeployOptions,
   MILLISECOND,
   type NodeLocation,
@@ -12,10 +10,17 @@ import {
   type ProcessDeployment,
   SECOND,
 } from '../toolkit.ts';
+import { bootstrap, bootstrapShards } from './bootstrap.ts';
 import { ClusterLocator } from './locator.ts';
+import type { Settings } from './parameters.ts';
 
 /** Three primaries, the minimum for Redis Cluster, with one replica each. */
 const MIN_NODES = 6;
+
+const MAX_SHARD_SIZE = 4;
+
+/** No permanent loss is tolerated: a primary may have the only copy of a write, and a failover needs two other primaries. */
+const ROLES = { shard: { nodes: { min: 2, max: MAX_SHARD_SIZE }, groups: 3, clients: true, leader: true } };
 
 /** A primary that does not respond for this many ms is suspected of having failed. */
 const NODE_TIMEOUT = 2_000;
@@ -24,18 +29,19 @@ const NODE_TIMEOUT = 2_000;
 const SET_PARTS = 12;
 
 export function redisClusterDeployment({ parameters }: DeployOptions): ProcessDeployment {
-  const { wait, padding } = parameters as Settings;
+  const { wait, padding, roles } = parameters as Settings;
   const userFlags = ownSettings(parameters).flatMap(([name, value]) => [`--${name}`, value]);
   return {
     requires: [REDIS_SERVER],
     npm: [IOREDIS],
     nodes: { default: MIN_NODES, min: MIN_NODES, max: 12 },
+    ...(roles && { roles: ROLES }),
     defaults: { settle: 20 * SECOND },
     startsWithin: 30 * SECOND,
     // Redis cancels a shutdown during its first AOF write, or if its last save fails.
     repeatsStopSignal: true,
     processes: (node) => [{ name: 'redis', command: ['redis-server', ...flags(node), ...userFlags] }],
-    bootstrap,
+    bootstrap: roles ? bootstrapShards : bootstrap,
     ready: respondsToPing,
     maintenance: { ...MAINTENANCE, 'fail-over': MANUAL_FAILOVER },
     leads: isPrimary,
@@ -45,7 +51,7 @@ export function redisClusterDeployment({ parameters }: DeployOptions): ProcessDe
   };
 }
 
-function flags({ address, data }: NodeLocation): string[] {
+function flags({ address, data, role }: NodeLocation): string[] {
   const options = {
     bind: address,
     'protected-mode': 'no',
@@ -57,24 +63,8 @@ function flags({ address, data }: NodeLocation): string[] {
     'cluster-enabled': 'yes',
     'cluster-config-file': 'nodes.conf',
     'cluster-node-timeout': NODE_TIMEOUT,
+    // Otherwise a spare replica may move to another shard, and leave its group.
+    ...(role !== undefined && { 'cluster-migration-barrier': MAX_SHARD_SIZE }),
   };
   return Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
-}
-
-/** Starts the servers and creates the cluster, which assigns slots and one replica to each primary. */
-async function bootstrap(cluster: Cluster): Promise<void> {
-  const { nodes } = cluster;
-  await Promise.all(nodes.map(({ id }) => cluster.start(id)));
-  await Promise.all(nodes.map(({ id }) => cluster.ready(id)));
-  const [first] = nodes;
-  const addresses = nodes.map(({ address }) => `${address}:${REDIS_PORT}`);
-  await cluster.run(first!.id, [
-    'redis-cli',
-    '--cluster',
-    'create',
-    ...addresses,
-    '--cluster-replicas',
-    '1',
-    '--cluster-yes',
-  ]);
 }

@@ -1,7 +1,8 @@
-import { PARAMETERS, TUNABLES } from '../shared/redis/parameters.ts';
+import { TUNABLES } from '../shared/redis/parameters.ts';
 import { ASYNCHRONOUS_REPLICATION, DAMAGED_LOGS } from '../shared/redis/weaknesses.ts';
 import type { System } from '../toolkit.ts';
 import { redisClusterDeployment } from './deployment.ts';
+import { PARAMETERS } from './parameters.ts';
 
 export const redisCluster: System = {
   name: 'redis-cluster',

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { NodeLocation } from '../../../../src/core/world/process-deployment.ts';
 import { processesOf } from '../../../../src/systems/servers/mongodb/processes.ts';
-import { entryPoints } from '../../../../src/systems/servers/mongodb/topology.ts';
+import { entryPoints, SHARDS, seedList } from '../../../../src/systems/servers/mongodb/topology.ts';
 
 const NODES: NodeLocation[] = [1, 2, 3].map((number) => ({
   id: `n${number}`,
@@ -16,6 +16,34 @@ test('a sharded cluster has every replica set on every node, and two routers', (
   const names = NODES.map((node) => processesOf('sharded', [], node, NODES).map(({ name }) => name));
   const members = ['config-servers', 'shard-a', 'shard-b'];
   expect(names).toEqual([[...members, 'mongos'], [...members, 'mongos'], members]);
+});
+
+test('with roles, each node runs one server, and each replica set is one group', () => {
+  const places = [
+    ['config', 1],
+    ['shard', 1],
+    ['shard', 2],
+    ['shard', 2],
+    ['router', 1],
+  ] as const;
+  const nodes = places.map(([role, group], i) => ({
+    ...NODES[0]!,
+    role,
+    group,
+    number: i + 1,
+    address: `127.0.0.${i + 1}`,
+  }));
+  const processes = nodes.flatMap((node) => processesOf('sharded', [], node, nodes));
+  expect(processes.map(({ name }) => name)).toEqual([
+    'config-servers',
+    'shard-a',
+    'shard-b',
+    'shard-b',
+    'mongos',
+  ]);
+  expect(processes.at(-1)!.command).toContain('config-servers/127.0.0.1:27019');
+  expect(seedList(SHARDS[1]!, nodes)).toBe('shard-b/127.0.0.3:27028,127.0.0.4:27028');
+  expect(entryPoints('sharded', nodes)).toEqual([{ address: '127.0.0.5', port: 27017 }]);
 });
 
 test('clients try their own node first, and in a sharded cluster only routers', () => {
