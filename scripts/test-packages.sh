@@ -35,8 +35,13 @@ containers=(
 )
 # arm64-machine.sh and debian-machine.sh
 emulators=(mmdebstrap qemu-system-aarch64:qemu-system-arm qemu-system-x86_64:qemu-system-x86 cpio depmod:kmod)
-# A dqlite cluster, and SQLite from PHP.
-nightly=(dqlite-demo:go-dqlite /usr/share/doc/php-sqlite3:php-cli,php-sqlite3)
+nightly=(
+  # A dqlite cluster, and SQLite from PHP.
+  dqlite-demo:go-dqlite /usr/share/doc/php-sqlite3:php-cli,php-sqlite3
+  # examples/roles
+  ceph-mon ceph-osd /usr/share/doc/python3-rados:python3-rados
+  /usr/sbin/mfsmaster:moosefs-master /usr/sbin/mfschunkserver:moosefs-chunkserver /usr/share/doc/libmfsio1:libmfsio1
+)
 
 [[ $* =~ ^(install|check)(\ (common|ssh|containers|emulators|nightly))+$ ]] || { sed -n 2,5p "$0" >&2 && exit 64; }
 action=$1 missing=()
