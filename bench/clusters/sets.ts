@@ -3,6 +3,7 @@ import { GOSSIP_MUTANTS } from './gossip-mutants.ts';
 import { HELD_OUT_MUTANTS } from './held-out/mutants.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
 import { RECOVERY_MUTANTS } from './recovery-mutants.ts';
+import { ROLE_MUTANTS } from './role-mutants.ts';
 import {
   CAUSAL_GOSSIP,
   CRASHING_RAFT,
@@ -11,6 +12,7 @@ import {
   HASHICORP_RAFT,
   type Mutant,
   PYSYNCOBJ,
+  SHARDED,
   type Subject,
 } from './subjects.ts';
 
@@ -22,6 +24,7 @@ export type SetName =
   | 'held-out'
   | 'combined'
   | 'recovery'
+  | 'roles'
   | 'unmutated';
 
 /** The sets that the campaign was tuned on. By default they run from several seeds. */
@@ -51,11 +54,12 @@ export const ROWS: readonly Row[] = [
   ...rowsOf('held-out', 120, HELD_OUT_MUTANTS),
   ...rowsOf('combined', 120, COMBINED_MUTANTS),
   ...rowsOf('recovery', 120, RECOVERY_MUTANTS),
-  ...[HASHICORP_RAFT, PYSYNCOBJ, GOSSIP, CAUSAL_GOSSIP].map(
+  ...rowsOf('roles', 120, ROLE_MUTANTS),
+  ...[HASHICORP_RAFT, PYSYNCOBJ, GOSSIP, CAUSAL_GOSSIP, SHARDED].map(
     (subject): Row => ({
       set: 'unmutated',
       name: `unmutated-${subject.name}`,
-      budget: subject.library ? 120 : 60,
+      budget: subject.library || subject === SHARDED ? 120 : 60,
       subject,
     }),
   ),

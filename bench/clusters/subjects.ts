@@ -49,6 +49,8 @@ export const CRASHING_RAFT: Subject = {
 /** The server of `momus init server`. */
 export const EXAMPLE: Subject = { name: 'example', sources: ['../../examples/server'], module: 'kv.mjs' };
 
+export const SHARDED: Subject = { name: 'sharded', sources: ['../../examples/roles'], module: 'sharded.mjs' };
+
 export const PYSYNCOBJ: Subject = {
   name: 'pysyncobj',
   sources: ['servers/pysyncobj'],

@@ -45,6 +45,7 @@ const FIGURES: readonly Figure[] = [
   },
   { title: 'formerly held-out mutants', aim: 'at least 9 of 12', includes: inSet('held-out'), format: score },
   { title: 'combined mutants', aim: 'at least 7 of 10', includes: inSet('combined'), format: score },
+  { title: 'mutants of the sharded store', aim: 'at least 5 of 6', includes: inSet('roles'), format: score },
   {
     title: 'findings on unmutated systems',
     aim: "none that is Momus's fault",
