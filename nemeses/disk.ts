@@ -4,13 +4,14 @@ import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN, combineModels } from '../src/core/world/system-model.ts';
+import { minority } from '../src/core/world/topology.ts';
 import { DISK_FAULTS, type DiskFaultDefinition, type Strength } from './disk-faults.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { type Episodes, episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
 import type { Move, Script } from './shared/script.ts';
-import { drawTargets, feasibleChoices, minority, nodesForTarget, TARGETS } from './shared/targets.ts';
+import { drawTargets, feasibleChoices, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 const parameters = {
   kinds: {

@@ -2,12 +2,12 @@ import { UsageError } from '../src/core/errors/usage-error.ts';
 import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
-import { toleratesLoss } from '../src/core/world/topology.ts';
+import { minority, toleratesLoss } from '../src/core/world/topology.ts';
 import { episodic } from './shared/episodes.ts';
 import { drawProcess, ONE_PROCESS } from './shared/one-process.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
-import { drawTargets, feasibleChoices, minority, nodesForTarget, TARGETS } from './shared/targets.ts';
+import { drawTargets, feasibleChoices, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 const parameters = {
   targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'which nodes to kill' },

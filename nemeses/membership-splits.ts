@@ -1,11 +1,11 @@
 import { MEMBER_JOINED, MEMBER_LEFT } from '../histories/member-events.ts';
 import type { Op } from '../histories/op.ts';
 import type { NodeId } from '../src/core/faults/fault.ts';
+import { minority } from '../src/core/world/topology.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { ClusterView } from './shared/cluster-view.ts';
 import { isolateGroup } from './shared/grudges.ts';
 import type { Script } from './shared/script.ts';
-import { minority } from './shared/targets.ts';
 
 /** How long to wait for a membership change, and for an election during a partition, in failover times. */
 const CHANGE_TIMEOUT = 4;

@@ -4,9 +4,9 @@ import { cutLinks } from '../../src/core/faults/grudge.ts';
 import type { CutMode } from '../../src/core/faults/link.ts';
 import { MINUTE } from '../../src/core/world/nanos.ts';
 import type { SystemModel } from '../../src/core/world/system-model.ts';
+import { minority } from '../../src/core/world/topology.ts';
 import { type ClusterView, MAX_REQUESTS, type Repair, repairBy, type Steps } from '../shared/cluster-view.ts';
 import { isolate, isolateGroup, oneWay, split } from '../shared/grudges.ts';
-import { minority } from '../shared/targets.ts';
 
 /** One way to depose a leader. */
 export interface Strike {

@@ -1,6 +1,7 @@
 import { UsageError } from '../../src/core/errors/usage-error.ts';
 import type { NodeId } from '../../src/core/faults/fault.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
+import { minority } from '../../src/core/world/topology.ts';
 
 /** The ways to choose target nodes. `leader` is a node that considers itself leader, or any node if there is none. */
 export const TARGETS = ['one', 'leader', 'minority', 'majority', 'all'] as const;
@@ -8,11 +9,6 @@ export const TARGETS = ['one', 'leader', 'minority', 'majority', 'all'] as const
 /** The size of the smallest majority of `n` nodes. */
 export function majority(n: number): number {
   return Math.floor(n / 2) + 1;
-}
-
-/** The size of the largest minority of `n` nodes, which is the number of failures that a quorum system tolerates. */
-export function minority(n: number): number {
-  return Math.floor((n - 1) / 2);
 }
 
 /** The number of nodes that a target selects in a cluster of `n`. */

@@ -1,10 +1,11 @@
 // @module-tag randomized
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
-import { minority } from '../../nemeses/shared/targets.ts';
 import { UsageError } from '../../src/core/errors/usage-error.ts';
 import { formatModel } from '../../src/core/world/system-model.ts';
+import { minority } from '../../src/core/world/topology.ts';
 import { fuzz } from '../effort.ts';
 import { generatorOf, type Setting, schedule, valuesOf } from './schedule.ts';
 

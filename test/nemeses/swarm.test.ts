@@ -1,10 +1,10 @@
 // @module-tag slow
 // @module-tag randomized
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DISK_FAULTS } from '../../nemeses/disk-faults.ts';
 import { nemeses } from '../../nemeses/registry.ts';
-import { minority } from '../../nemeses/shared/targets.ts';
 import { drawSwarm, SWARM_NEMESES } from '../../nemeses/swarm-draw.ts';
 import { UsageError } from '../../src/core/errors/usage-error.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
@@ -18,6 +18,7 @@ import {
   type SystemModel,
   TIMING_MODELS,
 } from '../../src/core/world/system-model.ts';
+import { minority } from '../../src/core/world/topology.ts';
 import { fuzz } from '../effort.ts';
 import { healthySpells } from './ailments.ts';
 import { schedule, WILDEST } from './schedule.ts';

@@ -37,24 +37,14 @@ export function totalSizeOf(roles: Roles): { default: number; min: number; max: 
   return { default: total('min'), min: total('min'), max: total('max') };
 }
 
-/** Whether `roles` is a private field of a module that declares equal `nodes`, as release 0.7.0 permitted. */
-export function hasPrivateRoles({
-  nodes,
-  roles,
-}: {
-  readonly nodes?: unknown;
-  readonly roles?: unknown;
-}): boolean {
-  return (
-    nodes !== undefined &&
-    roles !== undefined &&
-    !Object.values(roles ?? {}).some((role) => role?.clients === true)
-  );
+/** Whether `roles` is meant for Momus. Release 0.7.0 permitted a module's own field of that name. */
+export function declaresRoles({ roles }: { readonly roles?: unknown }): boolean {
+  return Object.values(roles ?? {}).some((role) => role?.clients === true);
 }
 
 /** Describes the first mistake in the `roles` of a deployment. */
 export function problemWithRoles(deployment: Readonly<Record<string, unknown>>): string | undefined {
-  if (deployment.roles === undefined || hasPrivateRoles(deployment)) return undefined;
+  if (deployment.roles === undefined) return undefined;
   if (!isRecord(deployment.roles))
     return 'roles must be an object, as in { storage: { nodes: 3, clients: true } }';
   const roles = deployment.roles as Roles;

@@ -29,7 +29,7 @@ export function singleGroup(nodes: readonly NodeId[]): Topology {
       name: 'nodes',
       role: undefined,
       nodes,
-      tolerates: minorityOf(nodes.length),
+      tolerates: minority(nodes.length),
       hasClients: true,
       mayHaveLeader: true,
       mayChangeMembers: true,
@@ -55,7 +55,7 @@ export function topologyOf(roles: Roles, count: number): Topology {
       name,
       role,
       nodes: Array.from({ length: size }, (_, i) => `${name}${name === role ? '' : '-'}${i + 1}`),
-      tolerates: tolerates === 'minority' ? minorityOf(size) : tolerates,
+      tolerates: tolerates === 'minority' ? minority(size) : tolerates,
       hasClients: clients === true,
       mayHaveLeader: leader === true,
       mayChangeMembers: members === true,
@@ -105,6 +105,7 @@ export function toleratesLoss(topology: Topology, lost: ReadonlySet<NodeId | und
   );
 }
 
-function minorityOf(size: number): number {
+/** The size of the largest minority, which is the number of failures that a quorum system tolerates. */
+export function minority(size: number): number {
   return Math.floor((size - 1) / 2);
 }

@@ -1,7 +1,7 @@
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { problemWithAssertions } from '../../core/world/log-assertion.ts';
-import { hasPrivateRoles, problemWithRoles } from '../../core/world/roles.ts';
+import { declaresRoles, problemWithRoles } from '../../core/world/roles.ts';
 import { problemWithStopRules } from '../../core/world/stop-rules.ts';
 import type { Deployment } from '../../core/world/system.ts';
 import { warnOnce } from './server-fields.ts';
@@ -18,13 +18,16 @@ export function checkedDeploy(deploy: () => unknown, where: string): Deployment 
       cause: error,
     });
   }
+  const fields = (deployment ?? {}) as Readonly<Record<string, unknown>>;
+  if (fields.nodes !== undefined && fields.roles !== undefined && !declaresRoles(fields)) {
+    warnOnce(
+      `${where}: ignored: "roles" beside "nodes"; remove "nodes" or, if it is your own field, name it "_roles"`,
+    );
+    deployment = withoutRoles(deployment as Deployment);
+  }
   const problem = problemWith(deployment);
   if (problem !== undefined) throw new UsageError(`${where}: ${problem}`);
-  if (!hasPrivateRoles(deployment as object)) return deployment as Deployment;
-  warnOnce(
-    `${where}: ignored: "roles" beside "nodes"; remove "nodes" or, if it is your own field, name it "_roles"`,
-  );
-  return withoutRoles(deployment as Deployment);
+  return deployment as Deployment;
 }
 
 /** Hides the field from Momus. The deployment's own methods still see it. */
@@ -59,9 +62,7 @@ function problemWith(deployment: unknown): string | undefined {
     return (
       problemWithAssertions(fields.assertions) ?? problemWithStopRules(fields) ?? problemWithRoles(fields)
     );
-  // Any other value is the module's own field.
-  const declaresRoles = Object.values(fields.roles ?? {}).some((role) => role?.nodes !== undefined);
-  return declaresRoles
+  return declaresRoles(fields)
     ? 'roles are supported only for servers, not for actors or programs that use stdin and stdout'
     : undefined;
 }

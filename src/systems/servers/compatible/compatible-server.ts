@@ -1,3 +1,4 @@
+import { declaresRoles } from '../../../core/world/roles.ts';
 import type { Login } from '../shared/sql/login.ts';
 import {
   type Cluster,
@@ -62,7 +63,7 @@ export function compatibleServer({ protocol: name, login, deploy, ...overrides }
     parameters: { ...protocol.parameters, version: SERVER_PARAMETERS.version, ...overrides.parameters },
     deploy(options) {
       const { api: ownApi, ...userDeployment } = deploy(options);
-      if (Object.values(userDeployment.roles ?? {}).some((role) => role?.clients))
+      if (declaresRoles(userDeployment))
         throw new UsageError('compatibleServer does not support roles; write a module with its own client');
       const primary = (node: NodeLocation, nodes: readonly NodeLocation[]) =>
         leaderOf(userDeployment, node, nodes);
