@@ -4,15 +4,10 @@ import type { Checker, Verdict } from '../checker.ts';
 import { type Deadline, earlyReadBlindSpots, ZERO_DEADLINE } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatValue, keySuffix, list, nameOp } from '../history/describe.ts';
-import {
-  doubtingLostNodes,
-  finalReadsOf,
-  healingOf,
-  markedFinalReads,
-  nodeOfOperation,
-} from '../history/final-reads.ts';
+import { finalReadsOf, healingOf, markedFinalReads, nodeOfOperation } from '../history/final-reads.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { Replicas } from '../history/replicas.ts';
 import { isSumOfSome } from '../structures/sums.ts';
 import { CHANGES, type CounterOptions, deltaOf, sumOf } from './counter.ts';
 import { checkPossibleSums, withUndecidedSums } from './possible-sums.ts';
@@ -43,13 +38,16 @@ function checkCounter(history: History, deadline: Deadline, initial: number): Ve
   const findings = new Findings(history);
   const counts = { adds: 0, unknown: 0, finalReads: 0 };
   const healing = healingOf(history);
-  const doubted = doubtingLostNodes(history);
+  const replicas = new Replicas(history);
+  const byKey = new Map(operationsByKey(history, FUNCTIONS));
   const vacuous: string[] = [];
   let tooSoon = 0;
   let undecided = 0;
   let hasMarks = false;
-  for (const [key, ops] of operationsByKey(history, FUNCTIONS)) {
-    const adds = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail').map(doubted);
+  for (const [key, ops] of byKey) {
+    const adds = ops
+      .filter((op) => op.f !== 'read' && op.outcome !== 'fail')
+      .map((op) => replicas.doubted(op));
     counts.adds += adds.length;
     counts.unknown += adds.filter((add) => add.outcome === 'info').length;
     const marked = markedFinalReads(history, ops);
@@ -81,6 +79,7 @@ function checkCounter(history: History, deadline: Deadline, initial: number): Ve
         : 'no read succeeded after the last add and the last fault, so convergence was not checked',
     );
   if (counts.adds === 0) vacuous.push('no add succeeded');
+  vacuous.push(...replicas.blindSpots([...byKey.values()].flat()));
   const verdict = findings.verdict('pn-counter', {
     compared: { count: counts.finalReads, unit: 'final read' },
     counts,

@@ -1,6 +1,5 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS } from '../../histories/op.ts';
-import { permanentlyKilled } from './faulty-nodes.ts';
 import type { Operation } from './operations.ts';
 
 /** The point at which all faults were healed. */
@@ -76,11 +75,4 @@ export function markedFinalReads(history: History, ops: readonly Operation[]): O
 /** Returns the node that an operation ran on. If the history names no node, each process counts as a node. */
 export function nodeOfOperation(op: Operation): string {
   return op.node ?? `process ${op.process}`;
-}
-
-/** Returns a function that makes an acknowledged update indeterminate if its node crashed permanently, and so may never have passed it on. */
-export function doubtingLostNodes(history: History): (op: Operation) => Operation {
-  const gone = permanentlyKilled(history);
-  return (op) =>
-    op.f !== 'read' && op.outcome === 'ok' && gone.has(nodeOfOperation(op)) ? { ...op, outcome: 'info' } : op;
 }

@@ -1,3 +1,4 @@
+import { GROUPS } from '../../histories/group-events.ts';
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import { destroys, explains, type FaultKind } from '../../src/core/faults/kinds.ts';
@@ -36,7 +37,8 @@ export type KeptState = (node: string, from: number, to: number) => boolean;
 export function keptStateOf(history: History): KeptState {
   const disruptions: { readonly at: number; readonly node: unknown; readonly lasts: boolean }[] = [];
   for (let at = 0; at < history.length; at++) {
-    if (history.process[at] !== NEMESIS || isHarmless(history.fName(at))) continue;
+    if (history.process[at] !== NEMESIS || history.fName(at) === GROUPS || isHarmless(history.fName(at)))
+      continue;
     const named = (history.value(at) as { readonly node?: unknown } | null)?.node;
     disruptions.push({ at, node: named ?? history.node(at), lasts: !isMomentary(history.fName(at)) });
   }

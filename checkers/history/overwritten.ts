@@ -1,5 +1,6 @@
 import { identity } from './identity.ts';
 import { groupBy, type Operation } from './operations.ts';
+import type { Replicas } from './replicas.ts';
 
 /** A causal step: a process observed the write `from` through `via`, and then made the write `to` on the same node. */
 export interface CausalStep {
@@ -25,12 +26,16 @@ export function observed(op: Operation): unknown {
  * Finds the shortest chain of causal steps from the write `start` to an acknowledged write, if any. `ops` are
  * the operations on one register. A read counts only if its value was written once.
  *
- * Each step stays within one process and one node, so even a lazily replicated store has seen the first write
+ * Each step stays within one process and one replica, so even a lazily replicated store has seen the first write
  * when it accepts the second. If `start` still wins over the end of the chain, an acknowledged update was
  * lost.
  */
-export function overwrittenBy(start: Operation, ops: readonly Operation[]): CausalStep[] | undefined {
-  const sessions = sessionsOf(ops);
+export function overwrittenBy(
+  start: Operation,
+  ops: readonly Operation[],
+  replicas: Replicas,
+): CausalStep[] | undefined {
+  const sessions = sessionsOf(ops.filter(({ node }) => !replicas.isBalancer(node)));
   const reads = readsByValue(ops);
   const writes = groupBy(
     ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail'),

@@ -1,3 +1,4 @@
+import { groupsOf } from '../../histories/group-events.ts';
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../../histories/op.ts';
 import { explains } from '../../src/core/faults/kinds.ts';
@@ -72,7 +73,8 @@ export class LeaseFaults {
       if (kind !== 'clock/step') return [{ begin, end: end + error }];
       return [begin, end].map((time) => ({ begin: time, end: time + error }));
     }
-    if (!kills) return [{ begin, end: until }];
+    // With several groups, a grant may not involve the group that has lost a node.
+    if (!kills || groupsOf(this.history).length > 1) return [{ begin, end: until }];
     // A successful grant shows that the remaining nodes have elected a leader. The node's restart may cause another
     // election.
     const injected = this.history.pair[from]! < 0 ? this.history.length : this.history.pair[from]!;

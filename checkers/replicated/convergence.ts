@@ -8,7 +8,6 @@ import { accessesOf, describeAccess, elementsOf } from '../history/accesses.ts';
 import { formatValue, keySuffix, list } from '../history/describe.ts';
 import { permanentlyKilled } from '../history/faulty-nodes.ts';
 import {
-  doubtingLostNodes,
   type FinalReads,
   finalReadsOf,
   type Healing,
@@ -19,6 +18,7 @@ import {
 import { identity } from '../history/identity.ts';
 import { byKey, groupBy, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { Replicas } from '../history/replicas.ts';
 import { isCounterHistory } from '../suited/vocabulary.ts';
 import { type InitialValues, initialValue } from '../transactions/input/initial-values.ts';
 import { checkUpdates, reportWithUpdates, type Subject } from './lost-updates.ts';
@@ -55,9 +55,11 @@ const FUNCTIONS = new Set(['read', 'write', 'cas', 'delete', 'add', 'txn']);
 
 function checkConvergence(history: History, deadline: Deadline, initial: InitialValues): Verdict {
   const findings = new Findings(history);
-  const operations = operationsOf(history)
-    .flatMap((op) => (FUNCTIONS.has(op.f) ? accessesOf(history, op) : []))
-    .map(doubtingLostNodes(history));
+  const replicas = new Replicas(history);
+  const accesses = operationsOf(history).flatMap((op) =>
+    FUNCTIONS.has(op.f) ? accessesOf(history, op) : [],
+  );
+  const operations = accesses.map((op) => replicas.doubted(op));
   const marked = markedFinalReads(history, operations);
   const healing = { ...healingOf(history), ...(marked && { faulty: false }) };
   const nodes = new Set(operations.flatMap((op) => (marked ? (op.node ?? []) : nodeOfOperation(op))));
@@ -86,6 +88,7 @@ function checkConvergence(history: History, deadline: Deadline, initial: Initial
       ops,
       finals,
       isComplete,
+      replicas,
       initial: initialValue(initial, key),
     };
     counts.keys++;
@@ -108,6 +111,7 @@ function checkConvergence(history: History, deadline: Deadline, initial: Initial
     early > 0
       ? earlyReadBlindSpots(early, deadline, 'final read')
       : whyVacuous(healing, counts, answered.size, silent);
+  vacuous.push(...replicas.blindSpots(accesses));
   const partlyRead = readersPerKey.filter((readers) => readers < answered.size).length;
   if (partlyRead > 0 && operations.every(({ node }) => node !== undefined))
     vacuous.push(`${partlyRead} of ${counts.keys} keys had a final read on only some nodes`);

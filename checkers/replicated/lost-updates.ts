@@ -9,6 +9,7 @@ import { identity } from '../history/identity.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { type CausalStep, observed, overwrittenBy, written } from '../history/overwritten.ts';
 import { phrase, type Words } from '../history/phrase.ts';
+import type { Replicas } from '../history/replicas.ts';
 import { isMismatchedCas, latestOtherValue, reportFalseMismatch } from '../registers/mismatches.ts';
 
 /** One eventually consistent object, with its operations and final reads. */
@@ -21,6 +22,7 @@ export interface Subject {
   readonly initial: unknown;
   readonly ops: readonly Operation[];
   readonly finals: FinalReads;
+  readonly replicas: Replicas;
   /** Whether every surviving node has a final read, so that a value that all of them lack is lost. */
   readonly isComplete: boolean;
 }
@@ -140,7 +142,7 @@ function reportElements({ history, findings, key, type, ops, finals, isComplete 
 }
 
 function reportRegister(subject: Subject): void {
-  const { history, ops, finals, isComplete, initial } = subject;
+  const { history, ops, finals, isComplete, initial, replicas } = subject;
   const writes = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail');
   const byValue = groupBy(writes, (op) => identity(written(op)));
   const acknowledged = writes.findLast((op) => op.outcome === 'ok');
@@ -155,9 +157,12 @@ function reportRegister(subject: Subject): void {
       reportWithUpdates(subject, isLost ? 'lost' : 'missing', [acknowledged, read], explain);
     }
     // Several deletions write the same value. An update is lost only if each of them was overwritten.
-    if (winners.length > MAX_WINNERS || winners.some((winner) => overwrittenBy(winner, ops) === undefined))
+    if (
+      winners.length > MAX_WINNERS ||
+      winners.some((winner) => overwrittenBy(winner, ops, replicas) === undefined)
+    )
       continue;
-    if (winners.length > 0) reportLostUpdate(subject, read, overwrittenBy(winners.at(-1)!, ops)!);
+    if (winners.length > 0) reportLostUpdate(subject, read, overwrittenBy(winners.at(-1)!, ops, replicas)!);
   }
 }
 

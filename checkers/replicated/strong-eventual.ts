@@ -9,6 +9,7 @@ import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { Replicas } from '../history/replicas.ts';
 import { type Delivered, deliveredOf } from './delivered.ts';
 
 /**
@@ -48,7 +49,8 @@ function checkStrongEventual(history: History, deadline: Deadline): Verdict {
   const counts = { reads: 0, updates: 0, comparable: 0 };
   const unreadNodes = new Set<string>();
   let tooSoon = 0;
-  for (const ops of byKey(operationsOf(history)).values()) {
+  const [operations, replicas] = [operationsOf(history), new Replicas(history)];
+  for (const ops of byKey(operations).values()) {
     const reads = ops.filter((op) => op.f === 'read' && op.outcome === 'ok');
     const observations = new Map(reads.map((read) => [read, observationOf(history, read)]));
     counts.reads += reads.length;
@@ -58,10 +60,14 @@ function checkStrongEventual(history: History, deadline: Deadline): Verdict {
     if (byNode.size === 0) tooSoon += early;
     for (const node of ops.map(nodeOfOperation)) if (!byNode.has(node)) unreadNodes.add(node);
     const finals = healing.faulty ? [] : [...byNode.values()].map((read) => observations.get(read)!);
-    reportUndelivered(history, findings, ops, finals);
+    reportUndelivered(history, findings, ops, finals, replicas);
   }
   const details = { silentNodes: [...unreadNodes].sort() };
-  const vacuous = [...whyVacuous(counts), ...earlyReadBlindSpots(tooSoon, deadline, 'final read')];
+  const vacuous = [
+    ...whyVacuous(counts),
+    ...earlyReadBlindSpots(tooSoon, deadline, 'final read'),
+    ...replicas.blindSpots(operations),
+  ];
   return findings.verdict('strong-eventual', {
     compared: { count: counts.reads, unit: 'read' },
     counts,
@@ -143,12 +149,13 @@ function reportUndelivered(
   findings: Findings,
   ops: readonly Operation[],
   finals: readonly Observation[],
+  replicas: Replicas,
 ): void {
   const sources = new Map<unknown, { readonly update: unknown; readonly op: Operation }>();
   // An update made on a permanently crashed replica may be lost with it. Only survivors must deliver.
   const gone = permanentlyKilled(history);
   for (const op of ops) {
-    const kept = op.f !== 'read' && op.outcome === 'ok' && !gone.has(nodeOfOperation(op));
+    const kept = op.f !== 'read' && replicas.doubted(op).outcome === 'ok';
     const update = kept ? nameOf(op) : null;
     if (update !== null) sources.set(identity(update), { update, op });
   }
@@ -159,8 +166,8 @@ function reportUndelivered(
     }
   }
   const read = new Set(finals.map((observation) => nodeOfOperation(observation.read)));
-  const replicas = [...history.columns.nodeNames, ...ops.map(nodeOfOperation)];
-  const isComplete = replicas.every((node) => read.has(node) || gone.has(node));
+  const named = [...history.columns.nodeNames, ...ops.map(nodeOfOperation)];
+  const isComplete = named.every((node) => read.has(node) || gone.has(node) || !replicas.hasClients(node));
   for (const [id, { update, op }] of sources) {
     const without = finals.filter(({ updates }) => !updates.has(id));
     if (without.length === 0) continue;

@@ -4,6 +4,7 @@ import type { PollRequest } from '../../histories/watch-operations.ts';
 import { explains } from '../../src/core/faults/kinds.ts';
 import { type Disturbance, disturbancesOf } from '../history/disturbances.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
+import { Replicas } from '../history/replicas.ts';
 import type { Change } from './change-log.ts';
 import { REVISED, revisionOf } from './writes.ts';
 
@@ -23,8 +24,12 @@ export class Stalls {
 
   constructor(history: History, operations: readonly Operation[]) {
     this.faults = disturbancesOf(history).filter(({ kind }) => !explains(kind, 'late-timers'));
+    // A router's response says nothing about the replica that feeds its streams.
+    const replicas = new Replicas(history);
     this.byNode = groupBy(
-      operations.filter(({ f, outcome }) => outcome === 'ok' && REVISED.includes(f)),
+      operations.filter(
+        ({ f, outcome, node }) => outcome === 'ok' && REVISED.includes(f) && replicas.includes(node),
+      ),
       ({ node }) => node,
     );
   }

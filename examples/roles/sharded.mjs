@@ -24,7 +24,7 @@ export const system = {
   deploy: () => ({
     roles: {
       coordinator: { nodes: 1 },
-      shard: { nodes: { min: 3, max: 5 }, groups: 2, tolerates: 'minority', leader: true },
+      shard: { nodes: { min: 3, max: 5 }, groups: 2, tolerates: 'minority', leader: true, stores: true },
       router: { nodes: 2, tolerates: 1, clients: true },
     },
     requires: [{ binary: PYTHON, package: 'python3' }],

@@ -1,5 +1,6 @@
 import type { Anomaly } from '../../checkers/checker.ts';
 import { type FaultSpan, hadEffect } from '../../checkers/history/fault-spans.ts';
+import { groupsOf } from '../../histories/group-events.ts';
 import type { History } from '../../histories/history.ts';
 import { destroys, killsProcess, losesUnsyncedWrites } from '../core/faults/kinds.ts';
 import type { Nanos } from '../core/world/nanos.ts';
@@ -66,6 +67,9 @@ function aroundOperations(anomaly: Anomaly, history: History, spans: readonly Fa
   const [begin, end] = [Math.min(...rows.map(({ start }) => start)), endOf(rows)];
   const revealedAt = endOf(rowsOf(anomaly.ops));
   const nodes = new Set(rows.map(({ node }) => node));
+  // Any operation may have reached the nodes without clients.
+  for (const group of groupsOf(history))
+    if (!group.hasClients) for (const node of group.nodes) nodes.add(node);
   const isInvolved = ({ node }: FaultSpan) => node === undefined || nodes.has(node);
 
   const active = activeIn(spans, begin, end).reverse();

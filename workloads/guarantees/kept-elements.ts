@@ -1,5 +1,5 @@
 import type { Checker } from '../../checkers/checker.ts';
-import { permanentlyKilled } from '../../checkers/history/faulty-nodes.ts';
+import { Replicas } from '../../checkers/history/replicas.ts';
 import { convergence } from '../../checkers/replicated/convergence.ts';
 import { setFull } from '../../checkers/sets/set-full.ts';
 import { claimsLinearizability } from '../../src/core/world/claims-linearizability.ts';
@@ -11,7 +11,7 @@ export function keptElements(used: readonly Guarantee[]): Checker[] {
   return [used.includes('eventual') ? onceConverged(setFull()) : setFull()];
 }
 
-/** Under eventual consistency, an element may be missing until the replicas converge, and may be lost together with its node. */
+/** Under eventual consistency, an element may be missing until the replicas converge, and may be lost together with its replica. */
 function onceConverged(checker: Checker): Checker {
   const name = 'kept-elements';
   return {
@@ -19,7 +19,7 @@ function onceConverged(checker: Checker): Checker {
     name,
     check(history, options) {
       const { valid, counts } = convergence().check(history, options);
-      return valid === true && counts.finalReads! > 0 && permanentlyKilled(history).size === 0
+      return valid === true && counts.finalReads! > 0 && !new Replicas(history).hasLosses
         ? { ...checker.check(history, options), checker: name, vacuous: [] }
         : { checker: name, valid: true, anomalies: [], counts: {}, vacuous: [] };
     },

@@ -150,10 +150,19 @@ export function resolveSpec(
     ? topologyOf(roles, settings.nodes)
     : singleGroup(system.nodeNames ?? nodeNames(settings.nodes, system.firstNode));
   const nodes = nodesIn(topology);
+  const promises = deployed && system.promises?.(deployed.parameters, workloadName(system, bugs, input));
   if (roles !== undefined) {
+    const safety = promises ?? system.guarantees.safety;
     const name = workloadName(system, bugs, input);
     validateRoles(
-      { system, topology, workload: own(registry.workloads, name)?.like ?? name, liveness, isTolerant },
+      {
+        system,
+        topology,
+        workload: own(registry.workloads, name)?.like ?? name,
+        safety,
+        liveness,
+        isTolerant,
+      },
       input,
       mistakes,
     );
@@ -166,7 +175,6 @@ export function resolveSpec(
   rejectVirtualTimeSettings(input, world, world === 'virtual', mistakes);
   const model = { ...assumes, ...withoutUndefined(input.model ?? {}) };
   const bears = toleratedFaults(deployed, settings.nodes);
-  const promises = deployed && system.promises?.(deployed.parameters, workloadName(system, bugs, input));
   // Without a deployment, the workload `compare` would also report that its API is missing.
   if (deployed === undefined && workloadName(system, bugs, input) === COMPARE) return mistakes.throwAll();
   const api = deployed?.kind === 'servers' ? deployed.deployment.api : undefined;

@@ -2,7 +2,7 @@ import type { NodeId } from '../faults/fault.ts';
 import type { Promised } from '../world/liveness.ts';
 import { semanticsOf } from '../world/semantics.ts';
 import { COMPARE } from '../world/server-api.ts';
-import type { System } from '../world/system.ts';
+import type { Guarantee, System } from '../world/system.ts';
 import { groupOf, type Topology, toleratesLoss } from '../world/topology.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
@@ -12,6 +12,7 @@ interface TestWithRoles {
   readonly system: System;
   readonly topology: Topology;
   readonly workload: string;
+  readonly safety: readonly Guarantee[];
   readonly liveness: readonly Promised[];
   /** Whether any role declares that it tolerates a loss. */
   readonly isTolerant: boolean;
@@ -19,7 +20,7 @@ interface TestWithRoles {
 
 /** Rejects the features that assume equal nodes, and the steps of a script that the roles rule out. */
 export function validateRoles(
-  { system, topology, workload, liveness, isTolerant }: TestWithRoles,
+  { system, topology, workload, safety, liveness, isTolerant }: TestWithRoles,
   { script, semantics }: SpecInput,
   mistakes: SpecErrors,
 ): void {
@@ -35,6 +36,13 @@ export function validateRoles(
     mistakes.add(
       ['system'],
       `${system.name} declares majority-progress, but none of its roles sets tolerates`,
+    );
+  const converges =
+    safety.includes('eventual') || safety.includes('strong-eventual') || declares('convergence');
+  if (converges && !topology.some(({ storesData }) => storesData))
+    mistakes.add(
+      ['system'],
+      `${system.name} is eventually consistent; set stores: true for the roles that store the clients' data`,
     );
   if (script !== undefined) validateSteps(script as Script, topology, mistakes);
 }

@@ -10,6 +10,8 @@ export interface Role {
   readonly tolerates?: number | 'minority';
   /** Whether clients connect to these nodes. At least one role needs it. */
   readonly clients?: boolean;
+  /** Whether these nodes store the clients' data, unlike routers and coordinators. Default: true if no other role is under test. */
+  readonly stores?: boolean;
   /** Whether each group has a leader that can change. `leads` is called only for these nodes. */
   readonly leader?: boolean;
   /** Whether the deployment's `members` can remove and add these nodes. */
@@ -23,7 +25,7 @@ export interface Role {
 /** Roles by name, in start order. */
 export type Roles = Readonly<Record<string, Role>>;
 
-const FLAGS = ['clients', 'leader', 'members', 'dependency'] as const;
+const FLAGS = ['clients', 'stores', 'leader', 'members', 'dependency'] as const;
 const FIELDS = ['nodes', 'groups', 'tolerates', 'maintenance', ...FLAGS];
 
 export function groupSizeOf({ nodes }: Role): { readonly min: number; readonly max: number } {

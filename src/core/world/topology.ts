@@ -12,6 +12,7 @@ export interface NodeGroup {
   /** How many of its nodes may be lost permanently. */
   readonly tolerates: number;
   readonly hasClients: boolean;
+  readonly storesData: boolean;
   readonly mayHaveLeader: boolean;
   readonly mayChangeMembers: boolean;
   readonly isDependency: boolean;
@@ -31,6 +32,7 @@ export function singleGroup(nodes: readonly NodeId[]): Topology {
       nodes,
       tolerates: minority(nodes.length),
       hasClients: true,
+      storesData: true,
       mayHaveLeader: true,
       mayChangeMembers: true,
       isDependency: false,
@@ -49,14 +51,16 @@ export function topologyOf(roles: Roles, count: number): Topology {
   const { min, max } = totalSizeOf(roles);
   for (let spare = Math.min(count, max) - min; spare > 0; )
     for (const group of groups) if (group.size < group.max && spare-- > 0) group.size++;
+  const tested = Object.values(roles).filter(({ dependency }) => !dependency);
   return groups.map(({ name, role, size }) => {
-    const { tolerates = 0, clients, leader, members, dependency, maintenance } = roles[role]!;
+    const { tolerates = 0, clients, stores, leader, members, dependency, maintenance } = roles[role]!;
     return {
       name,
       role,
       nodes: Array.from({ length: size }, (_, i) => `${name}${name === role ? '' : '-'}${i + 1}`),
       tolerates: tolerates === 'minority' ? minority(size) : tolerates,
       hasClients: clients === true,
+      storesData: stores ?? (!dependency && tested.length === 1),
       mayHaveLeader: leader === true,
       mayChangeMembers: members === true,
       isDependency: dependency === true,

@@ -31,6 +31,7 @@ import type { WorldListeners } from '../worlds/world-factory.ts';
 import { EarlyCutoff } from './early-cutoff.ts';
 import { withRun } from './failed-assertion.ts';
 import { mayLosePower } from './fault-kinds.ts';
+import { groupRecorder } from './group-recorder.ts';
 import { integrityOf } from './integrity.ts';
 import { livenessOf } from './liveness/monitors.ts';
 import { withAnswers } from './liveness/repetitions.ts';
@@ -136,6 +137,7 @@ async function performHere(
     integrityOf(bare, spec),
     clients,
     ...liveness.monitors,
+    groupRecorder(resolved.topology, (observation) => state.report(observation)),
     ...metersOf(resolved, bare),
     listeners.onEvent ? { onEvent: wrapAsHostCode(listeners.onEvent) } : {},
   ];
