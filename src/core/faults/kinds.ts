@@ -104,12 +104,12 @@ const MAINTENANCE_SUPPORT = { ...EVERYWHERE, stdio: 'its programs have no mainte
 const BYZANTINE_SUPPORT = { ...EXCEPT_RUNNING, stdio: 'external programs cannot be made Byzantine' } as const;
 
 export const NO_SINGLE_PROCESS =
-  'a fault can hit a single process only in a system of servers, with --world virtual';
+  'a fault can hit a single process only in a system of servers, with --world virtual or linux, or on remote hosts';
 const SINGLE_PROCESS_SUPPORT = {
   simulator: true,
-  linux: NO_SINGLE_PROCESS,
+  linux: true,
   stdio: NO_SINGLE_PROCESS,
-  running: NO_SINGLE_PROCESS,
+  running: true,
 } as const;
 
 export const KINDS = declare({

@@ -24,6 +24,10 @@ export function readNemesisParameters(nemesis: Nemesis, given: PlainParameters):
 function readWithTargets(nemesis: Nemesis, given: PlainParameters): AnyParameterValues {
   const where = `nemesis ${nemesis.name}`;
   const { hosts, between, ...rest } = given;
+  if (rest.process !== undefined && own(nemesis.parameters, 'process') === undefined)
+    throw new UsageError(
+      `${where}: only kill and pause can target one process, because the processes of a node share its network, disk and clock; use "hosts" to choose nodes`,
+    );
   // If the nemesis declares its own `between`, that meaning applies, unless the value names a link such as `a/b`.
   const declaresBetween = own(nemesis.parameters, 'between') !== undefined;
   const links =

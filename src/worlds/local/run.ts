@@ -4,6 +4,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
 import type { LiePolicy } from '../../core/faults/lie.ts';
+import type { SingleProcessFault } from '../../core/faults/single-process.ts';
 import { NO_BYZANTINE_REASON } from '../../core/faults/worlds.ts';
 import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
@@ -122,6 +123,14 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
 
   async stopLies(): Promise<void> {
     for (const node of [...this.byzantineNodes]) await this.lie(node, null);
+  }
+
+  strikeProcess(fault: SingleProcessFault): Promise<string> {
+    return this.cluster.node(fault.node).processes.strike(fault);
+  }
+
+  restoreAll(): Promise<unknown> {
+    return Promise.all(this.cluster.all().map(({ processes }) => processes.restore()));
   }
 
   async start(): Promise<void> {

@@ -12,12 +12,13 @@ const COMMAND_TIMEOUT_MS = 180_000;
 /**
  * Returns shell functions that find and signal the run's processes on a host. Each server runs in its own PID
  * namespace, which its descendants cannot leave. Its `unshare` parent stays outside, and is registered as the file
- * `$here/servers/PID`.
+ * `$here/servers/PID`, which contains the server's name.
  *
  * - `servers` prints the PIDs of the `unshare` processes. The run's name in the command line proves that a PID has not
  *   been reused. The command line is briefly empty during execve, so it retries.
  * - `members` prints the processes in the servers' namespaces. It skips an `unshare` that still shows the host's
  *   namespace, because the host's processes must never be signalled.
+ * - `tree NAME` prints the members of one server's namespace, oldest first, without the shell that started it.
  * - `begun` waits until every `unshare` has created its namespace.
  * - `signal NAME` signals all members, and `end` kills them until no server is left.
  * - `signal_main NAME` signals only the children of each namespace's first process, which is a shell.
@@ -34,10 +35,16 @@ servers() {
 members() {
   host=$(readlink /proc/self/ns/pid)
   for server in $(servers); do
+    [ $# = 0 ] || [ "$(cat "$here/servers/$server")" = "$1" ] || continue
     namespace=$(readlink "/proc/$server/ns/pid_for_children")
     [ -z "$host" ] || [ -z "$namespace" ] || [ "$namespace" = "$host" ] ||
       ls -l /proc/[0-9]*/ns/pid 2>/dev/null | grep -F -- "-> $namespace"
   done | sed 's|.*/proc/\\([0-9]*\\)/ns/pid.*|\\1|'
+}
+tree() {
+  for member in $(members "$1"); do
+    sed -n "/^State:.Z/q; s/^NSpid:.*[[:space:]]\\([0-9]*\\)$/\\1 $member/p" "/proc/$member/status"
+  done 2>/dev/null | sort -n | sed '/^1 /d; s/.* //'
 }
 begun() {
   host=$(readlink /proc/self/ns/pid)
@@ -94,10 +101,10 @@ export function machineProcesses(
         : ['setpriv', `--reuid=${user}`, `--regid=$(id -g ${quoted(user)})`, '--init-groups', '--'];
     return `${lineOf(['env', '-i', ...variables])} ${switchUser.map((word) => (word.includes('$(') ? `"${word}"` : quoted(word))).join(' ')} ${lineOf(command)}`;
   };
-  const startScript = ({ command, env, folder = location.home }: ServerProcess) =>
+  const startScript = ({ name, command, env, folder = location.home }: ServerProcess) =>
     [
       // This fails once the keeper has begun to undo the run.
-      `: >${runDirectory}/servers/$$ && [ ! -e ${runDirectory}/ending ] || exit`,
+      `printf %s ${quoted(name)} >${runDirectory}/servers/$$ && [ ! -e ${runDirectory}/ending ] || exit`,
       `cd ${quoted(folder)} || exit`,
       `exec unshare --pid --fork --kill-child --mount-proc sh -c ${quoted(`${shellCommand(command, env)}; exit $?`)}`,
     ].join('\n');
@@ -129,6 +136,16 @@ export function machineProcesses(
       session.run(
         `. "$here/processes"; begun; ${signal === 'SIGTERM' ? 'signal' : 'signal_main'} ${signal.slice('SIG'.length)}; :`,
       ),
+    tree: {
+      async pidsOf(name) {
+        const pids = await session.run(`. "$here/processes"; begun; tree ${quoted(name)}`);
+        return (pids.match(/^\d+$/gm) ?? []).map(Number);
+      },
+      signal: (pid, signal) =>
+        session.run(
+          `. "$here/processes"; members | grep -qx ${pid} && kill -${signal.slice('SIG'.length)} ${pid}; :`,
+        ),
+    },
     async kill() {
       await session.run(`. "$here/processes"; end`);
     },

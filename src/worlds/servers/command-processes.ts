@@ -2,6 +2,8 @@ import { mkdirSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { REACTION_TIME, type SingleProcessFault } from '../../core/faults/single-process.ts';
+import { MILLISECOND } from '../../core/world/nanos.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
 import { STOP_SIGNALS, type StopSignal } from '../../core/world/stop-rules.ts';
 import { lastLines } from './crash-cause.ts';
@@ -17,6 +19,7 @@ const LAST_LINES = 5;
 
 /** A local child process, as execa creates it, that runs a server and exits with the server's status. */
 export interface ServerCommand extends PromiseLike<CommandResult> {
+  readonly pid?: number | undefined;
   readonly exitCode: number | null;
   readonly signalCode: string | null;
   kill(signal: NodeJS.Signals): boolean;
@@ -33,6 +36,14 @@ export interface CommandResult {
   readonly stderr?: unknown;
 }
 
+/** Finds and signals single processes of a node. */
+export interface ProcessTree {
+  /** The PID of a server on its node, followed by those of its descendants. */
+  pidsOf(name: string, server: ServerCommand): Promise<readonly number[]>;
+  /** Ignores a PID that no longer belongs to the node. */
+  signal(pid: number, signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Promise<unknown>;
+}
+
 /** The operations on the processes of a local or remote node. */
 export interface NodeCommands {
   /** Starts a server, appending its output to `log`. */
@@ -45,6 +56,8 @@ export interface NodeCommands {
   terminate(servers: readonly ServerCommand[], signal: StopSignal): unknown;
   /** Absent if the node's processes cannot be listed. */
   readonly orphans?: Orphans;
+  /** Absent if the node gets no faults of single processes. */
+  readonly tree?: ProcessTree;
   /** Kills every process with SIGKILL, and resolves when none is left. */
   kill(): Promise<void>;
   /** Suspends every process. */
@@ -62,7 +75,7 @@ export interface CommandProcessesOptions {
 }
 
 /**
- * The servers of one node, each run through a local command. They are started together, and faults hit them together.
+ * The servers of one node, each run through a local command. They are started together.
  */
 export class CommandProcesses implements ServerProcesses {
   paused = false;
@@ -72,6 +85,12 @@ export class CommandProcesses implements ServerProcesses {
   private stopping: readonly ServerCommand[] = [];
   private readonly orphans: OrphanShutdown | undefined;
   private readonly logs = new Map<string, ProcessLog>();
+  private readonly names = new WeakMap<ServerCommand, string>();
+  /** The servers that a fault has killed singly. The supervisor must not restart them. */
+  private readonly killed = new Set<ServerCommand>();
+  private readonly pausedPids = new Set<number>();
+  /** Until when, by `performance.now()`, the kill of one process may explain the exit of another. */
+  private reactsUntil = Number.NEGATIVE_INFINITY;
 
   constructor(options: CommandProcessesOptions) {
     this.options = options;
@@ -99,6 +118,9 @@ export class CommandProcesses implements ServerProcesses {
     this.stopping = [];
     this.orphans?.end();
     this.paused = false;
+    this.killed.clear();
+    this.pausedPids.clear();
+    this.reactsUntil = Number.NEGATIVE_INFINITY;
     await this.options.commands.kill();
     return wasAlive;
   }
@@ -131,6 +153,38 @@ export class CommandProcesses implements ServerProcesses {
     return wasPaused;
   }
 
+  /** Injects a fault of one process, and returns its outcome for the history. */
+  async strike(fault: SingleProcessFault): Promise<string> {
+    if (fault.kind === 'process/restore') return this.restore();
+    const { child } = fault;
+    const tree = this.options.commands.tree!;
+    const server = this.running.find((one) => this.names.get(one) === fault.process && isRunning(one));
+    if (server === undefined || this.paused || this.isStopping) return 'no such process';
+    const [main, ...descendants] = await tree.pidsOf(fault.process, server);
+    const pid = child === undefined ? main : descendants[child % descendants.length];
+    // The supervisor may have restarted the node meanwhile.
+    if (pid === undefined || !this.running.includes(server)) return 'no such process';
+    if (fault.kind === 'process/pause-one') {
+      this.pausedPids.add(pid);
+      await tree.signal(pid, 'SIGSTOP');
+      return 'paused';
+    }
+    if (child === undefined) this.killed.add(server);
+    this.reactsUntil = Number.POSITIVE_INFINITY;
+    await tree.signal(pid, 'SIGKILL');
+    return 'killed';
+  }
+
+  /** Ends the faults of single processes. If a server was killed, this kills the rest of the node, which can then be started. */
+  async restore(): Promise<string> {
+    for (const pid of this.pausedPids) await this.options.commands.tree!.signal(pid, 'SIGCONT');
+    this.pausedPids.clear();
+    this.reactsUntil = Math.min(this.reactsUntil, performance.now() + REACTION_TIME / MILLISECOND);
+    if (this.killed.size === 0) return 'restored';
+    await this.kill();
+    return 'killed the rest';
+  }
+
   /** Runs a command to completion and returns its output. */
   async run(command: readonly string[], options: CommandOptions = {}): Promise<string> {
     const result = await this.options.commands.run(command, options);
@@ -156,15 +210,20 @@ export class CommandProcesses implements ServerProcesses {
     const log = this.logOf(server.name);
     log.markStart();
     const child = commands.start(server, log.file);
+    this.names.set(child, server.name);
     void child.then(({ exitCode, signal, originalMessage }) => {
       const wasAsked = this.stopping.includes(child);
       this.stopping = this.stopping.filter((other) => other !== child);
       if (!wasAsked && !this.running.includes(child)) return;
-      this.orphans?.noteExit(
-        exitCode ?? 128 + constants.signals[signal as NodeJS.Signals],
-        this.stopping.length === 0,
-      );
-      const end = { process: server.name, code: exitCode ?? null, signal: signal ?? null };
+      const status = exitCode ?? 128 + constants.signals[signal as NodeJS.Signals];
+      this.orphans?.noteExit(status, this.stopping.length === 0);
+      if (this.killed.has(child) && status === 128 + constants.signals.SIGKILL) return;
+      const end = {
+        process: server.name,
+        code: exitCode ?? null,
+        signal: signal ?? null,
+        ...(performance.now() <= this.reactsUntil && { followsKill: true }),
+      };
       const didStart = end.code !== null || end.signal !== null;
       const why = commands.whyNot?.(server) ?? String(originalMessage);
       onExit(didStart ? unexpectedExit(end, log.sinceStart()) : { ...end, error: why, log: [] }, wasAsked);

@@ -1,7 +1,8 @@
 import type { ClockState } from '../../core/faults/clock.ts';
 import type { DiskPolicy } from '../../core/faults/disk.ts';
-import type { Corruption, FaultOf, NodeId, UnsyncedFate } from '../../core/faults/fault.ts';
+import type { Corruption, NodeId, UnsyncedFate } from '../../core/faults/fault.ts';
 import type { LiePolicy } from '../../core/faults/lie.ts';
+import type { SingleProcessFault } from '../../core/faults/single-process.ts';
 import type { Damage } from '../../core/faults/storage/corruption.ts';
 import type { CrashStates } from '../../core/faults/storage/crash-states.ts';
 import type { DiskObservers, FileRanges } from '../../core/faults/storage/disk-event.ts';
@@ -66,8 +67,3 @@ export interface Machine {
   /** Whether the machine believes that it is the leader. */
   leads(): boolean;
 }
-
-export type SingleProcessFault =
-  | FaultOf<'process/kill-one'>
-  | FaultOf<'process/pause-one'>
-  | FaultOf<'process/restore'>;

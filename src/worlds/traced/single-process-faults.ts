@@ -1,14 +1,11 @@
 import { outside } from '../../core/determinism/thread-state.ts';
-import { type Nanos, SECOND } from '../../core/world/nanos.ts';
+import { REACTION_TIME, type SingleProcessFault } from '../../core/faults/single-process.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import type { NodeServers } from '../node/servers/node-servers.ts';
-import type { SingleProcessFault } from '../sim/machine.ts';
 import type { Job } from './kernel/job.ts';
 import type { VirtualKernel } from './kernel/machine.ts';
 import type { LinuxProcess } from './kernel/process.ts';
 import { SIGCONT, SIGKILL, SIGSTOP, signalFrom } from './kernel/signals.ts';
-
-/** The time after the repair in which the node's other processes may still react to a kill. */
-const REACTION_TIME: Nanos = 5 * SECOND;
 
 /** The faults of single processes on a node, since its last start or kill. */
 export class SingleProcessFaults {

@@ -1,6 +1,8 @@
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { healBy } from '../../../core/faults/healing.ts';
+import { NO_SINGLE_PROCESS } from '../../../core/faults/kinds.ts';
 import type { LiePolicy } from '../../../core/faults/lie.ts';
+import type { SingleProcessFault } from '../../../core/faults/single-process.ts';
 import {
   assertFaultSupported,
   NO_BYZANTINE_REASON,
@@ -29,6 +31,9 @@ export interface FaultTarget {
   /** Makes a node Byzantine, or honest again if `policy` is null. Absent if the deployment does not support that. */
   lie?(node: NodeId, policy: LiePolicy | null): Promise<void>;
   stopLies?(): Promise<void>;
+  /** Absent for the hosts of a function test. */
+  strikeProcess?(fault: SingleProcessFault): Promise<string>;
+  restoreAll?(): Promise<unknown>;
   resumeAll(): Promise<unknown>;
   restartAll(): Promise<unknown>;
 }
@@ -57,6 +62,11 @@ export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
     case 'process/pause':
     case 'process/resume':
       return performOnProcesses(run.cluster, fault);
+    case 'process/kill-one':
+    case 'process/pause-one':
+    case 'process/restore':
+      if (run.strikeProcess === undefined) throw new Error(NO_SINGLE_PROCESS);
+      return run.strikeProcess(fault);
     case 'process/lie':
     case 'process/honest':
       if (run.lie === undefined) throw new Error(NO_BYZANTINE_REASON);
@@ -109,6 +119,7 @@ export function healAll(run: FaultTarget): Promise<unknown> {
       run.diskFaults.healAll();
     },
     'process/resume': () => run.resumeAll(),
+    'process/restore': () => run.restoreAll?.(),
     'process/honest': () => run.stopLies?.(),
     'members/join': () => run.operator?.wantAll(),
     'process/start': () => run.restartAll(),

@@ -2,7 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { CLIENTS, type Fault, type FaultKind, type Link, type NodeId } from '../../../core/faults/fault.ts';
+import { NO_SINGLE_PROCESS } from '../../../core/faults/kinds.ts';
 import { isNetworkFault, withLinks } from '../../../core/faults/other-links.ts';
+import { isSingleProcessFault } from '../../../core/faults/single-process.ts';
 import {
   checkFaultSupport,
   FIXED_MEMBERS,
@@ -257,6 +259,7 @@ export class LinuxProvider<ProgramSpec> implements FaultTarget {
 
   can(fault: FaultKind): true | string {
     if (fault === 'process/lie' || fault === 'process/honest') return NO_BYZANTINE_REASON;
+    if (isSingleProcessFault(fault)) return NO_SINGLE_PROCESS;
     if (fault.startsWith('members/')) return FIXED_MEMBERS;
     if (fault.startsWith('maintenance/')) return NO_MAINTENANCE;
     if (fault.startsWith('clock/')) return this.whyNoClocks ?? true;

@@ -7,7 +7,7 @@ import type { ExitListener } from '../../servers/unexpected-exit.ts';
 import type { FindCommand } from '../programs/required.ts';
 import { asUser, userOf } from '../users.ts';
 import { type NodeGroup, signalAll } from './node-group.ts';
-import { orphansAmong } from './process-table.ts';
+import { orphansAmong, treeAmong } from './process-table.ts';
 
 export interface NodeProcessesOptions {
   readonly location: NodeLocation;
@@ -110,6 +110,10 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
       pids: () => orphansAmong(group.pids()),
       signal: (pid, signal) => signalAll(signal, [pid]),
       after: (delay, action) => setTimeout(action, delay / 1e6).unref(),
+    },
+    tree: {
+      pidsOf: async (_, { pid }) => treeAmong(group.pids(), pid),
+      signal: async (pid, signal) => group.pids().includes(pid) && signalAll(signal, [pid]),
     },
     kill: () => group.kill(),
     freeze: () => group.freeze(),

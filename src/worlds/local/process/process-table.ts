@@ -20,6 +20,14 @@ export function orphansAmong(pids: readonly number[]): number[] {
   return pids.filter((pid) => ![...pids, process.pid].includes(processStat(pid)?.parent ?? process.pid));
 }
 
+/** Returns `root` and its descendants among these processes, or nothing if `root` is not among them. */
+export function treeAmong(pids: readonly number[], root: number | undefined): number[] {
+  const parents = pids.map((pid) => processStat(pid)?.parent);
+  const tree = pids.filter((pid) => pid === root);
+  for (const parent of tree) tree.push(...pids.filter((_, i) => parents[i] === parent));
+  return tree;
+}
+
 function processes(): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

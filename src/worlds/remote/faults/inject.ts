@@ -26,6 +26,10 @@ export async function inject(run: ServersRun, fault: Fault): Promise<unknown> {
     case 'process/pause':
     case 'process/resume':
       return performOnProcesses(run.cluster, fault);
+    case 'process/kill-one':
+    case 'process/pause-one':
+    case 'process/restore':
+      return run.cluster.node(fault.node).processes.strike(fault);
     case 'members/leave':
     case 'members/join':
       return changeMembers(run.operator, fault);
@@ -47,6 +51,7 @@ export function healAll(run: ServersRun): Promise<unknown> {
     'clock/reset': null,
     'disk/heal': () => run.diskFaults.healAll(),
     'process/resume': () => run.resumeAll(),
+    'process/restore': () => Promise.all(run.cluster.all().map(({ processes }) => processes.restore())),
     'members/join': () => run.operator?.wantAll(),
     'process/start': () => run.restartAll(),
   });

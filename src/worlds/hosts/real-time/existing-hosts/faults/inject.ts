@@ -75,6 +75,9 @@ export class FaultInjector {
             [to, from],
           ]),
         );
+      case 'process/kill-one':
+      case 'process/pause-one':
+      case 'process/restore':
       case 'members/leave':
       case 'members/join':
       case 'maintenance/run':
@@ -97,6 +100,7 @@ export class FaultInjector {
     const { remotes } = this.hosts;
     const healing: Healing<'running'> = {
       'members/join': null,
+      'process/restore': null,
       'network/unshape': null,
       'disk/heal': null,
       'clock/reset': () => [remotes && healHosts(remotes, dataDirectoriesOf(remotes))],

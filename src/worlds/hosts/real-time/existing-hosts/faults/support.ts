@@ -1,4 +1,6 @@
 import type { FaultKind } from '../../../../../core/faults/fault.ts';
+import { NO_SINGLE_PROCESS } from '../../../../../core/faults/kinds.ts';
+import { isSingleProcessFault } from '../../../../../core/faults/single-process.ts';
 import {
   checkFaultSupport,
   NO_MAINTENANCE,
@@ -43,6 +45,7 @@ export function canInject(
   options: RunningOptions,
   remotes: RemoteHosts | undefined,
 ): true | string {
+  if (isSingleProcessFault(fault)) return NO_SINGLE_PROCESS;
   const can = checkFaultSupport('running', fault);
   if (can !== true) return can;
   if (remotes !== undefined && !hasCommand(fault, options)) return canInjectOn(remotes, fault);

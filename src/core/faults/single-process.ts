@@ -1,0 +1,16 @@
+import { type Nanos, SECOND } from '../world/nanos.ts';
+import type { FaultKind, FaultOf } from './fault.ts';
+import { findFaultDeclaration } from './kinds.ts';
+
+/** A fault of one process of a node, or its repair. */
+export type SingleProcessFault =
+  | FaultOf<'process/kill-one'>
+  | FaultOf<'process/pause-one'>
+  | FaultOf<'process/restore'>;
+
+/** The time after the repair in which the node's other processes may still react to a kill. */
+export const REACTION_TIME: Nanos = 5 * SECOND;
+
+export function isSingleProcessFault(kind: FaultKind): boolean {
+  return (findFaultDeclaration(kind)?.repair ?? kind) === 'process/restore';
+}
