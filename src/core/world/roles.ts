@@ -39,9 +39,9 @@ export function totalSizeOf(roles: Roles): { default: number; min: number; max: 
   return { default: total('min'), min: total('min'), max: total('max') };
 }
 
-/** Whether `roles` is meant for Momus. Release 0.7.0 permitted a module's own field of that name. */
-export function declaresRoles({ roles }: { readonly roles?: unknown }): boolean {
-  return Object.values(roles ?? {}).some((role) => role?.clients === true);
+/** Whether a deployment declares roles, as opposed to having a private field named `roles`. */
+export function declaresRoles(deployment: { readonly roles?: unknown }): boolean {
+  return Object.values(deployment.roles ?? {}).some((role) => role?.clients === true);
 }
 
 /** Describes the first mistake in the `roles` of a deployment. */

@@ -51,6 +51,7 @@ export type {
   StartOptions,
 } from '../../core/world/process-deployment.ts';
 export type { RandomStream } from '../../core/world/random.ts';
+export { declaresRoles } from '../../core/world/roles.ts';
 export type { ApiCheck, RequestContext, ServerApi } from '../../core/world/server-api.ts';
 export { ownSettings, SERVER_PARAMETERS } from '../../core/world/server-parameters.ts';
 export { startRoles } from '../../core/world/start-roles.ts';

@@ -1,8 +1,8 @@
-import { declaresRoles } from '../../../core/world/roles.ts';
 import type { Login } from '../shared/sql/login.ts';
 import {
   type Cluster,
   type DeployOptions,
+  declaresRoles,
   type NodeLocation,
   type ProcessDeployment,
   SECOND,
