@@ -1,7 +1,8 @@
 import type { Parameters } from '../../src/core/world/parameters.ts';
 import type { RandomStream } from '../../src/core/world/random.ts';
 
-const CHILD = '/child';
+/** The suffix that selects a descendant of a process. */
+export const CHILD = '/child';
 
 /** The world takes a child's index modulo the number of children. */
 const MAX_CHILDREN = 1_000;

@@ -159,10 +159,14 @@ function foundColumn({ runs, kinds }: CellCounts, isExpected: boolean, { paint, 
 
 /** The variants of a system may have different failover times. */
 function failoverLines({ campaign }: CampaignResult): string[] {
-  const times = new Set(campaign.cells.flatMap(({ failover }) => failover?.measured ?? []));
-  return times.size === 0
-    ? []
-    : [`measured failover time: ${[...times].map((time) => `${time / SECOND} s`).join(', ')}`];
+  const times = new Set(
+    campaign.cells.flatMap(({ failover }) => {
+      if (failover?.measured === undefined) return [];
+      const byRole = [...failover.byRole].map(([role, time]) => `${role} ${time / SECOND} s`);
+      return byRole.length > 0 ? byRole : `${failover.measured / SECOND} s`;
+    }),
+  );
+  return times.size === 0 ? [] : [`measured failover time: ${[...times].join(', ')}`];
 }
 
 /** Says what struck, and lists the guarantees of a campaign on one system. With several systems, only the blind spots name guarantees. */

@@ -125,6 +125,8 @@ export interface ServerProcess {
   readonly env?: Readonly<Record<string, string>>;
   /** Working directory. Default: the node's home. */
   readonly folder?: string;
+  /** Whether it has child processes, and replaces a child that dies or else exits. With `roles`, the general campaign then kills and pauses them. */
+  readonly supervises?: boolean;
   /** The installation to take the program from, as in `StartOptions.upgradedTo`. Momus sets it. */
   readonly installedIn?: string;
 }

@@ -16,14 +16,15 @@ export function mayLosePower(resolved: SystemTest): boolean {
   return (script === undefined ? drawnKinds(resolved) : kindsIn(script)).has('disk/lose-unsynced');
 }
 
+/** False for the workloads whose checkers assume that a kill ends the whole node. */
+export function permitsSingleKills({ workload }: SystemTest): boolean {
+  return !['compare', 'lease'].includes(workload.like ?? workload.name);
+}
+
 /** Throws a `UsageError` if a nemesis or the script of a test needs a fault that the world cannot inject. */
 export function rejectUnsupportedFaults(test: SystemTest, world: World): void {
   const { spec, nemeses, workload } = test;
-  // Their checkers assume that a kill ends the whole node.
-  if (
-    ['compare', 'lease'].includes(workload.like ?? workload.name) &&
-    faultKindsOf(test).has('process/kill-one')
-  )
+  if (!permitsSingleKills(test) && faultKindsOf(test).has('process/kill-one'))
     throw new UsageError(`the workload ${workload.name} does not support the kill of a single process`);
   for (const { nemesis, parameters } of nemeses) {
     const kinds = nemesis.uses(parameters, spec.model);

@@ -1,8 +1,10 @@
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { printNotice } from '../../core/runtime/notice.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
-import type { NodeLocation, ProcessDeployment, ServerProcess } from '../../core/world/process-deployment.ts';
+import type { ProcessDeployment, ServerProcess } from '../../core/world/process-deployment.ts';
+import { sampleProcesses } from '../../core/world/sample-processes.ts';
 import type { System } from '../../core/world/system.ts';
+import { nodesIn, topologyOf } from '../../core/world/topology.ts';
 import { hasInternalsFlags } from '../../worlds/node/realm/internals.ts';
 
 /** The compiler checks that each list is complete. */
@@ -39,25 +41,26 @@ const MEMBERS = fieldsOf<NonNullable<ProcessDeployment['members']>>({
   leave: 0, join: 0, afterStart: 0, overlapping: 0, keepsRunning: 0, removesLeader: 0, minMembers: 0,
 });
 
-const PROCESS = fieldsOf<ServerProcess>({ name: 0, command: 0, env: 0, folder: 0, installedIn: 0 });
-
-const SAMPLE_NODE: NodeLocation = {
-  id: 'n1',
-  number: 1,
-  address: '10.0.0.1',
-  data: '/node/data',
-  home: '/node/home',
-};
+const PROCESS = fieldsOf<ServerProcess>({
+  name: 0,
+  command: 0,
+  env: 0,
+  folder: 0,
+  supervises: 0,
+  installedIn: 0,
+});
 
 /** Returns a message for each field of a server module that Momus would ignore. Names that begin with `_` are the module's own. */
 export function unknownServerFields(system: object, deployment: ProcessDeployment): string[] {
+  const nodes = deployment.roles ? nodesIn(topologyOf(deployment.roles, 0)) : ['n1'];
+  const processes = nodes.flatMap((node) => sampleProcesses(deployment, node, nodes));
   return [
     ...unknownFields('a system', system, SYSTEM, [DEPLOYMENT, 'in the result of deploy']),
     ...unknownFields('the result of deploy', deployment, DEPLOYMENT, [SYSTEM, 'next to deploy']),
     ...unknownFields('defaults', deployment.defaults, DEFAULTS),
     ...unknownFields('members', deployment.members, MEMBERS),
     ...unknownFields('api', deployment.api, API),
-    ...sampleProcesses(deployment).flatMap((process) => unknownFields('a process', process, PROCESS)),
+    ...new Set(processes.flatMap((process) => unknownFields('a process', process, PROCESS))),
   ];
 }
 
@@ -70,15 +73,6 @@ export function warnOnce(warning: string): void {
   if (printed.includes(warning) || hasInternalsFlags()) return;
   setEnvironmentData(PRINTED, [...printed, warning]);
   printNotice(warning);
-}
-
-function sampleProcesses(deployment: ProcessDeployment): readonly unknown[] {
-  try {
-    return [...deployment.processes(SAMPLE_NODE, [SAMPLE_NODE], { bootstrap: true })];
-  } catch {
-    // It may need more nodes. A real mistake fails the run.
-    return [];
-  }
 }
 
 function unknownFields(

@@ -76,6 +76,8 @@ export type DrawnTest = ResolvedSpec & {
 export interface Failover {
   /** Undefined before the measurement, and if no failover was observed. */
   readonly measured: Nanos | undefined;
+  /** The time of each role's groups, in a system with roles. `measured` is the longest. */
+  readonly byRole: ReadonlyMap<string, Nanos>;
   /** Measures the time, once. `perform` runs a test, and resolves to undefined if it could not. */
   measure(
     perform: (spec: TestSpec) => Promise<{ readonly failover?: Nanos | undefined } | undefined>,

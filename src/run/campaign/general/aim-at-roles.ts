@@ -3,16 +3,25 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { readNemesisParameters } from '../../../core/spec/nemesis-parameters.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import { type RandomStream, randomOf } from '../../../core/world/random.ts';
-import { nodesIn, rolesIn, type Topology, topologyOf } from '../../../core/world/topology.ts';
+import { type NodeGroup, nodesIn, rolesIn, type Topology, topologyOf } from '../../../core/world/topology.ts';
 import type { Subject } from './cluster.ts';
 
 /** These nemeses search for bugs inside their targets, so they spare dependencies. */
 const INVASIVE = ['disk', 'sites', 'churn', 'lag', 'clock'];
 
+export interface Pace {
+  /** The roles that the run may aim at, if its faults are too short for a failover of the other roles. */
+  readonly pacedRoles?: readonly string[] | undefined;
+}
+
+export function isPacedFor({ role }: NodeGroup, { pacedRoles }: Pace): boolean {
+  return pacedRoles?.includes(role!) ?? true;
+}
+
 /** Aims a nemesis at one group or at all suitable roles. Returns nothing if no group suits it. A system without roles uses no random numbers. */
 export function aimedAtRoles(
   spec: NemesisSpec,
-  setting: Subject & { readonly nodes: number; readonly random: RandomStream },
+  setting: Subject & Pace & { readonly nodes: number; readonly random: RandomStream },
 ): NemesisSpec[] {
   const { deployment, nodes, random } = setting;
   const { name, parameters } = spec;
@@ -27,7 +36,9 @@ export function aimedAtRoles(
   const aimedAt = (hosts: string): NemesisSpec => ({ name, parameters: { ...parameters, hosts } });
   const groups = topology.filter(
     (group) =>
-      !(group.isDependency && INVASIVE.includes(name)) && isPossible(aimedAt(group.name), topology, setting),
+      isPacedFor(group, setting) &&
+      !(group.isDependency && INVASIVE.includes(name)) &&
+      isPossible(aimedAt(group.name), topology, setting),
   );
   if (groups.length === 0) return [];
   return [aimedAt(random.chance(1 / 2) ? random.pick(groups).name : rolesIn(groups).join('+'))];

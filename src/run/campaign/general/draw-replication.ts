@@ -3,6 +3,7 @@
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
 import { MINUTE } from '../../../core/world/nanos.ts';
+import { isPacedFor } from './aim-at-roles.ts';
 import { largestGroupOf, mayAcceptConflicts } from './cluster.ts';
 import { drawMembership, type MembershipDraw } from './draw-membership.ts';
 import {
@@ -58,7 +59,7 @@ function cutsBetweenRoles(setting: FaultSetting, interval: string): NemesisSpec[
     random,
     turn,
   } = setting;
-  const tested = topology.filter(({ isDependency }) => !isDependency);
+  const tested = topology.filter((group) => !group.isDependency && isPacedFor(group, setting));
   const pairs = [
     ...new Set(tested.flatMap((a) => topology.flatMap((b) => (a === b ? [] : `${a.role}/${b.role}`)))),
   ];

@@ -68,8 +68,8 @@ export function drawRun(
   // Drawn parameters may enable further maintenance operations.
   const cell = resolveSpec({ ...spec, systemParameters }, registry);
   const slowness = slownessOf(deployment, isCluster(nodes) ? probe.measured : undefined);
-  const failover = isCluster(nodes) ? probe.time : probe.estimate;
-  const scale = { cell, deployment, nodes, slowness, failover };
+  const pace = isCluster(nodes) ? probe.drawPace(random.fork('pace')) : { failover: probe.estimate };
+  const scale = { cell, deployment, nodes, slowness, ...pace };
   // The load grows only with the nodes that have clients.
   const served = deployment.roles ? clientNodesIn(topologyOf(deployment.roles, nodes)).length : nodes;
   const load = drawLoad(
@@ -98,7 +98,7 @@ export function drawRun(
     ...load,
     ...([...mix.keys()].some(({ isPermanent }) => isPermanent) && { timeout: spec.timeout }),
     timeLimit: load.timeLimit + idle,
-    ...(isCluster(nodes) && { failover }),
+    ...(isCluster(nodes) && { failover: pace.failover }),
     // Healing already waits until every node is ready.
     settle: needsQuiet ? spec.settle + backoff : SECOND / 2,
     schedule: machine.chance(2 / 3) || (focus.draw === undefined && !system.slowStart) ? 'stalls' : 'uniform',

@@ -4,8 +4,9 @@ import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
-import { randomOf } from '../../../core/world/random.ts';
+import { type RandomStream, randomOf } from '../../../core/world/random.ts';
 import type { NodeGroup } from '../../../core/world/topology.ts';
+import type { Pace } from './aim-at-roles.ts';
 import { isWeaklyConsistent, mayHaveLeader, SMALLEST_CLUSTER, type Subject, slownessOf } from './cluster.ts';
 import { drawParameters } from './draw-parameters.ts';
 
@@ -29,6 +30,7 @@ const RESOLUTION: Nanos = 100 * MILLISECOND;
 /** Measures the failover time of one variant of a system, in a run that pauses successive leaders. That run has a fixed seed. */
 export class FailoverProbe implements Failover {
   measured: Nanos | undefined;
+  readonly byRole = new Map<string, Nanos>();
   private readonly subject: Subject;
   private readonly registry: Registry;
   private readonly given: readonly string[];
@@ -50,6 +52,14 @@ export class FailoverProbe implements Failover {
     return this.measured ?? this.estimate;
   }
 
+  /** Draws the role whose failover time scales a run. The longest time suits every role, so half of the runs use it. */
+  drawPace(random: RandomStream): Pace & { readonly failover: Nanos } {
+    const faster = [...this.byRole].filter(([, time]) => time < this.time);
+    if (faster.length === 0 || random.chance(1 / 2)) return { failover: this.time };
+    const [, failover] = random.pick(faster);
+    return { failover, pacedRoles: faster.filter(([, time]) => time <= failover).map(([role]) => role) };
+  }
+
   measure(perform: Parameters<Failover['measure']>[0]): Promise<void> {
     return (this.measuring ??= this.probe(perform));
   }
@@ -59,7 +69,7 @@ export class FailoverProbe implements Failover {
     const groups = this.subject.cell.topology.filter(
       (group) => group.role === undefined || (group.mayHaveLeader && group.nodes.length > 1),
     );
-    // One group stands for its role. Faults must outlast the slowest failover.
+    // One group stands for its role.
     for (const group of new Map(groups.map((one) => [one.role, one])).values())
       await this.probeGroup(group, perform);
   }
@@ -76,10 +86,9 @@ export class FailoverProbe implements Failover {
       if (result.failover === undefined) continue;
       // Without `leads`, a short wait may be only the time between two writes.
       if (isBlind && result.failover < Math.max(this.estimate, (seconds * SECOND) / 3)) return;
-      this.measured = Math.max(
-        this.measured ?? MIN_FAILOVER,
-        Math.ceil(result.failover / RESOLUTION) * RESOLUTION,
-      );
+      const time = Math.max(MIN_FAILOVER, Math.ceil(result.failover / RESOLUTION) * RESOLUTION);
+      if (group.role !== undefined) this.byRole.set(group.role, time);
+      this.measured = Math.max(this.measured ?? 0, time);
       return;
     }
   }
@@ -113,9 +122,9 @@ export class FailoverProbe implements Failover {
       concurrency: 4 * nodes,
       rate: Math.ceil((OPERATIONS * pauses) / SAMPLES / timeLimit),
       timeLimit: timeLimit * SECOND,
-      timeout: Math.min(cell.spec.timeout, this.time),
+      timeout: Math.min(cell.spec.timeout, this.estimate),
       settle: isWeaklyConsistent(cell) || deployment.defaults?.settle !== undefined ? settle : 0,
-      failover: this.time,
+      failover: this.estimate,
       fewSuccesses: true,
       world: 'virtual',
       seed: SEED,

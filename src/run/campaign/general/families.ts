@@ -11,6 +11,7 @@ import {
 } from './cluster.ts';
 import * as local from './draw-faults.ts';
 import { type LoadShape, MAX_SECONDS } from './draw-load.ts';
+import { orOneProcess, singleProcesses } from './draw-processes.ts';
 import * as replicated from './draw-replication.ts';
 import { inTurn, type NemesisDraw } from './fault-setting.ts';
 
@@ -109,6 +110,11 @@ export const FAMILIES: readonly Family[] = [
     focus: { ...SPARSE, weight: 8, draw: replicated.rolePartitions, favours: { kills: 1 / 2 } },
   },
   {
+    // These faults join other runs as part of the families `kills` and `pauses`.
+    name: 'single processes',
+    focus: { ...SPARSE, weight: 5, draw: singleProcesses },
+  },
+  {
     // Reconfiguration is usually the least tested part of a protocol. Three nodes can spare only one.
     name: 'membership',
     needsCluster: true,
@@ -193,7 +199,7 @@ export const FAMILIES: readonly Family[] = [
     name: 'kills',
     counter: 'kills',
     focus: { ...BURSTS, weight: 1 / 2, draw: local.frequentKills },
-    joins: [1 / 4, local.kills],
+    joins: [1 / 4, orOneProcess('kill', local.kills)],
   },
   {
     // A later write to a lost page would repair it, so a whole retry must fit between two bursts.
@@ -226,7 +232,7 @@ export const FAMILIES: readonly Family[] = [
   },
   { name: 'maintenance', joins: [1 / 3, local.maintenance] },
   { name: 'restarts', joins: [1 / 6, local.restarts] },
-  { name: 'pauses', counter: 'pauses', joins: [1 / 6, local.pauses] },
+  { name: 'pauses', counter: 'pauses', joins: [1 / 6, orOneProcess('pause', local.pauses)] },
   { name: 'clock skew', counter: 'clockFaults', joins: [1 / 6, local.clockSkew] },
   { name: 'link faults', joins: [1 / 4, local.linkFaults] },
   {

@@ -11,13 +11,13 @@ import { logScale } from '../../../core/world/log-scale.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { beyond, type SystemModel } from '../../../core/world/system-model.ts';
-import { aimedAtRoles } from './aim-at-roles.ts';
+import { aimedAtRoles, type Pace } from './aim-at-roles.ts';
 import type { Subject } from './cluster.ts';
 import { largestGroupOf } from './cluster.ts';
 import { nemesisIngredients } from './ingredients.ts';
 
 /** The facts about a run that its nemeses depend on. */
-export interface FaultSetting extends Subject {
+export interface FaultSetting extends Subject, Pace {
   readonly random: RandomStream;
   readonly timeLimit: Nanos;
   readonly nodes: number;
