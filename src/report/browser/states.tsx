@@ -155,7 +155,8 @@ function StateTable({
                     const value = run.memory.at(node, field, step);
                     const hasJustChanged = cursor.source === SOURCE.step && value?.step === step;
                     const isOutlier =
-                      violationKeys.includes(fieldName) && differsFromMajority(run, field, step, value?.text);
+                      violationKeys.includes(fieldName) &&
+                      differsFromMajority(run, node, field, step, value?.text);
                     const leads = value?.text === 'leader';
                     return (
                       <td
@@ -177,10 +178,16 @@ function StateTable({
   );
 }
 
-/** Whether a majority of nodes agree on a value other than `text`. */
-function differsFromMajority(run: Run, field: number, step: number, text: string | undefined): boolean {
-  const { nodes } = run.header;
-  const values = nodes.map((_, node) => run.memory.at(node, field, step)?.text);
+/** Whether a majority of a node's group agree on a value other than `text`. */
+function differsFromMajority(
+  run: Run,
+  node: number,
+  field: number,
+  step: number,
+  text: string | undefined,
+): boolean {
+  const nodes = run.header.groups?.find((group) => group.includes(node)) ?? [...run.header.nodes.keys()];
+  const values = nodes.map((peer) => run.memory.at(peer, field, step)?.text);
   return values.some(
     (other) =>
       other !== undefined &&

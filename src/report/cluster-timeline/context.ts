@@ -1,4 +1,5 @@
 import { exactSpansOf, type FaultSpan, hadEffect } from '../../../checkers/history/fault-spans.ts';
+import { groupsOf } from '../../../histories/group-events.ts';
 import type { History } from '../../../histories/history.ts';
 import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
 import { NEMESIS } from '../../../histories/op.ts';
@@ -54,7 +55,7 @@ export function faultEntries(
       end: isInstant || isRestart ? undefined : lastEnd,
       ...(partly && { firstEnd }),
       kind: 'fault',
-      text: texts.join('; ') + partly,
+      text: withGroupNames(texts.join('; '), history) + partly,
       isPinned: group.some((span) => suspects.includes(span)),
     };
   });
@@ -63,6 +64,13 @@ export function faultEntries(
     ({ text, end, isPinned }, i) =>
       isPinned || end === undefined || text !== entries[i - 1]?.text || end !== entries[i - 1]!.end,
   );
+}
+
+/** Shortens each sorted list of a whole group's nodes to `shard1 (all)`. */
+function withGroupNames(text: string, history: History): string {
+  return groupsOf(history)
+    .filter(({ nodes }) => nodes.length > 1)
+    .reduce((short, { name, nodes }) => short.replaceAll(nodes.toSorted().join(' '), `${name} (all)`), text);
 }
 
 /** The exits and completed membership changes before `end`. */

@@ -1,5 +1,6 @@
 import type { ClusterFacts } from '../../../checkers/checker.ts';
 import { exactSpansOf, type FaultSpan } from '../../../checkers/history/fault-spans.ts';
+import { groupsOf } from '../../../histories/group-events.ts';
 import type { History } from '../../../histories/history.ts';
 import { NEMESIS } from '../../../histories/op.ts';
 import { findFaultDeclaration, killsProcess } from '../../core/faults/kinds.ts';
@@ -18,6 +19,7 @@ export function leaderEntries(history: History, cluster: ClusterFacts, last: Nan
   const { leaders, elections = [] } = cluster;
   const endOf = endFinder(history);
   const healed = healedAt(history);
+  const groups = groupsOf(history);
   const unpolled = new Set(elections);
   const entries = leaders.map((leadership): Candidate => {
     const { node, begin } = leadership;
@@ -31,7 +33,8 @@ export function leaderEntries(history: History, cluster: ClusterFacts, last: Nan
       unpolled.delete(election);
     // Polling may stop when the faults end.
     const isEndUnknown = begin <= healed && healed < last && end > last;
-    const text = `${node} leads${hasTerm ? ` in ${election.term}` : ''}${isEndUnknown ? `, at least until ${seconds(healed)}` : ''}`;
+    const group = groups.find(({ nodes }) => nodes.includes(node));
+    const text = `${node} leads${group ? ` ${group.name}` : ''}${hasTerm ? ` in ${election.term}` : ''}${isEndUnknown ? `, at least until ${seconds(healed)}` : ''}`;
     return { time: hasTerm ? election.time : begin, end, kind: 'leader', node, text };
   });
   for (const { node, time, term } of unpolled)

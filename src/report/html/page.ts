@@ -1,5 +1,6 @@
 import type { Validity, Verdict } from '../../../checkers/checker.ts';
 import { isUntimed } from '../../../checkers/history/describe.ts';
+import { groupsOf } from '../../../histories/group-events.ts';
 import type { History } from '../../../histories/history.ts';
 import { blindSpotsOf, evidenceOf } from '../../core/spec/blind-spots.ts';
 import type { Inevitability } from '../../core/spec/inevitability.ts';
@@ -70,6 +71,7 @@ export class PageMaker {
       operations.table,
       MAX_MESSAGES,
     );
+    const groups = groupsOf(history).map((group) => group.nodes.map((node) => nodes.number(node)));
     const names = nodes.all;
     const endpointIndex = (endpoint: number) =>
       endpoint >= 0
@@ -98,6 +100,7 @@ export class PageMaker {
         timed: !isUntimed(history),
         near: near.near,
         nodes: names,
+        ...(groups.length > 0 && { groups }),
         processes: operations.processes,
         functions: operations.functions,
         keys: operations.keys,

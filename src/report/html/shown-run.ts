@@ -7,6 +7,7 @@ import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
 import { formatDuration } from '../../core/world/nanos.ts';
 import { NEWEST_SEMANTICS } from '../../core/world/semantics.ts';
 import { formatModel } from '../../core/world/system-model.ts';
+import { hasRoles } from '../../core/world/topology.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { Command, Fact } from '../browser/format/header.ts';
 import { commandForRun } from '../record/commands.ts';
@@ -53,11 +54,15 @@ function factsOf(resolved: ResolvedSpec): Fact[] {
       ['seed', String(spec.seed)],
       ['world', worldName(spec)],
     ];
+  const groups = resolved.topology.map(
+    ({ name, nodes, isDependency }) => `${name} × ${nodes.length}${isDependency ? ' (dependency)' : ''}`,
+  );
   return [
     ['seed', String(spec.seed)],
     ['workload', shortWorkload(resolved)],
     ['nemesis', spec.script === undefined ? shortNemeses(resolved) : 'a script'],
     ['nodes', String(spec.nodes)],
+    ...(hasRoles(resolved.topology) ? [['groups', groups.join(', ')] as const] : []),
     ['clients', String(spec.concurrency)],
     ['time limit', formatDuration(spec.timeLimit)],
     ['world', spec.world],

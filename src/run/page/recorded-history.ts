@@ -3,6 +3,7 @@ import type { Verdict } from '../../../checkers/checker.ts';
 import { together } from '../../../checkers/compose.ts';
 import { renumbered } from '../../../checkers/renumbered.ts';
 import { separateConcurrentCalls } from '../../../histories/concurrent-calls.ts';
+import { groupsOf } from '../../../histories/group-events.ts';
 import type { History } from '../../../histories/history.ts';
 import { readHistory } from '../../../histories/read.ts';
 import { quoted } from '../../core/spec/quoted.ts';
@@ -35,6 +36,8 @@ export async function recordedHistory(request: RecordedHistory, momus: string): 
 
 /** Returns the nodes of a history in natural order: `n2` before `n10`. */
 function nodesOf(history: History): string[] {
+  const grouped = groupsOf(history).flatMap(({ nodes }) => nodes);
+  if (grouped.length > 0) return grouped;
   return [...history.columns.nodeNames].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }
 

@@ -28,6 +28,8 @@ export interface Header {
   /** In a large run, only the messages within this time (ns) of a counterexample are kept. Null if all messages are kept. */
   readonly near: number | null;
   readonly nodes: readonly string[];
+  /** The indexes of each group's nodes, in a system with roles. */
+  readonly groups?: readonly (readonly number[])[] | undefined;
   readonly processes: readonly Process[];
   readonly functions: readonly string[];
   readonly keys: readonly string[];

@@ -3,12 +3,20 @@ import type { Frame } from './frame.ts';
 import { fittedEnd, line, pill, truncateToWidth, widthOf, write } from './pen.ts';
 import { LEFT_MARGIN, LEGEND, RIGHT_MARGIN } from './scene.ts';
 
-/** Draws the names of the lanes and nodes. */
+/** Draws the names of the lanes and nodes, with a bar beside the nodes of each group. */
 export function drawNames({ pen, run, view, scene, ink }: Frame): void {
   const { names, byEnds } = run.nodeNames;
   const shorten = byEnds ? fittedEnd : truncateToWidth;
   pen.fillStyle = ink.paper;
   pen.fillRect(0, 0, LEFT_MARGIN - 1, scene.height);
+  for (const group of run.header.groups ?? []) {
+    const rows = scene.rows.filter(({ node }) => group.includes(node));
+    const [first, last] = [rows[0], rows.at(-1)];
+    if (first === undefined || last === undefined) continue;
+    line(pen, 0, first.y, scene.width - RIGHT_MARGIN, first.y, ink.line);
+    pen.fillStyle = ink.faint;
+    pen.fillRect(LEFT_MARGIN - 9, first.y + 3, 3, last.y + last.height - first.y - 6);
+  }
   scene.rows.forEach(({ name, lane, node, y, height }, i) => {
     if (height < 9 && i % 5 !== 0) return;
     const isSelected = node >= 0 && view.selected?.kind === 'node' && view.selected.id === node;
