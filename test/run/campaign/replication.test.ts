@@ -95,6 +95,15 @@ test('mixed faults overlap on three and five nodes, although the default is thre
   expect(cell.focuses!.has('membership')).toBe(false);
 });
 
+test("the probe's pauses outlast Patroni's lease", async () => {
+  const durations: unknown[] = [];
+  await cellOf('postgres', { replication: 'sync' }).failover!.measure(async ({ nemeses }) => {
+    durations.push(nemeses[0]!.parameters.duration);
+    return {};
+  });
+  expect(durations).toEqual(['45s']);
+});
+
 test('a longer probe follows if the first sees no failover, and its result scales the runs', async () => {
   const cell = cellOf('etcd');
   const [seed] = seedsOf(cell, 'partitions');

@@ -77,9 +77,7 @@ export class FailoverProbe implements Failover {
   private async probeGroup(group: NodeGroup, perform: Parameters<Failover['measure']>[0]): Promise<void> {
     const { deployment } = this.subject;
     const isBlind = deployment.leads === undefined;
-    // The longest pause is too expensive to try on every node.
-    const pauses = isBlind ? PAUSES.slice(0, -1) : PAUSES;
-    for (const seconds of slownessOf(deployment) > 1 ? pauses.slice(-1) : pauses) {
+    for (const seconds of pausesFor(this.subject)) {
       const spec = this.specFor(seconds, group);
       const result = spec && (await perform(spec));
       if (result === undefined) return;
@@ -136,4 +134,14 @@ export class FailoverProbe implements Failover {
       throw error;
     }
   }
+}
+
+function pausesFor({ deployment }: Subject): readonly number[] {
+  const isBlind = deployment.leads === undefined;
+  // The longest pause is too expensive to try on every node.
+  const pauses = isBlind ? PAUSES.slice(0, -1) : PAUSES;
+  const settle = Math.ceil((deployment.defaults?.settle ?? 0) / SECOND);
+  // A server that needs this long to settle may have a lease that outlasts the usual pauses.
+  if (!isBlind && settle > 2 * pauses.at(-1)!) return [settle];
+  return slownessOf(deployment) > 1 ? pauses.slice(-1) : pauses;
 }
