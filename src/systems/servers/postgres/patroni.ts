@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { CLIENT_PORT } from '../etcd/api.ts';
 import { ETCD, etcdProcess } from '../etcd/process.ts';
@@ -86,7 +87,20 @@ export function patroniWithRoles(options: ClusterOptions, synchronous: boolean):
         .filter(({ name }) => (name === 'etcd') === isEtcd(node)),
     ready: async (node) =>
       isEtcd(node) ? (await ask(`http://${node.address}:${CLIENT_PORT}/health`)).ok : acceptsQueries(node),
+    async bootstrap(cluster) {
+      await shared.bootstrap!(cluster);
+      if (synchronous) await waitForSynchronousStandby(cluster.nodes.filter((node) => !isEtcd(node)));
+    },
   };
+}
+
+/** Patroni cannot fail over before it has chosen a synchronous standby. */
+async function waitForSynchronousStandby(nodes: readonly NodeLocation[]): Promise<void> {
+  for (let seconds = 0; seconds < ELECTION_TIMEOUT; seconds++) {
+    for (const { address } of nodes) if ((await ask(`http://${address}:${REST_PORT}/sync`)).ok) return;
+    await sleep(1_000);
+  }
+  throw new Error('Patroni chose no synchronous standby');
 }
 
 function isEtcd({ role }: NodeLocation): boolean {
