@@ -97,7 +97,7 @@ export const system = {
     roles: {
       // Clients get the cluster's map from the monitors, and then send their requests to the OSDs.
       mon: { nodes: 3, tolerates: 'minority', leader: true, clients: true },
-      osd: { nodes: 3, tolerates: 1 },
+      osd: { nodes: 3, tolerates: 1, stores: true },
     },
     requires: [
       { binary: 'ceph-mon', package: 'ceph-mon' },
@@ -105,7 +105,6 @@ export const system = {
       { binary: '/usr/share/doc/python3-rados', package: 'python3-rados' },
     ],
     startsWithin: 60e9,
-    keepsSetUp: true,
     defaults: { rate: 5, timeLimit: 15e9, timeout: 5e9 },
     files: (node, nodes) => ({ 'ceph.conf': configuration(node, nodes) }),
     processes: (node) => [

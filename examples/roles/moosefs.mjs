@@ -12,7 +12,7 @@ const ENTRY_SIZE = 69;
 
 const isMaster = ({ role }) => role === 'master';
 
-/** By default, neither server syncs a write before it acknowledges it. */
+/** These are the most durable settings. By default, neither server syncs. */
 function files(node, nodes) {
   const common = `WORKING_USER = root
 WORKING_GROUP = root
@@ -73,7 +73,7 @@ export const system = {
     roles: {
       master: { nodes: 1, clients: true },
       // While other chunk servers are unreachable, a write gets only one copy. So no permanent loss is safe.
-      chunk: { nodes: 3 },
+      chunk: { nodes: 3, stores: true },
     },
     requires: [
       { binary: PROGRAMS.master, package: 'moosefs-master' },
@@ -81,19 +81,20 @@ export const system = {
       { binary: '/usr/share/doc/libmfsio1', package: 'libmfsio1' },
       { binary: PYTHON, package: 'python3' },
     ],
-    startsWithin: 30e9,
-    keepsSetUp: true,
+    // The recovery bound is twice this time. A chunk stays locked for 120 s after its writer has died.
+    startsWithin: 120e9,
     defaults: { rate: 5, concurrency: 3, timeLimit: 15e9 },
     files,
-    processes(node, _, { bootstrap }) {
+    processes(node) {
       // With -a, the master replays its change log after a crash.
-      const flags = ['-f', ...(isMaster(node) && !bootstrap ? ['-a'] : []), '-c', `${node.home}/mfs.cfg`];
+      const flags = ['-f', ...(isMaster(node) ? ['-a'] : []), '-c', `${node.home}/mfs.cfg`];
       return [{ name: node.role, command: [PROGRAMS[node.role], ...flags, 'start'] }];
     },
     async bootstrap(cluster) {
       const [master, ...chunks] = cluster.nodes;
       await cluster.run(master.id, ['sh', '-c', 'printf "MFSM NEW" > "$0"/metadata.mfs', master.data]);
       for (const { id, data } of chunks) await cluster.run(id, ['mkdir', `${data}/chunks`]);
+      for (const { id } of cluster.nodes) await cluster.run(id, ['sync']);
       await startRoles(cluster);
     },
     async ready(node, { nodes }) {

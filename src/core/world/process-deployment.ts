@@ -44,8 +44,8 @@ export interface ProcessDeployment extends StopRules {
   /** Timeout for a started node, or a new cluster, to become ready. */
   readonly startsWithin: Nanos;
   /**
-   * Whether data written before the cluster was ready is exempt from power failures. Otherwise a setup that
-   * never syncs may be lost.
+   * Whether data written before the cluster was ready is exempt from power failures in the `linux` world. In virtual
+   * time only the setting `syncAtStart` exempts it, so `bootstrap` should run `sync` after it has written files.
    */
   readonly keepsSetUp?: boolean;
   /** Files written once before the first start: paths below the node's home, with their content. */

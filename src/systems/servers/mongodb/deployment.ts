@@ -45,7 +45,12 @@ const WITH_ROLES = {
   nodes: { default: 11, min: 11, max: 11 },
   roles: {
     config: { ...REPLICA_SET, maintenance: ['step-down', 'fsync'] },
-    shard: { ...REPLICA_SET, groups: SHARDS.length, maintenance: ['step-down', 'fsync', 'compact'] },
+    shard: {
+      ...REPLICA_SET,
+      groups: SHARDS.length,
+      stores: true,
+      maintenance: ['step-down', 'fsync', 'compact'],
+    },
     router: {
       nodes: ROUTER_COUNT,
       tolerates: 1,
