@@ -1,4 +1,4 @@
-import { type Nanos, SECOND } from '../world/nanos.ts';
+import type { Nanos } from '../../../histories/op.ts';
 import type { FaultKind, FaultOf } from './fault.ts';
 import { findFaultDeclaration } from './kinds.ts';
 
@@ -9,7 +9,7 @@ export type SingleProcessFault =
   | FaultOf<'process/restore'>;
 
 /** The time after the repair in which the node's other processes may still react to a kill. */
-export const REACTION_TIME: Nanos = 5 * SECOND;
+export const REACTION_TIME: Nanos = 5e9;
 
 export function isSingleProcessFault(kind: FaultKind): boolean {
   return (findFaultDeclaration(kind)?.repair ?? kind) === 'process/restore';

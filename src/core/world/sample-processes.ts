@@ -2,7 +2,7 @@ import type { NodeId } from '../faults/fault.ts';
 import type { NodeLocation, ProcessDeployment, ServerProcess } from './process-deployment.ts';
 import { placementOf } from './topology.ts';
 
-/** The processes that `node` would run in a cluster of `nodes`, at made-up locations. Empty if the deployment cannot tell before a run. */
+/** The processes that `node` would run in a cluster of `nodes`, at made-up locations. Empty if they are not known before a run. */
 export function sampleProcesses(
   deployment: ProcessDeployment,
   node: NodeId,

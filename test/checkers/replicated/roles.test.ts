@@ -38,7 +38,7 @@ const add: StoryOp = { process: 1, f: 'add', node: 'router1', argument: 1, resul
 describe.each<[string, Checker, unknown, string]>([
   ['convergence', convergence(), [], 'lost'],
   ['strong-eventual', strongEventual(), { updates: [], state: 0 }, 'lost'],
-  ['pn-counter', pnCounter(), 0, 'lost'],
+  ['pn-counter', pnCounter(), 0, 'wrong-sum'],
 ])('%s', (_, checker, empty, kind) => {
   const verdictAfter = (loss: StoryOp) =>
     check(

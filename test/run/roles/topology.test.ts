@@ -8,14 +8,17 @@ import type { PlainParameters } from '../../../src/core/spec/plain-parameters.ts
 import { nodesOf, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import type { SpecInput } from '../../../src/core/spec/schema.ts';
 import { nodesNamedBy } from '../../../src/core/spec/validate-script.ts';
-import { MINUTE } from '../../../src/core/world/nanos.ts';
+import { MINUTE, SECOND } from '../../../src/core/world/nanos.ts';
+import type { ProcessDeployment } from '../../../src/core/world/process-deployment.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { problemWithRoles } from '../../../src/core/world/roles.ts';
+import type { System } from '../../../src/core/world/system.ts';
 import type { World } from '../../../src/core/world/world.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { planFor } from '../../../src/run/perform/test-plan.ts';
 import { exchangesIn } from '../../../src/run/regress/exchange-nodes.ts';
 import { checkedDeploy } from '../../../src/run/user-files/checked-deploy.ts';
+import { compatibleServer } from '../../../src/systems/servers/compatible/compatible-server.ts';
 import { layered } from './layered.ts';
 
 async function resolved(input: SpecInput): Promise<SystemTest> {
@@ -110,4 +113,88 @@ test('the general campaign aims at roles, groups and the links between them', as
   expect(targetsOf('churn')).toEqual(new Set(['store', 'store1', 'store2']));
   expect([...targetsOf('kill')].join()).toContain('monitor');
   expect([...targetsOf('disk')].join()).not.toContain('monitor');
+});
+
+/** The layered system, with changes to its declaration and its deployment. */
+async function changed(fields: Partial<System>, deployment: Partial<ProcessDeployment> = {}) {
+  const { system, registry } = await layered();
+  const original = registry.systems[system]!;
+  const deploy: System['deploy'] = (options) => ({
+    ...(original.deploy(options) as ProcessDeployment),
+    ...deployment,
+  });
+  return { system, registry: { ...registry, systems: { [system]: { ...original, deploy, ...fields } } } };
+}
+
+async function cellWith(deployment: Partial<ProcessDeployment>) {
+  const { system, registry } = await changed({}, deployment);
+  return generalCampaign(registry, { system, parameters: {}, seeds: seedRange(1, 1) }).cells[0]!;
+}
+
+test.each<[string, Partial<System>]>([
+  ['cannot be combined with the workload compare', { serves: { compare: ['request'] } }],
+  ['cannot be combined with the workload cap', { serves: { cap: ['read', 'write'] } }],
+  [
+    'cannot be combined with the guarantee availability',
+    { guarantees: { safety: [], liveness: ['availability'] } },
+  ],
+  ['set stores: true', { guarantees: { safety: ['eventual'], liveness: [] } }],
+])('a system with roles is rejected: %s', async (message, fields) => {
+  const { system, registry } = await changed(fields);
+  expect(() => resolveSpec({ system, seed: 1 }, registry)).toThrow(message);
+});
+
+test('actors and compatible servers reject roles', () => {
+  const roles = { db: { nodes: 3, clients: true } };
+  expect(() => checkedDeploy(() => ({ roles, program() {}, client() {} }), 'own.mjs')).toThrow(
+    'only for servers',
+  );
+  const server = compatibleServer({
+    name: 'db',
+    protocol: 'redis',
+    deploy: () => ({ roles, processes: () => [] }),
+  });
+  expect(() => server.deploy({ workload: 'register', bugs: new Set(), parameters: {} })).toThrow(
+    'does not support roles',
+  );
+});
+
+test.each(['partition', 'disk', 'clock'])('%s cannot hit one process', async (name) => {
+  await expect(faultsOf(name, { process: 'store' })).rejects.toThrow('only kill and pause');
+});
+
+test('the general campaign hits processes that share a node, and only supervised children', async () => {
+  const cell = await cellWith({
+    processes: ({ role }) =>
+      (role === 'gateway' ? ['proxy', 'cache'] : [role!]).map((name) => ({
+        name,
+        command: ['true'],
+        supervises: name === 'proxy',
+      })),
+  });
+  const drawn = Array.from({ length: 100 }, (_, i) => cell.draw!(i).spec.nemeses)
+    .flat()
+    .flatMap(({ name, parameters: { hosts, process } }) => (process ? `${name} ${hosts} ${process}` : []));
+  expect(new Set(drawn)).toEqual(
+    new Set(
+      ['proxy', 'proxy/child', 'cache'].flatMap((name) => [`kill gateway ${name}`, `pause gateway ${name}`]),
+    ),
+  );
+});
+
+test("a run with one role's failover time does not aim at a slower role", async () => {
+  const role = { nodes: 3, leader: true, clients: true, members: true };
+  const cell = await cellWith({ roles: { slow: role, fast: role }, leads: async () => true });
+  await cell.failover!.measure(async ({ nemeses }) => ({
+    failover: (nemeses[0]!.parameters.hosts === 'slow' ? 5 : 1) * SECOND,
+  }));
+  const specs = Array.from({ length: 60 }, (_, i) => cell.draw!(i).spec);
+  const targetsAt = (time: number) =>
+    new Set(
+      specs
+        .filter(({ failover }) => failover === time)
+        .flatMap(({ nemeses }) => nemeses.flatMap(({ parameters }) => parameters.hosts ?? [])),
+    );
+  expect(targetsAt(SECOND)).toEqual(new Set(['fast']));
+  expect(targetsAt(5 * SECOND)).toContain('slow');
 });

@@ -1,8 +1,11 @@
 // @module-tag slow
+
 import { expect, test } from 'vitest';
+import { groupsOf } from '../../../histories/group-events.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { ScriptedFault } from '../../../src/core/spec/script.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
+import { faultEntries } from '../../../src/report/cluster-timeline/context.ts';
 import { judge } from '../../../src/run/judging/judge.ts';
 import { performTest } from '../../../src/run/perform/perform-test.ts';
 import { layered } from './layered.ts';
@@ -55,4 +58,11 @@ test('the crash of a dependency is reported as such', async () => {
   expect((await run('crash', kill('monitor1'))).messages).toEqual([
     expect.stringMatching(/^The dependency monitor.*bad state/),
   ]);
+});
+
+test('the history records the groups, and a timeline names them', async () => {
+  const grudge = { clients: ['gateway1'], gateway1: ['store1-1', 'store1-2'] };
+  const { history } = await run('', { at: SECOND, kind: 'network/cut', grudge, mode: 'drop' });
+  expect(groupsOf(history).map(({ name }) => name)).toEqual(['monitor', 'store1', 'store2', 'gateway']);
+  expect(faultEntries(history, [], 2 * SECOND, 6)[0]!.text).toContain('store1 (all) → gateway1');
 });
