@@ -28,6 +28,7 @@ import { continuedLater } from './liveness/continued-workload.ts';
 import { convergenceBound } from './liveness/convergence-rules.ts';
 import { withConvergingReads } from './liveness/converging-reads.ts';
 import { withFinalRetries } from './liveness/final-retries.ts';
+import { withLateShards } from './liveness/late-shards.ts';
 import type { Liveness } from './liveness/liveness.ts';
 import { watchFailure, windsDown } from './liveness/wind-down.ts';
 
@@ -57,8 +58,15 @@ export function planFor(
   const moving = movingSessions(workload, workloadOptions);
   const load = new LoadControl();
   const bound = (waited: Nanos) => liveness?.bound.convergenceLimit(waited) ?? 0;
-  const newFinale = () =>
-    workload.finale({ ...workloadOptions, convergenceBound: convergenceBound(resolved, bound) });
+  const newFinale = (): Generator => {
+    const finale = workload.finale({
+      ...workloadOptions,
+      convergenceBound: convergenceBound(resolved, bound),
+    });
+    return liveness && resolved.topology.length > 1
+      ? withLateShards(finale, () => liveness.state.liveNodes)
+      : finale;
+  };
   const hasNoDeadline = convergenceBound(resolved, bound) === bound;
   const backlog = backlogOf(workload.name, hasNoDeadline);
   const retriesFinale =
