@@ -73,7 +73,8 @@ export const reconnect = episodic({
           : (peers ?? nodes.filter((node) => !victims.includes(node)));
         const links = [...cutLinks(oneWay(victims, others)), ...cutLinks(oneWay(others, victims))];
         if (kind === 'lost-responses') {
-          if (targetsClients) load?.request(random.pick(victims), 1, 'change');
+          if (targetsClients || peers)
+            load?.request(random.pick(targetsClients ? victims : others), 1, 'change');
           return yield* loseResponse(victims, others, hasEvents);
         }
         const oneCall = calls && aimAtOneCall(calls, links, ['lost-response']);

@@ -3,6 +3,7 @@
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
 import { MINUTE } from '../../../core/world/nanos.ts';
+import { rolesIn } from '../../../core/world/topology.ts';
 import { isPacedFor } from './aim-at-roles.ts';
 import { largestGroupOf, mayAcceptConflicts } from './cluster.ts';
 import { drawMembership, type MembershipDraw } from './draw-membership.ts';
@@ -49,8 +50,23 @@ export const partitions: NemesisDraw = (setting) => {
   return isBetweenRoles ? cutsBetweenRoles(setting, interval) : cuts({ interval })(setting);
 };
 
-export const rolePartitions: NemesisDraw = (setting) =>
-  cutsBetweenRoles(setting, failovers(setting, 3 / 4, 2));
+export const rolePartitions: NemesisDraw = (setting) => [
+  ...cutsBetweenRoles(setting, failovers(setting, 3 / 4, 2)),
+  ...responsesToRouters(setting),
+];
+
+/** A router may repeat a request that has taken effect. A partition rarely begins between a request and its response. */
+function responsesToRouters(setting: FaultSetting): NemesisSpec[] {
+  const { topology } = setting.cell;
+  const routers = rolesIn(topology.filter(({ hasClients, storesData }) => hasClients && !storesData));
+  const stores = rolesIn(topology.filter(({ storesData }) => storesData));
+  const between = routers.flatMap((router) => stores.map((store) => `${store}/${router}`)).join('+');
+  if (between === '' || setting.random.chance(1 / 2)) return [];
+  return withinModel('reconnect', setting, {
+    kind: 'lost-responses',
+    interval: failovers(setting, 1 / 8),
+  }).map(({ name, parameters }) => ({ name, parameters: { ...parameters, between } }));
+}
 
 /** Separates a group, its leader or another of its nodes from one other group. Successive runs take the pairs of roles in turn. */
 function cutsBetweenRoles(setting: FaultSetting, interval: string): NemesisSpec[] {
