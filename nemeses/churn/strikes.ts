@@ -4,7 +4,7 @@ import { cutLinks } from '../../src/core/faults/grudge.ts';
 import type { CutMode } from '../../src/core/faults/link.ts';
 import { MINUTE } from '../../src/core/world/nanos.ts';
 import type { SystemModel } from '../../src/core/world/system-model.ts';
-import { minority } from '../../src/core/world/topology.ts';
+import { minority, nodesIn } from '../../src/core/world/topology.ts';
 import { type ClusterView, MAX_REQUESTS, type Repair, repairBy, type Steps } from '../shared/cluster-view.ts';
 import { isolate, isolateGroup, oneWay, split } from '../shared/grudges.ts';
 
@@ -166,7 +166,12 @@ export function* isolateLeader(
   const companions = random.chance(2 / 3) ? Math.max(0, minority(options.nodes.length) - 1) : 0;
   const group = [leader, ...cluster.followersOf(leader).slice(0, companions)];
   for (const node of group) cluster.depose(node);
-  const heal = yield* cluster.cut(isolateGroup(group, options.nodes), mode);
+  // Two nodes cannot elect a successor by themselves, so the leader must also lose the other groups.
+  const isPair = options.group !== undefined && options.nodes.length === 2;
+  const heal = yield* cluster.cut(
+    isolateGroup(group, isPair ? nodesIn(options.topology!) : options.nodes),
+    mode,
+  );
   // Its log should sometimes be longer than that of its successor.
   yield* cluster.send(leader, changes ?? random.pick([1, 2, 5, MAX_REQUESTS]), 'change');
   return heal;

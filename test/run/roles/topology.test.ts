@@ -27,7 +27,10 @@ async function resolved(input: SpecInput): Promise<SystemTest> {
 }
 
 async function faultsOf(name: string, ...each: PlainParameters[]): Promise<Fault[]> {
-  const subject = await resolved({ nodes: 8, nemeses: each.map((parameters) => ({ name, parameters })) });
+  return faultsIn(await resolved({ nodes: 8, nemeses: each.map((parameters) => ({ name, parameters })) }));
+}
+
+function faultsIn(subject: SystemTest): Fault[] {
   const world = { nodes: nodesOf(subject), primaries: () => ['store1-2', 'store2-1'] } as unknown as World;
   const events = simulateGenerator(timeLimit(MINUTE, planFor(subject, world, randomOf(1)).nemesis!), {
     maxEvents: 200,
@@ -78,6 +81,13 @@ test.each(['kill', 'pause', 'clock', 'disk', 'lag', 'churn', 'membership', 'main
     expect(new Set(groupsOf(faults.flatMap(nodesNamedBy)))).toEqual(new Set(['store2']));
   },
 );
+
+test('churn cuts the leader of a pair off from the groups that can replace it', async () => {
+  const nemeses = [{ name: 'churn', parameters: { hosts: 'store1', kinds: 'isolate' } }];
+  const faults = faultsIn(await resolved({ nodes: 6, nemeses }));
+  const links = faults.flatMap((fault) => (fault.kind === 'network/cut' ? cutLinks(fault.grudge) : []));
+  expect(links.map(String)).toContain('store1-2,monitor1');
+});
 
 test('a partition separates a leader from one role alone', async () => {
   const faults = await faultsOf('partition', { between: 'store1/monitor', kinds: 'leader' });

@@ -38,10 +38,10 @@ describe.runIf(TRACING.isMet())('real servers with roles', { timeout: 900_000 },
   });
 
   test.runIf(REDIS.isMet())("Redis Cluster loses the writes of a shard's isolated primary", async () => {
-    const nemesis = 'partition:hosts=shard2,kinds=leader,interval=1s,duration=8s';
+    const nemesis = 'churn:hosts=shard2,kinds=isolate,interval=1s,duration=12s';
     const { code, out } = await run(
       'redis-cluster',
-      `--param roles=true --nemesis ${nemesis} --time-limit 12s`,
+      `--param roles=true --nemesis ${nemesis} --failover 4s --time-limit 12s`,
     );
     expect(out).toMatch(/\blost\b/);
     expect(code).toBe(1);
