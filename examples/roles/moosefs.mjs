@@ -23,6 +23,8 @@ DATA_PATH = ${node.data}`;
 EXPORTS_FILENAME = ${node.home}/exports.cfg
 CHANGELOG_SAVE_MODE = 2
 REPLICATIONS_DELAY_INIT = 5
+# This loop repairs a chunk whose change of version was interrupted. By default it takes five minutes.
+CHUNKS_LOOP_MIN_TIME = 60
 `;
   const chunk = `${common}
 HDD_CONF_FILENAME = ${node.home}/hdd.cfg
