@@ -20,7 +20,7 @@ export const system = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: { safety: ['linearizable'], liveness: ['progress'] },
   serves: { register: ['read', 'write', 'cas'] },
-  worlds: ['virtual', 'linux'],
+  worlds: ['virtual', 'linux', 'running'],
   deploy: () => ({
     roles: {
       coordinator: { nodes: 1 },

@@ -1,4 +1,3 @@
-import type { Nanos } from '../../../histories/op.ts';
 import type { FaultKind, FaultOf } from './fault.ts';
 import { findFaultDeclaration } from './kinds.ts';
 
@@ -8,8 +7,8 @@ export type SingleProcessFault =
   | FaultOf<'process/pause-one'>
   | FaultOf<'process/restore'>;
 
-/** The time after the repair in which the node's other processes may still react to a kill. */
-export const REACTION_TIME: Nanos = 5e9;
+/** The time after the repair in which the node's other processes may still react to a kill, ns. */
+export const REACTION_TIME = 5e9;
 
 export function isSingleProcessFault(kind: FaultKind): boolean {
   return (findFaultDeclaration(kind)?.repair ?? kind) === 'process/restore';

@@ -2,7 +2,7 @@
 // @module-tag serial
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import type { SpecInput } from '../../../src/core/spec/schema.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import type { Observation } from '../../../src/core/world/world.ts';
@@ -36,7 +36,7 @@ const MODULE = `export const system = {
 async function strikesSingleProcesses(input: Pick<SpecInput, 'world' | 'hosts'>): Promise<void> {
   const system = join(projectWith([], { 'pair.mjs': MODULE }), 'pair.mjs');
   const resolved = resolveSpec({ ...input, system, seed: 1, nemeses: [] }, await registryWith({ system }));
-  const world = await makeWorld(resolved, randomOf(1));
+  const world = await makeWorld(resolved as SystemTest, randomOf(1));
   onTestFinished(async () => void (await world.stop()));
   const node = 'store1';
   const exits: Observation[] = [];

@@ -23,9 +23,12 @@ export function drawNames({ pen, run, view, scene, ink }: Frame): void {
     const colour = isSelected ? ink.pick : node >= 0 ? ink.ink : ink.soft;
     const size = Math.min(12, Math.max(9, height * 0.7));
     const weight = lane < 0 ? 600 : 400;
+    // The nodes of a role differ only in their numbers.
+    const number = run.header.groups && lane < 0 ? name.replace(/^[a-z]+/, '') : '';
+    const stem = number === '' ? (names.get(name) ?? name) : name.slice(0, -number.length);
     write(
       pen,
-      shorten(pen, names.get(name) ?? name, LEFT_MARGIN - 20, size, weight),
+      shorten(pen, stem, LEFT_MARGIN - 20 - widthOf(pen, number, size, weight), size, weight) + number,
       LEFT_MARGIN - 14,
       y + height / 2 + 0.5,
       colour,
