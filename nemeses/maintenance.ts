@@ -6,6 +6,7 @@ import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
 import { Retries } from './maintenance-retries.ts';
+import { UPGRADES, Upgrades } from './maintenance-upgrades.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
@@ -15,7 +16,7 @@ const FAULTS: Readonly<Record<string, readonly FaultKind[]>> = {
   operation: ['maintenance/run'],
   retry: ['maintenance/run', 'disk/eio', 'disk/heal', 'disk/lose-unsynced', 'process/start'],
   restart: ['maintenance/restart'],
-  upgrade: ['maintenance/upgrade'],
+  ...UPGRADES,
 };
 
 const parameters = {
@@ -24,20 +25,19 @@ const parameters = {
     of: Object.keys(FAULTS),
     default: ['operation', 'restart'],
     about:
-      "the system's own operations, their retry after a disk error, graceful restarts, a rolling upgrade",
+      "the system's own operations, their retry after a disk error, graceful restarts, or kinds of upgrade",
   },
   operations: { type: 'text', default: '', about: 'the operations to run, joined by +; empty: all' },
   version: {
     type: 'text',
     default: '',
-    about: "directory of the version to upgrade to; empty: the machine's own",
+    about: "without --upgrade-from: directory of the version to upgrade to; empty: the machine's own",
   },
   ...PACE,
 } as const satisfies Parameters;
 
 /**
  * Performs routine maintenance on a healthy cluster. The work runs in the background, so it overlaps with other nemeses' faults.
- * An upgrade goes through the nodes in order, and only restarts them once all have the new version.
  */
 export const maintenance = episodic({
   name: 'maintenance',
@@ -46,7 +46,7 @@ export const maintenance = episodic({
   permits: ({ kinds }) =>
     kinds.every((kind) => kind === 'operation') ? BENIGN : { ...BENIGN, nodes: 'crash-recovery' },
   uses: ({ kinds }) => kinds.flatMap((kind) => FAULTS[kind]!),
-  ignoresBursts: ({ kinds }) => kinds.includes('retry'),
+  ignoresBursts: ({ kinds }) => kinds.includes('retry') || kinds.includes('crash-upgrade'),
   episodes(options, { kinds, operations: requested, version, interval, duration, spread }) {
     const { mayFail: nodes, primaries, random } = options;
     const operations = (kind: string) =>
@@ -59,20 +59,28 @@ export const maintenance = episodic({
     const choices = [
       ...operations('operation').map((operation) => ({ operation })),
       ...operations('retry').map((retried) => ({ retried })),
-      ...kinds.filter((kind) => kind === 'restart' || kind === 'upgrade'),
+      ...kinds.filter((kind) => kind !== 'operation' && kind !== 'retry'),
     ];
     if (choices.length === 0)
       throw new UsageError('nemesis maintenance: this system declares no maintenance operations');
     const processes = trackProcesses();
     const retries = new Retries(random, processes);
+    const upgrades =
+      kinds.some((kind) => kind in UPGRADES) && !options.semantics?.killsSlowShutdowns
+        ? new Upgrades(options, processes, kinds, version)
+        : undefined;
+    // Under the old semantics, an upgrade goes through the nodes without waiting for them.
     let upgraded = 0;
     return {
       observe(event) {
         processes.observe(event);
         retries.observe(event);
+        upgrades?.observe(event);
       },
       *episode() {
         const choice = random.pick(choices);
+        if (upgrades && typeof choice === 'string' && choice in UPGRADES)
+          return yield* upgrades.episode(choice, lasting(random, { duration, spread }));
         const up = nodes.filter(processes.isUp);
         const [node] = drawTargets(random.pick(['one', 'leader']), nodes.length, up, primaries(), random);
         if (node === undefined) {

@@ -1,8 +1,8 @@
 import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
 import type { LinkPolicy } from '../src/core/faults/link.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
-
 import type { Load } from '../src/core/generator/load-control.ts';
+import type { MaintenanceRules } from '../src/core/world/maintenance-rules.ts';
 import type { MemberRules } from '../src/core/world/member-rules.ts';
 import type { Nanos } from '../src/core/world/nanos.ts';
 import type { AnyParameterValues, Parameters } from '../src/core/world/parameters.ts';
@@ -35,6 +35,8 @@ export interface NemesisOptions {
   readonly clients?: boolean | undefined;
   /** The names of the maintenance operations that the system declares. */
   readonly operations?: readonly string[] | undefined;
+  /** The further maintenance that the test permits. */
+  readonly maintenanceRules?: MaintenanceRules | undefined;
   /** The membership changes that the servers permit. */
   readonly memberRules?: MemberRules | undefined;
   /** Whether faults can be aimed at events, as in virtual time. */

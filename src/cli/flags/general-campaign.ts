@@ -5,10 +5,13 @@ import { parametersIn } from '../../core/spec/settings/typed-text.ts';
 import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { MINUTE, parseDuration } from '../../core/world/nanos.ts';
 import { worldsOf } from '../../core/world/system.ts';
+import { deployed } from '../../run/campaign/general/cluster.ts';
+import { UPGRADES } from '../../run/campaign/general/families.ts';
 import { generalCampaign } from '../../run/campaign/general/general-campaign.ts';
 import { programsOf } from '../../run/judging/judge.ts';
 import { registry } from '../../run/registry.ts';
 import { registryWithAll } from '../../run/user-files/registry-with.ts';
+import { versionsOf } from '../../run/worlds/upgrades.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { isOlder } from '../../worlds/local/npm-packages.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
@@ -47,12 +50,24 @@ export async function readGeneralCampaign(system: string, flags: CampaignFlags):
     system,
     parameters: parametersIn(flags.param ?? []),
     workloads: flags.workload,
+    upgradeFrom: flags.upgradeFrom,
     seeds: count === undefined ? endless(first) : seedRange(first, first + count - 1),
     time: flags.budget === undefined ? defaultBudget : parseDuration(flags.budget, '--budget'),
   });
   const cells = campaign.cells.filter((cell) => whyTooOld(cell) === undefined);
   if (cells.length === 0) throw new UsageError(`${system}: ${whyTooOld(campaign.cells[0]!)}`);
+  if (flags.upgradeFrom !== undefined) requireUpgrade(cells, flags.upgradeFrom);
   return { ...campaign, cells };
+}
+
+/** Throws a `UsageError` before the first run if the campaign would test no upgrade. */
+function requireUpgrade(cells: readonly Cell[], upgradeFrom: string): void {
+  const test = cells.find(({ focuses }) => focuses?.has(UPGRADES))?.resolved;
+  if (test?.kind !== 'system')
+    throw new UsageError(
+      '--upgrade-from needs a system whose nodes may restart, and a workload other than compare',
+    );
+  versionsOf({ ...test, spec: { ...test.spec, upgradeFrom } }, deployed(test).deployment);
 }
 
 /**
@@ -71,7 +86,11 @@ function whyTooOld({ resolved }: Cell): string | undefined {
 
 /** Throws a `UsageError` for a flag that applies only to the general campaign of a server. */
 export function rejectServerFlags(flags: CampaignFlags): void {
-  const flag = (['seed', 'workload', 'param'] as const).find((name) => flags[name] !== undefined);
+  const flag = (['seed', 'workload', 'param', 'upgradeFrom'] as const).find(
+    (name) => flags[name] !== undefined,
+  );
   if (flag !== undefined)
-    throw new UsageError(`--${flag}: applies only to a campaign for a server, as in momus campaign etcd`);
+    throw new UsageError(
+      `--${flag === 'upgradeFrom' ? 'upgrade-from' : flag}: applies only to a campaign for a server, as in momus campaign etcd`,
+    );
 }

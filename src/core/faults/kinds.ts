@@ -337,8 +337,8 @@ export const KINDS = declare({
   },
   'maintenance/upgrade': {
     about:
-      "restarts the servers gracefully in the version that is installed in this directory; empty: the machine's version",
-    fields: { node: 'node', version: 'text' },
+      "restarts the servers gracefully in another version: `current`, `previous`, a directory, or empty for the machine's. With `staysDown`, it only stops them",
+    fields: { node: 'node', version: 'text', staysDown: 'boolean?' },
     label: 'upgrade',
     repair: null,
     process: null,

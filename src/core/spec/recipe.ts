@@ -12,6 +12,7 @@ const RECIPE_SETTINGS = [
   'recovery',
   'settle',
   'steering',
+  'upgradeFrom',
 ] as const;
 
 /** A test that draws new operations and faults for each seed, given by its differences from a saved spec. */

@@ -1,5 +1,6 @@
 import type { Nemesis } from '../../../nemeses/nemesis.ts';
 import type { NodeId } from '../faults/fault.ts';
+import type { MaintenanceRules } from '../world/maintenance-rules.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
 import { randomOf } from '../world/random.ts';
 import type { System } from '../world/system.ts';
@@ -35,6 +36,7 @@ interface FaultBounds {
   readonly topology: Topology;
   readonly model: SystemModel;
   readonly beyondModel: boolean;
+  readonly maintenanceRules: MaintenanceRules;
   readonly operations: readonly string[] | undefined;
 }
 
@@ -63,6 +65,7 @@ export function resolveNemeses(
         random,
         clients: true,
         operations: bounds.operations,
+        maintenanceRules: bounds.maintenanceRules,
         primaries: () => [],
       });
       return { nemesis, parameters };

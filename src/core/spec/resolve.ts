@@ -4,6 +4,7 @@ import type { Workload, WorkloadOptions } from '../../../workloads/shared/worklo
 import type { NodeId } from '../faults/fault.ts';
 import { type Deployed, deploy } from '../world/deploy.ts';
 import { asksForRecovery, type Promised, promisesInTime } from '../world/liveness.ts';
+import type { MaintenanceRules } from '../world/maintenance-rules.ts';
 import { type MemberRules, memberRulesOf } from '../world/member-rules.ts';
 import { SECOND } from '../world/nanos.ts';
 import { own } from '../world/own.ts';
@@ -25,6 +26,7 @@ import { withPlaces } from './nemesis-parameters.ts';
 import { plainParameters, readPlainParameters } from './plain-parameters.ts';
 import type { Registry, TestRegistry } from './registry.ts';
 import { type FunctionTest, resolveFunctionTest } from './resolve-function-test.ts';
+import { ROLLING_UPGRADE, resolveMaintenance } from './resolve-maintenance.ts';
 import { describeExcessByzantine, type ResolvedNemesis, resolveNemeses } from './resolve-nemeses.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
@@ -77,6 +79,7 @@ export interface SystemTest {
   readonly mustRecover: boolean;
   /** The names of the servers' maintenance operations. */
   readonly operations?: readonly string[] | undefined;
+  readonly maintenanceRules?: MaintenanceRules | undefined;
   /** Whether the servers can form a cluster, and report its leaders. */
   readonly hasLeaders?: boolean | undefined;
   /** The membership changes that the servers permit. Absent if they declare none. */
@@ -186,9 +189,26 @@ export function resolveSpec(
   );
   const operations = deployed?.kind === 'servers' ? Object.keys(deployed.deployment.maintenance ?? {}) : [];
   const members = deployed?.kind === 'servers' ? deployed.deployment.members : undefined;
+  const maintenanceRules = resolveMaintenance(
+    { deployed, world, workload: workload?.workload.like ?? workload?.workload.name },
+    input,
+    mistakes,
+  );
   const nemeses = resolveNemeses(
-    input.nemeses ?? defaultNemeses(system, bugs, world),
-    { system, nodes, topology, bears, model, operations, beyondModel: input.beyondModel ?? false },
+    input.nemeses ?? [
+      ...defaultNemeses(system, bugs, world),
+      ...(input.upgradeFrom ? [ROLLING_UPGRADE] : []),
+    ],
+    {
+      system,
+      nodes,
+      topology,
+      bears,
+      model,
+      operations,
+      maintenanceRules,
+      beyondModel: input.beyondModel ?? false,
+    },
     registry,
     mistakes,
   );
@@ -256,6 +276,7 @@ export function resolveSpec(
       !semanticsOf(spec).skipsRecovery && (deployed.kind === 'servers' || liveness.some(asksForRecovery)),
     bears,
     operations,
+    maintenanceRules,
     hasLeaders:
       deployed.kind === 'servers' &&
       deployed.deployment.leads !== undefined &&

@@ -69,6 +69,8 @@ export interface ProcessDeployment extends StopRules {
   readonly operator?: MemberOperator;
   /** Routine operations that the `maintenance` nemesis runs, by name: compaction, snapshots, a step-down. */
   readonly maintenance?: Readonly<Record<string, MaintenanceOperation>>;
+  /** Whether an upgraded node may return to the previous release with its data, as long as some node is not upgraded. */
+  readonly permitsRollback?: boolean;
   /** The server's own consistency checks, by name. They run after the final reads. */
   readonly integrity?: Readonly<Record<string, IntegrityCheck>>;
   /** Generates requests and dumps contents, for the workload `compare`. */
@@ -143,7 +145,7 @@ export interface PermittedEnd {
 export interface StartOptions {
   /** Whether this start creates a new cluster, as passed to `Cluster.start`. */
   readonly bootstrap: boolean;
-  /** After an upgrade of the node: the directory of its new version, or empty for the machine's own. */
+  /** If the node runs another version than the one under test: its directory, or empty for the machine's own. */
   readonly upgradedTo?: string;
 }
 

@@ -190,7 +190,7 @@ export interface Semantics {
   readonly untestedExcuses: boolean;
   /** A disk error excuses any failed assertion or panic, and a refused system call explains the exit of a program that had survived it. */
   readonly broadExitExcuses: boolean;
-  /** A graceful restart always sends SIGTERM, and silently kills the server after 10 s. */
+  /** A graceful restart always sends SIGTERM, and silently kills the server after 10 s. An upgrade is such a restart, and replaces no paths. */
   readonly killsSlowShutdowns: boolean;
   /** Events during healing are recorded at its end, and the restarts of healing are not recorded. */
   readonly delaysObservations: boolean;

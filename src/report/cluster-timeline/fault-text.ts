@@ -20,6 +20,7 @@ const PHRASES: Readonly<Record<string, (value: never, kind: string) => string>> 
   within: () => '',
   via: (node: string) => `via ${node}`,
   overlaps: (isSet: boolean) => (isSet ? 'may overlap other changes' : ''),
+  staysDown: (isSet: boolean) => (isSet ? 'stays down' : ''),
   keepsRunning: (isSet: boolean) => (isSet ? 'keeps running' : ''),
   forever: (isSet: boolean) => (isSet ? 'permanently' : ''),
   fate: (fate: UnsyncedFate) => FATES[fate],

@@ -9,12 +9,14 @@ import { INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
 import { HEAL } from '../../core/controller/interpreter.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { upgradeBlindSpots } from './versions.ts';
 
 /**
  * A checker that reports the blind spots of a spec test: operations that `checkers` ignore, nemeses that stayed idle,
  * and maintenance that never succeeded.
  */
-export function evidence({ spec, nemeses, servers }: SystemTest, checkers: readonly Checker[]): Checker {
+export function evidence(test: SystemTest, checkers: readonly Checker[]): Checker {
+  const { spec, nemeses, servers } = test;
   // A script replaces the nemeses.
   const declared = (spec.script === undefined ? nemeses : []).map(({ nemesis, parameters }) => ({
     name: nemesis.name,
@@ -26,7 +28,11 @@ export function evidence({ spec, nemeses, servers }: SystemTest, checkers: reado
     name: 'evidence',
     about: 'lists operations that no checker examined and nemeses that injected no fault; always valid',
     check(history) {
-      const spots = [...uncheckedOperations(history, scopes), ...idleNemeses(history, declared)];
+      const spots = [
+        ...uncheckedOperations(history, scopes),
+        ...idleNemeses(history, declared),
+        ...upgradeBlindSpots(test, history),
+      ];
       const goals = servers ? maintenanceGoals(history, retries) : [];
       const { reached, names: goalNames } = goalVerdictFields(goals);
       const { vacuous, names } = blindSpotVerdictFields(spots);

@@ -44,6 +44,7 @@ import { evidence, finalOperations } from './evidence.ts';
 import { withoutLateReplicas } from './late-replicas.ts';
 import { importedFilesOf, usedProgramsOf } from './programs-of.ts';
 import { withoutShortTimeouts } from './short-timeouts.ts';
+import { withVersionsNamed } from './versions.ts';
 import { withResultShapeCheck } from './wrong-results.ts';
 
 /** Results of a run that is not yet judged. */
@@ -192,7 +193,7 @@ export function outcomeOf(
   const verdicts = withStrictVerdict(
     withHints(withClientProblems(allVerdicts), isCutShort ? [CUT_SHORT] : []).map((verdict) =>
       withoutShortTimeouts(
-        withDependenciesNamed(verdict, history, resolved.topology),
+        withDependenciesNamed(withVersionsNamed(verdict, resolved, history), history, resolved.topology),
         history,
         resolved.spec.timeout,
       ),

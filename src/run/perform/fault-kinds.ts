@@ -10,6 +10,18 @@ export function faultKindsOf(resolved: SystemTest): ReadonlySet<FaultKind> {
   return new Set([...drawnKinds(resolved), ...kindsIn(resolved.spec.script)]);
 }
 
+/** The versions that the nemeses or the script of a test name. */
+export function upgradeTargetsOf({ spec, nemeses }: SystemTest): string[] {
+  const upgrading = nemeses.filter(({ nemesis, parameters }) =>
+    nemesis.uses(parameters, spec.model).has('maintenance/upgrade'),
+  );
+  const versions = [
+    ...(spec.script === undefined ? upgrading : []).map(({ parameters }) => parameters.version),
+    ...(spec.script?.faults ?? []).map((fault) => ('version' in fault ? fault.version : undefined)),
+  ];
+  return [...new Set(versions.filter((value) => typeof value === 'string'))];
+}
+
 /** Whether a run of the test may cut the power of a node. */
 export function mayLosePower(resolved: SystemTest): boolean {
   const { script } = resolved.spec;

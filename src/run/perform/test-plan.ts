@@ -121,7 +121,7 @@ function scriptedFaults({ faults }: Script): Generator | null {
 
 /** Combines the generators of all nemeses, each with its own random stream. */
 function drawnFaults(
-  { spec, nemeses, bears, operations, memberRules, topology }: SystemTest,
+  { spec, nemeses, bears, operations, memberRules, maintenanceRules, topology }: SystemTest,
   world: World,
   random: RandomStream,
   steerer: Steerer | undefined,
@@ -141,6 +141,7 @@ function drawnFaults(
       clients: true,
       operations,
       memberRules,
+      maintenanceRules,
       semantics: semanticsOf(spec),
       primaries: () => world.primaries(),
       ...clients,

@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import { UPGRADES } from '../../../nemeses/maintenance-upgrades.ts';
 import { REPAIRS } from '../../core/faults/repair.ts';
+import type { NemesisSpec } from '../../core/spec/nemesis-text.ts';
 import type { Script, ScriptedFault } from '../../core/spec/script.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import {
@@ -27,6 +29,13 @@ export async function minimizeFaultKinds(
   const remove = async (removedNames: readonly string[], isMinor = false) =>
     removedNames.length > 0 && (await attempt(withoutFaults(reducer.spec, removedNames), isMinor));
 
+  // A failure needs an upgrade only if neither version shows it alone. The current version matters more.
+  if (reducer.spec.upgradeFrom !== undefined) {
+    const restarting = withReplacedFaults(reducer.spec, { 'maintenance/upgrade': 'maintenance/restart' });
+    const { upgradeFrom: _, ...current } = restarting;
+    if (!(await attempt({ ...current, nemeses: current.nemeses.map(withoutUpgrades) })))
+      await attempt(restarting);
+  }
   await remove(faultNames(), true);
   await remove(faultNames().filter(isDamage));
   for (const name of faultNames().filter(isDamage)) await remove([name]);
@@ -46,6 +55,14 @@ export async function minimizeFaultKinds(
     );
     await remove([name], !changesId);
   }
+}
+
+/** A saved test draws new faults from its nemeses, so they must work without a previous release. */
+function withoutUpgrades(nemesis: NemesisSpec): NemesisSpec {
+  const { name, parameters } = nemesis;
+  if (name !== 'maintenance' || !Array.isArray(parameters.kinds)) return nemesis;
+  const kinds = new Set<string>(parameters.kinds.map((kind) => (kind in UPGRADES ? 'restart' : kind)));
+  return { name, parameters: { ...parameters, kinds: [...kinds] } };
 }
 
 /** The test without these faults, and without repairs that have nothing left to repair. */

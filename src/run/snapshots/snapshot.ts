@@ -7,7 +7,7 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
 import { SITES_NEMESIS } from '../../core/world/sites.ts';
 import type { World } from '../../core/world/world.ts';
-import { faultKindsOf } from '../perform/fault-kinds.ts';
+import { faultKindsOf, upgradeTargetsOf } from '../perform/fault-kinds.ts';
 import { bootSeedOf } from './boot.ts';
 import { type PlanCall, replayPlan } from './plan-log.ts';
 import type { SnapshotRecord } from './snapshot-record.ts';
@@ -45,8 +45,8 @@ export function worldKeyOf(resolved: SystemTest): string {
   const { rate, burst, workloadParameters, nemeses, beyondModel, triedSites, ...rest } = others;
   const faults = faultKindsOf(resolved);
   const pollsLeaders = [nemeses.length > 0, tracksElections(resolved.spec)];
-  // Include the nemeses of an upgrade test, because their versions are checked when the world is created.
-  const upgrades = faults.has('maintenance/upgrade') && nemeses;
+  // The versions of an upgrade are located when the world is created.
+  const upgrades = faults.has('maintenance/upgrade') && upgradeTargetsOf(resolved);
   // A script switches the steerer off.
   const steered = steering && script === undefined;
   const derived = [bootSeedOf(resolved), script?.steady === true, steered];

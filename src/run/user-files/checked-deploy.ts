@@ -1,6 +1,7 @@
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { problemWithAssertions } from '../../core/world/log-assertion.ts';
+import { problemWithMaintenance } from '../../core/world/maintenance-rules.ts';
 import { declaresRoles, problemWithRoles } from '../../core/world/roles.ts';
 import { problemWithStopRules } from '../../core/world/stop-rules.ts';
 import type { Deployment } from '../../core/world/system.ts';
@@ -60,7 +61,10 @@ function problemWith(deployment: unknown): string | undefined {
     return 'deploy returns a class as its program; write program: (context) => new MyProgram(context)';
   if (isServers && !('greetings' in fields))
     return (
-      problemWithAssertions(fields.assertions) ?? problemWithStopRules(fields) ?? problemWithRoles(fields)
+      problemWithAssertions(fields.assertions) ??
+      problemWithStopRules(fields) ??
+      problemWithRoles(fields) ??
+      problemWithMaintenance(fields)
     );
   return declaresRoles(fields)
     ? 'roles are supported only for servers, not for actors or programs that use stdin and stdout'

@@ -19,6 +19,7 @@ export const servers: WorldMaker<'servers'> = withClientPrograms((deployment, se
     nodes,
     random,
     faults,
+    versions: setting.versions,
     folder,
     signal,
     capture,

@@ -31,10 +31,11 @@ export async function makeWorld(
   const deploySystem = () => forComparison(resolved, options, deploy(system, options));
   const { deployed, hasReference } =
     spec.world === 'sim' ? guardedCall(random.fork('deploy'), deploySystem) : deploySystem();
-  if (deployed.kind === 'servers' && faults.has('maintenance/upgrade') && spec.world !== 'running') {
-    const { requireUpgradeVersions } = await import('./upgrades.ts');
-    requireUpgradeVersions(resolved, deployed.deployment);
-  }
+  const hasVersions = faults.has('maintenance/upgrade') || spec.upgradeFrom !== undefined;
+  const versions =
+    deployed.kind === 'servers' && hasVersions && spec.world !== 'running'
+      ? (await import('./upgrades.ts')).versionsOf(resolved, deployed.deployment)
+      : undefined;
   if (deployed.kind === 'servers') listeners.onDeployed?.(deployed.deployment);
   const { coverage } = listeners;
   // The simulator records the coverage of actors itself, because tracing their events would be slower than running them.
@@ -45,6 +46,7 @@ export async function makeWorld(
     resolved,
     random,
     faults,
+    versions,
     changesMembers,
     nodes: [...nodesOf(resolved), ...(hasReference ? [REFERENCE] : [])],
   });

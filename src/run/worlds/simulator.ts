@@ -42,7 +42,7 @@ export const simulatedServers: WorldMaker<'servers'> = async (deployment, settin
 /** The options of any world that runs servers on simulated machines. Throws a `UsageError` if a package is missing. */
 export function serversOptions(
   deployment: ProcessDeployment,
-  { resolved, nodes, random, changesMembers, folder, onHappening, coverage, halt }: WorldSetting,
+  { resolved, nodes, random, changesMembers, versions, folder, onHappening, coverage, halt }: WorldSetting,
 ): ServersOptions {
   const { spec, system, systemParameters } = resolved;
   requirePackages(system.name, deployment.npm);
@@ -51,6 +51,7 @@ export function serversOptions(
     nodes,
     random,
     changesMembers,
+    versions,
     semantics: semanticsOf(spec),
     fileSystem: spec.fileSystem,
     syncsAtStart: spec.syncAtStart,

@@ -6,6 +6,7 @@ import type { Halt } from '../../core/world/halt.ts';
 import type { HappeningListener } from '../../core/world/happening.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import type { Version } from '../../core/world/versions.ts';
 import type { World } from '../../core/world/world.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 
@@ -38,6 +39,8 @@ export interface WorldSetting extends WorldListeners {
   readonly random: RandomStream;
   /** Every kind of fault that the test's nemeses or script may inject. */
   readonly faults: ReadonlySet<FaultKind>;
+  /** The versions that the nodes may run, in a test with upgrades. */
+  readonly versions?: readonly Version[] | undefined;
   /** Whether nodes leave and rejoin the cluster during the test. */
   readonly changesMembers: boolean;
 }

@@ -10,6 +10,7 @@ import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { ANTITHESIS_LIBRARY, SDK_STUB } from '../../core/world/program-lines.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import type { Version } from '../../core/world/versions.ts';
 import type { Artifacts } from '../../core/world/world.ts';
 import { ClusterRun } from '../servers/cluster-run.ts';
 import { every } from '../servers/every.ts';
@@ -42,6 +43,8 @@ export interface LinuxOptions {
   readonly faultyClients: boolean;
   /** Whether data is stored on the machine's own disk, without disk faults. */
   readonly plainDisks: boolean;
+  /** The versions that the nodes may run, in a test with upgrades. */
+  readonly versions?: readonly Version[] | undefined;
   /** Whether to capture packets. */
   readonly capture: boolean;
   /** Directory for logs, samples and captured packets, or null to discard them. */
@@ -75,6 +78,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     const findCommand = commandsWith(deployment.requires);
     super({
       deployment,
+      versions: options.versions,
       locations: nodes.map((id, i) => locationOf(lease, id, i + 1)),
       processesOf: (location, onExit) =>
         new NodeProcesses({

@@ -7,6 +7,7 @@ import type { MemberOperator, NodeLocation, ProcessDeployment } from '../../core
 import { randomOf } from '../../core/world/random.ts';
 import type { StopRules } from '../../core/world/stop-rules.ts';
 import { placementOf } from '../../core/world/topology.ts';
+import type { Version } from '../../core/world/versions.ts';
 import type { Artifacts, Observation, ServerHealth, ServerListener, World } from '../../core/world/world.ts';
 import { every } from './every.ts';
 import { checkIntegrity } from './integrity.ts';
@@ -29,8 +30,13 @@ const LOG_POLL_MS = 50;
 export interface ClusterRunOptions<Processes> {
   readonly deployment: ClusterDeployment &
     StopRules &
-    Pick<ProcessDeployment, 'members' | 'operator' | 'lastEnd' | 'mayEnd' | 'maintenance' | 'integrity'>;
+    Pick<
+      ProcessDeployment,
+      'members' | 'operator' | 'lastEnd' | 'mayEnd' | 'maintenance' | 'permitsRollback' | 'integrity'
+    >;
   readonly locations: readonly NodeLocation[];
+  /** The versions that the nodes may run, in a test with upgrades. */
+  readonly versions?: readonly Version[] | undefined;
   /** Creates the process group of a node. Called by the constructor, so it must not use the run yet. */
   processesOf(location: NodeLocation, onExit: ExitListener): Processes;
   /** Called after each start of a node's processes. */
@@ -70,7 +76,14 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   private clockJumps: Nanos = 0;
   private startTime = process.hrtime.bigint();
 
-  constructor({ deployment, locations, processesOf, onStart, explainExit }: ClusterRunOptions<Processes>) {
+  constructor({
+    deployment,
+    versions,
+    locations,
+    processesOf,
+    onStart,
+    explainExit,
+  }: ClusterRunOptions<Processes>) {
     // The failure is reported by `World.run`.
     this.failure.catch(() => {});
     const servers = locations.map((host) => {
@@ -89,6 +102,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
     const report = (observation: Observation) => this.report(observation);
     const { members: changes } = deployment;
     this.cluster = cluster;
+    cluster.versions.install(versions);
     cluster.beforeStart = (node) => {
       this.pollServers();
       this.serverListener?.onStart(node);

@@ -1,9 +1,16 @@
-import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../../../histories/maintenance-events.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  MAINTENANCE_DONE,
+  MAINTENANCE_FAILED,
+  VERSION_CHANGED,
+  VERSION_READY,
+} from '../../../histories/maintenance-events.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import type { MaintenanceFault, NodeId } from '../../core/faults/fault.ts';
 import { own } from '../../core/world/own.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import { PREVIOUS } from '../../core/world/versions.ts';
 import { CORRUPTION, type Observation } from '../../core/world/world.ts';
 import { HAS_LEFT } from './process-faults.ts';
 import type { ServerCluster } from './server-cluster.ts';
@@ -13,11 +20,13 @@ import { within } from './within.ts';
 /** Timeout for an operation. */
 const TIMEOUT_MS = 10_000;
 
+const READY_POLL_MS = 200;
+
 export interface MaintainerOptions {
   readonly cluster: ServerCluster;
   /** Without it, a shutdown silently ends with a kill after `TIMEOUT_MS` (`Semantics.killsSlowShutdowns`). */
   readonly shutdowns?: Shutdowns | undefined;
-  readonly deployment: Pick<ProcessDeployment, 'maintenance'>;
+  readonly deployment: Pick<ProcessDeployment, 'maintenance' | 'permitsRollback'>;
   readonly random: RandomStream;
   report(observation: Observation): void;
 }
@@ -34,6 +43,10 @@ export class Maintainer {
 
   constructor(options: MaintainerOptions) {
     this.options = options;
+    options.cluster.versions.onChange = (node, value) => {
+      options.report({ f: VERSION_CHANGED, node, value });
+      void this.reportReadiness(node);
+    };
   }
 
   get isBusy(): boolean {
@@ -64,10 +77,14 @@ export class Maintainer {
     const { node } = fault;
     const { location, processes } = cluster.node(node);
     // A node that is down gets the new version at its next start.
-    if (fault.kind === 'maintenance/upgrade') cluster.upgrades.set(node, fault.version);
-    if (!processes.alive) return 'was dead';
+    if (fault.kind === 'maintenance/upgrade') this.selectVersion(node, fault.version);
+    if (!processes.alive)
+      return fault.kind === 'maintenance/upgrade' && cluster.versions.areLocated
+        ? 'at its next start'
+        : 'was dead';
     if (!cluster.members.includes(location)) return HAS_LEFT;
-    if (fault.kind !== 'maintenance/run') return this.track(node, 'restart', () => this.restart(node));
+    if (fault.kind !== 'maintenance/run')
+      return this.track(node, 'restart', () => this.restart(node, 'staysDown' in fault && fault.staysDown));
     const operation = own(deployment.maintenance ?? {}, fault.operation);
     if (operation === undefined) throw new Error(`unknown maintenance operation "${fault.operation}"`);
     const random = this.options.random.fork(String(this.operationCount++));
@@ -80,6 +97,27 @@ export class Maintainer {
         operation.run(location, { nodes: cluster.members, cluster, random, signal, reportCorruption }),
       ),
     );
+  }
+
+  /** Rejects the changes that the module rules out, which a shrunk script or a user's nemesis may contain. */
+  private selectVersion(node: NodeId, version: string): void {
+    const { cluster, deployment } = this.options;
+    if (version === PREVIOUS && !deployment.permitsRollback)
+      throw new Error('the module does not set permitsRollback');
+    const awaited = cluster.versions
+      .awaitedBy(cluster.node(node).location, version)
+      .find((id) => !cluster.node(id).gone);
+    if (awaited !== undefined) throw new Error(`the role of ${awaited} must change its version first`);
+    cluster.versions.select(node, version);
+  }
+
+  /** A rolling upgrade waits for this event. After healing, all nodes are examined anyway. */
+  private async reportReadiness(node: NodeId): Promise<void> {
+    const { cluster, report } = this.options;
+    const isOver = (): boolean => cluster.hasEnded || cluster.isRecovering;
+    do await sleep(READY_POLL_MS);
+    while (!isOver() && (!cluster.running(node) || (await cluster.probe(node)) !== undefined));
+    if (!isOver()) report({ f: VERSION_READY, node, value: null });
   }
 
   private track(node: NodeId, operation: string, work: () => Promise<void>): string {
@@ -98,14 +136,14 @@ export class Maintainer {
     return 'begun';
   }
 
-  private async restart(node: NodeId): Promise<void> {
+  private async restart(node: NodeId, staysDown = false): Promise<void> {
     const { cluster, shutdowns } = this.options;
     const server = cluster.node(node);
     const kills = cluster.killsOf(node);
     const hasExited = await (shutdowns?.stop(node) ?? server.processes.shutDown?.(TIMEOUT_MS));
     // If a fault killed the node during the shutdown, leave it down: the nemesis decides when it starts again.
     if (cluster.killsOf(node) !== kills || server.gone) throw new Error('the node was killed meanwhile');
-    await cluster.start(node);
+    if (!staysDown) await cluster.start(node);
     if (hasExited === false) throw new Error('the node did not exit, and was killed');
   }
 }

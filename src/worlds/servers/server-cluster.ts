@@ -15,6 +15,7 @@ import type {
 } from '../../core/world/process-deployment.ts';
 import { startRoles } from '../../core/world/start-roles.ts';
 import { inSameGroup } from '../../core/world/topology.ts';
+import { launchedIn, NodeVersions } from './node-versions.ts';
 import { CommandError, type ServerProcesses } from './server-processes.ts';
 import { exitText, refusalsText, type UnexpectedExit } from './unexpected-exit.ts';
 
@@ -76,8 +77,7 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   readonly abandoned = new Set<NodeId>();
   /** Whether all faults have healed. */
   isRecovering = false;
-  /** The directory of the version to which each node was upgraded. */
-  readonly upgrades = new Map<NodeId, string>();
+  readonly versions: NodeVersions;
   /** The nodes whose graceful shutdown is being awaited, oldest first. */
   readonly signalled = new Set<NodeId>();
   /** Creates a deadline from a duration in ms. */
@@ -100,6 +100,9 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     this.deployment = deployment;
     this.onStart = onStart;
     this.limit = limit;
+    this.versions = new NodeVersions(
+      this.nodes.filter(({ role }) => !(role && deployment.roles?.[role]?.dependency)),
+    );
   }
 
   node(id: NodeId): ServerNode<Processes> {
@@ -156,13 +159,15 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     server.processes.start(this.processesOf(server.location, options).map(stringifyArgs));
     this.onStart(server);
     this.reportStart?.(id);
+    this.versions.noteStart(id);
   }
 
   private processesOf(location: NodeLocation, options: StartOptions): readonly ServerProcess[] {
-    const upgradedTo = this.upgrades.get(location.id);
+    const version = this.versions.of(location.id);
+    const upgradedTo = version?.directory;
     if (upgradedTo === undefined) return this.deployment.processes(location, this.members, options);
     const processes = this.deployment.processes(location, this.members, { ...options, upgradedTo });
-    return processes.map((process) => ({ ...process, installedIn: upgradedTo }));
+    return processes.map((process) => launchedIn(version, process));
   }
 
   /** Records that a fault kills the node, so that neither the supervisor nor a graceful restart starts it again. */
@@ -224,7 +229,9 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   }
 
   run(id: NodeId, command: readonly [string, ...string[]], options = {}): Promise<string> {
-    return this.node(id).processes.run(command, options);
+    const version = this.versions.areLocated ? this.versions.of(id) : undefined;
+    const { command: actual, ...rest } = launchedIn(version, { ...options, command });
+    return this.node(id).processes.run(actual, rest);
   }
 
   /** Starts the empty cluster. Throws a `StartError` if the servers do not become ready. */

@@ -20,20 +20,19 @@ function etcd(input: Omit<SpecInput, 'system' | 'seed'>) {
 }
 
 test.runIf(canRun)(
-  'etcd is compacted, restarted and upgraded, and then passes its integrity check',
+  'etcd is compacted and restarted, and then passes its integrity check',
   { timeout: 300_000 },
   async () => {
     const faults = [
       { at: 1e9, kind: 'maintenance/run', node: 'n1', operation: 'compact' },
       { at: 1.5e9, kind: 'maintenance/restart', node: 'n1' },
-      { at: 4e9, kind: 'maintenance/upgrade', node: 'n1', version: '/usr' },
     ] as const;
     const { history, outcome } = await runSpec(
       etcd({ workload: 'register', timeLimit: 5e9, script: { faults } }),
     );
     const events = Array.from({ length: history.length }, (_, i) => history.op(i));
     expect(events.filter(({ f }) => f === 'maintenance/done').map(({ value }) => value)).toEqual(
-      ['compact', 'restart', 'restart'].map((operation) => ({ operation })),
+      ['compact', 'restart'].map((operation) => ({ operation })),
     );
     expect(events.map(({ f }) => f)).not.toContain('process/exit');
     expect(outcome.verdicts.find(({ checker }) => checker === 'integrity')).toMatchObject({
@@ -49,6 +48,7 @@ test.runIf(canRun)('a directory without the server is rejected, as a version and
   await expect(runSpec(etcd({ systemParameters: { version } }))).rejects.toThrow('has no etcd');
   const nemeses = [{ name: 'maintenance', parameters: { kinds: 'upgrade', version } }];
   await expect(runSpec(etcd({ nemeses }))).rejects.toThrow('has no etcd');
+  await expect(runSpec(etcd({ upgradeFrom: '/usr' }))).rejects.toThrow('would change nothing');
 });
 
 test('an unknown operation, or a system without servers, is rejected', async () => {
@@ -88,7 +88,11 @@ test('corruption that an operation reports is a violation, even if the run ends 
   const integrity = integrityOf({} as never, etcd({}).spec);
   expect(integrity.verdicts()).toEqual([]);
   const maintainer = new Maintainer({
-    cluster: { members: ['n1'], node: () => ({ location: 'n1', processes: { alive: true } }) } as never,
+    cluster: {
+      members: ['n1'],
+      versions: {},
+      node: () => ({ location: 'n1', processes: { alive: true } }),
+    } as never,
     deployment: {
       maintenance: {
         reindex: { about: '', run: async (_, step) => step.reportCorruption('a row is missing') },

@@ -5,6 +5,7 @@ import { ancestorsOf, isGeneralDirectory, projectRootOf } from '../../runtime/pr
 /** The settings of a spec that can name files. */
 interface WithPaths {
   readonly system?: string | undefined;
+  readonly upgradeFrom?: string | undefined;
   readonly workload?: string | undefined;
   readonly nemeses?: readonly { readonly name: string }[] | undefined;
   readonly checkers?: readonly string[] | undefined;
@@ -76,6 +77,7 @@ function mapPaths<Spec extends WithPaths>(
     // Treat the workload as a module only if it is a path: a function test's workload is its name, which may end in `.js`.
     ...(workload && /^\.{0,2}\//.test(workload) && { workload: module(workload) }),
     ...(nemeses && { nemeses: nemeses.map((nemesis) => ({ ...nemesis, name: module(nemesis.name) })) }),
+    ...(spec.upgradeFrom && { upgradeFrom: mapModule(spec.upgradeFrom) }),
     ...(checkers && { checkers: checkers.map(module) }),
     ...(systemParameters && { systemParameters: values(systemParameters) }),
     ...(recorded?.recipe && {

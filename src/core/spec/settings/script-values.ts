@@ -119,5 +119,6 @@ export const recipe = settings({
   recovery: duration.optional(),
   settle: duration.optional(),
   steering: steering.optional(),
+  upgradeFrom: z.string().optional(),
   keepsScript: z.boolean().optional(),
 });

@@ -351,6 +351,14 @@ export const SETTINGS = {
     flag: '--sync-at-start',
     help: 'traced servers: sync all disks once the servers are ready, as if they had been running for a while',
   },
+  upgradeFrom: {
+    type: ({ z }) => z.string(),
+    default: '',
+    inFunctions: 'host(name).start(...)',
+    flag: '--upgrade-from <dir>',
+    help: 'real servers: start the nodes in the release in this directory, for the maintenance nemesis to upgrade',
+    usually: 'none',
+  },
   /** Distinguishes the releases within version 1 of the semantics. Only `semantics.ts` reads it. */
   looks: { type: ({ oneOf }) => oneOf(['free', 'timed']), default: 'free', inFunctions: true },
   /**

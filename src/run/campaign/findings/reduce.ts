@@ -103,7 +103,7 @@ export async function reduce(
   const tried = new Set<string>();
   /** Attempts a test under several seeds, unless it was attempted before. The seed that failed last is the most likely to fail again. */
   const attempt = async (candidate: Scripted, tries = seeds): Promise<boolean> => {
-    const key = JSON.stringify([candidate.script.faults, candidate.systemParameters]);
+    const key = JSON.stringify([candidate.script.faults, candidate.systemParameters, candidate.upgradeFrom]);
     if (tried.has(key)) return false;
     tried.add(key);
     const all = new Set([candidate.seed, ...derivedSeeds(whole.outcome.spec.seed)]);
@@ -120,7 +120,8 @@ export async function reduce(
   const fileTrials = isTraced ? FILE_TRIALS.traced : FILE_TRIALS.simulated;
   for (let i = 0; i < fileTrials && files.length > 0; i++)
     await reproduce({ ...withPartialLosses(spec), seed: i === 0 ? spec.seed : `${spec.seed}/${i}` });
-  return { cause: causesIn(best!, files).find(isMatch)!, whole: best!, settings: drawnSettings(spec, test) };
+  const settings = [...drawnSettings(spec, test), ...(spec.upgradeFrom ? ['the previous release'] : [])];
+  return { cause: causesIn(best!, files).find(isMatch)!, whole: best!, settings };
 }
 
 /** Whether the run traced programs, so that each trial takes seconds. */

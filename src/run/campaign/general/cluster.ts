@@ -48,6 +48,8 @@ export function isCluster(nodes: number): boolean {
 export interface Subject {
   readonly cell: SystemTest;
   readonly deployment: ProcessDeployment;
+  /** The directory of the previous release, if the campaign has one. */
+  readonly upgradeFrom?: string | undefined;
 }
 
 export function deployed(cell: SystemTest): Subject {

@@ -20,7 +20,7 @@ import { drawLoad } from './draw-load.ts';
 import { drawMix } from './draw-mix.ts';
 import { drawParameters, drawValues } from './draw-parameters.ts';
 import type { FailoverProbe } from './failover-probe.ts';
-import type { Family } from './families.ts';
+import { type Family, UPGRADES } from './families.ts';
 import { ingredientsOf } from './ingredients.ts';
 
 /** A cell of a general campaign, from which runs are drawn. */
@@ -49,7 +49,7 @@ export function drawRun(
   { seed, stream, family, turn }: Slot,
   guidance?: Guidance,
 ): DrawnTest {
-  const { deployment, registry, given, probe } = source;
+  const { deployment, registry, given, probe, upgradeFrom } = source;
   const { spec, system, workload } = source.cell;
   const focus = family.focus!;
   const avoided = guidance?.avoided ?? new Map<string, string>();
@@ -78,7 +78,15 @@ export function drawRun(
     boot.fork('clients'),
   );
   const idle = focus.idleSeconds ? logScale(random.fork('idle'), ...focus.idleSeconds) * SECOND : 0;
-  const setting = { ...scale, timeLimit: load.timeLimit, model: spec.model, idle, turn, avoided };
+  const setting = {
+    ...scale,
+    timeLimit: load.timeLimit,
+    model: spec.model,
+    idle,
+    turn,
+    avoided,
+    upgradeFrom,
+  };
   const mix = drawMix(family, { ...setting, random: random.fork('faults') }, guidance);
   const shapes = { ...workload.shapes, ...(focus.failovers && workload.sparseShapes) };
   const needsQuiet = isWeaklyConsistent(cell) || deployment.defaults?.settle !== undefined;
@@ -94,6 +102,7 @@ export function drawRun(
     workloadParameters: drawValues(shapes, random.fork('shape')),
     nemeses: [...mix.values()].flat(),
     beyondModel: focus.beyondModel === true && mix.has(family),
+    ...(family.name === UPGRADES && mix.has(family) && { upgradeFrom }),
     nodes,
     ...load,
     ...([...mix.keys()].some(({ isPermanent }) => isPermanent) && { timeout: spec.timeout }),
@@ -125,7 +134,7 @@ export function drawRun(
 /** A single node costs a fraction of a cluster, and has no peers that hide a loss. */
 function drawNodes({ deployment }: Subject, { needsCluster, focus }: Family, random: RandomStream): number {
   const { min, max } = deployment.nodes;
-  const wantsCluster = random.chance(1 / 3) || needsCluster;
+  const wantsCluster = random.chance(1 / 3) || needsCluster || focus?.prefersCluster;
   if (!isCluster(wantsCluster ? max : min)) return min;
   return random.chance(focus?.largeShare ?? 1 / 8)
     ? largeSizeOf(deployment)

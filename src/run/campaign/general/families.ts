@@ -11,6 +11,7 @@ import {
 } from './cluster.ts';
 import * as local from './draw-faults.ts';
 import { type LoadShape, MAX_SECONDS } from './draw-load.ts';
+import * as operations from './draw-operations.ts';
 import { orOneProcess, singleProcesses } from './draw-processes.ts';
 import * as replicated from './draw-replication.ts';
 import { inTurn, type NemesisDraw } from './fault-setting.ts';
@@ -46,6 +47,8 @@ export interface Focus extends LoadShape {
    * soonest under one aimed nemesis.
    */
   readonly unmixedRuns?: number;
+  /** Whether it runs on a cluster if the system can form one. */
+  readonly prefersCluster?: true;
   /** The share of its clusters that have five nodes. */
   readonly largeShare?: number;
   /** The range of the time for which the clients are idle, in addition to the duration. */
@@ -72,6 +75,9 @@ const SPARSE = {
   operations: [80, 160],
   unmixedRuns: 1,
 } as const;
+
+/** The family whose runs start in the previous release. */
+export const UPGRADES = 'upgrades';
 
 export const FAMILIES: readonly Family[] = [
   {
@@ -178,6 +184,21 @@ export const FAMILIES: readonly Family[] = [
       operations: [400, 600],
       largeShare: 0,
       idleSeconds: [70, 280],
+    },
+  },
+  {
+    // A node that has left could not be upgraded.
+    name: UPGRADES,
+    applies: ({ cell, upgradeFrom }) => upgradeFrom !== undefined && builtInWorkloadOf(cell) !== COMPARE,
+    excludes: (other) => other === 'membership',
+    focus: {
+      ...SPARSE,
+      weight: 24,
+      draw: operations.upgrades,
+      favours: { maintenance: 1 / 2 },
+      unmixedRuns: 4,
+      failovers: 20,
+      prefersCluster: true,
     },
   },
   {

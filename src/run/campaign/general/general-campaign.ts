@@ -26,6 +26,8 @@ export interface GeneralOptions {
   readonly parameters: Readonly<Record<string, string>>;
   /** Default: all that the system serves. */
   readonly workloads?: readonly string[] | undefined;
+  /** The directory of the previous release. */
+  readonly upgradeFrom?: string | undefined;
   readonly seeds: SeedPlan;
   /** Real time after which no further run begins. */
   readonly time?: Nanos | undefined;
@@ -36,7 +38,7 @@ export interface GeneralOptions {
  * system has no servers that run in virtual time.
  */
 export function generalCampaign(registry: Registry, options: GeneralOptions): Campaign {
-  const { system: name, parameters, seeds, time } = options;
+  const { system: name, parameters, seeds, time, upgradeFrom } = options;
   const system = own(registry.systems, name);
   if (system === undefined) throw notServers(name);
   if (!worldsOf(system).includes('virtual'))
@@ -67,7 +69,7 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
         const [subject, given] = [deployed(resolved), Object.keys(systemParameters)];
         const probe = probes.get(variant) ?? new FailoverProbe(subject, registry, given);
         if (isCluster(subject.deployment.nodes.max)) probes.set(variant, probe);
-        const runs = drawnCell({ ...subject, registry, given, probe });
+        const runs = drawnCell({ ...subject, registry, given, probe, upgradeFrom });
         cells.set(cellId({ resolved }), { resolved, seeds, weight, ...runs });
         served.add(workload);
       } catch (error) {
@@ -129,13 +131,13 @@ function notServers(name: string): UsageError {
 }
 
 /** Campaigns with other parameters or seeds resume separately. */
-function nameOf({ system, parameters, workloads = [], seeds }: GeneralOptions): string {
+function nameOf({ system, parameters, workloads = [], seeds, upgradeFrom }: GeneralOptions): string {
   const name = basename(system).replace(/[^\w.-]+/g, '-');
   const [first] = seeds.ranges;
   const from = first !== undefined && 'from' in first ? first.from : 1;
-  if (Object.keys(parameters).length + workloads.length === 0 && from === 1) return name;
+  if (Object.keys(parameters).length + workloads.length === 0 && from === 1 && !upgradeFrom) return name;
   return `${name}-${createHash('sha256')
-    .update(JSON.stringify([parameters, workloads, from]))
+    .update(JSON.stringify([parameters, workloads, from, ...(upgradeFrom ? [upgradeFrom] : [])]))
     .digest('hex')
     .slice(0, 6)}`;
 }

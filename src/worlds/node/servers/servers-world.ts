@@ -20,9 +20,11 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
 import { STOP_SIGNALS } from '../../../core/world/stop-rules.ts';
 import { placementOf } from '../../../core/world/topology.ts';
+import type { Version } from '../../../core/world/versions.ts';
 import type { IntegrityResult, ServerHealth, ServerListener, World } from '../../../core/world/world.ts';
 import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
+import { launchedIn } from '../../servers/node-versions.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { inputsOf } from '../../servers/run-inputs.ts';
 import { clockJumpOf, linkFault } from '../../servers/shutdown-world.ts';
@@ -67,6 +69,8 @@ export interface ServersOptions
   readonly watchesLeaders?: boolean | undefined;
   /** Whether a `LeaderTracker` replaces the polls at fixed intervals. */
   readonly tracksElections?: boolean | undefined;
+  /** The versions that the nodes may run, in a test with upgrades. */
+  readonly versions?: readonly Version[] | undefined;
   /** Whether nodes leave and rejoin the cluster. Default: false. */
   readonly changesMembers?: boolean | undefined;
   /** Timeout of an operation, in ns. */
@@ -144,7 +148,13 @@ class ServersRun {
       data: DATA,
       home: HOME,
     }));
-    const visible = hostFoldersOf(CONTROL, module, ...programsOf(deployment, this.locations));
+    const { versions = [] } = options;
+    for (const { directory } of versions)
+      if (directory && view?.seen(directory) === directory) view.add('release', directory);
+    const scripts = [undefined, ...versions].flatMap((version) =>
+      programsOf(deployment, this.locations, version),
+    );
+    const visible = hostFoldersOf(CONTROL, module, ...scripts);
     const { folders } = fixPaths(sim, visible, view);
     const { machine = (nodeOptions) => new SimulatedServers(nodeOptions, folders) } = options;
     for (const [i, location] of this.locations.entries()) {
@@ -335,6 +345,7 @@ class ServersRun {
       workload,
       bugs,
       parameters: paths.seenIn(parameters),
+      versions: this.options.versions?.map((version) => ({ ...paths.seenIn(version), name: version.name })),
       watchesLeaders: watchesLeaders && !this.options.tracksElections,
       // Built-in servers keep the delay, because their published seeds and results depend on it.
       pollsAtOnce: this.options.isOfUser === true && !this.sim.semantics.unwatchedLeaders,
@@ -465,12 +476,18 @@ class ServersRun {
 }
 
 /** Lists the scripts that the nodes' commands run. Their projects are mounted on every machine. */
-function programsOf(deployment: ProcessDeployment, locations: readonly NodeLocation[]): string[] {
+function programsOf(
+  deployment: ProcessDeployment,
+  locations: readonly NodeLocation[],
+  version?: Version,
+): string[] {
   return locations.flatMap((location) =>
     deployment
       .processes(location, locations, { bootstrap: true })
+      .map((process) => launchedIn(version, process))
       .flatMap(({ command, folder = location.home }) => {
         const script = nodeScript(command);
+        if (script && version?.paths.some(([, actual]) => actual === script.file)) return script.file;
         // Skip scripts in the node's home directory, which is not on the real disk.
         return script === null || folder === HOME ? [] : resolve(folder, script.file);
       }),

@@ -46,6 +46,7 @@ process.on('uncaughtException', (error) => {
 
 function controlCalls(deployment: ProcessDeployment): ControlCalls {
   const cluster = new ServerCluster(task.nodes.map(serverOn), deployment, () => {});
+  cluster.versions.install(task.versions);
   const report = (observation: Observation) => simulation.report(JSON.stringify(observation));
   const supervisor = new Supervisor({
     cluster,

@@ -3,6 +3,7 @@ import type { NodeLocation } from '../../../../core/world/process-deployment.ts'
 import type { ResultRules } from '../../../../core/world/result-rules.ts';
 import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { StopSignal } from '../../../../core/world/stop-rules.ts';
+import type { Version } from '../../../../core/world/versions.ts';
 import type { LaunchedProgram, ProgramListener } from '../../../servers/client-programs/launch.ts';
 import type { LinkChange } from '../../../servers/shutdown-world.ts';
 
@@ -20,6 +21,8 @@ export interface ControlTask {
   readonly watchesLeaders: boolean;
   /** Whether the first poll for leaders comes when the clients start, rather than one interval later. */
   readonly pollsAtOnce: boolean;
+  /** The versions that the nodes may run, in a test with upgrades. */
+  readonly versions?: readonly Version[] | undefined;
   /** Whether nodes leave and rejoin the cluster. */
   readonly changesMembers: boolean;
   /** Seed for the clients' random numbers. */

@@ -1,0 +1,51 @@
+import type { Deployed } from '../world/deploy.ts';
+import type { MaintenanceRules } from '../world/maintenance-rules.ts';
+import { semanticsOf } from '../world/semantics.ts';
+import { COMPARE } from '../world/server-api.ts';
+import { CURRENT, PREVIOUS } from '../world/versions.ts';
+import type { WorldKind } from '../world/world.ts';
+import type { NemesisSpec } from './nemesis-text.ts';
+import type { SpecInput } from './schema.ts';
+import type { Script } from './script.ts';
+import type { SpecErrors } from './spec-errors.ts';
+
+/** Joins the default nemeses of a test with `upgradeFrom`. */
+export const ROLLING_UPGRADE: NemesisSpec = { name: 'maintenance', parameters: { kinds: ['upgrade'] } };
+
+interface MaintainedTest {
+  readonly deployed: Deployed | undefined;
+  readonly world: WorldKind;
+  /** The built-in workload that the test's workload is like. */
+  readonly workload: string | undefined;
+}
+
+/** Determines the maintenance that a test permits, and reports the settings and scripted faults that contradict it. */
+export function resolveMaintenance(
+  test: MaintainedTest,
+  input: SpecInput,
+  mistakes: SpecErrors,
+): MaintenanceRules {
+  const { deployed, world, workload } = test;
+  const deployment = deployed?.kind === 'servers' ? deployed.deployment : undefined;
+  const rules: MaintenanceRules = {
+    hasPrevious: Boolean(input.upgradeFrom),
+    permitsRollback: deployment?.permitsRollback === true,
+  };
+  if (rules.hasPrevious && mistakes.none) {
+    const reject = (reason: string): void => mistakes.add(['upgradeFrom'], `--upgrade-from ${reason}`);
+    if (deployment === undefined) reject('needs a system of real servers');
+    if (world === 'running') reject('is not supported on remote hosts');
+    if (workload === COMPARE) reject('does not support the workload compare; use --param reference-version');
+    if (semanticsOf({ semantics: input.semantics }).killsSlowShutdowns) reject('needs newer semantics');
+  }
+  for (const [i, fault] of ((input.script as Script | undefined)?.faults ?? []).entries()) {
+    const reject = (reason: string): void =>
+      mistakes.add(['script', 'faults', i], `${fault.kind}: ${reason}`);
+    if (fault.kind !== 'maintenance/upgrade') continue;
+    if (rules.hasPrevious !== [CURRENT, PREVIOUS].includes(fault.version))
+      reject(`the version must be "${CURRENT}" or "${PREVIOUS}" with upgradeFrom, and otherwise a directory`);
+    else if (fault.version === PREVIOUS && !rules.permitsRollback)
+      reject('the module does not set permitsRollback');
+  }
+  return rules;
+}

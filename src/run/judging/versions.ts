@@ -1,0 +1,89 @@
+import { blindSpot } from '../../../checkers/blind-spot.ts';
+import type { BlindSpot, Verdict } from '../../../checkers/checker.ts';
+import { list } from '../../../checkers/history/describe.ts';
+import { permanentlyKilled } from '../../../checkers/history/faulty-nodes.ts';
+import type { History } from '../../../histories/history.ts';
+import { VERSION_CHANGED, type VersionChange } from '../../../histories/maintenance-events.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import { semanticsOf } from '../../core/world/semantics.ts';
+import { nodesIn } from '../../core/world/topology.ts';
+import { CURRENT, PREVIOUS } from '../../core/world/versions.ts';
+import { upgradeTargetsOf } from '../perform/fault-kinds.ts';
+
+type Change = VersionChange & { readonly node: NodeId; readonly index: number };
+
+/** Reports an upgrade that did not reach all its nodes, or that did not change their code. */
+export function upgradeBlindSpots(test: SystemTest, history: History): BlindSpot[] {
+  if (!hasVersions(test, history)) return [];
+  const spot = (text: string): BlindSpot => blindSpot('ineffective-fault:maintenance/upgrade', text);
+  const changes = changesIn(history);
+  if (changes.length === 0) return [spot('no node was upgraded, so the new version never ran')];
+  const gone = permanentlyKilled(history);
+  const isUnfinished = nodesToUpgrade(test).some(
+    (node) => !gone.has(node) && !changes.some((change) => change.node === node),
+  );
+  const unchanged = [
+    ...new Set(changes.flatMap(({ node, isUnchanged }) => (isUnchanged ? node : []))),
+  ].sort();
+  return [
+    ...(isUnfinished ? [spot('the faults ended before the upgrade had reached every node')] : []),
+    ...(unchanged.length > 0
+      ? [spot(`the upgrade is not known to change the code of ${list(unchanged)}`)]
+      : []),
+  ];
+}
+
+/** Adds to each anomaly the versions that the nodes ran at its last event. */
+export function withVersionsNamed(verdict: Verdict, test: SystemTest, history: History): Verdict {
+  if (verdict.anomalies.length === 0 || !hasVersions(test, history)) return verdict;
+  const changes = changesIn(history);
+  const first = test.spec.upgradeFrom === undefined ? 'initial' : PREVIOUS;
+  const anomalies = verdict.anomalies.map((anomaly) => {
+    const { ops, message } = anomaly;
+    const end =
+      ops.length === 0 ? history.length : ops.reduce((last, i) => Math.max(last, i, history.pair[i] ?? i), 0);
+    const nodesByVersion = new Map<string, NodeId[]>();
+    for (const node of testedNodesOf(test)) {
+      const version = changes.findLast((change) => change.node === node && change.index <= end)?.version;
+      const name =
+        version === PREVIOUS ? `${PREVIOUS} after ${CURRENT}` : (version ?? first) || "the machine's";
+      nodesByVersion.set(name, [...(nodesByVersion.get(name) ?? []), node]);
+    }
+    const versions = [...nodesByVersion].map(([name, nodes]) => `${name} on ${list(nodes)}`);
+    return { ...anomaly, message: `${message} (Versions: ${versions.join('; ')}.)` };
+  });
+  return { ...verdict, anomalies };
+}
+
+function hasVersions(test: SystemTest, history: History): boolean {
+  if (semanticsOf(test.spec).killsSlowShutdowns) return false;
+  return (
+    test.spec.upgradeFrom !== undefined ||
+    upgradeTargetsOf(test).length > 0 ||
+    history.fCode(VERSION_CHANGED) >= 0
+  );
+}
+
+function nodesToUpgrade(test: SystemTest): NodeId[] {
+  const { script } = test.spec;
+  if (script !== undefined)
+    return script.faults.flatMap((fault) => (fault.kind === 'maintenance/upgrade' ? fault.node : []));
+  // The other kinds leave the cluster mixed.
+  const upgradesAll = test.nemeses.some(
+    ({ parameters: { kinds, hosts } }) => hosts === undefined && String(kinds).includes('upgrade'),
+  );
+  return upgradesAll ? testedNodesOf(test) : [];
+}
+
+function testedNodesOf({ topology }: SystemTest): NodeId[] {
+  return nodesIn(topology.filter(({ isDependency }) => !isDependency));
+}
+
+function changesIn(history: History): Change[] {
+  const changes: Change[] = [];
+  for (let index = 0; index < history.length; index++)
+    if (history.fName(index) === VERSION_CHANGED)
+      changes.push({ ...(history.value(index) as VersionChange), node: history.node(index)!, index });
+  return changes;
+}

@@ -1,0 +1,84 @@
+import type { VersionChange } from '../../../histories/maintenance-events.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { NodeLocation, ServerProcess } from '../../core/world/process-deployment.ts';
+import { CURRENT, inVersion, PREVIOUS, type Version } from '../../core/world/versions.ts';
+
+/** Tracks the version that each node runs, and the version of its next start. */
+export class NodeVersions {
+  onChange: ((node: NodeId, change: VersionChange) => void) | undefined;
+  private readonly tested: readonly NodeLocation[];
+  private known: readonly Version[] | undefined;
+  private readonly selected = new Map<NodeId, Version>();
+  private readonly started = new Map<NodeId, Version | undefined>();
+
+  /** `tested` omits dependencies, which never run the previous release. */
+  constructor(tested: readonly NodeLocation[]) {
+    this.tested = tested;
+  }
+
+  /** False in a run without upgrades, and under the old semantics, which reports no changes. */
+  get areLocated(): boolean {
+    return this.known !== undefined;
+  }
+
+  /** Must precede the first start. */
+  install(versions: readonly Version[] | undefined): void {
+    this.known = versions;
+    const previous = versions?.find(({ name }) => name === PREVIOUS);
+    if (previous !== undefined) for (const { id } of this.tested) this.selected.set(id, previous);
+  }
+
+  /** The version of the node's next start. Undefined for the commands as the module declares them. */
+  of(node: NodeId): Version | undefined {
+    return this.selected.get(node);
+  }
+
+  select(node: NodeId, name: string): void {
+    const version = this.known?.find((other) => other.name === name);
+    if (version === undefined && (name === PREVIOUS || name === CURRENT))
+      throw new Error(`the version "${name}" needs --upgrade-from`);
+    // A user's nemesis may name a directory that was unknown before the run. Nothing shows that its code differs.
+    this.selected.set(node, version ?? { name, directory: name, paths: [], unchanged: [node] });
+  }
+
+  /** The nodes that must run this version first. Roles are upgraded in their declared order, and rolled back in reverse. */
+  awaitedBy({ role }: NodeLocation, name: string): NodeId[] {
+    if (name !== CURRENT && name !== PREVIOUS) return [];
+    const order = name === CURRENT ? this.tested : this.tested.toReversed();
+    const earlier = order.slice(
+      0,
+      order.findIndex((other) => other.role === role),
+    );
+    return earlier.map(({ id }) => id).filter((id) => this.selected.get(id)?.name !== name);
+  }
+
+  noteStart(node: NodeId): void {
+    const [before, now] = [this.started.get(node), this.selected.get(node)];
+    const isFirst = !this.started.has(node);
+    this.started.set(node, now);
+    if (isFirst || !this.areLocated || now === undefined || now.name === before?.name) return;
+    const isLikeCurrent = (version: Version | undefined): boolean =>
+      version?.directory === undefined || version.unchanged.includes(node);
+    const isUnchanged = isLikeCurrent(before) && isLikeCurrent(now);
+    this.onChange?.(node, { version: now.name, ...(isUnchanged && { isUnchanged }) });
+  }
+}
+
+/** Makes a process or a command use the files of a version. */
+export function launchedIn<T extends Omit<ServerProcess, 'name'>>(
+  version: Version | undefined,
+  launch: T,
+): T {
+  if (version?.directory === undefined) return launch;
+  const { command, env, folder } = launch;
+  const replace = (text: unknown): string => inVersion(version, String(text));
+  return {
+    ...launch,
+    command: command.map(replace),
+    ...(env && {
+      env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, replace(value)])),
+    }),
+    ...(folder && { folder: replace(folder) }),
+    installedIn: version.directory,
+  };
+}

@@ -1,0 +1,97 @@
+// @module-tag slow
+// @module-tag node-internals
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { inVersion } from '../../../src/core/world/versions.ts';
+import { counterpartOf, hasOtherCode } from '../../../src/worlds/local/programs/counterparts.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+import { runStore } from './run-store.ts';
+
+const temporary = temporaryFolder();
+const SOURCE = readFileSync(join(import.meta.dirname, 'store/server.mjs'), 'utf8');
+let count = 0;
+
+function directoryWith(files: Record<string, string>): string {
+  const directory = temporary(`release-${count++}`);
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), text);
+  }
+  return directory;
+}
+
+const release = (source = `${SOURCE}// old`): string => directoryWith({ 'server.mjs': source });
+
+test('an upgrade replaces a program that is named by its path', async () => {
+  const { anomalies } = await runStore(`upgrade,version=${release('throw new Error("broken")')}`, {
+    nodes: 1,
+  });
+  expect(anomalies.find(({ kind }) => kind === 'crashed')?.message).toContain('broken');
+});
+
+test('an upgrade that would change no code is an error', async () => {
+  await expect(runStore('upgrade', { upgradeFrom: release(SOURCE) })).rejects.toThrow('has the same code');
+  await expect(runStore('upgrade', { upgradeFrom: directoryWith({ other: '' }) })).rejects.toThrow('has no ');
+  await expect(runStore('upgrade')).rejects.toThrow('would change nothing');
+});
+
+test('a rolling upgrade follows the roles, spares dependencies and waits for each node, wherever the release is', async () => {
+  const run = () => runStore('upgrade', { upgradeFrom: release() }, 'roles');
+  const { outcome, events, blindSpots } = await run();
+  expect(events('version', 'ready').map(({ f, node }) => `${node!.slice(0, -1)} ${f}`)).toEqual(
+    ['back', 'back', 'front'].flatMap((role) => [`${role} maintenance/version`, `${role} maintenance/ready`]),
+  );
+  expect(blindSpots).not.toContain('upgrade');
+  expect(outcome.valid).toBe(true);
+  expect((await run()).outcome.fingerprint).toBe(outcome.fingerprint);
+});
+
+test('a script cannot upgrade roles out of order', async () => {
+  const faults = [{ at: 1e9, kind: 'maintenance/upgrade', node: 'front1', version: 'current' }] as const;
+  const { blindSpots } = await runStore(
+    '',
+    { upgradeFrom: release(), script: { faults }, timeLimit: 2e9 },
+    'roles',
+  );
+  expect(blindSpots).toContain('no node was upgraded');
+});
+
+test.each([
+  ['full-stop-upgrade', 3],
+  ['crash-upgrade', 1],
+])('%s shows a changed file format, and the anomaly names the versions', async (kind, nodes) => {
+  const upgradeFrom = release(SOURCE.replace("'items'", "'values'"));
+  const { anomalies } = await runStore(kind, { upgradeFrom, nodes, rate: 15, timeLimit: 2e9 });
+  expect(anomalies.find((anomaly) => anomaly.kind.startsWith('lost'))?.message).toContain(
+    'Versions: current on n1',
+  );
+});
+
+test('an unfinished upgrade is a blind spot', async () => {
+  const { blindSpots } = await runStore('upgrade', { upgradeFrom: release(), timeLimit: 1.3e9 });
+  expect(blindSpots).toContain('before the upgrade had reached every node');
+});
+
+test('a rollback needs the permission of the module', async () => {
+  await expect(runStore('rollback', { upgradeFrom: release() })).rejects.toThrow('permitsRollback');
+  const { events, outcome } = await runStore('rollback', { upgradeFrom: release() }, 'rollback');
+  expect(events('version').map(({ value }) => value)).toContainEqual({ version: 'previous' });
+  expect(outcome.valid).toBe(true);
+});
+
+test('a JAR is found under another version number, and is replaced in a class path', () => {
+  const jar = join(directoryWith({ 'lib/kv-1.5.jar': 'new' }), 'lib/kv-1.5.jar');
+  const old = directoryWith({ 'lib/kv-1.4.jar': 'old' });
+  const version = { name: 'previous', paths: [[jar, counterpartOf(jar, old, [])!]] as const, unchanged: [] };
+  expect(inVersion(version, `-cp=/a.jar:${jar}`)).toBe(`-cp=/a.jar:${old}/lib/kv-1.4.jar`);
+});
+
+test('the libraries of an unchanged launcher count as code, and documents do not', () => {
+  const files = { 'bin/kv.sh': '', 'lib/kv.py': '', 'README.md': '' };
+  const differsIn = (name: string): boolean => {
+    const old = directoryWith({ ...files, [name]: 'old' });
+    return hasOtherCode(join(directoryWith(files), 'bin/kv.sh'), join(old, 'bin/kv.sh'), old);
+  };
+  expect([differsIn('lib/kv.py'), differsIn('README.md')]).toEqual([true, false]);
+});
