@@ -13,3 +13,18 @@ export interface VersionChange {
 
 /** The event for a node that has become ready after a change of its version. */
 export const VERSION_READY = 'maintenance/ready';
+
+/** The event with which a step of a procedure begins. Its value is a `ProcedureStep`. */
+export const PROCEDURE_STEP = 'maintenance/step';
+
+export interface ProcedureStep {
+  readonly operation: string;
+  readonly step: string;
+  /** Set if the step discards the node's durable state. */
+  readonly replacesData?: true;
+  /** Set if the step follows the final reads, and may lose writes. */
+  readonly losesWrites?: true;
+}
+
+/** The event for a procedure whose remaining steps follow the final reads. Its value has the field `operation`. */
+export const PROCEDURE_DEFERRED = 'maintenance/deferred';

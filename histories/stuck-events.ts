@@ -57,18 +57,20 @@ export interface Unrecovered {
   readonly lines: readonly string[];
 }
 
-/** The event for a membership change that did not finish after all faults had healed. Its value is a `StuckChange`. */
+/** The event for a membership change or a procedure that did not finish after all faults had healed. Its value is a `StuckChange`. */
 export const STUCK_CHANGE = 'members/stuck';
 
 export interface StuckChange extends Pick<Unrecovered, 'waited' | 'load' | 'lines'> {
-  /** The function of the deployment that did not succeed. */
-  readonly step: 'leave' | 'join' | 'afterStart' | 'ready';
+  /** The name of the procedure. Absent for a membership change. */
+  readonly procedure?: string;
+  /** The step that did not succeed. A membership change has `leave`, `join`, `afterStart` and `ready`. */
+  readonly step: string;
   /** The last refusal or error of that step. */
   readonly response: string;
 }
 
-/** A membership change for which healing waits. */
-export interface PendingChange extends Pick<StuckChange, 'step' | 'response'> {
+/** A membership change or a procedure for which healing waits. */
+export interface PendingChange extends Pick<StuckChange, 'procedure' | 'step' | 'response'> {
   readonly node: string;
   /** The number of changes that the run has completed. */
   readonly completed: number;

@@ -2,9 +2,11 @@ import { UsageError } from '../src/core/errors/usage-error.ts';
 import type { FaultKind } from '../src/core/faults/fault.ts';
 import { didYouMean } from '../src/core/text/did-you-mean.ts';
 import { inQuotes } from '../src/core/text/in-quotes.ts';
+import { WIPE } from '../src/core/world/maintenance-rules.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
+import { PROCEDURES, ProcedureEpisodes } from './maintenance-procedures.ts';
 import { Retries } from './maintenance-retries.ts';
 import { UPGRADES, Upgrades } from './maintenance-upgrades.ts';
 import { episodic } from './shared/episodes.ts';
@@ -17,6 +19,7 @@ const FAULTS: Readonly<Record<string, readonly FaultKind[]>> = {
   retry: ['maintenance/run', 'disk/eio', 'disk/heal', 'disk/lose-unsynced', 'process/start'],
   restart: ['maintenance/restart'],
   ...UPGRADES,
+  ...PROCEDURES,
 };
 
 const parameters = {
@@ -25,9 +28,15 @@ const parameters = {
     of: Object.keys(FAULTS),
     default: ['operation', 'restart'],
     about:
-      "the system's own operations, their retry after a disk error, graceful restarts, or kinds of upgrade",
+      "the system's own operations, their retry after a disk error, graceful restarts, kinds of upgrade, procedures or wipes",
   },
   operations: { type: 'text', default: '', about: 'the operations to run, joined by +; empty: all' },
+  procedures: {
+    type: 'text',
+    default: '',
+    omitsDefault: true,
+    about: 'the procedures to run, joined by +; empty: all',
+  },
   version: {
     type: 'text',
     default: '',
@@ -47,7 +56,10 @@ export const maintenance = episodic({
     kinds.every((kind) => kind === 'operation') ? BENIGN : { ...BENIGN, nodes: 'crash-recovery' },
   uses: ({ kinds }) => kinds.flatMap((kind) => FAULTS[kind]!),
   ignoresBursts: ({ kinds }) => kinds.includes('retry') || kinds.includes('crash-upgrade'),
-  episodes(options, { kinds, operations: requested, version, interval, duration, spread }) {
+  episodes(
+    options,
+    { kinds, operations: requested, procedures: names, version, interval, duration, spread },
+  ) {
     const { mayFail: nodes, primaries, random } = options;
     const operations = (kind: string) =>
       kinds.includes(kind)
@@ -69,18 +81,23 @@ export const maintenance = episodic({
       kinds.some((kind) => kind in UPGRADES) && !options.semantics?.killsSlowShutdowns
         ? new Upgrades(options, processes, kinds, version)
         : undefined;
+    const declared = Object.keys(options.maintenanceRules?.procedures ?? {}).filter((name) => name !== WIPE);
+    const procedures = new ProcedureEpisodes(options, processes, kinds, selectOperations(names, declared));
     // Under the old semantics, an upgrade goes through the nodes without waiting for them.
     let upgraded = 0;
     return {
       observe(event) {
         processes.observe(event);
         retries.observe(event);
+        procedures.observe(event);
         upgrades?.observe(event);
       },
       *episode() {
         const choice = random.pick(choices);
         if (upgrades && typeof choice === 'string' && choice in UPGRADES)
           return yield* upgrades.episode(choice, lasting(random, { duration, spread }));
+        if (typeof choice === 'string' && choice in PROCEDURES)
+          return yield* procedures.episode(choice, lasting(random, { duration, spread }));
         const up = nodes.filter(processes.isUp);
         const [node] = drawTargets(random.pick(['one', 'leader']), nodes.length, up, primaries(), random);
         if (node === undefined) {

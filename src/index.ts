@@ -35,6 +35,8 @@ export type {
   NodeLocation,
   NodeSite,
   PermittedEnd,
+  Procedure,
+  ProcedureSteps,
   ProcessDeployment,
   ServerBinary,
   ServerClientContext,

@@ -58,6 +58,9 @@ export class NodeAssertions {
   /** Names a node's group. Nodes need to agree only within their group. */
   groupOf: (node: string) => string = () => '';
   private readonly tracked = new Map<string, Tracked>();
+  /** For each node, how often it had started when its data was replaced. */
+  private readonly newDisks = new Map<string, number[]>();
+  private isRestored = false;
   private readonly starts = new Map<string, number>();
 
   /** Registers an assertion, so that it is a blind spot if nothing is observed. */
@@ -70,7 +73,18 @@ export class NodeAssertions {
     this.starts.set(node, (this.starts.get(node) ?? 0) + 1);
   }
 
+  /** Records that a node's next start has none of its durable state. */
+  noteNewDisk(node: string): void {
+    this.newDisks.set(node, [...(this.newDisks.get(node) ?? []), this.starts.get(node) ?? 0]);
+  }
+
+  /** Ends the comparison of values, because a restore may take the nodes back in time. */
+  noteRestore(): void {
+    this.isRestored = true;
+  }
+
   observe(assertion: NodeAssertion, observed: Observed): void {
+    if (this.isRestored && assertion.form !== 'forbid') return;
     const tracked = this.track(assertion);
     const group = this.groupOf(observed.node);
     if (!tracked.firstNodes.has(group)) tracked.firstNodes.set(group, observed.node);
@@ -154,7 +168,9 @@ export class NodeAssertions {
       this.reject(tracked.assertion, `${node} reported "${abridged(value)}", which is not a number`);
       return;
     }
-    const lifetime = acrossRestarts ? '' : `${this.starts.get(node) ?? 0}/${program}`;
+    const starts = this.starts.get(node) ?? 0;
+    const disk = this.newDisks.get(node)?.findLast((earlier) => earlier < starts);
+    const lifetime = acrossRestarts ? (disk ?? '') : `${starts}/${program}`;
     const id = `${node} ${lifetime} ${abridged(key)}`;
     const last = tracked.previous.get(id);
     if (last !== undefined) tracked.compared++;

@@ -24,8 +24,8 @@ const DECLARE_CAPACITY = `If the workload has filled the system, let your client
 const MAX_KEYS = 8;
 
 /**
- * Reports the programs that the world found stuck: *deadlock*, *unresponsive*, *livelock*, *never-recovered* and
- * *membership-stuck*. Returns no verdict if there is none.
+ * Reports the programs that the world found stuck: *deadlock*, *unresponsive*, *livelock*, *never-recovered*,
+ * *membership-stuck* and *procedure-stuck*. Returns no verdict if there is none.
  */
 export function stuckPrograms(history: History): Verdict[] {
   const anomalies: Anomaly[] = [];
@@ -62,10 +62,15 @@ function stuckServer(history: History, index: number): Anomaly {
 }
 
 function stuckChange(history: History, index: number): Anomaly {
-  const { step, response, waited, load, lines } = history.value(index) as StuckChange;
-  const last = step === 'ready' ? '' : ` Its last response was "${response}".`;
-  const failure = `${history.node(index)} never ${step === 'leave' ? 'left' : 'joined'} the cluster: after all faults had healed, the step ${step} did not succeed for ${formatTime(waited)}.${last}`;
+  const { procedure, step, response, waited, load, lines } = history.value(index) as StuckChange;
+  const last = step === 'ready' && !procedure ? '' : ` Its last response was "${response}".`;
+  const outcome = procedure
+    ? `never finished the procedure ${procedure}`
+    : `never ${step === 'leave' ? 'left' : 'joined'} the cluster`;
+  const failure = `${history.node(index)} ${outcome}: after all faults had healed, the step ${step} did not succeed for ${formatTime(waited)}.${last}`;
   const evidence = { ops: [index], stack: lines };
+  if (load === undefined && procedure)
+    return { kind: 'procedure-stuck', subtype: `${procedure}: ${step}`, message: failure, ...evidence };
   if (load === undefined) return { kind: 'membership-stuck', subtype: step, message: failure, ...evidence };
   const message = `The servers are in a livelock: they do ${load} times as much work as under load, but ${failure} ${MORE_TIME}`;
   return { kind: 'livelock', message, ...evidence };

@@ -199,6 +199,7 @@ const NON_TRANSACTIONAL = {
   livelock: 'programs stayed busy without serving requests, or so busy that virtual time stopped advancing',
   'never-recovered': 'operations that had worked before kept failing, long after all faults had ended',
   'never-delivered': 'acknowledged messages were still not delivered long after all faults had ended',
+  'procedure-stuck': 'a maintenance procedure did not finish, long after all faults had ended',
   'membership-stuck': 'a node could not join or leave the cluster, long after all faults had ended',
   unavailable: 'a running node rejected a request or did not respond',
   'no-progress':
@@ -235,6 +236,7 @@ const LIVENESS: ReadonlySet<string> = new Set([
   'never-delivered',
   'watch-stalled',
   'membership-stuck',
+  'procedure-stuck',
   'late-expiry',
 ] satisfies (keyof typeof NON_TRANSACTIONAL)[]);
 

@@ -35,7 +35,10 @@ const SHOWN_ELSEWHERE: readonly FaultKind[] = [
   'members/join',
   'maintenance/run',
   'maintenance/restart',
+  // See `test/run/operations`.
   'maintenance/upgrade',
+  'maintenance/wipe',
+  'maintenance/procedure',
 ];
 
 test('a conformance test shows the harm of every other kind, the same one in every world', () => {

@@ -96,6 +96,7 @@ test('every kind of anomaly has an example', () => {
     'never-recovered',
     'never-delivered',
     'membership-stuck',
+    'procedure-stuck',
   ]);
 });
 

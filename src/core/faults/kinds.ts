@@ -101,6 +101,10 @@ const CLOCK_SUPPORT = { ...EVERYWHERE, stdio: "all its processes share this mach
 const DISK_SUPPORT = { ...EXCEPT_RUNNING, stdio: "all its processes share this machine's disk" } as const;
 const MEMBERSHIP_SUPPORT = { ...EVERYWHERE, stdio: 'its programs have no command to join or leave' } as const;
 const MAINTENANCE_SUPPORT = { ...EVERYWHERE, stdio: 'its programs have no maintenance operations' } as const;
+const PROCEDURE_SUPPORT = {
+  ...MAINTENANCE_SUPPORT,
+  running: 'wipes and procedures do not run on remote hosts',
+} as const;
 const BYZANTINE_SUPPORT = { ...EXCEPT_RUNNING, stdio: 'external programs cannot be made Byzantine' } as const;
 
 export const NO_SINGLE_PROCESS =
@@ -347,6 +351,31 @@ export const KINDS = declare({
     finding: ['damage', 'upgrade'],
     phrase: 'is upgraded to {version}',
     worlds: { ...MAINTENANCE_SUPPORT, running: 'Momus does not choose the version on remote hosts' },
+  },
+  // The system claims to repair this loss from other nodes. So it does not destroy `data`, which would excuse failures.
+  'maintenance/wipe': {
+    about: 'kills the node, empties its data directory and starts it again; the node must then catch up',
+    fields: { node: 'node' },
+    label: 'disk replaced',
+    repair: null,
+    process: null,
+    isFaulty: true,
+    destroys: ['connections', 'memory'],
+    finding: ['damage', 'replaced disk'],
+    phrase: 'returns with an empty disk',
+    worlds: PROCEDURE_SUPPORT,
+  },
+  'maintenance/procedure': {
+    about: 'starts a procedure that the system declares, which may stop any node',
+    fields: { node: 'node', operation: 'text' },
+    label: 'procedure',
+    repair: null,
+    process: null,
+    isFaulty: true,
+    destroys: ['connections', 'memory'],
+    finding: null,
+    phrase: 'begins the procedure {operation}',
+    worlds: PROCEDURE_SUPPORT,
   },
   'disk/lose-unsynced': {
     about:

@@ -2,9 +2,11 @@ import type { Deployed } from '../world/deploy.ts';
 import type { MaintenanceRules } from '../world/maintenance-rules.ts';
 import { semanticsOf } from '../world/semantics.ts';
 import { COMPARE } from '../world/server-api.ts';
+import type { Topology } from '../world/topology.ts';
 import { CURRENT, PREVIOUS } from '../world/versions.ts';
 import type { WorldKind } from '../world/world.ts';
 import type { NemesisSpec } from './nemesis-text.ts';
+import { type ProcedureContext, proceduresOf, whyNotPermitted } from './resolve-procedures.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
 import type { SpecErrors } from './spec-errors.ts';
@@ -15,8 +17,8 @@ export const ROLLING_UPGRADE: NemesisSpec = { name: 'maintenance', parameters: {
 interface MaintainedTest {
   readonly deployed: Deployed | undefined;
   readonly world: WorldKind;
-  /** The built-in workload that the test's workload is like. */
-  readonly workload: string | undefined;
+  readonly topology: Topology;
+  readonly workload: Pick<ProcedureContext, 'workload' | 'workloadOptions'> | undefined;
 }
 
 /** Determines the maintenance that a test permits, and reports the settings and scripted faults that contradict it. */
@@ -25,22 +27,26 @@ export function resolveMaintenance(
   input: SpecInput,
   mistakes: SpecErrors,
 ): MaintenanceRules {
-  const { deployed, world, workload } = test;
+  const { deployed, world, topology, workload } = test;
   const deployment = deployed?.kind === 'servers' ? deployed.deployment : undefined;
   const rules: MaintenanceRules = {
     hasPrevious: Boolean(input.upgradeFrom),
     permitsRollback: deployment?.permitsRollback === true,
+    procedures: deployment && workload ? proceduresOf({ deployment, topology, ...workload }) : {},
   };
   if (rules.hasPrevious && mistakes.none) {
     const reject = (reason: string): void => mistakes.add(['upgradeFrom'], `--upgrade-from ${reason}`);
     if (deployment === undefined) reject('needs a system of real servers');
     if (world === 'running') reject('is not supported on remote hosts');
-    if (workload === COMPARE) reject('does not support the workload compare; use --param reference-version');
+    if (workload?.workload.name === COMPARE)
+      reject('does not support the workload compare; use --param reference-version');
     if (semanticsOf({ semantics: input.semantics }).killsSlowShutdowns) reject('needs newer semantics');
   }
   for (const [i, fault] of ((input.script as Script | undefined)?.faults ?? []).entries()) {
     const reject = (reason: string): void =>
       mistakes.add(['script', 'faults', i], `${fault.kind}: ${reason}`);
+    const reason = whyNotPermitted(fault, rules);
+    if (reason !== undefined) reject(reason);
     if (fault.kind !== 'maintenance/upgrade') continue;
     if (rules.hasPrevious !== [CURRENT, PREVIOUS].includes(fault.version))
       reject(`the version must be "${CURRENT}" or "${PREVIOUS}" with upgradeFrom, and otherwise a directory`);

@@ -28,6 +28,7 @@ import type { Registry, TestRegistry } from './registry.ts';
 import { type FunctionTest, resolveFunctionTest } from './resolve-function-test.ts';
 import { ROLLING_UPGRADE, resolveMaintenance } from './resolve-maintenance.ts';
 import { describeExcessByzantine, type ResolvedNemesis, resolveNemeses } from './resolve-nemeses.ts';
+import { validateProcedures } from './resolve-procedures.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
 import { SpecErrors } from './spec-errors.ts';
@@ -189,11 +190,7 @@ export function resolveSpec(
   );
   const operations = deployed?.kind === 'servers' ? Object.keys(deployed.deployment.maintenance ?? {}) : [];
   const members = deployed?.kind === 'servers' ? deployed.deployment.members : undefined;
-  const maintenanceRules = resolveMaintenance(
-    { deployed, world, workload: workload?.workload.like ?? workload?.workload.name },
-    input,
-    mistakes,
-  );
+  const maintenanceRules = resolveMaintenance({ deployed, world, topology, workload }, input, mistakes);
   const nemeses = resolveNemeses(
     input.nemeses ?? [
       ...defaultNemeses(system, bugs, world),
@@ -258,6 +255,7 @@ export function resolveSpec(
       ? { linux: { ...LINUX_DEFAULTS, ...withoutUndefined(input.linux ?? {}) } }
       : {}),
   });
+  validateProcedures(spec, nemeses, maintenanceRules, mistakes);
   const servers = deployed.kind !== 'programs';
   return {
     kind: 'system',

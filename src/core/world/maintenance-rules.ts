@@ -1,13 +1,64 @@
+import type { NodeId } from '../faults/fault.ts';
+import { didYouMean } from '../text/did-you-mean.ts';
+
+/** The name of the built-in procedure that replaces a disk. */
+export const WIPE = 'wipe';
+
 /** The maintenance that a test permits, besides restarts and operations. */
 export interface MaintenanceRules {
   /** Whether the nodes start in the previous release. */
   readonly hasPrevious: boolean;
   readonly permitsRollback: boolean;
+  /** For `wipe` and each declared procedure: the nodes on which it may begin, or why the test rules it out. */
+  readonly procedures: Readonly<Record<string, readonly NodeId[] | string>>;
 }
 
+type Fields = Readonly<Record<string, unknown>>;
+
+const PROCEDURE_TYPES: Fields = {
+  about: 'string',
+  roles: 'object',
+  needsPeers: 'boolean',
+  losesWrites: 'boolean',
+  prepare: 'function',
+  run: 'function',
+};
+
 /** Describes the first mistake in a deployment's declarations for maintenance. */
-export function problemWithMaintenance(deployment: Readonly<Record<string, unknown>>): string | undefined {
-  if (typeof (deployment.permitsRollback ?? false) !== 'boolean')
-    return 'permitsRollback must be true or false';
+export function problemWithMaintenance(deployment: Fields): string | undefined {
+  const { permitsRollback = false, toleratesWipes = false, caughtUp } = deployment;
+  const roles = Object.keys(deployment.roles ?? {});
+  if (typeof permitsRollback !== 'boolean') return 'permitsRollback must be true or false';
+  if (toleratesWipes !== false) {
+    if (roles.length === 0 && toleratesWipes !== true)
+      return 'without roles, toleratesWipes must be true or false';
+    if (roles.length > 0 && !isSubset(toleratesWipes, roles))
+      return `toleratesWipes must list some of the roles ${roles.join(', ')}`;
+    if (typeof caughtUp !== 'function')
+      return 'toleratesWipes needs the function "caughtUp", which decides when the next node may be wiped';
+  }
+  const taken = [WIPE, 'restart', ...Object.keys(deployment.maintenance ?? {})];
+  for (const [name, procedure] of Object.entries<Fields>({ ...(deployment.procedures as object) })) {
+    const problem = taken.includes(name)
+      ? 'has the name of another operation'
+      : problemWith(procedure ?? {}, roles);
+    if (problem !== undefined) return `procedures.${name} ${problem}`;
+  }
   return undefined;
+}
+
+function problemWith(procedure: Fields, roles: readonly string[]): string | undefined {
+  if (typeof procedure.run !== 'function') return 'needs a function "run"';
+  if (!isSubset(procedure.roles ?? [], roles)) return 'needs a list of declared roles in "roles"';
+  for (const [field, value] of Object.entries(procedure)) {
+    const type = PROCEDURE_TYPES[field];
+    if (type === undefined)
+      return `has the unknown field "${field}"${didYouMean(field, Object.keys(PROCEDURE_TYPES))}`;
+    if (value !== undefined && typeof value !== type) return `needs a ${type} in "${field}"`;
+  }
+  return undefined;
+}
+
+function isSubset(names: unknown, known: readonly string[]): boolean {
+  return Array.isArray(names) && names.every((name) => known.includes(name));
 }

@@ -69,6 +69,15 @@ export interface ProcessDeployment extends StopRules {
   readonly operator?: MemberOperator;
   /** Routine operations that the `maintenance` nemesis runs, by name: compaction, snapshots, a step-down. */
   readonly maintenance?: Readonly<Record<string, MaintenanceOperation>>;
+  /** Maintenance of several steps, by name. Unlike an operation, a procedure may stop nodes, and must finish after healing. */
+  readonly procedures?: Readonly<Record<string, Procedure>>;
+  /** Whether one node at a time may return with an empty data directory; with `roles`, the names of such roles. Needs `caughtUp`. */
+  readonly toleratesWipes?: boolean | readonly string[];
+  /** Whether the node durably has all writes that were acknowledged before its data was erased. A rejection counts as false. */
+  caughtUp?(
+    node: NodeLocation,
+    step: Pick<MaintenanceStep, 'nodes' | 'cluster' | 'signal'>,
+  ): Promise<boolean>;
   /** Whether an upgraded node may return to the previous release with its data, as long as some node is not upgraded. */
   readonly permitsRollback?: boolean;
   /** The server's own consistency checks, by name. They run after the final reads. */
@@ -147,6 +156,8 @@ export interface StartOptions {
   readonly bootstrap: boolean;
   /** If the node runs another version than the one under test: its directory, or empty for the machine's own. */
   readonly upgradedTo?: string;
+  /** The mode in which a procedure has started the node, for example to add a recovery flag. */
+  readonly mode?: string;
 }
 
 /** Changes the membership of a cluster. */
@@ -214,6 +225,44 @@ export interface MaintenanceStep {
   readonly signal: AbortSignal;
   /** Reports corrupt data, which makes the run invalid. A later operation may repair it before the integrity checks run. */
   reportCorruption(description: string): void;
+}
+
+/** A sequence of steps from the server's manual, such as the replacement of a replica or a restore. */
+export interface Procedure {
+  readonly about: string;
+  /** The roles on whose nodes it may begin. Default: all but dependencies. */
+  readonly roles?: readonly string[];
+  /** Set if it cannot succeed in a group of one node. */
+  readonly needsPeers?: boolean;
+  /** Set if it may lose acknowledged writes by design. `run` then follows the final reads. */
+  readonly losesWrites?: boolean;
+  /** Precedes `run`, and always runs during the faults, for example to take a backup. It must not lose writes. */
+  prepare?(node: NodeLocation, steps: ProcedureSteps): Promise<void>;
+  /** After a rejection, it is called again. */
+  run(node: NodeLocation, steps: ProcedureSteps): Promise<void>;
+}
+
+/** The steps of a procedure. Each is recorded in the history, and repeated until it succeeds. */
+export interface ProcedureSteps extends Pick<MaintenanceStep, 'nodes' | 'random' | 'cluster'> {
+  /** Shuts a node down gracefully. It stays down until `start`, or the end of the procedure. */
+  stop(node: NodeLocation): Promise<void>;
+  /** Starts a stopped node. `processes` receives `mode` until the next `start`, or the end of the procedure. */
+  start(
+    node: NodeLocation,
+    options?: { readonly mode?: string; readonly version?: 'previous' | 'current' },
+  ): Promise<void>;
+  /** Empties the data directory of a stopped node. */
+  erase(node: NodeLocation): Promise<void>;
+  /** Copies the data directory of a stopped node. */
+  save(node: NodeLocation): Promise<void>;
+  /** Replaces the data directory of a stopped node with its latest copy. */
+  restore(node: NodeLocation): Promise<void>;
+  /** Waits until the node passes the deployment's `ready`. */
+  ready(node: NodeLocation): Promise<void>;
+  /** Waits until the node passes the deployment's `caughtUp`. */
+  caughtUp(node: NodeLocation): Promise<void>;
+  /** Repeats an idempotent action until it resolves to anything but `false`. Each attempt has 30 s. */
+  step<T>(name: string, action: (signal: AbortSignal) => Promise<T | false>): Promise<T>;
 }
 
 /** A consistency check that the server provides, such as a comparison of the replicas' hashes. */

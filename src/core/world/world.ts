@@ -97,6 +97,8 @@ export interface ServerHealth {
    * because a restart may repair a stuck node. Returns whether it has restarted nodes, which must then become ready.
    */
   retestShutdowns?(): Promise<boolean>;
+  /** Runs the procedure that has waited for the final reads, because it may lose writes. Returns whether it has finished. */
+  runDeferred?(): Promise<boolean>;
   /** Whether a node's servers are still running after their stop signal. */
   isStopping?(node: NodeId): boolean;
   /** During healing, `keepsWaiting` is polled with an unfinished membership change. The change is abandoned when it returns false. */

@@ -1,6 +1,12 @@
 import { exactSpansOf, type FaultSpan, hadEffect } from '../../../checkers/history/fault-spans.ts';
 import { groupsOf } from '../../../histories/group-events.ts';
 import type { History } from '../../../histories/history.ts';
+import {
+  PROCEDURE_STEP,
+  type ProcedureStep,
+  VERSION_CHANGED,
+  type VersionChange,
+} from '../../../histories/maintenance-events.ts';
 import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
 import { NEMESIS } from '../../../histories/op.ts';
 import { findFaultDeclaration, killsProcess } from '../../core/faults/kinds.ts';
@@ -73,11 +79,19 @@ function withGroupNames(text: string, history: History): string {
     .reduce((short, { name, nodes }) => short.replaceAll(nodes.toSorted().join(' '), `${name} (all)`), text);
 }
 
-/** The exits and completed membership changes before `end`. */
+function eventText(history: History, index: number): string | undefined {
+  const [f, value] = [history.fName(index), history.value(index)];
+  if (f === VERSION_CHANGED) return `starts in the version ${(value as VersionChange).version}`;
+  if (f !== PROCEDURE_STEP) return EVENT_TEXTS.get(f);
+  const { operation, step } = value as ProcedureStep;
+  return `begins a step of ${operation}: ${step}`;
+}
+
+/** The exits, changes of version, steps of procedures and completed membership changes before `end`. */
 export function eventEntries(history: History, end: Nanos): Candidate[] {
   const entries: Candidate[] = [];
   for (let i = 0; i < history.length && history.time[i]! < end; i++) {
-    const text = history.process[i] === NEMESIS ? EVENT_TEXTS.get(history.fName(i)) : undefined;
+    const text = history.process[i] === NEMESIS ? eventText(history, i) : undefined;
     if (text !== undefined)
       entries.push({ time: history.time[i]!, kind: 'event', text: `${history.node(i)} ${text}` });
   }

@@ -3,6 +3,7 @@ import { type Checker, DEFAULT_BUDGET, type Verdict } from '../../../checkers/ch
 import { runChecker } from '../../../checkers/compose.ts';
 import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import type { History } from '../../../histories/history.ts';
+import { PROCEDURE_STEP, type ProcedureStep } from '../../../histories/maintenance-events.ts';
 import type { Op } from '../../../histories/op.ts';
 import { replaceInvalidBytes } from '../../../histories/text/utf8.ts';
 import type { Thrown } from '../../core/errors/thrown.ts';
@@ -94,6 +95,9 @@ export class ProgramLedger implements Monitor {
     const observe = (listener: (observation: Observation) => void) =>
       world.observe?.((observation) => {
         const { f, node = '', value } = observation;
+        const step = f === PROCEDURE_STEP ? (value as ProcedureStep) : undefined;
+        if (step?.replacesData) this.ledger.assertions.noteNewDisk(node);
+        if (step?.losesWrites) this.ledger.assertions.noteRestore();
         if (f === PROGRAM_LINE) this.addLine(node, value as string);
         else if (f === PROGRAM_OUTPUT) this.ledger.addOutput(node, value as string);
         else if (f === CLIENT_ERROR) this.clientErrors.add(value as Thrown, this.now());

@@ -44,6 +44,8 @@ export type {
   NodeSite,
   NpmPackage,
   PermittedEnd,
+  Procedure,
+  ProcedureSteps,
   ProcessDeployment,
   ServerBinary,
   ServerClientContext,

@@ -9,6 +9,7 @@ import type { StopRules } from '../../core/world/stop-rules.ts';
 import { placementOf } from '../../core/world/topology.ts';
 import type { Version } from '../../core/world/versions.ts';
 import type { Artifacts, Observation, ServerHealth, ServerListener, World } from '../../core/world/world.ts';
+import { replaceWithShell } from './data-commands.ts';
 import { every } from './every.ts';
 import { checkIntegrity } from './integrity.ts';
 import { watchLag } from './lag.ts';
@@ -32,7 +33,15 @@ export interface ClusterRunOptions<Processes> {
     StopRules &
     Pick<
       ProcessDeployment,
-      'members' | 'operator' | 'lastEnd' | 'mayEnd' | 'maintenance' | 'permitsRollback' | 'integrity'
+      | 'members'
+      | 'operator'
+      | 'lastEnd'
+      | 'mayEnd'
+      | 'maintenance'
+      | 'permitsRollback'
+      | 'procedures'
+      | 'caughtUp'
+      | 'integrity'
     >;
   readonly locations: readonly NodeLocation[];
   /** The versions that the nodes may run, in a test with upgrades. */
@@ -120,6 +129,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
         watcher = listener;
       },
       retestShutdowns: () => this.maintainer.retestShutdowns(),
+      runDeferred: () => this.maintainer.procedures.runDeferred(),
     };
     const shutdowns = new Shutdowns({
       cluster,
@@ -139,6 +149,9 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
       deployment,
       report,
       random: randomOf('maintenance'),
+      keepsWaiting,
+      replaceDirectory: replaceWithShell,
+      sync: (node) => cluster.run(node, ['sync', '-f', cluster.node(node).location.data]),
     });
     this.supervisor = new Supervisor({
       cluster,

@@ -7,13 +7,14 @@ import {
 } from '../../../histories/maintenance-events.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import type { MaintenanceFault, NodeId } from '../../core/faults/fault.ts';
+import { WIPE } from '../../core/world/maintenance-rules.ts';
 import { own } from '../../core/world/own.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { PREVIOUS } from '../../core/world/versions.ts';
-import { CORRUPTION, type Observation } from '../../core/world/world.ts';
+import { CORRUPTION } from '../../core/world/world.ts';
+import { Procedures, type ProceduresOptions } from './procedures.ts';
 import { HAS_LEFT } from './process-faults.ts';
-import type { ServerCluster } from './server-cluster.ts';
 import type { Shutdowns } from './shutdowns.ts';
 import { within } from './within.ts';
 
@@ -22,20 +23,20 @@ const TIMEOUT_MS = 10_000;
 
 const READY_POLL_MS = 200;
 
-export interface MaintainerOptions {
-  readonly cluster: ServerCluster;
+export interface MaintainerOptions extends Omit<ProceduresOptions, 'selectVersion'> {
   /** Without it, a shutdown silently ends with a kill after `TIMEOUT_MS` (`Semantics.killsSlowShutdowns`). */
   readonly shutdowns?: Shutdowns | undefined;
-  readonly deployment: Pick<ProcessDeployment, 'maintenance' | 'permitsRollback'>;
+  readonly deployment: Pick<ProcessDeployment, 'maintenance' | 'permitsRollback'> &
+    ProceduresOptions['deployment'];
   readonly random: RandomStream;
-  report(observation: Observation): void;
 }
 
 /**
- * Performs maintenance operations, graceful restarts and upgrades in the background, so that other faults can strike meanwhile. Each
+ * Performs maintenance operations, procedures, graceful restarts and upgrades in the background, so that other faults can strike meanwhile. Each
  * ends with `maintenance/done` or `maintenance/failed` in the history.
  */
 export class Maintainer {
+  readonly procedures: Procedures;
   private readonly options: MaintainerOptions;
   /** The work in progress, keyed by node and name. */
   private readonly tasks = new Map<string, Promise<void>>();
@@ -43,6 +44,10 @@ export class Maintainer {
 
   constructor(options: MaintainerOptions) {
     this.options = options;
+    this.procedures = new Procedures({
+      ...options,
+      selectVersion: (node, version) => this.selectVersion(node, version),
+    });
     options.cluster.versions.onChange = (node, value) => {
       options.report({ f: VERSION_CHANGED, node, value });
       void this.reportReadiness(node);
@@ -50,7 +55,7 @@ export class Maintainer {
   }
 
   get isBusy(): boolean {
-    return this.tasks.size > 0;
+    return this.tasks.size > 0 || this.procedures.isBusy;
   }
 
   /** Waits for the work in progress. All faults must have healed. */
@@ -58,6 +63,7 @@ export class Maintainer {
     const { shutdowns } = this.options;
     if (shutdowns !== undefined) await shutdowns.enforceBound((node) => this.tasks.has(`${node} restart`));
     await Promise.all(this.tasks.values());
+    if (this.procedures.isBusy) await this.procedures.finish();
   }
 
   /** See `ServerHealth.retestShutdowns`. */
@@ -76,9 +82,12 @@ export class Maintainer {
     const { cluster, deployment, report } = this.options;
     const { node } = fault;
     const { location, processes } = cluster.node(node);
+    if (fault.kind === 'maintenance/wipe') return this.procedures.begin(node, WIPE, this.nextRandom());
+    if (fault.kind === 'maintenance/procedure')
+      return this.procedures.begin(node, fault.operation, this.nextRandom());
     // A node that is down gets the new version at its next start.
     if (fault.kind === 'maintenance/upgrade') this.selectVersion(node, fault.version);
-    if (!processes.alive)
+    if (!processes.alive || cluster.held.has(node))
       return fault.kind === 'maintenance/upgrade' && cluster.versions.areLocated
         ? 'at its next start'
         : 'was dead';
@@ -87,7 +96,7 @@ export class Maintainer {
       return this.track(node, 'restart', () => this.restart(node, 'staysDown' in fault && fault.staysDown));
     const operation = own(deployment.maintenance ?? {}, fault.operation);
     if (operation === undefined) throw new Error(`unknown maintenance operation "${fault.operation}"`);
-    const random = this.options.random.fork(String(this.operationCount++));
+    const random = this.nextRandom();
     const reportCorruption = (description: string): void => {
       if (!cluster.hasEnded)
         report({ f: CORRUPTION, node, value: { operation: fault.operation, description } });
@@ -97,6 +106,10 @@ export class Maintainer {
         operation.run(location, { nodes: cluster.members, cluster, random, signal, reportCorruption }),
       ),
     );
+  }
+
+  private nextRandom(): RandomStream {
+    return this.options.random.fork(String(this.operationCount++));
   }
 
   /** Rejects the changes that the module rules out, which a shrunk script or a user's nemesis may contain. */

@@ -78,6 +78,10 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   /** Whether all faults have healed. */
   isRecovering = false;
   readonly versions: NodeVersions;
+  /** The nodes that a procedure has stopped. Nothing else starts them. */
+  readonly held = new Set<NodeId>();
+  /** See `StartOptions.mode`. */
+  readonly modes = new Map<NodeId, string | undefined>();
   /** The nodes whose graceful shutdown is being awaited, oldest first. */
   readonly signalled = new Set<NodeId>();
   /** Creates a deadline from a duration in ms. */
@@ -146,9 +150,12 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   async start(id: NodeId, options: StartOptions = { bootstrap: false }): Promise<void> {
     const server = this.node(id);
     if (server.processes.alive || this.isStopping(id) || this.departures.get(id) === 'left') return;
+    if (this.held.has(id)) return;
     // Leftover processes would get in the way of the new ones.
     await server.processes.kill();
     if (this.ended) throw new Error('the run has ended');
+    // A procedure may have taken over meanwhile.
+    if (this.held.has(id)) return;
     server.exit = null;
     // A module in JavaScript may pass a number, such as a port.
     const stringifyArgs = ({ command: [program, ...args], ...rest }: ServerProcess): ServerProcess => ({
@@ -162,7 +169,9 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     this.versions.noteStart(id);
   }
 
-  private processesOf(location: NodeLocation, options: StartOptions): readonly ServerProcess[] {
+  private processesOf(location: NodeLocation, given: StartOptions): readonly ServerProcess[] {
+    const mode = this.modes.get(location.id);
+    const options = mode === undefined ? given : { ...given, mode };
     const version = this.versions.of(location.id);
     const upgradedTo = version?.directory;
     if (upgradedTo === undefined) return this.deployment.processes(location, this.members, options);

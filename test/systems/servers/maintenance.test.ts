@@ -91,6 +91,7 @@ test('corruption that an operation reports is a violation, even if the run ends 
     cluster: {
       members: ['n1'],
       versions: {},
+      held: new Set(),
       node: () => ({ location: 'n1', processes: { alive: true } }),
     } as never,
     deployment: {
@@ -99,6 +100,9 @@ test('corruption that an operation reports is a violation, even if the run ends 
       },
     },
     random: randomOf(1),
+    replaceDirectory: () => ['true'],
+    sync() {},
+    keepsWaiting: () => false,
     report: (observation) => integrity.onEvent({ ...observation, index: 7 } as never),
   });
   maintainer.begin({ kind: 'maintenance/run', node: 'n1', operation: 'reindex' });

@@ -1,5 +1,16 @@
+import { nodeNames } from '../../../core/spec/resolve.ts';
+import { proceduresOf } from '../../../core/spec/resolve-procedures.ts';
+import { WIPE } from '../../../core/world/maintenance-rules.ts';
+import { singleGroup, topologyOf } from '../../../core/world/topology.ts';
 import { isCluster } from './cluster.ts';
-import { failovers, inTurn, milliseconds, type NemesisDraw, withinModel } from './fault-setting.ts';
+import {
+  type FaultSetting,
+  failovers,
+  inTurn,
+  milliseconds,
+  type NemesisDraw,
+  withinModel,
+} from './fault-setting.ts';
 
 /** An upgrade covers all roles, so it is not aimed. Its pauses take a third of the run, which leaves time for the restarts. */
 function upgrade(kind: string): NemesisDraw {
@@ -19,3 +30,37 @@ function upgrade(kind: string): NemesisDraw {
 export const upgrades: NemesisDraw = inTurn(
   ...['upgrade', 'crash-upgrade', 'mixed-versions', 'full-stop-upgrade', 'rollback'].map(upgrade),
 );
+
+/** The names of the procedures that the run permits, including the wipe. */
+function proceduresIn({ cell, deployment, nodes }: FaultSetting): string[] {
+  const topology = deployment.roles ? topologyOf(deployment.roles, nodes) : singleGroup(nodeNames(nodes));
+  const all = Object.entries(proceduresOf({ ...cell, deployment, topology }));
+  return all.flatMap(([name, targets]) => (typeof targets === 'string' ? [] : name));
+}
+
+/** The duration is in failover times. */
+function wipe(kind: string, least: number, most: number): NemesisDraw {
+  return (setting) =>
+    proceduresIn(setting).includes(WIPE)
+      ? withinModel('maintenance', setting, {
+          kinds: [kind],
+          interval: failovers(setting, 1, 3),
+          duration: failovers(setting, least, most),
+        })
+      : [];
+}
+
+export const wipes: NemesisDraw = inTurn(wipe('wipe-in-quorum', 3, 6), wipe('wipe', 1 / 2, 1));
+
+/** Each run repeats one procedure. */
+export const procedures: NemesisDraw = (setting) => {
+  const pace = { interval: failovers(setting, 1, 4), duration: failovers(setting, 1) };
+  const draws = proceduresIn(setting)
+    .filter((name) => name !== WIPE)
+    .map(
+      (name): NemesisDraw =>
+        () =>
+          withinModel('maintenance', setting, { kinds: ['procedure'], procedures: name, ...pace }),
+    );
+  return inTurn(...draws)(setting);
+};

@@ -76,6 +76,8 @@ const SPARSE = {
   unmixedRuns: 1,
 } as const;
 
+const removesNodes = (family: string): boolean => family === 'membership' || family === 'lost minority';
+
 /** The family whose runs start in the previous release. */
 export const UPGRADES = 'upgrades';
 
@@ -200,6 +202,17 @@ export const FAMILIES: readonly Family[] = [
       failovers: 20,
       prefersCluster: true,
     },
+  },
+  {
+    name: 'replaced disks',
+    needsCluster: true,
+    excludes: removesNodes,
+    focus: { ...SPARSE, weight: 8, draw: operations.wipes, failovers: 16, favours: { maintenance: 1 / 2 } },
+  },
+  {
+    name: 'procedures',
+    excludes: removesNodes,
+    focus: { ...SPARSE, weight: 8, draw: operations.procedures, prefersCluster: true },
   },
   {
     name: 'sites',

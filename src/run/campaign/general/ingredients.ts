@@ -62,6 +62,7 @@ export function nemesisIngredients(
   const operations = parameters.operations ? String(parameters.operations).split('+') : declared;
   return [...nemesis.uses(parameters)].flatMap((kind) => {
     if (kind === 'maintenance/run') return operations.map((name) => ingredient('operation', name));
+    if (kind === 'maintenance/procedure') return ingredient('operation', String(parameters.procedures));
     const name = faultName(kind, {});
     return [
       ...(name === undefined ? [] : [ingredient('fault', name)]),

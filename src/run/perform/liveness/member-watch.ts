@@ -8,9 +8,9 @@ import type { Reading } from './work-meter.ts';
 
 /** The errors of a step that show a bug in the module instead of the servers. */
 const MODULE_ERROR =
-  /^ReferenceError|^TypeError: .*(?:is not (?:a function|iterable)|Cannot read properties)|the step must resolve/;
+  /^ReferenceError|^TypeError: .*(?:is not (?:a function|iterable)|Cannot read properties)|the step must resolve|invalid step: /;
 
-/** Demands that membership changes finish once all faults have healed. */
+/** Demands that membership changes and procedures finish once all faults have healed. */
 export class MemberWatch implements Monitor {
   private readonly liveness: Liveness;
   private readonly health: ServerHealth;
@@ -26,7 +26,7 @@ export class MemberWatch implements Monitor {
     this.health.watchChanges((change) => this.keepsWaiting(change));
   }
 
-  private keepsWaiting({ completed, isLate, node, step, response }: PendingChange): boolean {
+  private keepsWaiting({ completed, isLate, node, procedure, step, response }: PendingChange): boolean {
     const { state, bound, doubts } = this.liveness;
     const { world, excuses } = state;
     if (state.hasFailed || (excuses.reason ?? NOT_REJOINED) !== NOT_REJOINED) return !isLate;
@@ -36,11 +36,12 @@ export class MemberWatch implements Monitor {
     const load = isLate || bound.lines.showLoop ? bound.loadIn(outage) : undefined;
     const status = load === undefined ? bound.statusOf(outage, 'membership') : bound.statusWhenBusy(outage);
     if (status === 'pending') return true;
-    const what = `the membership change of ${node} did not get past the step ${step}`;
+    const what = `the ${procedure ? `procedure ${procedure}` : 'membership change'} of ${node} did not get past the step ${step}`;
     if (status === 'undecided') doubts.addClockExcuse(what);
     else if (MODULE_ERROR.test(response)) doubts.addUndecided(`${what}, which has a bug: ${response}`);
     else {
       const value: StuckChange = {
+        ...(procedure && { procedure }),
         step,
         response: printable(response),
         waited: outage.until - outage.began.time,

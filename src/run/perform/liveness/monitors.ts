@@ -6,6 +6,7 @@ import type { Monitor } from '../monitor.ts';
 import { Doubts } from './doubts.ts';
 import { rulesFor } from './legacy-rules.ts';
 import type { Liveness } from './liveness.ts';
+import { ProcedureWatch } from './procedure-watch.ts';
 import { omittingFaults } from './repetitions.ts';
 import { RunState } from './run-state.ts';
 import { ShutdownWatch } from './shutdown-watch.ts';
@@ -36,6 +37,7 @@ export function livenessOf(
     stuckWatch,
     test.mustRecover ? new rules.RecoveryCheck(liveness) : undefined,
     health && new ShutdownWatch(liveness, health, stuckWatch),
+    health && ProcedureWatch.isNeeded(test) ? new ProcedureWatch(liveness, health) : undefined,
     windsDown(test) ? new WindDown(state) : undefined,
     variation.without && omittingFaults(variation.without),
     liveness.doubts,

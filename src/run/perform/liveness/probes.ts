@@ -139,6 +139,7 @@ export class Prober {
     const completion = (await new Promise<Completion | undefined>((resolve) =>
       client.perform(op, node, resolve),
     )) ?? { type: 'info' };
+    this.state.onProbe?.(op, completion);
     this.state.holds.note(client.process, op, completion);
     if (completion.type === 'ok') this.successes.add(`${node} ${op.f}`);
     if (completion.type === 'ok' && this.state.baseline.isNew(op))

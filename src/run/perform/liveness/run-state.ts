@@ -3,6 +3,7 @@ import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import type { OutageExcuses } from '../../../../checkers/any-run/outage-excuses.ts';
 import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
 import { RESTART } from '../../../../histories/fault-events.ts';
+import { PROCEDURE_STEP } from '../../../../histories/maintenance-events.ts';
 import { MEMBER_LEFT, MEMBER_UNCONFIRMED } from '../../../../histories/member-events.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { HEAL } from '../../../core/controller/interpreter.ts';
@@ -11,6 +12,7 @@ import { destroys, explains, findFaultDeclaration, type Symptom } from '../../..
 import { REPAIRS } from '../../../core/faults/repair.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import type { Variation } from '../../../core/spec/variation.ts';
+import type { Completion, Invocation } from '../../../core/world/client.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import { type Semantics, semanticsOf } from '../../../core/world/semantics.ts';
@@ -26,7 +28,7 @@ import { LockSuspects } from './lock-suspects.ts';
 import type { OperationKinds } from './operation-kinds.ts';
 
 /** The events after which nodes may need time to recover, although no fault was injected. */
-const DISRUPTIONS: ReadonlySet<string> = new Set(['process/exit', 'process/crash', RESTART]);
+const DISRUPTIONS: ReadonlySet<string> = new Set(['process/exit', 'process/crash', RESTART, PROCEDURE_STEP]);
 
 /** The responses of one node to clients and probes. */
 export interface NodeState {
@@ -76,6 +78,8 @@ export class RunState implements Monitor {
   hasBacklog = false;
   /** Adds an event to the history. */
   report: (observation: Observation) => void = () => {};
+  /** Receives the operations of probes, which stay out of the history. */
+  onProbe: ((op: Invocation, completion: Completion) => void) | undefined;
   private finalReadsFrom: Nanos = Number.POSITIVE_INFINITY;
   private openFaults: Fault[] = [];
   /** When the last fault ended, and the fault-free time before then. */

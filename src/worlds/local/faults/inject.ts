@@ -80,6 +80,8 @@ export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
     case 'maintenance/run':
     case 'maintenance/restart':
     case 'maintenance/upgrade':
+    case 'maintenance/wipe':
+    case 'maintenance/procedure':
       if (run.maintainer === undefined) throw new Error(NO_MAINTENANCE);
       return run.maintainer.begin(fault);
     case 'disk/lose-unsynced': {

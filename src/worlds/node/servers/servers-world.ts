@@ -263,6 +263,7 @@ class ServersRun {
         await this.control.ask((remote, done) => remote.restart(node, done));
       },
       isStopping,
+      runDeferred: async () => (await this.control.ask((remote, done) => remote.runDeferred(done))) === true,
       retestShutdowns: async () =>
         !killsSlowShutdowns &&
         (await this.control.ask((remote, done) => remote.retestShutdowns(done))) === true,
@@ -350,6 +351,7 @@ class ServersRun {
       // Built-in servers keep the delay, because their published seeds and results depend on it.
       pollsAtOnce: this.options.isOfUser === true && !this.sim.semantics.unwatchedLeaders,
       changesMembers,
+      isTraced: this.options.machine !== undefined,
       timeout,
       seed,
       nodes: this.locations,

@@ -44,6 +44,8 @@ export function effectOf(sim: Simulation, fault: Fault): unknown {
     case 'maintenance/run':
     case 'maintenance/restart':
     case 'maintenance/upgrade':
+    case 'maintenance/wipe':
+    case 'maintenance/procedure':
       throw new Error(NO_MAINTENANCE);
     default:
       return performOn(machineOf(sim, fault.node), sim, fault);

@@ -34,11 +34,12 @@ const HANDLERS = {
 
 if (stored === undefined && mode === 'copy')
   while (!(await exchange([]).catch(() => false))) await sleep(200);
-merge([]);
+merge(mode === 'inventing' ? [-7] : []);
 console.log(`start ${starts}`);
 createServer(async (request, response) => {
   try {
     const { f, value } = await json(request);
+    if (mode === 'read-only' && f === 'add') throw new Error(mode);
     response.end(JSON.stringify(await HANDLERS[f](value)));
   } catch {
     response.destroy();

@@ -6,6 +6,33 @@ async function call({ address }, request) {
   return (await fetch(`http://${address}:8080/`, { method: 'POST', body: JSON.stringify(request) })).json();
 }
 
+const proceduresOf = (variant) => ({
+  move: {
+    about: 'moves the data of a node to a new disk',
+    async run(node, { stop, save, erase, restore, start, step }) {
+      if (variant !== 'careless') await stop(node);
+      await save(node);
+      await erase(node);
+      await restore(node);
+      await start(node, { mode: variant || 'moved' });
+      await step('verify', async () => (await call(node, { f: 'mode' })) === 'moved');
+    },
+  },
+  restore: {
+    about: 'restores the cluster from the backup of one node',
+    losesWrites: true,
+    async prepare(node, { stop, save }) {
+      await stop(node);
+      await save(node);
+    },
+    async run(node, { nodes, stop, erase, restore, start }) {
+      for (const other of nodes) await stop(other).then(() => erase(other));
+      await restore(node);
+      for (const other of nodes) await start(other, { mode: variant || 'empty' });
+    },
+  },
+});
+
 export const system = {
   name: 'store',
   about: 'a replicated set',
@@ -26,10 +53,21 @@ export const system = {
       : { nodes: { default: 3, min: 1, max: 3 } }),
     startsWithin: 5e9,
     defaults: { rate: 3, concurrency: 3, timeLimit: 6e9, settle: 0 },
+    toleratesWipes: variant === 'roles' ? ['back'] : variant !== 'intolerant',
+    caughtUp: async () => variant !== 'lagging',
+    assertions: [
+      { increases: 'starts', pattern: /^start (?<value>\d+)/, acrossRestarts: true, optional: true },
+    ],
+    integrity: {
+      mode: {
+        about: 'looks for damage',
+        check: async ([node]) => ((await call(node, { f: 'mode' })) === 'damaged' ? 'damaged' : null),
+      },
+    },
+    procedures: proceduresOf(variant),
     permitsRollback: variant === 'rollback',
-    processes(node, nodes, { bootstrap }) {
+    processes(node, nodes, { bootstrap, mode = bootstrap || variant === 'forgetful' ? 'empty' : 'copy' }) {
       const peers = nodes.filter(({ id }) => id !== node.id).map(({ address }) => address);
-      const mode = bootstrap ? 'empty' : 'copy';
       return [{ name: 'store', command: ['node', SERVER, node.data, mode, node.address, ...peers] }];
     },
     ready: (node) => call(node, { f: 'mode' }).then(() => true),

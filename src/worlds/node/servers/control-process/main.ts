@@ -4,6 +4,7 @@ import type { NodeLocation, ProcessDeployment } from '../../../../core/world/pro
 import { CLIENT_ERROR } from '../../../../core/world/program-lines.ts';
 import { randomOf } from '../../../../core/world/random.ts';
 import type { Observation } from '../../../../core/world/world.ts';
+import { replaceWithNode, replaceWithShell } from '../../../servers/data-commands.ts';
 import { every } from '../../../servers/every.ts';
 import { checkIntegrity } from '../../../servers/integrity.ts';
 import { operatorFor } from '../../../servers/legacy-operator.ts';
@@ -73,7 +74,16 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
   const shutdowns = task.semantics.killsSlowShutdowns
     ? undefined
     : new Shutdowns({ cluster, deployment, report, world: shutdownWorld() });
-  const maintainer = new Maintainer({ cluster, shutdowns, deployment, report, random });
+  const maintainer = new Maintainer({
+    cluster,
+    shutdowns,
+    deployment,
+    report,
+    random,
+    sync: simulation.sync,
+    keepsWaiting: (change) => simulation.keepsWaiting(JSON.stringify(change)),
+    replaceDirectory: task.isTraced ? replaceWithShell : replaceWithNode,
+  });
   const clients = new Clients(deployment, task, simulation.launchClient);
   let stopPolling = () => {};
   return {
@@ -102,6 +112,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     probe: (node, done) => respond(done, () => cluster.probe(node)),
     restart: (node, done) => respond(done, () => cluster.restart(node)),
     retestShutdowns: (done) => respond(done, () => maintainer.retestShutdowns()),
+    runDeferred: (done) => respond(done, () => maintainer.procedures.runDeferred()),
     leads: (node, done) => respond(done, async () => (await cluster.leaders(node)).length > 0),
     checkIntegrity: (done) => respond(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
     killed: (node) => cluster.noteKill(node),

@@ -25,6 +25,8 @@ export interface ControlTask {
   readonly versions?: readonly Version[] | undefined;
   /** Whether nodes leave and rejoin the cluster. */
   readonly changesMembers: boolean;
+  /** Whether the nodes can run other programs than Node.js. */
+  readonly isTraced: boolean;
   /** Seed for the clients' random numbers. */
   readonly seed: string;
   /** Timeout of an operation, in ns. */
@@ -129,6 +131,7 @@ export interface ControlCalls {
   restart(node: NodeId, done: Done): void;
   /** See `ServerHealth.retestShutdowns`. */
   retestShutdowns(done: Done): void;
+  runDeferred(done: Done): void;
   /** The result is whether the node believes that it is the leader. */
   leads(node: NodeId, done: Done): void;
   /** The result is a list of `IntegrityResult`. */

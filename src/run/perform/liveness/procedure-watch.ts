@@ -1,0 +1,174 @@
+import { blindSpot, blindSpotVerdictFields } from '../../../../checkers/blind-spot.ts';
+import type { Anomaly, Verdict } from '../../../../checkers/checker.ts';
+import { formatTime, formatValue } from '../../../../checkers/history/describe.ts';
+import {
+  MAINTENANCE_DONE,
+  PROCEDURE_DEFERRED,
+  PROCEDURE_STEP,
+} from '../../../../histories/maintenance-events.ts';
+import type { Op } from '../../../../histories/op.ts';
+import type { Fault, NodeId } from '../../../core/faults/fault.ts';
+import type { SystemTest } from '../../../core/spec/resolve.ts';
+import { whyNotPermitted } from '../../../core/spec/resolve-procedures.ts';
+import { printable } from '../../../core/text/in-quotes.ts';
+import type { Completion, Invocation } from '../../../core/world/client.ts';
+import { SECOND } from '../../../core/world/nanos.ts';
+import type { IntegrityResult, ServerHealth } from '../../../core/world/world.ts';
+import { integrityVerdict } from '../integrity.ts';
+import type { Monitor } from '../monitor.ts';
+import { errorOf } from './baseline.ts';
+import type { Liveness } from './liveness.ts';
+import { Prober } from './probes.ts';
+
+/**
+ * Reports unfinished procedures, and runs the procedure that may lose writes after all other checks. The system must then return only
+ * values that were written, serve each kind of operation, and pass its integrity checks.
+ */
+export class ProcedureWatch implements Monitor {
+  private readonly liveness: Liveness;
+  private readonly health: ServerHealth;
+  private readonly invocations = new Map<Op['process'], Op>();
+  /** The values of each key that may have been written. */
+  private readonly written = new Set<string>();
+  /** A successful read of each key. */
+  private readonly reads = new Map<unknown, Invocation>();
+  private readonly anomalies: Anomaly[] = [];
+  private integrity: readonly IntegrityResult[] = [];
+  private unfinished: string | undefined;
+  private deferred: string | undefined;
+  private lastEvent = 0;
+
+  /** This does not depend on the test's faults, because a snapshot may be resumed with other faults. */
+  static isNeeded({ maintenanceRules }: SystemTest): boolean {
+    return Object.values(maintenanceRules?.procedures ?? {}).some(Array.isArray);
+  }
+
+  constructor(liveness: Liveness, health: ServerHealth) {
+    this.liveness = liveness;
+    this.health = health;
+    liveness.state.onProbe = (op, completion) => this.noteOperation(op, completion);
+  }
+
+  /** A user's nemesis may ignore the module's declarations. */
+  aroundFault(fault: Fault, inject: () => Promise<unknown>): Promise<unknown> {
+    const reason = whyNotPermitted(fault, this.liveness.state.test.maintenanceRules!);
+    if (reason !== undefined) throw new Error(reason);
+    return inject();
+  }
+
+  onEvent(event: Op): void {
+    const { process, type, f, value, index } = event;
+    if (process !== 'nemesis') {
+      if (type === 'invoke') this.invocations.set(process, event);
+      else this.noteOperation(this.invocations.get(process)!, { type });
+    } else if (f === PROCEDURE_STEP || f === PROCEDURE_DEFERRED || f === MAINTENANCE_DONE) {
+      const { operation } = value as { readonly operation: string };
+      if (f === PROCEDURE_DEFERRED) this.deferred = operation;
+      if (f !== MAINTENANCE_DONE) [this.unfinished, this.lastEvent] = [operation, index];
+      else if (operation === this.unfinished) this.unfinished = undefined;
+    }
+  }
+
+  async afterFinale(): Promise<void> {
+    const { state, doubts } = this.liveness;
+    if (this.deferred === undefined || state.isStuck || state.isDown || state.hasFailed) return;
+    if (doubts.isUndecided || doubts.isFull || state.excuses.reason !== undefined) return;
+    const hasFinished = await this.health.runDeferred?.();
+    // The history receives the last events of the procedure meanwhile.
+    await state.sleep(SECOND);
+    if (!hasFinished) return;
+    const prober = new Prober(state);
+    const serves = await this.serves(prober);
+    prober.disconnect();
+    if (serves) this.integrity = (await state.world.checkIntegrity?.()) ?? [];
+  }
+
+  verdicts(): Verdict[] {
+    const { unfinished, deferred } = this;
+    if ((unfinished ?? deferred) === undefined) return [];
+    const integrity = integrityVerdict(
+      this.integrity.map((result) => ({ ...result, name: `${result.name} after ${deferred}` })),
+    );
+    const anomalies = [...this.anomalies, ...integrity.anomalies];
+    const texts =
+      unfinished === undefined ? integrity.vacuous : [`the procedure ${unfinished} did not finish`];
+    const spots = texts.map((text) => blindSpot('ineffective-fault:maintenance/procedure', text));
+    return [
+      {
+        checker: 'procedure',
+        valid: anomalies.length === 0,
+        anomalies,
+        counts: {},
+        ...blindSpotVerdictFields(spots),
+      },
+    ];
+  }
+
+  private noteOperation(
+    { f, key, value }: Pick<Op, 'f' | 'key' | 'value'>,
+    { type }: Pick<Completion, 'type'>,
+  ): void {
+    if (f === 'read' && type === 'ok') this.reads.set(key, { f, value, ...(key !== undefined && { key }) });
+    if (f !== 'read' && type !== 'fail')
+      this.written.add(entryOf(key, f === 'cas' && Array.isArray(value) ? value[1] : value));
+  }
+
+  /** Reads come first, because a write could replace a wrong value. */
+  private async serves(prober: Prober): Promise<boolean> {
+    for (const op of [...this.reads.values()])
+      if (!(await this.succeeds('read', (node) => this.read(prober, node, op)))) return false;
+    for (const [kind] of this.liveness.state.baseline.served)
+      if (!(await this.succeeds(kind, async (node) => (await prober.probe(node, [kind]))[0]?.error)))
+        return false;
+    return true;
+  }
+
+  /** Returns the error of the read, if any. */
+  private async read(prober: Prober, node: NodeId, op: Invocation): Promise<string | undefined> {
+    const completion = await prober.perform(node, op);
+    if (completion.type !== 'ok') return errorOf(completion);
+    const { value } = completion;
+    const values: unknown[] = value instanceof Set ? [...value] : [value ?? []].flat();
+    const stray = values.find((item) => !this.written.has(entryOf(op.key, item)));
+    const key = op.key === undefined ? '' : ` of the key ${formatValue(op.key)}`;
+    if (stray !== undefined)
+      this.fail(
+        'unexpected',
+        `a read${key} on ${node} returned ${formatValue(stray)}, which was never written`,
+      );
+    return undefined;
+  }
+
+  /** Makes an attempt on each node, until one succeeds or the bound has passed. */
+  private async succeeds(
+    kind: string,
+    attempt: (node: NodeId) => Promise<string | undefined>,
+  ): Promise<boolean> {
+    const { state, bound, doubts } = this.liveness;
+    const began = bound.reading();
+    for (;;) {
+      const until = state.world.now();
+      const errors: (string | undefined)[] = [];
+      for (const node of state.liveNodes) errors.push(await attempt(node));
+      if (errors.includes(undefined)) return true;
+      const status = bound.statusOf({ began, until }, 'operations');
+      const what = `every ${kind} failed for ${formatTime(until - began.time)}`;
+      if (status === 'undecided') doubts.addClockExcuse(what);
+      if (status === 'overdue')
+        this.fail('never-recovered', `${what}; the last error was "${errors.at(-1)}"`);
+      if (status !== 'pending') return false;
+      await state.sleep(bound.pauseIn({ began }, SECOND / 2));
+    }
+  }
+
+  private fail(kind: 'unexpected' | 'never-recovered', text: string): void {
+    const message = printable(`After the procedure ${this.deferred}, ${text}.`);
+    if (!this.anomalies.some((anomaly) => anomaly.kind === kind))
+      this.anomalies.push({ kind, subtype: `after ${this.deferred}`, message, ops: [this.lastEvent] });
+  }
+}
+
+/** A read of `"5"` matches a write of `5`. */
+function entryOf(key: unknown, value: unknown): string {
+  return `${key} ${typeof value === 'object' ? formatValue(value) : value}`;
+}

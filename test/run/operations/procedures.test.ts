@@ -1,0 +1,114 @@
+// @module-tag slow
+// @module-tag node-internals
+import { expect, test } from 'vitest';
+import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
+import { problemWithMaintenance } from '../../../src/core/world/maintenance-rules.ts';
+import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
+import { registryWith } from '../../../src/run/user-files/registry-with.ts';
+import { runStore, STORE } from './run-store.ts';
+
+const wipe = (node: string, at: number) => ({ at, kind: 'maintenance/wipe', node }) as const;
+const SINGLE = { nodes: 1, timeLimit: 2e9, rate: 8 };
+
+test('wiped nodes catch up, and their counters may start again', async () => {
+  const faults = [
+    { at: 0.5e9, kind: 'maintenance/restart', node: 'n1' } as const,
+    wipe('n1', 1.5e9),
+    wipe('n2', 3e9),
+  ];
+  const { outcome, events } = await runStore('', { nodes: 2, timeLimit: 4e9, script: { faults } });
+  expect(events('done').map(({ node }) => node)).toEqual(['n1', 'n1', 'n2']);
+  expect(outcome.valid).toBe(true);
+});
+
+test('a wipe does not excuse lost writes', async () => {
+  const operations = [{ at: 0.5e9, thread: 0, node: 'n1', f: 'add', value: 1 }];
+  const script = { operations, faults: [wipe('n1', 1e9), wipe('n2', 3e9)] };
+  const { anomalies } = await runStore('', { nodes: 2, script }, 'forgetful');
+  expect(anomalies.map(({ kind }) => kind)).toContain('lost');
+});
+
+test('a node that never catches up fails the run, and no other node is wiped meanwhile', async () => {
+  const script = { faults: [wipe('n1', 1e9), wipe('n2', 3e9)] };
+  const { anomalies, events } = await runStore('', { nodes: 2, script }, 'lagging');
+  expect(anomalies).toMatchObject([{ kind: 'procedure-stuck', subtype: 'wipe: catch up' }]);
+  expect(events('step').map(({ node }) => node)).not.toContain('n2');
+});
+
+test('wipes beyond the declared tolerance are rejected', async () => {
+  await expect(runStore('wipe', {}, 'intolerant')).rejects.toThrow('does not set toleratesWipes');
+  await expect(runStore('wipe', { nodes: 1 })).rejects.toThrow('several nodes');
+  await expect(runStore('', { script: { faults: [wipe('front1', 1e9)] } }, 'roles')).rejects.toThrow(
+    'does not apply',
+  );
+  const faults = [wipe('n1', 1e9), { at: 2e9, kind: 'process/kill', node: 'n2', forever: true } as const];
+  await expect(runStore('', { script: { faults } })).rejects.toThrow('permanent kills');
+  expect(problemWithMaintenance({ toleratesWipes: true })).toContain('caughtUp');
+});
+
+test('a procedure keeps the data although kills interrupt it, and replays', async () => {
+  const nemeses = [
+    { name: 'maintenance', parameters: { kinds: 'procedure', procedures: 'move', interval: '1s' } },
+    { name: 'kill', parameters: { interval: '400ms', duration: '50ms' } },
+  ];
+  const run = () => runStore('', { ...SINGLE, nemeses });
+  const { outcome, events } = await run();
+  expect(events('step').map(({ value }) => (value as { step: string }).step)).toEqual([
+    'stop',
+    'save',
+    'erase',
+    'restore',
+    'start (moved)',
+    'verify',
+    'ready',
+    'catch up',
+  ]);
+  expect(outcome.valid).toBe(true);
+  expect((await run()).outcome.fingerprint).toBe(outcome.fingerprint);
+});
+
+test('a mistake in a procedure is not blamed on the servers', async () => {
+  const { outcome } = await runStore('procedure,procedures=move', SINGLE, 'careless');
+  expect(outcome.valid).toBe('unknown');
+  expect(JSON.stringify(outcome.verdicts)).toContain('stop n1 first');
+});
+
+test('a restore follows the final reads, and may lose writes', async () => {
+  const { outcome, events } = await runStore('procedure,procedures=restore', SINGLE);
+  expect(events('deferred', 'done')).toHaveLength(2);
+  expect(outcome.valid).toBe(true);
+});
+
+test.each([
+  ['move', 'stuck', 'procedure-stuck', 'move: verify'],
+  ['restore', 'inventing', 'unexpected', 'after restore'],
+  ['restore', 'read-only', 'never-recovered', 'after restore'],
+  ['restore', 'damaged', 'corrupt-state', 'mode after restore'],
+])('%s fails if it leaves the server %s', async (name, variant, kind, subtype) => {
+  const { anomalies } = await runStore(`procedure,procedures=${name}`, SINGLE, variant);
+  expect(anomalies).toMatchObject([{ kind, subtype }]);
+});
+
+test('the general campaign draws exactly what the module permits', async () => {
+  const registry = await registryWith({ system: STORE });
+  const kindsOf = (variant: string, upgradeFrom?: string): string[] => {
+    const [cell] = generalCampaign(registry, {
+      system: STORE,
+      parameters: { variant },
+      upgradeFrom,
+      seeds: seedRange(1, 1),
+    }).cells;
+    const nemeses = Array.from({ length: 80 }, (_, seed) => cell!.draw!(seed).spec.nemeses).flat();
+    const kinds = nemeses.flatMap(({ name, parameters }) =>
+      name === 'maintenance' ? String(parameters.kinds) : [],
+    );
+    return [...new Set(kinds)].filter((kind) => kind !== 'restart').sort();
+  };
+  const all =
+    'crash-upgrade full-stop-upgrade mixed-versions procedure rollback upgrade wipe wipe-in-quorum'.split(
+      ' ',
+    );
+  expect(kindsOf('intolerant')).toEqual(['procedure']);
+  expect(kindsOf('rollback', '../old')).toEqual(all);
+  expect(kindsOf('roles', '../old')).toEqual(all.filter((kind) => kind !== 'rollback'));
+});
