@@ -67,7 +67,7 @@ function stuckChange(history: History, index: number): Anomaly {
   const outcome = procedure
     ? `never finished the procedure ${procedure}`
     : `never ${step === 'leave' ? 'left' : 'joined'} the cluster`;
-  const failure = `${history.node(index)} ${outcome}: after all faults had healed, the step ${step} did not succeed for ${formatTime(waited)}.${last}`;
+  const failure = `${history.node(index)} ${outcome}: after all faults had healed, the step ${procedure ? `"${step}"` : step} did not succeed for ${formatTime(waited)}.${last}`;
   const evidence = { ops: [index], stack: lines };
   if (load === undefined && procedure)
     return { kind: 'procedure-stuck', subtype: `${procedure}: ${step}`, message: failure, ...evidence };

@@ -95,8 +95,8 @@ test('every kind of anomaly has an example', () => {
     'livelock',
     'never-recovered',
     'never-delivered',
-    'membership-stuck',
     'procedure-stuck',
+    'membership-stuck',
   ]);
 });
 

@@ -19,6 +19,13 @@ export const replaceWithNode: ReplaceDirectory = (directory, source = '') => [
   `const fs = require('node:fs');
   const [directory, source] = ${JSON.stringify([directory, source])};
   fs.mkdirSync(directory, { recursive: true });
-  for (const name of fs.readdirSync(directory)) fs.rmSync(directory + '/' + name, { recursive: true });
+  const empty = (parent) => {
+    for (const entry of fs.readdirSync(parent, { withFileTypes: true })) {
+      const path = parent + '/' + entry.name;
+      if (entry.isDirectory()) empty(path);
+      (entry.isDirectory() ? fs.rmdirSync : fs.unlinkSync)(path);
+    }
+  };
+  empty(directory);
   if (source) fs.cpSync(source, directory, { recursive: true, verbatimSymlinks: true });`,
 ];

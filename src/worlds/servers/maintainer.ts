@@ -23,7 +23,7 @@ const TIMEOUT_MS = 10_000;
 
 const READY_POLL_MS = 200;
 
-export interface MaintainerOptions extends Omit<ProceduresOptions, 'selectVersion'> {
+export interface MaintainerOptions extends ProceduresOptions {
   /** Without it, a shutdown silently ends with a kill after `TIMEOUT_MS` (`Semantics.killsSlowShutdowns`). */
   readonly shutdowns?: Shutdowns | undefined;
   readonly deployment: Pick<ProcessDeployment, 'maintenance' | 'permitsRollback'> &
@@ -44,10 +44,7 @@ export class Maintainer {
 
   constructor(options: MaintainerOptions) {
     this.options = options;
-    this.procedures = new Procedures({
-      ...options,
-      selectVersion: (node, version) => this.selectVersion(node, version),
-    });
+    this.procedures = new Procedures(options);
     options.cluster.versions.onChange = (node, value) => {
       options.report({ f: VERSION_CHANGED, node, value });
       void this.reportReadiness(node);
@@ -117,6 +114,8 @@ export class Maintainer {
     const { cluster, deployment } = this.options;
     if (version === PREVIOUS && !deployment.permitsRollback)
       throw new Error('the module does not set permitsRollback');
+    if (version === PREVIOUS && cluster.versions.isComplete)
+      throw new Error('a complete upgrade cannot be rolled back');
     const awaited = cluster.versions
       .awaitedBy(cluster.node(node).location, version)
       .find((id) => !cluster.node(id).gone);

@@ -21,6 +21,11 @@ export class NodeVersions {
     return this.known !== undefined;
   }
 
+  /** Whether all nodes have been upgraded from the previous release. */
+  get isComplete(): boolean {
+    return this.tested.every(({ id }) => this.selected.get(id)?.name === CURRENT);
+  }
+
   /** Must precede the first start. */
   install(versions: readonly Version[] | undefined): void {
     this.known = versions;
@@ -31,6 +36,10 @@ export class NodeVersions {
   /** The version of the node's next start. Undefined for the commands as the module declares them. */
   of(node: NodeId): Version | undefined {
     return this.selected.get(node);
+  }
+
+  has(name: string): boolean {
+    return this.known?.some((version) => version.name === name) ?? false;
   }
 
   select(node: NodeId, name: string): void {

@@ -4,6 +4,7 @@ import { thrownBy } from '../../core/errors/thrown.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { NodeLocation, ProcedureSteps, ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import { CURRENT, PREVIOUS } from '../../core/world/versions.ts';
 import type { Observation } from '../../core/world/world.ts';
 import type { ReplaceDirectory } from './data-commands.ts';
 import type { ServerCluster } from './server-cluster.ts';
@@ -24,7 +25,6 @@ export interface ProcedureSetting {
   readonly replaceDirectory: ReplaceDirectory;
   /** Makes a stopped node's files durable. */
   sync(node: NodeId): unknown;
-  selectVersion(node: NodeId, version: string): void;
   report(observation: Observation): void;
 }
 
@@ -95,7 +95,7 @@ export class ProcedureRun {
 
   private steps(): ProcedureSteps {
     const { cluster, random } = this;
-    const { deployment, selectVersion } = this.setting;
+    const { deployment } = this.setting;
     const { nodes } = cluster;
     const copyOf = ({ home }: NodeLocation): string => `${home}/saved-data`;
     return {
@@ -105,8 +105,12 @@ export class ProcedureRun {
       stop: (node) => this.step(node, 'stop', () => this.halt(node, true)),
       start: (node, { mode, version } = {}) =>
         this.step(node, mode === undefined ? 'start' : `start (${mode})`, async () => {
+          if (![undefined, PREVIOUS, CURRENT].includes(version)) throw misuse(`unknown version "${version}"`);
           if ((mode ?? version) !== undefined) this.requireStopped(node);
-          if (version !== undefined) selectVersion(node.id, version);
+          if (version !== undefined) {
+            if (!cluster.versions.has(PREVIOUS)) throw misuse('a version needs --upgrade-from');
+            cluster.versions.select(node.id, version);
+          }
           cluster.modes.set(node.id, mode);
           cluster.held.delete(node.id);
           await cluster.start(node.id);

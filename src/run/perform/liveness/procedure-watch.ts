@@ -86,6 +86,8 @@ export class ProcedureWatch implements Monitor {
   verdicts(): Verdict[] {
     const { unfinished, deferred } = this;
     if ((unfinished ?? deferred) === undefined) return [];
+    // A stuck system has its own verdict.
+    if (unfinished !== undefined && this.liveness.state.isStuck) return [];
     const integrity = integrityVerdict(
       this.integrity.map((result) => ({ ...result, name: `${result.name} after ${deferred}` })),
     );
