@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
-import { NEMESIS } from '../../histories/op.ts';
+import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../../histories/maintenance-events.ts';
+import { INVOKE, NEMESIS } from '../../histories/op.ts';
 import { findFaultDeclaration } from '../../src/core/faults/kinds.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
@@ -63,13 +64,18 @@ function checkAvailability(history: History, demanded: boolean): Verdict {
   const unreachable = spans.flatMap((span) =>
     nodesCutFromClients(history, span).map((node) => ({ ...span, node })),
   );
+  const excusing = [
+    ...nodeFaults,
+    ...unreachable,
+    ...spans.flatMap((span) => gracefulRestart(history, span)),
+  ];
   const tally = Object.fromEntries(SIDES.map((side) => [side, { operations: 0, ok: 0 }]));
   for (const op of operationsOf(history)) {
     const side = sideOf(op);
     const sum = tally[side]!;
     sum.operations++;
     if (op.outcome === 'ok' || isUnmetCondition(op.outcome, history.error(op.event))) sum.ok++;
-    else if (demanded && ![...nodeFaults, ...unreachable].some((span) => excuses(span, op)))
+    else if (demanded && !excusing.some((span) => excuses(span, op)))
       findings.add('unavailable', [op.event], () => unavailable(history, op, side), op.key);
   }
   const seen = SIDES.filter((side) => tally[side]!.operations > 0);
@@ -83,6 +89,27 @@ function checkAvailability(history: History, demanded: boolean): Verdict {
   });
   const verdict = findings.verdict('availability', { counts, vacuous: [], details: { sides: tally } });
   return { ...verdict, ...(demanded ? { property: 'liveness' as const } : {}), notes };
+}
+
+/** Extends the span of a graceful restart or an upgrade to the node's next start. Returns nothing for other faults. */
+function gracefulRestart(history: History, span: FaultSpan): FaultSpan[] {
+  const { kind, node, from, to } = span;
+  if (kind !== 'maintenance/restart' && kind !== 'maintenance/upgrade') return [];
+  if (to < history.length && history.value(to) !== 'begun') return [];
+  const { staysDown } = history.value(from) as { readonly staysDown?: boolean };
+  for (let i = from; i < history.length; i++) {
+    if (history.process[i] !== NEMESIS) continue;
+    const f = history.fName(i);
+    const value = history.value(i) as { readonly node?: string; readonly operation?: string } | null;
+    const hasStarted = staysDown
+      ? f === 'process/start' && value?.node === node
+      : (f === MAINTENANCE_DONE || f === MAINTENANCE_FAILED) &&
+        value?.operation === 'restart' &&
+        history.node(i) === node;
+    if (hasStarted || (f === 'heal' && history.type[i] !== INVOKE))
+      return [{ ...span, end: history.time[i]! }];
+  }
+  return [{ ...span, end: Number.POSITIVE_INFINITY }];
 }
 
 /** Whether the fault can explain the operation's failure. */

@@ -113,3 +113,29 @@ test('no answer is demanded of a node whose connections to the clients were cut 
     expect(of('n2').counts).not.toHaveProperty('minority operations');
   }
 });
+
+test.each([
+  ['n1', 5, true],
+  ['n2', 5, false],
+  ['n1', 12, false],
+])('a graceful restart of n1 until 6 s excuses a failure on %s at %d s: %s', (node, seconds, valid) => {
+  const history = historyWith(
+    {
+      process: 'nemesis',
+      f: 'maintenance/restart',
+      argument: { node: 'n1' },
+      outcome: 'ok',
+      result: 'begun',
+      from: 0,
+    },
+    {
+      process: 'nemesis',
+      f: 'maintenance/done',
+      node: 'n1',
+      argument: { operation: 'restart' },
+      from: 6 * SECOND,
+    },
+    read(node, seconds * SECOND, refused),
+  );
+  expect(check(demanded, history).valid).toBe(valid);
+});
