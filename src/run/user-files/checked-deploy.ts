@@ -24,7 +24,14 @@ export function checkedDeploy(deploy: () => unknown, where: string): Deployment 
     warnOnce(
       `${where}: ignored: "roles" beside "nodes"; remove "nodes" or, if it is your own field, name it "_roles"`,
     );
-    deployment = withoutRoles(deployment as Deployment);
+    deployment = withoutField(deployment as Deployment, 'roles');
+  }
+  const procedures = Object.values(fields.procedures ?? {});
+  if (procedures.length > 0 && !procedures.some((one) => one?.run ?? one?.about)) {
+    warnOnce(
+      `${where}: ignored: "procedures", since no entry has "about" and "run"; if it is your own field, name it "_procedures"`,
+    );
+    deployment = withoutField(deployment as Deployment, 'procedures');
   }
   const problem = problemWith(deployment);
   if (problem !== undefined) throw new UsageError(`${where}: ${problem}`);
@@ -32,13 +39,13 @@ export function checkedDeploy(deploy: () => unknown, where: string): Deployment 
 }
 
 /** Hides the field from Momus. The deployment's own methods still see it. */
-function withoutRoles(deployment: Deployment): Deployment {
+function withoutField(deployment: Deployment, field: string): Deployment {
   return new Proxy(
     { ...deployment },
     {
       has: (_, name) => name in deployment,
       get(_, name) {
-        const value = name === 'roles' ? undefined : Reflect.get(deployment, name);
+        const value = name === field ? undefined : Reflect.get(deployment, name);
         return typeof value === 'function' ? value.bind(deployment) : value;
       },
     },
