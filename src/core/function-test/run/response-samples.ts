@@ -38,7 +38,7 @@ export interface ServerTap {
   latest(): SampledResponse | undefined;
 }
 
-/** Samples the responses of each host by route and by phase of the run, to tell in any protocol whether a host serves requests. */
+/** Samples the responses of each host by route and by phase of the run, to decide in any protocol whether a host serves requests. */
 export class ResponseSamples<Phase> {
   private readonly hosts = new Map<NodeId, Map<string, Map<Phase, Sample>>>();
 

@@ -38,9 +38,9 @@ function series(early: number, strikes: readonly string[]): NemesisDraw {
 
 /** The ways to depose a leader that suit each other. A restart rebuilds a node's state from its log, which hides an earlier divergence. */
 export const churn: NemesisDraw = inTurn(
-  series(0.75, ['isolate']),
   series(0, ['pause', 'clock', 'maintenance']),
   series(0, ['power-loss', 'vote', 'kill', 'hold']),
+  series(0.75, ['isolate']),
   series(0, ['hang', 'hold', 'late', 'one-way', 'bridge']),
 );
 
