@@ -7,9 +7,6 @@ export type SingleProcessFault =
   | FaultOf<'process/pause-one'>
   | FaultOf<'process/restore'>;
 
-/** The time after the repair in which the node's other processes may still react to a kill, ns. */
-export const REACTION_TIME = 5e9;
-
 export function isSingleProcessFault(kind: FaultKind): boolean {
   return (findFaultDeclaration(kind)?.repair ?? kind) === 'process/restore';
 }

@@ -2,11 +2,12 @@ import { mkdirSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { REACTION_TIME, type SingleProcessFault } from '../../core/faults/single-process.ts';
+import type { SingleProcessFault } from '../../core/faults/single-process.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
 import { STOP_SIGNALS, type StopSignal } from '../../core/world/stop-rules.ts';
 import { lastLines } from './crash-cause.ts';
+import { KillReaction } from './kill-reaction.ts';
 import { OrphanShutdown, type Orphans } from './orphan-shutdown.ts';
 import { ProcessLog } from './process-log.ts';
 import { CommandError, type CommandOptions, type ServerProcesses } from './server-processes.ts';
@@ -90,7 +91,10 @@ export class CommandProcesses implements ServerProcesses {
   private readonly killed = new Set<ServerCommand>();
   private readonly pausedPids = new Set<number>();
   /** Until when, by `performance.now()`, the kill of one process may explain the exit of another. */
-  private reactsUntil = Number.NEGATIVE_INFINITY;
+  private readonly reaction = new KillReaction({
+    after: (delay, action) => setTimeout(action, delay / MILLISECOND).unref(),
+    isStalled: () => this.paused || this.pausedPids.size > 0,
+  });
 
   constructor(options: CommandProcessesOptions) {
     this.options = options;
@@ -120,7 +124,7 @@ export class CommandProcesses implements ServerProcesses {
     this.paused = false;
     this.killed.clear();
     this.pausedPids.clear();
-    this.reactsUntil = Number.NEGATIVE_INFINITY;
+    this.reaction.end();
     await this.options.commands.kill();
     return wasAlive;
   }
@@ -170,7 +174,7 @@ export class CommandProcesses implements ServerProcesses {
       return 'paused';
     }
     if (child === undefined) this.killed.add(server);
-    this.reactsUntil = Number.POSITIVE_INFINITY;
+    this.reaction.onKill();
     await tree.signal(pid, 'SIGKILL');
     return 'killed';
   }
@@ -179,7 +183,7 @@ export class CommandProcesses implements ServerProcesses {
   async restore(): Promise<string> {
     for (const pid of this.pausedPids) await this.options.commands.tree!.signal(pid, 'SIGCONT');
     this.pausedPids.clear();
-    this.reactsUntil = Math.min(this.reactsUntil, performance.now() + REACTION_TIME / MILLISECOND);
+    this.reaction.onRestore();
     if (this.killed.size === 0) return 'restored';
     await this.kill();
     return 'killed the rest';
@@ -222,7 +226,7 @@ export class CommandProcesses implements ServerProcesses {
         process: server.name,
         code: exitCode ?? null,
         signal: signal ?? null,
-        ...(performance.now() <= this.reactsUntil && { followsKill: true }),
+        ...(this.reaction.isPending && { followsKill: true }),
       };
       const didStart = end.code !== null || end.signal !== null;
       const why = commands.whyNot?.(server) ?? String(originalMessage);

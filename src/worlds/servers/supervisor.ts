@@ -67,6 +67,9 @@ export class Supervisor {
     this.exits++;
     const { deployment, report, cluster } = this.options;
     const { id } = server.location;
+    // A crash may follow from a sibling's crash, but an excused exit must not hide it.
+    const maySiblingExplain =
+      this.crashed.has(id) || isDeliberate(exit) || this.options.circumstancesOf(id).ignoresFailedChecks;
     const event = exitEvent(
       id,
       exit,
@@ -78,10 +81,11 @@ export class Supervisor {
             text: 'a fault had killed another process of its node',
           },
         // The processes of a node depend on each other, so an exit is expected once a sibling has exited.
-        earlierExit !== null && {
-          kind: 'sibling-exited',
-          text: `${earlierExit.process} had ended before it`,
-        },
+        earlierExit !== null &&
+          maySiblingExplain && {
+            kind: 'sibling-exited',
+            text: `${earlierExit.process} had ended before it`,
+          },
       ]),
     );
     if (event.value.excuse === undefined) this.crashed.add(id);

@@ -1,7 +1,7 @@
 import { outside } from '../../core/determinism/thread-state.ts';
-import { REACTION_TIME, type SingleProcessFault } from '../../core/faults/single-process.ts';
-import type { Nanos } from '../../core/world/nanos.ts';
+import type { SingleProcessFault } from '../../core/faults/single-process.ts';
 import type { NodeServers } from '../node/servers/node-servers.ts';
+import { KillReaction } from '../servers/kill-reaction.ts';
 import type { Job } from './kernel/job.ts';
 import type { VirtualKernel } from './kernel/machine.ts';
 import type { LinuxProcess } from './kernel/process.ts';
@@ -12,7 +12,10 @@ export class SingleProcessFaults {
   /** The servers that a fault has killed. The supervisor must not restart them. */
   readonly killed = new Set<Job>();
   readonly paused = new Set<LinuxProcess>();
-  private reactsUntil: Nanos = Number.NEGATIVE_INFINITY;
+  private readonly reaction = new KillReaction({
+    after: (delay, action) => this.node.machine.at(this.node.machine.now + delay, action),
+    isStalled: () => this.node.paused || this.paused.size > 0 || this.node.machine.disk.policy.slow > 0,
+  });
   private readonly node: NodeServers & { readonly machine: VirtualKernel };
 
   constructor(node: SingleProcessFaults['node']) {
@@ -21,7 +24,7 @@ export class SingleProcessFaults {
 
   /** Whether a kill may explain the exit of another process now. */
   get explainsExit(): boolean {
-    return this.node.machine.now <= this.reactsUntil;
+    return this.reaction.isPending;
   }
 
   inject(fault: SingleProcessFault): string {
@@ -40,15 +43,22 @@ export class SingleProcessFaults {
       return 'paused';
     }
     if (child === undefined) this.killed.add(victim.job);
-    this.reactsUntil = Number.POSITIVE_INFINITY;
+    this.reaction.onKill();
     this.signal(victim, SIGKILL);
     return 'killed';
+  }
+
+  /** Must be called when the node is killed or started. */
+  end(): void {
+    this.killed.clear();
+    this.paused.clear();
+    this.reaction.end();
   }
 
   private restore(): string {
     for (const process of this.paused) this.signal(process, SIGCONT);
     this.paused.clear();
-    this.reactsUntil = Math.min(this.reactsUntil, this.node.machine.now + REACTION_TIME);
+    this.reaction.onRestore();
     if (this.killed.size === 0) return 'restored';
     this.node.kill();
     return 'killed the rest';

@@ -43,7 +43,7 @@ export class TracedServers implements NodeServers {
   /** The completion callbacks of the running commands. */
   private readonly commands = new Map<Job, (ended: EndedCommand) => void>();
   private readonly childCrashes: ChildCrashes;
-  private singleFaults = new SingleProcessFaults(this);
+  private readonly singleFaults = new SingleProcessFaults(this);
   private readonly orphans = new OrphanShutdown({
     pids: () =>
       [...this.machine.processes.values()]
@@ -84,7 +84,7 @@ export class TracedServers implements NodeServers {
       onKill: () => {
         this.childCrashes.flush();
         this.servers.clear();
-        this.singleFaults = new SingleProcessFaults(this);
+        this.singleFaults.end();
         this.stopping.clear();
         const commands = [...this.commands.values()];
         this.commands.clear();
@@ -123,7 +123,7 @@ export class TracedServers implements NodeServers {
     const { listener, location, network, sim } = this.options;
     this.childCrashes.flush();
     network.regainPower();
-    this.singleFaults = new SingleProcessFaults(this);
+    this.singleFaults.end();
     this.expected = processes.length;
     for (const { name, command, env, folder, installedIn } of processes) {
       this.log.begin(name);

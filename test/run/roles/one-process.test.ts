@@ -56,3 +56,28 @@ test.runIf((await whyNoVirtualTime()) === undefined)(
     expect(crashes?.counts).toMatchObject({ crashed: 0, expected: 1 });
   },
 );
+
+const EXITS_LATER = 'sleep 99 || sleep 1; : > gone; exit 1';
+
+test.runIf((await whyNoVirtualTime()) === undefined).each([
+  ['a pause delays the exit', 'sleep 99', 0],
+  ['a sibling aborts after the excused exit', 'until rm gone 2>&-; do sleep 0.2; done; kill -ABRT $$', 1],
+])('after the kill of a child, %s', async (_, sibling, crashed) => {
+  const scripts = JSON.stringify({ a: EXITS_LATER, b: sibling });
+  const module = MODULE.replace(/'while sleep.*?'/, () => `${scripts}[name]`);
+  const system = join(projectWith([], { 'pair.mjs': module }), 'pair.mjs');
+  const node = 'n1';
+  const faults: ScriptedFault[] = [
+    { at: SECOND, kind: 'process/kill-one', node, process: 'a', child: 0 },
+    { at: 1.25 * SECOND, kind: 'process/restore', node },
+    { at: 1.5 * SECOND, kind: 'process/pause', node },
+    { at: 9 * SECOND, kind: 'process/resume', node },
+  ];
+  const input = { system, seed: 1, nemeses: [], timeLimit: 12 * SECOND, script: { faults } };
+  const resolved = resolveSpec(input, await registryWith({ system }));
+  const { verdicts } = judge(resolved, await performTest(resolved));
+  expect(verdicts.find(({ checker }) => checker === 'crashes')?.counts).toMatchObject({
+    crashed,
+    expected: 1,
+  });
+});
