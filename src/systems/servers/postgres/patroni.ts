@@ -84,7 +84,8 @@ export function patroniWithRoles(options: ClusterOptions, synchronous: boolean):
     processes: (node, nodes, start) =>
       shared
         .processes(node, nodes.filter(isEtcd), start)
-        .filter(({ name }) => (name === 'etcd') === isEtcd(node)),
+        .filter(({ name }) => (name === 'etcd') === isEtcd(node))
+        .map((process) => ({ ...process, supervises: !isEtcd(node) })),
     ready: async (node) =>
       isEtcd(node) ? (await ask(`http://${node.address}:${CLIENT_PORT}/health`)).ok : acceptsQueries(node),
     async bootstrap(cluster) {
