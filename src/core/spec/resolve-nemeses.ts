@@ -2,10 +2,12 @@ import type { Nemesis } from '../../../nemeses/nemesis.ts';
 import type { NodeId } from '../faults/fault.ts';
 import type { MaintenanceRules } from '../world/maintenance-rules.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
+import type { ProcessDeployment } from '../world/process-deployment.ts';
 import { randomOf } from '../world/random.ts';
+import { sampleProcesses } from '../world/sample-processes.ts';
 import type { System } from '../world/system.ts';
 import { beyond, formatModel, type SystemModel } from '../world/system-model.ts';
-import type { Topology } from '../world/topology.ts';
+import { rolesIn, type Topology } from '../world/topology.ts';
 import { faultyNodes } from './faulty-nodes.ts';
 import { readNemesisParameters } from './nemesis-parameters.ts';
 import type { NemesisSpec } from './nemesis-text.ts';
@@ -38,6 +40,7 @@ interface FaultBounds {
   readonly beyondModel: boolean;
   readonly maintenanceRules: MaintenanceRules;
   readonly operations: readonly string[] | undefined;
+  readonly servers: ProcessDeployment | undefined;
 }
 
 /** Looks up the nemeses that a spec names, and reports each nemesis that goes beyond the spec's model. */
@@ -51,7 +54,7 @@ export function resolveNemeses(
     const nemesis = mistakes.named('nemesis', entry.name, registry.nemeses, ['nemeses', i, 'name']);
     if (nemesis === undefined) return [];
     const resolved = mistakes.attempt(['nemeses', i, 'parameters'], () => {
-      const parameters = readNemesisParameters(nemesis, entry.parameters);
+      const parameters = readNemesisParameters(nemesis, withHostsOfProcess(entry.parameters, bounds));
       // Create a generator only to surface the nemesis's own errors now, such as more targets than nodes or a zero interval.
       const { nodes, model } = bounds;
       const random = randomOf('');
@@ -79,6 +82,19 @@ export function resolveNemeses(
       mistakes.add(['nemeses', i, 'parameters'], tooManyLiarsMessage(nemesis.name, liars, bounds));
     return [resolved];
   });
+}
+
+/** Aims a fault of one process at the roles that run it, unless it names its hosts. */
+function withHostsOfProcess(
+  given: NemesisSpec['parameters'],
+  { servers, nodes, topology }: FaultBounds,
+): NemesisSpec['parameters'] {
+  if (!servers?.roles || typeof given.process !== 'string' || given.hosts !== undefined) return given;
+  const [wanted] = given.process.split('/');
+  const runsIt = (node: NodeId): boolean =>
+    sampleProcesses(servers, node, nodes).some(({ name }) => name === wanted);
+  const roles = rolesIn(topology.filter((group) => group.nodes.some(runsIt)));
+  return roles.length === 0 ? given : { ...given, hosts: roles.join('+') };
 }
 
 function outsideModelMessage(nemesis: string, excess: readonly string[], model: SystemModel): string {

@@ -198,6 +198,7 @@ export function resolveSpec(
     ],
     {
       system,
+      servers: deployed?.kind === 'servers' ? deployed.deployment : undefined,
       nodes,
       topology,
       bears,

@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
+import { UsageError } from '../errors/usage-error.ts';
 import type { ProcessDeployment } from './process-deployment.ts';
 import { nodesIn, placementOf, topologyOf } from './topology.ts';
 
@@ -36,7 +37,13 @@ export function firstCommands({
   }));
   return cluster
     .filter(({ role }, i) => i === 0 || role !== cluster[i - 1]!.role)
-    .flatMap((node) => processes(node, cluster, { bootstrap: true }))
+    .flatMap((node) => {
+      const declared = processes(node, cluster, { bootstrap: true });
+      if (declared) return declared;
+      throw new UsageError(
+        `"processes" returns ${declared} for ${node.id}; return an array of { name, command }`,
+      );
+    })
     .map(({ command }) => command);
 }
 

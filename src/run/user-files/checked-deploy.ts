@@ -71,7 +71,8 @@ function problemWith(deployment: unknown): string | undefined {
       problemWithAssertions(fields.assertions) ??
       problemWithStopRules(fields) ??
       problemWithRoles(fields) ??
-      problemWithMaintenance(fields)
+      problemWithMaintenance(fields) ??
+      ((fields.nodes ?? fields.roles) ? undefined : 'the result of deploy needs "nodes" or "roles"')
     );
   return declaresRoles(fields)
     ? 'roles are supported only for servers, not for actors or programs that use stdin and stdout'
