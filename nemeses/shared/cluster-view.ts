@@ -90,7 +90,9 @@ export class ClusterView {
       for (const node of this.deposed) if (!leaders.includes(node)) this.deposed.delete(node);
       return this.active.filter((node) => leaders.includes(node) && !this.deposed.has(node));
     };
-    const isWorking = () => acknowledged() > before + (this.hasSeenLeader ? 3 : 0);
+    // With roles, another group may have acknowledged the changes.
+    const margin = this.options.group ? Number.POSITIVE_INFINITY : 3;
+    const isWorking = () => acknowledged() > before + (this.hasSeenLeader ? margin : 0);
     const isOver = () => elected().length > 0 || isWorking();
     for (let i = 0; i < ELECTION_TIMEOUT * PROBES_PER_FAILOVER && !isOver(); i++) {
       if (!this.hasSeenLeader) for (const node of this.active) yield* this.send(node, 1, 'change');
