@@ -53,6 +53,11 @@ export function generatorOf(name: string, setting: Setting = {}): Generator {
     failover: setting.failover ?? SECOND / 5,
     clients,
     operations: ['compact', 'snapshot'],
+    maintenanceRules: {
+      hasPrevious: true,
+      permitsRollback: true,
+      procedures: { wipe: nodeIds(nodes), rebuild: nodeIds(nodes) },
+    },
     primaries: () => primaries,
     hasEvents: setting.hasEvents ?? true,
     random: new RandomStream(`${seed}/${name}`),

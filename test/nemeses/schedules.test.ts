@@ -48,6 +48,7 @@ const anySetting = fc.constantFrom(...EPISODIC).chain((name) => {
     ...(values.restart === false ? { targets: ['one', 'leader', 'minority'], process: '' } : {}),
     ...(typeof values.process === 'string' && values.process.length % 2 === 0 ? { process: '' } : {}),
     ...('operations' in values ? { operations: '' } : {}),
+    ...(name === 'maintenance' ? { procedures: '', version: '' } : {}),
     ...(typeof values.liars === 'number' ? { liars: values.liars % 6 } : {}),
   });
   const interval = fc.integer({ min: SECOND / 2, max: 3 * SECOND });
@@ -95,6 +96,8 @@ test('every fault is repaired within one and a half of its duration, or within w
         kinds!.some((one) => ['split', 'isolated-leader', 'quorums'].includes(one))
       )
         return;
+      // This kind is a sequence of two outages.
+      if (kinds?.includes('wipe-in-quorum')) return;
       const drawn = spread === 1 ? 1.5 * duration : spread * duration;
       // Losing one response takes a fixed time.
       const alone = kind === 'lost-responses' ? SECOND / 10 : drawn;
