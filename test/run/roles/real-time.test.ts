@@ -50,6 +50,7 @@ async function strikesSingleProcesses(input: Pick<SpecInput, 'world' | 'hosts'>)
   const prints = (name: string, text: RegExp) => expect.poll(() => output.get(name)).toMatch(text);
   await world.start();
   await prints('store', /sleeping/);
+  await prints('agent', /sleeping/);
   expect(await world.inject({ kind: 'process/pause-one', node, process: 'gateway' })).toBe('no such process');
 
   await world.inject({ kind: 'process/pause-one', node, process: 'store' });
