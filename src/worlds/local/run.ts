@@ -130,7 +130,9 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
   }
 
   strikeProcess(fault: SingleProcessFault): Promise<string> {
-    return this.cluster.node(fault.node).processes.strike(fault);
+    const { processes } = this.cluster.node(fault.node);
+    processes.hasSlowDisk = () => this.testbed.disks.get(fault.node)?.isSlow ?? false;
+    return processes.strike(fault);
   }
 
   restoreAll(): Promise<unknown> {

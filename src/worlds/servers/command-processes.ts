@@ -90,10 +90,11 @@ export class CommandProcesses implements ServerProcesses {
   /** The servers that a fault has killed singly. The supervisor must not restart them. */
   private readonly killed = new Set<ServerCommand>();
   private readonly pausedPids = new Set<number>();
-  /** Until when, by `performance.now()`, the kill of one process may explain the exit of another. */
+  /** Set by a world that can slow down the node's disk. */
+  hasSlowDisk = (): boolean => false;
   private readonly reaction = new KillReaction({
     after: (delay, action) => setTimeout(action, delay / MILLISECOND).unref(),
-    isStalled: () => this.paused || this.pausedPids.size > 0,
+    isStalled: () => this.paused || this.pausedPids.size > 0 || this.hasSlowDisk(),
   });
 
   constructor(options: CommandProcessesOptions) {

@@ -41,6 +41,7 @@ export const NO_DISK_FAULTS: OngoingDiskFaults = { eio: 0, full: false, slow: 0 
  * formatted disk, it is owned by root; `chown` its root directory for other users.
  */
 export class NodeDisk {
+  isSlow = false;
   /** The mount point. */
   readonly path: string;
   private readonly process: ChildProcess;
@@ -87,6 +88,7 @@ export class NodeDisk {
 
   /** Updates the given fault settings and keeps the rest. */
   async change(trouble: Partial<OngoingDiskFaults>): Promise<void> {
+    if (trouble.slow !== undefined) this.isSlow = trouble.slow > 0;
     await this.request('change', { do: 'change', trouble });
   }
 
