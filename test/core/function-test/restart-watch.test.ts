@@ -32,7 +32,7 @@ test.each([
     true,
   ],
   ['one new response', [http(201, 'paid')], [http(200, 'duplicate')], true],
-  ['refused duplicates', [http(201, 'paid')], Array(5).fill(http(409, 'duplicate')), true],
+  ['only ignored conflicts', [http(201, 'paid')], Array(5).fill(http(409, 'warming up')), false],
   ['varying data', ['ab'], ['cd', 'ef', 'gh', 'ij'], true],
 ])('a restarted host with %s', (_, before, after, serves) => {
   const { watch, fault, respond } = watched();

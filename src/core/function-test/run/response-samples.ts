@@ -3,9 +3,6 @@ import type { NodeId } from '../../faults/fault.ts';
 /** How HTTP servers, Redis and PostgreSQL reject requests while they are starting. */
 const NOT_READY = /^(HTTP\/1\.. (5|408|425|429)|-LOADING|E\0)/;
 
-/** These statuses judge the request itself, as when a fixed server refuses a duplicate. */
-const REFUSAL = /^HTTP\/1\.. 4(0[0-39]|1[02]|22)/;
-
 /** Further routes of a host share one sample, since a path may contain a key. */
 const MAX_ROUTES = 16;
 const MAX_RESPONSES = 256;
@@ -97,7 +94,7 @@ function textOf({ buffer, byteOffset, length }: Uint8Array, limit: number): stri
 function hasOnlyRejections(sample: Sample, baseline: Sample | undefined): boolean {
   const responses = withoutErrors(sample);
   if (responses.length === 0) return true;
-  const accepted = responses.filter(({ text, isChecked }) => isChecked || REFUSAL.test(text));
+  const accepted = responses.filter(({ isChecked }) => isChecked);
   if (accepted.length >= MIN_CHECKED * responses.length) return false;
   const shapes = responses.map(shapeOf);
   const usual = new Set(afterStartup(withoutErrors(baseline).map(shapeOf)));
