@@ -105,8 +105,12 @@ test('a function test whose load ends before a slower restart has no confidence'
   expect((await run('regress', temporary('ids'), '--runs', '4', ...ONE)).out).toMatch(
     /lacked\s+"ids:\s+response/,
   );
+  writeServer(0, '++id <= 50 ? Math.random() : 1');
+  expect((await run('regress', temporary('ids'), '--runs', '10', ...ONE)).out).toMatch(
+    / 0% confidence.*still\s+occurs/s,
+  );
   writeServer(0, 'Math.random()');
-  expect((await run('regress', temporary('ids'), '--strict', ...ONE)).code).toBe(0);
+  expect((await run('regress', temporary('ids'), '--strict', '--runs', '10', ...ONE)).code).toBe(0);
 });
 
 test('the file of momus shrink has the original recipe', async () => {
@@ -128,6 +132,15 @@ test('bisect finds a bug that the script no longer reaches', async () => {
   );
   expect((await run('regress', dir, '--runs', '0', '--strict')).out).toContain('[low-confidence]');
   expect((await run('replay', join(dir, 'a.yaml'), '--bisect')).code).toBe(1);
+});
+
+test('a bug that shows only after the end of the recipe is still red', async () => {
+  const dir = regressionFor(
+    'delayed',
+    '(kept.reads = (kept.reads ?? 0) + 1) > 70 ? null : kept[query.key] ?? null',
+  );
+  const { code, out } = await run('regress', dir, ...ONE);
+  expect([code, out]).toEqual([1, expect.stringContaining('in a longer run')]);
 });
 
 test('a pass states its confidence in JSON and JUnit', async () => {

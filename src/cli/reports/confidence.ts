@@ -4,6 +4,7 @@ import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { runsForConfidence, WANTED_CONFIDENCE } from '../../run/regress/confidence.ts';
 import type { Confidence } from '../../run/regress/find-bug.ts';
+import { CLIENT_STRETCH } from '../../run/regress/load.ts';
 import { MIN_SCRIPTS, planOf } from '../../run/regress/plan.ts';
 
 const WANTED = percent(WANTED_CONFIDENCE);
@@ -33,8 +34,11 @@ function shortfallOf({
   counted: conclusive,
   inconclusive,
   missing = [],
+  delayed,
   sufficientRuns,
 }: Confidence): string {
+  if (delayed !== undefined)
+    return `the saved violation still occurs if each clients(...) call lasts ${CLIENT_STRETCH} times as long${delayed.run ? ` (run ${delayed.run})` : ''}; an edit may only have delayed the bug, so lengthen the test`;
   const remedy = 'on a commit where this test fails, run momus save FILE DIR --budget';
   if (rate === undefined) return `the file does not say how often new runs showed the bug; ${remedy} 5m`;
   if (rate.failed === 0)

@@ -46,6 +46,7 @@ const SOURCES: Readonly<Record<Attempt['source'], string>> = {
   exchanged: ' with nodes exchanged',
   script: ' under another seed',
   recipe: ' in a new run of its recipe',
+  long: ' in a longer run of its recipe',
 };
 
 /** Compares the result of a search for a saved bug with the expected result. */

@@ -85,8 +85,9 @@ export function hasNonFlagSettings({
   crash,
   trial,
   triedSites,
-}: Pick<TestSpec, 'script' | 'steering' | 'crash' | 'trial' | 'triedSites'>): boolean {
-  return [script, steering, crash, trial, triedSites].some((setting) => setting !== undefined);
+  stretch,
+}: Pick<TestSpec, 'script' | 'steering' | 'crash' | 'trial' | 'triedSites' | 'stretch'>): boolean {
+  return [script, steering, crash, trial, triedSites, stretch].some((setting) => setting !== undefined);
 }
 
 /** Whether a guided search may steer a test: its runs must be deterministic and depend only on their seeds. */

@@ -9,7 +9,7 @@ import { isInvalid, type JudgedRun, type RunResult, withFurther } from '../pool/
 import type { Driver } from '../search/driver.ts';
 import { LookAhead, type SearchTask } from '../search/look-ahead.ts';
 import { confidenceAfter, runsForConfidence } from './confidence.ts';
-import { RecipeLoad } from './load.ts';
+import { lengthened, RecipeLoad } from './load.ts';
 import { otherRuns, performExtraRuns } from './other-runs.ts';
 import { MIN_SCRIPTS, planOf, type Step } from './plan.ts';
 import { recheck } from './recheck.ts';
@@ -19,7 +19,7 @@ import { drawsOf, recipeRateOf, recipeTestOf, scriptTestOf, scriptVariantsOf } f
 
 /** One run of a search, with its relation to the saved run. */
 export interface Attempt {
-  readonly source: 'exact' | 'moved' | 'exchanged' | 'script' | 'recipe';
+  readonly source: 'exact' | 'moved' | 'exchanged' | 'script' | 'recipe' | 'long';
   readonly result: RunResult;
 }
 
@@ -31,6 +31,8 @@ export interface Confidence {
   readonly inconclusive: number;
   /** If no run reached a whole set of the file's `afterRestart`: the milestones that the closest run lacked. */
   readonly missing?: readonly string[] | undefined;
+  /** A run of a function test that showed the bug only with longer `clients(...)` calls. */
+  readonly delayed?: JudgedRun | undefined;
   /** How often the recipe showed the bug when it was saved. */
   readonly rate: FailureRate | undefined;
   /** The value of `--runs` that would give the wanted confidence, if there is one. */
@@ -65,6 +67,9 @@ export interface FindBugOptions {
 /** The fewest conclusive runs, since a partial fix may leave the bug with a lower rate. */
 const MIN_DRAWS = { traced: 5, simulated: 20 };
 
+/** This many conclusive runs are followed by one long run. */
+const RUNS_PER_LONG_RUN = 12;
+
 /** Searches the current program for a saved bug. The result depends neither on the machine's speed nor on the number of threads. */
 export function findBug(
   resolved: ResolvedSpec,
@@ -83,6 +88,7 @@ class BugFinder {
   private decisive: Attempt | undefined;
   /** See `Confidence.counted`. */
   private counted = 0;
+  private delayed: JudgedRun | undefined;
 
   constructor(resolved: ResolvedSpec, past: PastFailure, options: FindBugOptions) {
     this.resolved = resolved;
@@ -192,15 +198,29 @@ class BugFinder {
         steps = steps.filter(([source]) => source === 'script');
     }
     await lookAhead.drain();
+    if (this.counted >= runsForConfidence(rate)) await this.tryLongRuns();
+  }
+
+  /** A function test may rely on its own durations, so a violation in its long run only withdraws the confidence. */
+  private async tryLongRuns(): Promise<void> {
+    const { resolved, past } = this;
+    const draws = drawsOf(lengthened(recipeTestOf(resolved, past)), 'long');
+    for (let i = 0; i < this.counted / RUNS_PER_LONG_RUN && !this.decisive && !this.delayed; i++) {
+      const result = await this.run(draws(i));
+      if (result.state === 'stopped' || (resolved.kind === 'system' && isInvalid(result)))
+        await this.add('long', result);
+      else if (result.state === 'judged' && showsBug(result, past)) this.delayed = result;
+    }
   }
 
   private confidence(): Confidence {
     const rate = recipeRateOf(this.resolved.spec, this.past);
     const draws = this.attempts.filter(({ source }) => source === 'recipe');
-    const { counted } = this;
+    const { counted, delayed } = this;
     const needed = Math.ceil(runsForConfidence(rate) * (draws.length === 0 ? 1 : draws.length / counted));
     return {
-      level: confidenceAfter(counted, rate),
+      level: delayed ? 0 : confidenceAfter(counted, rate),
+      delayed,
       counted,
       inconclusive: draws.length - counted,
       missing: this.load.missing,

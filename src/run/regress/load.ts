@@ -1,5 +1,5 @@
 import type { PastFailure } from '../../core/spec/past-failure.ts';
-import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import type { JudgedRun } from '../pool/run-task.ts';
 import { type Milestones, missingMilestones } from './milestones.ts';
@@ -11,6 +11,16 @@ const MAX_STRETCH = 4;
 
 /** The recipe is given up if this many runs are too short before any suffices. */
 const MAX_MISSES = 10;
+
+/** Function tests are usually much shorter than workloads, and their clients run on without faults. */
+export const CLIENT_STRETCH = 8;
+
+/** Makes a run long enough for a bug that an edit has delayed, for example with a cache or a warm-up. */
+export function lengthened(spec: TestSpec): TestSpec {
+  return isFunctionTest(spec)
+    ? { ...spec, stretch: CLIENT_STRETCH, timeLimit: CLIENT_STRETCH * spec.timeLimit }
+    : { ...spec, timeLimit: MAX_STRETCH * spec.timeLimit };
+}
 
 type Load = 'served' | 'afterRestart';
 

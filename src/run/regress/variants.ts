@@ -10,7 +10,7 @@ import { exchanged, exchangesIn } from './exchange-nodes.ts';
 export type Variants = (index: number) => TestSpec;
 
 /** Each purpose has its own seeds, so that a rate is not measured on the runs that selected its recipe. */
-export type Purpose = 'select' | 'measure' | 'draw' | 'script';
+export type Purpose = 'select' | 'measure' | 'draw' | 'script' | 'long';
 
 /** A test under new seeds. Unlike consecutive numbers, these seeds do not share the startup of their servers. */
 export function drawsOf(test: TestSpec, purpose: Purpose): Variants {

@@ -43,6 +43,10 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
       tolerates: async ({ outcome }) => !hasOnlyCrashed(outcome),
     });
     if (search.decisive !== undefined) return verdictOf(run, search.decisive.result, terminal);
+    if (search.confidence?.delayed) {
+      terminal.out(`? ${run}: skipped: the bug shows only if the test's clients run longer`);
+      return SKIP;
+    }
     const result = caseOf(
       run,
       search,

@@ -35,6 +35,7 @@ type Setting =
   | 'schedule'
   | 'cores'
   | 'semantics'
+  | 'stretch'
   | 'looks'
   | 'images'
   | 'variables';

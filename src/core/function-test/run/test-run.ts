@@ -321,6 +321,7 @@ export class TestRun {
       recording: this.recording,
       ledger: this.ledger,
       restarts: this.restarts,
+      stretch: this.task.stretch,
       semantics: semanticsOf({ ...this.task, written: true }),
       seed: () => this.task.seed,
       folder: dirname(this.task.file),

@@ -13,7 +13,8 @@ import type { Recording } from './recording.ts';
 import type { RestartWatch } from './restart-watch.ts';
 
 /** The parts of a run on which the functions of `momus/test` act (`start`, `cut`, `record` ...). */
-export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'playTemplates' | 'misuse'> {
+export interface BackendOptions
+  extends Pick<Backend, 'random' | 'faults' | 'playTemplates' | 'misuse' | 'stretch'> {
   readonly hosts: Hosts;
   readonly recording: Recording;
   readonly ledger: Ledger;
@@ -57,6 +58,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
   };
   return {
     random: options.random,
+    stretch: options.stretch,
     omitsWatchDetails: options.semantics.omitsWatchDetails,
     killsOf: options.semantics.partialKills ? undefined : caller.killsOf,
     setHostResolver(request, watchHostCrash) {

@@ -50,8 +50,9 @@ export function createClients(
       fails,
       timeout = DEFAULT_TIMEOUT,
     } = validated(backend.misuse, () => validateOptions(count, options, act));
-    const end = performance.now() + timeOf(duration ?? (operations === undefined ? '10 s' : '1 h'));
-    let remaining = operations ?? Number.POSITIVE_INFINITY;
+    const { stretch = 1 } = backend;
+    const end = performance.now() + stretch * timeOf(duration ?? (operations === undefined ? '10 s' : '1 h'));
+    let remaining = stretch * (operations ?? Number.POSITIVE_INFINITY);
     let hasActed = false;
     const defaults: RecordOptions = { timeout, ...(fails && { fails }) };
 
