@@ -20,6 +20,7 @@ const PROCEDURE_TYPES: Fields = {
   roles: 'object',
   needsPeers: 'boolean',
   losesWrites: 'boolean',
+  changesVersion: 'boolean',
   prepare: 'function',
   run: 'function',
 };

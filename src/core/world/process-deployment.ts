@@ -236,6 +236,8 @@ export interface Procedure {
   readonly needsPeers?: boolean;
   /** Set if it may lose acknowledged writes by design. `run` then follows the final reads. */
   readonly losesWrites?: boolean;
+  /** Set if it starts nodes with a `version`. A campaign then runs it only with `--upgrade-from`, beginning in the previous release. */
+  readonly changesVersion?: boolean;
   /** Precedes `run`, and always runs during the faults, for example to take a backup. It must not lose writes. */
   prepare?(node: NodeLocation, steps: ProcedureSteps): Promise<void>;
   /** After a rejection, it is called again. */

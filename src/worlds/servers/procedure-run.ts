@@ -108,7 +108,8 @@ export class ProcedureRun {
           if (![undefined, PREVIOUS, CURRENT].includes(version)) throw misuse(`unknown version "${version}"`);
           if ((mode ?? version) !== undefined) this.requireStopped(node);
           if (version !== undefined) {
-            if (!cluster.versions.has(PREVIOUS)) throw misuse('a version needs --upgrade-from');
+            if (!cluster.versions.has(PREVIOUS))
+              throw misuse('a version needs --upgrade-from, and in a campaign also changesVersion');
             cluster.versions.select(node.id, version);
           }
           cluster.modes.set(node.id, mode);

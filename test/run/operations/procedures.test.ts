@@ -89,6 +89,16 @@ test.each([
   expect(anomalies).toMatchObject([{ kind, subtype }]);
 });
 
+test('after a restore, every node that served before must serve again', async () => {
+  const { anomalies } = await runStore('procedure,procedures=restore', { ...SINGLE, nodes: 2 }, 'read-only');
+  expect(anomalies).toMatchObject([{ message: expect.stringMatching(/every add on n\d failed/) }]);
+});
+
+test('a restore that leaves no data is a blind spot', async () => {
+  const { blindSpots } = await runStore('procedure,procedures=restore', SINGLE, 'forgetful');
+  expect(blindSpots).toContain('no data survived');
+});
+
 test('the general campaign draws exactly what the module permits', async () => {
   const registry = await registryWith({ system: STORE });
   const kindsOf = (variant: string, upgradeFrom?: string): string[] => {
@@ -111,4 +121,18 @@ test('the general campaign draws exactly what the module permits', async () => {
   expect(kindsOf('intolerant')).toEqual(['procedure']);
   expect(kindsOf('rollback', '../old')).toEqual(all);
   expect(kindsOf('roles', '../old')).toEqual(all.filter((kind) => kind !== 'rollback'));
+});
+
+test('a campaign begins only the procedures that change versions in the previous release', async () => {
+  const [cell] = generalCampaign(await registryWith({ system: STORE }), {
+    system: STORE,
+    parameters: { variant: 'versioned' },
+    upgradeFrom: '../old',
+    seeds: seedRange(1, 1),
+  }).cells;
+  const drawn = Array.from({ length: 80 }, (_, seed) => cell!.draw!(seed).spec).flatMap(
+    ({ nemeses, upgradeFrom }) =>
+      nemeses.flatMap(({ parameters: { procedures } }) => (procedures ? `${procedures} ${upgradeFrom}` : [])),
+  );
+  expect(new Set(drawn)).toEqual(new Set(['move ../old', 'restore undefined']));
 });

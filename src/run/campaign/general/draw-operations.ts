@@ -27,10 +27,6 @@ function upgrade(kind: string): NemesisDraw {
   };
 }
 
-export const upgrades: NemesisDraw = inTurn(
-  ...['upgrade', 'crash-upgrade', 'mixed-versions', 'full-stop-upgrade', 'rollback'].map(upgrade),
-);
-
 /** The names of the procedures that the run permits, including the wipe. */
 function proceduresIn({ cell, deployment, nodes }: FaultSetting): string[] {
   const topology = deployment.roles ? topologyOf(deployment.roles, nodes) : singleGroup(nodeNames(nodes));
@@ -53,14 +49,32 @@ function wipe(kind: string, least: number, most: number): NemesisDraw {
 export const wipes: NemesisDraw = inTurn(wipe('wipe-in-quorum', 3, 6), wipe('wipe', 1 / 2, 1));
 
 /** Each run repeats one procedure. */
-export const procedures: NemesisDraw = (setting) => {
-  const pace = { interval: failovers(setting, 1, 4), duration: failovers(setting, 1) };
-  const draws = proceduresIn(setting)
-    .filter((name) => name !== WIPE)
-    .map(
-      (name): NemesisDraw =>
-        () =>
-          withinModel('maintenance', setting, { kinds: ['procedure'], procedures: name, ...pace }),
-    );
-  return inTurn(...draws)(setting);
+function declared(changesVersion: boolean): NemesisDraw {
+  return (setting) => {
+    const pace = { interval: failovers(setting, 1, 4), duration: failovers(setting, 1) };
+    const draws = proceduresIn(setting)
+      .filter((name) => name !== WIPE)
+      .filter((name) => Boolean(setting.deployment.procedures![name]!.changesVersion) === changesVersion)
+      .map(
+        (name): NemesisDraw =>
+          () =>
+            withinModel('maintenance', setting, { kinds: ['procedure'], procedures: name, ...pace }),
+      );
+    // This draw is only one turn of `upgrades`, so the turn cannot choose its procedure too.
+    return inTurn(...draws)(changesVersion ? { ...setting, turn: setting.random.uint32() } : setting);
+  };
+}
+
+export const procedures: NemesisDraw = declared(false);
+
+/** An empty node receives its state from another version. */
+const wipesWhileMixed: NemesisDraw = (setting) => {
+  const parts = [wipe('wipe', 1 / 2, 1)(setting), upgrade('mixed-versions')(setting)];
+  return parts.every(({ length }) => length > 0) ? parts.flat() : [];
 };
+
+export const upgrades: NemesisDraw = inTurn(
+  declared(true),
+  ...['upgrade', 'crash-upgrade', 'mixed-versions', 'full-stop-upgrade', 'rollback'].map(upgrade),
+  wipesWhileMixed,
+);

@@ -1,6 +1,6 @@
 import { blindSpot, blindSpotVerdictFields } from '../../../../checkers/blind-spot.ts';
 import type { Anomaly, Verdict } from '../../../../checkers/checker.ts';
-import { formatTime, formatValue } from '../../../../checkers/history/describe.ts';
+import { formatTime, formatValue, list } from '../../../../checkers/history/describe.ts';
 import {
   MAINTENANCE_DONE,
   PROCEDURE_DEFERRED,
@@ -37,6 +37,10 @@ export class ProcedureWatch implements Monitor {
   private unfinished: string | undefined;
   private deferred: string | undefined;
   private lastEvent = 0;
+  /** The kinds of operation that every node served just before the deferred procedure. */
+  private readonly servedByAll = new Set<string>();
+  private valuesRead = 0;
+  private isEmpty = false;
 
   /** This does not depend on the test's faults, because a snapshot may be resumed with other faults. */
   static isNeeded({ maintenanceRules }: SystemTest): boolean {
@@ -73,13 +77,18 @@ export class ProcedureWatch implements Monitor {
     const { state, doubts } = this.liveness;
     if (this.deferred === undefined || state.isStuck || state.isDown || state.hasFailed) return;
     if (doubts.isUndecided || doubts.isFull || state.excuses.reason !== undefined) return;
+    const prober = new Prober(state);
+    for (const [kind] of state.baseline.served) {
+      const probes = await Promise.all(state.liveNodes.map((node) => prober.probe(node, [kind])));
+      if (probes.flat().every(({ error }) => error === undefined)) this.servedByAll.add(kind);
+    }
     const hasFinished = await this.health.runDeferred?.();
     // The history receives the last events of the procedure meanwhile.
     await state.sleep(SECOND);
     if (!hasFinished) return;
-    const prober = new Prober(state);
     const serves = await this.serves(prober);
     prober.disconnect();
+    this.isEmpty = serves && this.valuesRead === 0;
     if (serves) this.integrity = (await state.world.checkIntegrity?.()) ?? [];
   }
 
@@ -93,7 +102,8 @@ export class ProcedureWatch implements Monitor {
     );
     const anomalies = [...this.anomalies, ...integrity.anomalies];
     const texts =
-      unfinished === undefined ? integrity.vacuous : [`the procedure ${unfinished} did not finish`];
+      unfinished === undefined ? [...integrity.vacuous] : [`the procedure ${unfinished} did not finish`];
+    if (this.isEmpty) texts.push(`no data survived the procedure ${deferred}, so no value was checked`);
     const spots = texts.map((text) => blindSpot('ineffective-fault:maintenance/procedure', text));
     return [
       {
@@ -117,11 +127,17 @@ export class ProcedureWatch implements Monitor {
 
   /** Reads come first, because a write could replace a wrong value. */
   private async serves(prober: Prober): Promise<boolean> {
+    const servesKind = (kind: string): Promise<boolean> =>
+      this.succeeds(
+        kind,
+        async (node) => (await prober.probe(node, [kind]))[0]?.error,
+        this.servedByAll.has(kind),
+      );
+    // A node that begins to serve late must also show its values.
+    if (this.servedByAll.has('read') && !(await servesKind('read'))) return false;
     for (const op of [...this.reads.values()])
-      if (!(await this.succeeds('read', (node) => this.read(prober, node, op)))) return false;
-    for (const [kind] of this.liveness.state.baseline.served)
-      if (!(await this.succeeds(kind, async (node) => (await prober.probe(node, [kind]))[0]?.error)))
-        return false;
+      if (!(await this.succeeds('read', (node) => this.read(prober, node, op), false))) return false;
+    for (const [kind] of this.liveness.state.baseline.served) if (!(await servesKind(kind))) return false;
     return true;
   }
 
@@ -131,6 +147,7 @@ export class ProcedureWatch implements Monitor {
     if (completion.type !== 'ok') return errorOf(completion);
     const { value } = completion;
     const values: unknown[] = value instanceof Set ? [...value] : [value ?? []].flat();
+    this.valuesRead += values.length;
     const stray = values.find((item) => !this.written.has(entryOf(op.key, item)));
     const key = op.key === undefined ? '' : ` of the key ${formatValue(op.key)}`;
     if (stray !== undefined)
@@ -141,23 +158,26 @@ export class ProcedureWatch implements Monitor {
     return undefined;
   }
 
-  /** Makes an attempt on each node, until one succeeds or the bound has passed. */
+  /** Makes an attempt on each node, until one or all have succeeded, or the bound has passed. */
   private async succeeds(
     kind: string,
     attempt: (node: NodeId) => Promise<string | undefined>,
+    needsAll: boolean,
   ): Promise<boolean> {
     const { state, bound, doubts } = this.liveness;
     const began = bound.reading();
-    for (;;) {
+    for (let nodes = state.liveNodes; ; ) {
       const until = state.world.now();
       const errors: (string | undefined)[] = [];
-      for (const node of state.liveNodes) errors.push(await attempt(node));
-      if (errors.includes(undefined)) return true;
+      for (const node of nodes) errors.push(await attempt(node));
+      nodes = nodes.filter((_, i) => errors[i] !== undefined);
+      const isPartial = nodes.length < state.liveNodes.length;
+      if (needsAll ? nodes.length === 0 : isPartial) return true;
       const status = bound.statusOf({ began, until }, 'operations');
-      const what = `every ${kind} failed for ${formatTime(until - began.time)}`;
+      const what = `every ${kind}${isPartial ? ` on ${list(nodes)}` : ''} failed for ${formatTime(until - began.time)}`;
       if (status === 'undecided') doubts.addClockExcuse(what);
       if (status === 'overdue')
-        this.fail('never-recovered', `${what}; the last error was "${errors.at(-1)}"`);
+        this.fail('never-recovered', `${what}; the last error was "${errors.findLast(Boolean)}"`);
       if (status !== 'pending') return false;
       await state.sleep(bound.pauseIn({ began }, SECOND / 2));
     }

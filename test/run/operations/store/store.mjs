@@ -9,6 +9,7 @@ async function call({ address }, request) {
 const proceduresOf = (variant) => ({
   move: {
     about: 'moves the data of a node to a new disk',
+    changesVersion: variant === 'versioned',
     async run(node, { stop, save, erase, restore, start, step }) {
       if (variant !== 'careless') await stop(node);
       await save(node);
@@ -27,8 +28,8 @@ const proceduresOf = (variant) => ({
     },
     async run(node, { nodes, stop, erase, restore, start }) {
       for (const other of nodes) await stop(other).then(() => erase(other));
-      await restore(node);
-      for (const other of nodes) await start(other, { mode: variant || 'empty' });
+      if (variant !== 'forgetful') await restore(node);
+      for (const other of nodes) await start(other, { mode: (other === node && variant) || 'empty' });
     },
   },
 });
