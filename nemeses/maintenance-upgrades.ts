@@ -3,7 +3,7 @@ import type { Op } from '../histories/op.ts';
 import { UsageError } from '../src/core/errors/usage-error.ts';
 import type { FaultKind, FaultOf, NodeId } from '../src/core/faults/fault.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
-import { hasRoles, nodesIn, rolesIn } from '../src/core/world/topology.ts';
+import { hasRoles, nodesIn, rolesIn, testedGroupsIn } from '../src/core/world/topology.ts';
 import { CURRENT, PREVIOUS } from '../src/core/world/versions.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { targetNodesOf } from './shared/group-places.ts';
@@ -47,7 +47,7 @@ export class Upgrades {
     this.options = options;
     this.processes = processes;
     this.target = rules?.hasPrevious ? CURRENT : version;
-    const tested = topology.filter(({ isDependency }) => !isDependency);
+    const tested = testedGroupsIn(topology);
     const chosen = hasRoles(topology) && targetNodesOf({ ...options, aim: undefined }, 'maintenance');
     this.stages = chosen
       ? rolesIn(tested).map((role) =>

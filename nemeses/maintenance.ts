@@ -78,7 +78,7 @@ export const maintenance = episodic({
     const processes = trackProcesses();
     const retries = new Retries(random, processes);
     const upgrades =
-      kinds.some((kind) => kind in UPGRADES) && !options.semantics?.killsSlowShutdowns
+      kinds.some((kind) => kind in UPGRADES) && !options.semantics?.simpleUpgrades
         ? new Upgrades(options, processes, kinds, version)
         : undefined;
     const declared = Object.keys(options.maintenanceRules?.procedures ?? {}).filter((name) => name !== WIPE);

@@ -40,7 +40,7 @@ export function resolveMaintenance(
     if (world === 'running') reject('is not supported on remote hosts');
     if (workload?.workload.name === COMPARE)
       reject('does not support the workload compare; use --param reference-version');
-    if (semanticsOf({ semantics: input.semantics }).killsSlowShutdowns) reject('needs newer semantics');
+    if (semanticsOf({ semantics: input.semantics }).simpleUpgrades) reject('needs newer semantics');
   }
   for (const [i, fault] of ((input.script as Script | undefined)?.faults ?? []).entries()) {
     const reject = (reason: string): void =>

@@ -91,7 +91,7 @@ export function validateProcedures(
     nemeses.some(({ parameters }) => parameters.restart === false);
   if (killsForever || kinds.some((kind) => kind === 'members/leave' || destroys(kind, 'data')))
     reject('cannot be combined with permanent kills, membership changes or corruption');
-  if (semanticsOf(spec).killsSlowShutdowns) reject('need newer semantics');
+  if (semanticsOf(spec).simpleUpgrades) reject('need newer semantics');
   if (!Object.values(rules.procedures).some(Array.isArray)) reject('are not permitted in this test');
   if (!mistakes.none) mistakes.throwAll();
 }

@@ -190,8 +190,10 @@ export interface Semantics {
   readonly untestedExcuses: boolean;
   /** A disk error excuses any failed assertion or panic, and a refused system call explains the exit of a program that had survived it. */
   readonly broadExitExcuses: boolean;
-  /** A graceful restart always sends SIGTERM, and silently kills the server after 10 s. An upgrade is such a restart, and replaces no paths. */
+  /** A graceful restart always sends SIGTERM, and silently kills the server after 10 s. */
   readonly killsSlowShutdowns: boolean;
+  /** An upgrade replaces only the programs that `requires` names, and does not wait for its nodes. There are no wipes or procedures. */
+  readonly simpleUpgrades: boolean;
   /** Events during healing are recorded at its end, and the restarts of healing are not recorded. */
   readonly delaysObservations: boolean;
   /** Traced programs map the real `/etc/ld.so.cache`, whose size shifts their addresses, and may be preempted in the dynamic loader. */
@@ -299,6 +301,7 @@ export const NEWEST: Semantics = {
   untestedExcuses: false,
   broadExitExcuses: false,
   killsSlowShutdowns: false,
+  simpleUpgrades: false,
   delaysObservations: false,
   realLoaderCache: false,
   deploysWorkloadPath: false,
@@ -425,6 +428,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     untestedExcuses: true,
     broadExitExcuses: true,
     killsSlowShutdowns: true,
+    simpleUpgrades: true,
     delaysObservations: true,
     realLoaderCache: true,
     deploysWorkloadPath: true,

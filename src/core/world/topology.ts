@@ -89,6 +89,11 @@ export function nodesIn(groups: Topology): NodeId[] {
   return groups.flatMap(({ nodes }) => nodes);
 }
 
+/** The groups of the system under test, without its dependencies. */
+export function testedGroupsIn(topology: Topology): Topology {
+  return topology.filter(({ isDependency }) => !isDependency);
+}
+
 export function clientNodesIn(topology: Topology): NodeId[] {
   return nodesIn(topology.filter(({ hasClients }) => hasClients));
 }

@@ -99,6 +99,8 @@ export interface ServerHealth {
   retestShutdowns?(): Promise<boolean>;
   /** Runs the procedure that has waited for the final reads, because it may lose writes. Returns whether it has finished. */
   runDeferred?(): Promise<boolean>;
+  /** The files of the real machine that a node has read or executed, in the order of their first use. Absent in real time. */
+  openedFiles?(node: NodeId): string[];
   /** Whether a node's servers are still running after their stop signal. */
   isStopping?(node: NodeId): boolean;
   /** During healing, `keepsWaiting` is polled with an unfinished membership change. The change is abandoned when it returns false. */

@@ -7,7 +7,7 @@ import { VERSION_CHANGED, type VersionChange } from '../../../histories/maintena
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
-import { nodesIn } from '../../core/world/topology.ts';
+import { nodesIn, testedGroupsIn } from '../../core/world/topology.ts';
 import { CURRENT, PREVIOUS } from '../../core/world/versions.ts';
 import { upgradeTargetsOf } from '../perform/fault-kinds.ts';
 
@@ -57,7 +57,7 @@ export function withVersionsNamed(verdict: Verdict, test: SystemTest, history: H
 }
 
 function hasVersions(test: SystemTest, history: History): boolean {
-  if (semanticsOf(test.spec).killsSlowShutdowns) return false;
+  if (semanticsOf(test.spec).simpleUpgrades) return false;
   return (
     test.spec.upgradeFrom !== undefined ||
     upgradeTargetsOf(test).length > 0 ||
@@ -77,7 +77,7 @@ function nodesToUpgrade(test: SystemTest): NodeId[] {
 }
 
 function testedNodesOf({ topology }: SystemTest): NodeId[] {
-  return nodesIn(topology.filter(({ isDependency }) => !isDependency));
+  return nodesIn(testedGroupsIn(topology));
 }
 
 function changesIn(history: History): Change[] {

@@ -42,6 +42,7 @@ import { type FunctionTestListeners, performFunctionTest } from './perform-funct
 import { ProgramLedger } from './program-ledger.ts';
 import type { Resumable } from './resumable.ts';
 import { planFor } from './test-plan.ts';
+import { upgradeWatch } from './upgrade-watch.ts';
 
 export interface PerformListeners
   extends Omit<WorldListeners, 'coverage' | 'lineFileOf' | 'onTraced'>,
@@ -137,6 +138,7 @@ async function performHere(
     integrityOf(bare, spec),
     clients,
     ...liveness.monitors,
+    upgradeWatch(resolved, bare),
     groupRecorder(resolved.topology, (observation) => state.report(observation)),
     ...metersOf(resolved, bare),
     listeners.onEvent ? { onEvent: wrapAsHostCode(listeners.onEvent) } : {},

@@ -8,7 +8,7 @@ import { inQuotes } from '../../core/text/in-quotes.ts';
 import type { ProcessDeployment, ServerProcess } from '../../core/world/process-deployment.ts';
 import { sampleProcesses } from '../../core/world/sample-processes.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
-import { nodesIn } from '../../core/world/topology.ts';
+import { nodesIn, testedGroupsIn } from '../../core/world/topology.ts';
 import { CURRENT, EMBEDDED_PATHS, PREVIOUS, type Version } from '../../core/world/versions.ts';
 import { counterpartOf, hasOtherCode } from '../../worlds/local/programs/counterparts.ts';
 import { requirePrograms } from '../../worlds/local/programs/missing.ts';
@@ -29,7 +29,7 @@ export function versionsOf(test: SystemTest, deployment: ProcessDeployment): Ver
     throw new UsageError(
       `version: expected the absolute path of an installation, but got ${inQuotes(relative)}`,
     );
-  if (semanticsOf(test.spec).killsSlowShutdowns) {
+  if (semanticsOf(test.spec).simpleUpgrades) {
     for (const directory of directories) requirePrograms(installedIn(directory, deployment.requires));
     return undefined;
   }
@@ -37,7 +37,7 @@ export function versionsOf(test: SystemTest, deployment: ProcessDeployment): Ver
     upgradeFrom === undefined
       ? directories.map((directory) => locate(directory, directory, test, deployment))
       : [locate(PREVIOUS, upgradeFrom, test, deployment)];
-  const tested = nodesIn(test.topology.filter(({ isDependency }) => !isDependency));
+  const tested = nodesIn(testedGroupsIn(test.topology));
   if (
     versions.length > 0 &&
     versions.every(({ unchanged }) => tested.every((node) => unchanged.includes(node)))

@@ -11,6 +11,8 @@ export class RunInputs {
   searchPath: readonly string[] | undefined;
   /** The real paths of the files that programs have read. */
   readonly opened = new Set<string>();
+  /** The same for each host, including all files of packages. */
+  readonly openedBy = new Map<string, Set<string>>();
   /** The environment files that the run has used. Those among `opened` are added on demand. */
   readonly envFiles = new Set<string>();
   /** The number and total size of the source files that simulated programs have read, counted once per host. */
@@ -24,8 +26,15 @@ export class RunInputs {
     return this.view;
   }
 
+  /** Records a file that a traced program has opened or executed. */
+  noteOpened(host: string, path: string): void {
+    this.opened.add(path);
+    this.attribute(host, path);
+  }
+
   /** Records a file that a simulated program has read. A package is represented by its manifest, which keeps the list short. */
-  noteRead(path: string, size: number): void {
+  noteRead(host: string, path: string, size: number): void {
+    this.attribute(host, path);
     if (!path.includes('/node_modules/') || path.endsWith('/package.json')) this.opened.add(path);
     if (!/\.[cm]?[jt]sx?$/.test(path)) return;
     this.sourceFiles++;
@@ -35,6 +44,10 @@ export class RunInputs {
   /** Hashes the files that programs have read, except for those of Momus itself. */
   hashes(): FileHashes {
     return outside(() => hashesOf(this.opened, this.paths));
+  }
+
+  private attribute(host: string, path: string): void {
+    this.openedBy.set(host, (this.openedBy.get(host) ?? new Set<string>()).add(path));
   }
 }
 

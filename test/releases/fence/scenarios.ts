@@ -151,6 +151,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./stopping-server.mjs --world sim ${SHORT} --time-limit 2s --seed 1 --nemesis maintenance:kinds=restart,interval=200ms,duration=200ms --nemesis kill:interval=1s,duration=60s`,
     fences: ['killsSlowShutdowns', 'delaysObservations'],
   },
+  'unchanged-upgrade': {
+    command: `./upgraded-server.mjs --world sim ${SHORT} --seed 1 --nemesis ./upgrade.mjs:interval=200ms`,
+    fences: ['simpleUpgrades'],
+  },
   'crashing-child': {
     command: `./crashing-child.mjs --world virtual ${QUIET} --seed 1`,
     fences: ['missesChildCrashes'],

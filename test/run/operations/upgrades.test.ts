@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { inVersion } from '../../../src/core/world/versions.ts';
-import { counterpartOf, hasOtherCode } from '../../../src/worlds/local/programs/counterparts.ts';
+import { bypassedBy, counterpartOf, hasOtherCode } from '../../../src/worlds/local/programs/counterparts.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { runStore } from './run-store.ts';
 
@@ -34,6 +34,23 @@ test('an upgrade that would change no code is an error', async () => {
   await expect(runStore('upgrade', { upgradeFrom: release(SOURCE) })).rejects.toThrow('has the same code');
   await expect(runStore('upgrade', { upgradeFrom: directoryWith({ other: '' }) })).rejects.toThrow('has no ');
   await expect(runStore('upgrade')).rejects.toThrow('would change nothing');
+});
+
+test.each(['sim', 'virtual'] as const)(
+  'a previous release that starts the current code is no upgrade in %s',
+  async (world) => {
+    const wrapper = `import ${JSON.stringify(join(import.meta.dirname, 'store/server.mjs'))};`;
+    const { outcome } = await runStore('upgrade', { upgradeFrom: release(wrapper), nodes: 1, world });
+    expect(outcome.valid).toBe('unknown');
+    expect(JSON.stringify(outcome.verdicts)).toContain('n1 ran the same code in both versions');
+  },
+);
+
+test('the code that a wrapper has bypassed is found in the release', () => {
+  const current = directoryWith({ 'lib/kv.py': 'new', 'lib/log.py': '' });
+  const old = directoryWith({ 'lib/kv.py': 'old', 'lib/log.py': '' });
+  expect(bypassedBy(join(current, 'lib/kv.py'), old)).toBe(join(old, 'lib/kv.py'));
+  expect(bypassedBy(join(current, 'lib/log.py'), old)).toBeUndefined();
 });
 
 test('a rolling upgrade follows the roles, spares dependencies and waits for each node, wherever the release is', async () => {

@@ -54,12 +54,24 @@ export function hasOtherCode(declared: string, actual: string, release: string, 
   return isDistributionFile(actual) ? treesDiffer(theirs, ours, ignored) : treesDiffer(ours, theirs, ignored);
 }
 
+/** Returns the code in `release` that a node of that release should have run in place of `file`. */
+export function bypassedBy(file: string, release: string): string | undefined {
+  if (file.startsWith(`${release}/`) || !isCode(file)) return undefined;
+  // A library of the system may share its name with an unrelated file of the release.
+  const isLibrary =
+    (isDistributionFile(file) || /\/(node_modules|site-packages)\//.test(file)) && CODE.test(file);
+  const other = isLibrary ? join(release, file) : counterpartOf(file, release, []);
+  return other !== undefined && existsSync(other) && filesDiffer(file, other)
+    ? realpathSync(other)
+    : undefined;
+}
+
 function isCode(path: string): boolean {
   return CODE.test(path) || isExecutable(path);
 }
 
 /** `fileHash` is cached, but skips the middle of large files. */
-function filesDiffer(a: string, b: string): boolean {
+export function filesDiffer(a: string, b: string): boolean {
   return fileHash(a) !== fileHash(b) || !readFileSync(a).equals(readFileSync(b));
 }
 

@@ -33,6 +33,7 @@ export interface FileSystemOptions extends MemoryDiskOptions {
   wallClock(): number;
   /** The simulation. Each real file that is read is recorded as one of its inputs. */
   readonly run?: object | undefined;
+  readonly host?: string;
 }
 
 /** The content of a new inode. Its type determines which field is used. */
@@ -335,7 +336,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
       );
     if (kind === 'file') {
       const data = new Pages(() => {
-        if (this.options.run) inputsOf(this.options.run).noteRead(path, size);
+        if (this.options.run) inputsOf(this.options.run).noteRead(this.options.host ?? '', path, size);
         return folder.read(path);
       }, size);
       return this.newInode(REGULAR | (executable ? 0o755 : 0o644), { data }, id);

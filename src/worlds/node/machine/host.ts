@@ -158,6 +158,7 @@ export class Host implements Machine, Kernel {
       random: this.random.fork('disk'),
       now: () => sim.now,
       run: sim,
+      host: options.name,
       wallClock: () => this.date + wallAt(this.clock, sim.now) / 1e6,
       onEvent: sim.tracer === null ? undefined : (event) => sim.tracer?.record({ ...event, node: this.id }),
     });

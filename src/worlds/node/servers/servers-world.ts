@@ -263,6 +263,7 @@ class ServersRun {
         await this.control.ask((remote, done) => remote.restart(node, done));
       },
       isStopping,
+      openedFiles: (node) => [...(inputsOf(this.sim).openedBy.get(node) ?? [])],
       runDeferred: async () => (await this.control.ask((remote, done) => remote.runDeferred(done))) === true,
       retestShutdowns: async () =>
         !killsSlowShutdowns &&

@@ -93,7 +93,7 @@ function mayTruncate(path: string): boolean {
 
 /** Reports an opened file of the real machine to the job and as an input of the run, and a shared library to the CPUID emulation. */
 function noteOpened(thread: Thread, pathArg: number): void {
-  const { files, runState, cpuid } = thread.process.machine;
+  const { id, files, runState, cpuid } = thread.process.machine;
   const file = resolvedFile(thread, pathArg);
   if (file?.isFile && /\.(so(\.[\d.]+)?|node)$/.test(file.real)) cpuid?.onLibrary(thread.process);
   // Unlike the loader, `ldconfig -p` passes on the whole content of the cache.
@@ -103,7 +103,7 @@ function noteOpened(thread: Thread, pathArg: number): void {
   thread.process.job.onOpen?.(file.real);
   // Do not record the files of an image, because its digest identifies them.
   if (!files.hasRoot || files.isHostFile(virtualPathOf(thread, pathArg)))
-    runState.inputs.opened.add(file.real);
+    runState.inputs.noteOpened(id, file.real);
 }
 
 export const OPEN_CALLS: HandlerTable = {

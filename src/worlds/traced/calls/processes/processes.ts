@@ -125,7 +125,7 @@ const S_IXGRP = 0o010;
 
 /** execve(2) and execveat(2). `pathArg` is the index of the path argument. */
 function execute(thread: Thread, pathArg: number): Outcome {
-  const { disk, files } = thread.process.machine;
+  const { id, disk, files, runState } = thread.process.machine;
   if (files.hasRoot) {
     if (thread.process.isNew) return thread.execute({}, credentialsAfterExec(thread, null));
     const path = outside(() => virtualPathOf(thread, pathArg));
@@ -138,7 +138,7 @@ function execute(thread: Thread, pathArg: number): Outcome {
   const real = outside(() => pathOf(thread, pathArg));
   outside(() => disk.running(real));
   thread.process.machine.onExecute?.(real);
-  if (!isBelow(real, dirname(files.folder))) thread.process.machine.runState.inputs.opened.add(real);
+  if (!isBelow(real, dirname(files.folder))) runState.inputs.noteOpened(id, real);
   const script = scriptExecArguments(thread, pathArg, real);
   const credentials = credentialsAfterExec(thread, script === null ? real : null);
   if (script !== null) return thread.execute(script, credentials);
