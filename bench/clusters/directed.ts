@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { failureOf } from '../known-bugs/search.ts';
 import { type Judgement, judge } from './judge.ts';
 import { newStore, rerun, runTest } from './measure.ts';
-import { prepare } from './prepare.ts';
+import { prepare, upgradeArguments } from './prepare.ts';
 import type { Mutant } from './subjects.ts';
 
 /** Schedules depend on the builds of the servers, so a directed run tries several seeds. */
@@ -15,18 +15,19 @@ export function runDirected(
   checkout: string,
   firstSeed: number,
 ): { readonly store: string; readonly judged: Judgement[] } {
-  const { name, subject, edits, symptom, directed = [] } = mutant;
+  const { name, subject, edits, symptom, needsUpgrade, directed = [] } = mutant;
   const [mutated, control] = [prepare(checkout, subject, edits), prepare(checkout, subject)];
+  const args = [
+    `./${subject.module}`,
+    ...(needsUpgrade ? upgradeArguments(checkout, subject) : []),
+    ...directed,
+  ];
   const store = newStore(name);
   const runs = join(store, 'runs');
   const judged: Judgement[] = [];
   for (let seed = firstSeed; seed < firstSeed + SEEDS && judged.every(({ rejected }) => rejected); seed++) {
     const earlier = existsSync(runs) ? readdirSync(runs) : [];
-    if (
-      runTest(checkout, mutated, [`./${subject.module}`, ...directed, '--seed', String(seed)], store) !==
-      false
-    )
-      continue;
+    if (runTest(checkout, mutated, [...args, '--seed', String(seed)], store) !== false) continue;
     const run = readdirSync(runs).find((id) => !earlier.includes(id))!;
     judged.push(
       judge(failureOf(store, run, 0), symptom, Infinity, () => rerun(checkout, control, store, run)),

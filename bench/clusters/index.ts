@@ -11,7 +11,7 @@ import { ROOT } from '../as-user.ts';
 import { commandIn } from '../known-bugs/search.ts';
 import { runDirected } from './directed.ts';
 import type { Measurement } from './measure.ts';
-import { prepare } from './prepare.ts';
+import { prepare, upgradeArguments } from './prepare.ts';
 import { type Row, selectRows, TUNED } from './sets.ts';
 import { describeJudgement, describeResult, type Result, summarize } from './summary.ts';
 
@@ -56,7 +56,8 @@ async function main(): Promise<void> {
   for (const { row, checkout, label } of jobs) {
     prepare(checkout, row.subject);
     const directory = prepare(checkout, row.subject, row.mutant?.edits);
-    if (values.prepare) console.log(`${label}\t${join(directory, row.subject.module)}`);
+    const args = [join(directory, row.subject.module), ...upgradeArguments(checkout, row.subject)];
+    if (values.prepare) console.log(`${label}\t${args.join(' ')}`);
   }
   if (values.prepare) return;
   if (values.directed) return verify(jobs);
@@ -86,7 +87,8 @@ interface Job {
 /** Runs the directed tests instead of campaigns. Throws unless each exposes its mutant. */
 function verify(jobs: readonly Job[]): void {
   const directed = jobs.filter(({ row }) => row.mutant?.directed);
-  if (directed.length === 0) throw new Error('only the sets raft, held-out and combined have directed runs');
+  if (directed.length === 0)
+    throw new Error('only the sets raft, held-out, combined and operations have directed runs');
   let verified = 0;
   for (const { row, checkout, seed, label } of directed) {
     const { store, judged } = runDirected(row.mutant!, checkout, seed);

@@ -6,7 +6,7 @@ import { memoryOfDescendants } from '../as-user.ts';
 import type { Search } from '../known-bugs/outcome.ts';
 import { commandIn, linesIn, search } from '../known-bugs/search.ts';
 import { type Judgement, judge, withoutLibraryBug } from './judge.ts';
-import { CACHE, prepare } from './prepare.ts';
+import { CACHE, prepare, upgradeArguments } from './prepare.ts';
 import type { Row } from './sets.ts';
 
 /** Real time after which a single test is abandoned, ms. */
@@ -60,7 +60,7 @@ export async function measure(
   const sampler = mutant
     ? undefined
     : setInterval(() => (mb = Math.max(mb, memoryOfDescendants())), MEMORY_POLL);
-  const args = [`./${subject.module}`, '--seed', String(seed)];
+  const args = [`./${subject.module}`, ...upgradeArguments(checkout, subject), '--seed', String(seed)];
   const result = await search({ checkout, args, store, budget, isEnough }).finally(() =>
     clearInterval(sampler),
   );

@@ -51,6 +51,12 @@ export function prepare(checkout: string, subject: Subject, mutation: readonly E
   });
 }
 
+/** Prepares the subject's previous release, if it has one, and returns the arguments that name it. */
+export function upgradeArguments(checkout: string, subject: Subject): string[] {
+  const { previous: sources } = subject;
+  return sources === undefined ? [] : ['--upgrade-from', prepare(checkout, { ...subject, sources })];
+}
+
 function filesIn(from: string, to: string): [path: string, text: string][] {
   return readdirSync(from)
     .filter((name) => /(?<!_test)\.(go|py|mjs)$/.test(name))

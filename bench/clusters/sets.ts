@@ -1,6 +1,7 @@
 import { COMBINED_MUTANTS } from './combined/mutants.ts';
 import { GOSSIP_MUTANTS } from './gossip-mutants.ts';
 import { HELD_OUT_MUTANTS } from './held-out/mutants.ts';
+import { OPERATIONS_MUTANTS } from './operations/mutants.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
 import { RECOVERY_MUTANTS } from './recovery-mutants.ts';
 import { ROLE_MUTANTS } from './role-mutants.ts';
@@ -14,6 +15,7 @@ import {
   PYSYNCOBJ,
   SHARDED,
   type Subject,
+  VERSIONED,
 } from './subjects.ts';
 
 export type SetName =
@@ -25,6 +27,7 @@ export type SetName =
   | 'combined'
   | 'recovery'
   | 'roles'
+  | 'operations'
   | 'unmutated';
 
 /** The sets that the campaign was tuned on. By default they run from several seeds. */
@@ -55,11 +58,12 @@ export const ROWS: readonly Row[] = [
   ...rowsOf('combined', 120, COMBINED_MUTANTS),
   ...rowsOf('recovery', 120, RECOVERY_MUTANTS),
   ...rowsOf('roles', 120, ROLE_MUTANTS),
-  ...[HASHICORP_RAFT, PYSYNCOBJ, GOSSIP, CAUSAL_GOSSIP, SHARDED].map(
+  ...rowsOf('operations', 120, OPERATIONS_MUTANTS),
+  ...[HASHICORP_RAFT, PYSYNCOBJ, GOSSIP, CAUSAL_GOSSIP, SHARDED, VERSIONED].map(
     (subject): Row => ({
       set: 'unmutated',
       name: `unmutated-${subject.name}`,
-      budget: subject.library || subject === SHARDED ? 120 : 60,
+      budget: subject === GOSSIP || subject === CAUSAL_GOSSIP ? 60 : 120,
       subject,
     }),
   ),

@@ -12,6 +12,8 @@ export interface Subject {
   readonly library?: { readonly from: string; readonly to: string; readonly packages: string };
   /** Changes that the mutants and their control share. */
   readonly edits?: readonly Edit[];
+  /** The `sources` of the previous release, which is never mutated. */
+  readonly previous?: readonly string[];
 }
 
 export interface Mutant {
@@ -23,6 +25,8 @@ export interface Mutant {
   readonly symptom: RegExp;
   /** The arguments of a `momus test` that fails with the mutation and passes without it. */
   readonly directed?: readonly string[];
+  /** Whether the directed test starts in the previous release. */
+  readonly needsUpgrade?: boolean;
 }
 
 export const GOPATH = '/usr/share/gocode';
@@ -50,6 +54,13 @@ export const CRASHING_RAFT: Subject = {
 export const EXAMPLE: Subject = { name: 'example', sources: ['../../examples/server'], module: 'kv.mjs' };
 
 export const SHARDED: Subject = { name: 'sharded', sources: ['../../examples/roles'], module: 'sharded.mjs' };
+
+export const VERSIONED: Subject = {
+  name: 'versioned',
+  sources: ['operations/server', 'operations/release-2'],
+  previous: ['operations/server', 'operations/release-1'],
+  module: 'kv.mjs',
+};
 
 export const PYSYNCOBJ: Subject = {
   name: 'pysyncobj',

@@ -47,6 +47,12 @@ const FIGURES: readonly Figure[] = [
   { title: 'combined mutants', aim: 'at least 7 of 10', includes: inSet('combined'), format: score },
   { title: 'mutants of the sharded store', aim: 'at least 5 of 6', includes: inSet('roles'), format: score },
   {
+    title: 'mutants of upgrades and restores',
+    aim: 'at least 6 of 8',
+    includes: inSet('operations'),
+    format: score,
+  },
+  {
     title: 'findings on unmutated systems',
     aim: "none that is Momus's fault",
     includes: inSet('unmutated'),

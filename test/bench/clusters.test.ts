@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { applyEdit } from '../../bench/clusters/edit.ts';
 import { judge } from '../../bench/clusters/judge.ts';
+import { sourcesOf } from '../../bench/clusters/prepare.ts';
 import { selectRows } from '../../bench/clusters/sets.ts';
 import { NONLINEARIZABLE } from '../../bench/clusters/subjects.ts';
 
@@ -37,6 +38,10 @@ test.each([
     anomalies: [{ text: `${kind}: x`, faults: [] }],
   };
   expect(judge(failure, NONLINEARIZABLE, 60, () => control)).toEqual({ run: 'r', seconds, kind, rejected });
+});
+
+test.each(selectRows(['operations']))('the edits of $name apply', ({ subject, mutant }) => {
+  expect(sourcesOf(subject, mutant!.edits)).not.toEqual(sourcesOf(subject, []));
 });
 
 test('rows are selected by set or by name', () => {
