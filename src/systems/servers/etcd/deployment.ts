@@ -9,6 +9,7 @@ import { leaseClientFor, watchClientFor } from './legacy-clients.ts';
 import { MAINTENANCE } from './maintenance.ts';
 import { etcdMembers } from './members.ts';
 import type { Settings } from './parameters.ts';
+import { FORCED, initialCluster, PROCEDURES } from './procedures.ts';
 import { ETCD, etcdProcess } from './process.ts';
 
 const { compact: _, ...WITHOUT_COMPACTION } = MAINTENANCE;
@@ -44,13 +45,17 @@ export function etcdDeployment({
     nodes: { default: 5, min: 1, max: 9 },
     startsWithin: 30 * SECOND,
     processes: (node, members, start) => [
-      etcdProcess(node, members, start, [
+      etcdProcess(node, initialCluster(members, start), start, [
         ...userSettings,
         ...(isNative && members.length === 1 ? QUICK_START : []),
+        ...(start.mode === FORCED ? [['force-new-cluster', 'true'] as const] : []),
       ]),
     ],
     members: etcdMembers,
     maintenance: MAINTENANCE,
+    procedures: PROCEDURES,
+    // The upgrade guides permit a return to the old binary while any member still runs it.
+    permitsRollback: true,
     integrity: INTEGRITY,
     // Without syncs, a member may forget its vote. A forced new cluster counts its own terms.
     assertions:

@@ -2,9 +2,10 @@ import type { MemberChanges, MemberStep, NodeLocation } from '../toolkit.ts';
 import { ask, base64 } from './api.ts';
 import { dataOf, peerUrlOf } from './process.ts';
 
-interface Member {
+export interface Member {
   readonly ID: string;
   readonly peerURLs: readonly string[];
+  readonly isLearner?: boolean;
 }
 
 /**
@@ -36,10 +37,15 @@ export const etcdMembers: MemberChanges = {
 
 /** The cluster member on a node, if there is one. */
 async function memberAt(node: NodeLocation, { via, signal }: MemberStep): Promise<Member | undefined> {
+  return (await listMembers(via, signal)).find(({ peerURLs }) => peerURLs.includes(peerUrlOf(node)));
+}
+
+/** Reads the current members through a voter. */
+export async function listMembers(via: NodeLocation, signal: AbortSignal): Promise<readonly Member[]> {
   // The member list may be stale, so first do a linearizable read, which waits until `via` has applied all earlier changes.
   await ask(via, 'kv/range', { key: base64('members') }, { signal });
   const { members } = await ask<{ members: Member[] }>(via, 'cluster/member/list', {}, { signal });
-  return members.find(({ peerURLs }) => peerURLs.includes(peerUrlOf(node)));
+  return members;
 }
 
 /** Makes a membership change. Returns true if it succeeded, or etcd's message if etcd rejected it. */

@@ -15,7 +15,7 @@ import { CLIENT_PORT, NATS } from './connection.ts';
 import { integrityOf, maintenanceOf } from './maintenance.ts';
 import type { Settings } from './parameters.ts';
 import { QUEUE } from './queue.ts';
-import { equalReplicas, MONITOR_PORT } from './replicas.ts';
+import { equalReplicas, hasCaughtUp, MONITOR_PORT } from './replicas.ts';
 import { leadsStream, STREAM, startWithStream } from './stream.ts';
 
 const PEER_PORT = 6222;
@@ -52,6 +52,9 @@ export function natsDeployment({ workload, parameters }: DeployOptions): Process
     ready: async ({ address }) => (await ask(`http://${address}:${MONITOR_PORT}/varz`)).ok,
     leads: (node) => leadsStream(node, stream),
     maintenance: maintenanceOf(stream),
+    // See "reset disk/state protection" in the release notes of 2.12. Earlier versions can lose writes.
+    toleratesWipes: true,
+    caughtUp: (node, { nodes }) => hasCaughtUp(node, nodes, stream),
     // Do not compare the replicas of a work queue, because they remove acknowledged messages independently.
     integrity: { ...integrityOf(stream), ...(!queue && { 'equal-replicas': equalReplicas(stream) }) },
     wallClock: { ask: serverTime, granularity: MILLISECOND },

@@ -52,7 +52,8 @@ export function integrityOf(stream: string): Readonly<Record<string, IntegrityCh
   };
 }
 
-async function request<T>(node: NodeLocation, subject: string, body: object = {}): Promise<T> {
+/** Calls the JetStream API over a new connection. */
+export async function request<T>(node: NodeLocation, subject: string, body: object = {}): Promise<T> {
   const connection = await connect(node);
   try {
     return await ask<T>(connection, `$JS.API.${subject}`, body, { timeout: REQUEST_TIMEOUT });

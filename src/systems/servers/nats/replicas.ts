@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ask } from '../shared/http.ts';
 import { type IntegrityCheck, type NodeLocation, thrownBy } from '../toolkit.ts';
+import { request } from './maintenance.ts';
 
 export const MONITOR_PORT = 8222;
 
@@ -50,6 +51,33 @@ export function equalReplicas(stream: string, pause = RETRY_DELAY): IntegrityChe
       throw new Error('the replicas did not all settle at one sequence number');
     },
   };
+}
+
+interface StreamInfo {
+  readonly cluster?: {
+    readonly leader?: string;
+    readonly replicas?: readonly { readonly name: string; readonly current: boolean }[];
+  };
+}
+
+/** Whether a wiped server is healthy, is in step with the stream's leader, and has every message that any replica had. */
+export async function hasCaughtUp(
+  node: NodeLocation,
+  nodes: readonly NodeLocation[],
+  stream: string,
+): Promise<boolean> {
+  const health = await ask(`http://${node.address}:${MONITOR_PORT}/healthz`);
+  if (!health.ok) throw new Error(health.text);
+  const { cluster: { leader, replicas = [] } = {} } = await request<StreamInfo>(
+    node,
+    `STREAM.INFO.${stream}`,
+  );
+  if (!leader) throw new Error('the stream has no leader');
+  if (leader !== node.id && !replicas.some(({ name, current }) => name === node.id && current))
+    throw new Error(`the leader ${leader} does not report ${node.id} as current`);
+  const states = await Promise.all(nodes.map((other) => stateOf(other, stream)));
+  const { last_seq: reached } = await stateOf(node, stream);
+  return states.every(({ last_seq: last }) => last <= reached);
 }
 
 /** Describes replicas that are at the same sequence number with different numbers of messages. */

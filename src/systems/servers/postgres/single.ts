@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { COLD_BACKUP } from '../shared/cold-backup.ts';
 import {
   type Cluster,
   initdbFlags,
@@ -39,6 +40,7 @@ export function singleDeployment(options: ClusterOptions): ProcessDeployment {
     leads: async () => true,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     maintenance: maintenanceOf(firstNode, options.workload),
+    procedures: { 'restore-backup': COLD_BACKUP },
     integrity: { amcheck: amcheck(firstNode, options.workload) },
     newClient: (context) => newClient(context, options, firstNode),
   };

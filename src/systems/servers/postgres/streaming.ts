@@ -6,6 +6,7 @@ import {
   type NodeLocation,
   OPEN_TO_ALL,
   POSTGRES,
+  type Procedure,
   type ProcessDeployment,
 } from '../toolkit.ts';
 import type { ClusterOptions } from './options.ts';
@@ -16,6 +17,34 @@ import { createTables, dataDirOf, singleDeployment, startNewServer } from './sin
 /** The maximum number of polls while waiting for a standby to catch up, and the polling interval in ms. */
 const MAX_POLLS = 50;
 const POLL_INTERVAL = 200;
+
+/** `pg_basebackup` would wait forever for a primary that has lost power. This limit, in seconds, is below that of a step. */
+const BACKUP_TIMEOUT = '25';
+
+/** The primary never changes, so no standby has the only copy of a write. */
+const REBUILD_STANDBY: Procedure = {
+  about: 'replaces the data directory of a standby with a new base backup',
+  needsPeers: true,
+  async run(node, { nodes, cluster, stop, erase, step }) {
+    const primary = nodes[0]!;
+    const standby = node.id === primary.id ? nodes[1]! : node;
+    await stop(standby);
+    await erase(standby);
+    await step('release the slot', () =>
+      valueAt(
+        primary.address,
+        `pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = '${slotOf(standby)}'`,
+      ),
+    );
+    const [backup] = await step('take a base backup', () =>
+      Promise.allSettled([
+        cluster.run(standby.id, ['timeout', '-s', 'KILL', BACKUP_TIMEOUT, ...baseBackup(primary, standby)]),
+      ]),
+    );
+    // A failed backup leaves files behind, so the whole procedure starts again.
+    if (backup.status === 'rejected') throw backup.reason;
+  },
+};
 
 /** Deploys a primary on the first node, and a hot standby on every other node. There is no failover. */
 export function streamingDeployment(options: ClusterOptions): ProcessDeployment {
@@ -28,6 +57,9 @@ export function streamingDeployment(options: ClusterOptions): ProcessDeployment 
     files: () => ({ 'pg_hba.conf': `local all all trust\n${OPEN_TO_ALL}\nhost replication all all trust\n` }),
     bootstrap: (cluster) => bootstrap(cluster, options),
     leads: async ({ number }) => number === 1,
+    procedures: { 'rebuild-standby': REBUILD_STANDBY },
+    // Replication works only within a major version, whose minor releases are compatible in both directions.
+    permitsRollback: true,
     integrity: { ...single.integrity, replicas: equalReplicas({ open: openCaughtUp, tables: tablesOf }) },
   };
 }
@@ -37,25 +69,32 @@ async function bootstrap(cluster: Cluster, options: ClusterOptions): Promise<voi
   const standbys = cluster.nodes.slice(1);
   await startNewServer(cluster, primary);
   for (const standby of standbys) {
-    // The slot keeps the WAL that a disconnected standby still needs.
-    const slot = `standby${standby.number}`;
-    await valueAt(primary.address, `pg_create_physical_replication_slot('${slot}', true)`);
-    await cluster.run(standby.id, [
-      'pg_basebackup',
-      `--host=${primary.address}`,
-      '--username=postgres',
-      `--pgdata=${dataDirOf(standby)}`,
-      `--slot=${slot}`,
-      '--checkpoint=fast',
-      '--wal-method=stream',
-      '--write-recovery-conf',
-    ]);
+    await valueAt(primary.address, `pg_create_physical_replication_slot('${slotOf(standby)}', true)`);
+    await cluster.run(standby.id, baseBackup(primary, standby));
     await cluster.start(standby.id);
     await cluster.ready(standby.id);
   }
   // Create the tables last: with synchronous replication, the commit needs a running standby.
   await createTables(cluster, primary, options);
   for (const standby of standbys) (await openCaughtUp(standby, cluster.nodes)).close();
+}
+
+/** The replication slot, which keeps the WAL that a disconnected standby still needs. */
+function slotOf({ number }: NodeLocation): string {
+  return `standby${number}`;
+}
+
+function baseBackup(primary: NodeLocation, standby: NodeLocation): [string, ...string[]] {
+  return [
+    'pg_basebackup',
+    `--host=${primary.address}`,
+    '--username=postgres',
+    `--pgdata=${dataDirOf(standby)}`,
+    `--slot=${slotOf(standby)}`,
+    '--checkpoint=fast',
+    '--wal-method=stream',
+    '--write-recovery-conf',
+  ];
 }
 
 /** Opens a session once the node has replayed all WAL that the primary has flushed. */

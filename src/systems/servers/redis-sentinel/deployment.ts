@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { COLD_BACKUP } from '../shared/cold-backup.ts';
 import { redisComparison } from '../shared/redis/api.ts';
 import { RedisClient } from '../shared/redis/client.ts';
 import { IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
@@ -85,6 +86,7 @@ export function redisSentinelDeployment({
         : (cluster) => users.createFiles(cluster).then(() => bootstrap(cluster)),
     ready: respondsToPing,
     maintenance: { ...MAINTENANCE, ...users?.maintenance },
+    ...(standalone && { procedures: { 'restore-backup': users?.coldBackup ?? COLD_BACKUP } }),
     ...(users && { integrity: users.integrity }),
     leads: isPrimary,
     wallClock: { ask: serverTime, granularity: MILLISECOND },

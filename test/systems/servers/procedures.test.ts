@@ -1,0 +1,95 @@
+// @module-tag slow
+// @module-tag traced
+import { expect, test } from 'vitest';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import type { SpecInput } from '../../../src/core/spec/schema.ts';
+import type { ScriptedFault } from '../../../src/core/spec/script.ts';
+import { runSpec } from '../../../src/run/perform/run-spec.ts';
+import { registry } from '../../../src/run/registry.ts';
+import { ETCD, POSTGRES, program, REDIS, TRACING } from '../../suite/requirements.ts';
+
+const OPTIONS = { timeout: 300_000 };
+const NIGHTLY = { ...OPTIONS, tags: ['nightly'] };
+
+/** Runs a procedure on the last node while n1 crashes, and expects a valid run. Returns the nodes whose data it has replaced. */
+async function replacedBy(
+  operation: string,
+  input: Omit<SpecInput, 'seed'>,
+  more: readonly ScriptedFault[] = [],
+) {
+  const start = { at: 1e9, node: `n${input.nodes}` };
+  const faults: ScriptedFault[] = [
+    operation === 'wipe'
+      ? { ...start, kind: 'maintenance/wipe' }
+      : { ...start, kind: 'maintenance/procedure', operation },
+    { at: 1.05e9, kind: 'process/kill', node: 'n1' },
+    { at: 1.5e9, kind: 'process/start', node: 'n1' },
+    ...more,
+  ];
+  const common = {
+    world: 'virtual',
+    workload: 'set',
+    seed: 1,
+    rate: 15,
+    timeLimit: 3e9,
+    settle: 0.5e9,
+  } as const;
+  const { history, outcome } = await runSpec(
+    resolveSpec({ ...common, ...input, script: { faults } }, registry),
+  );
+  expect(outcome.verdicts.flatMap(({ anomalies }) => anomalies)).toEqual([]);
+  expect(outcome.valid).toBe(true);
+  const events = [...history].filter(({ process }) => process === 'nemesis');
+  const done = events.filter(({ f }) => f === 'maintenance/done').map(({ value }) => value);
+  expect(done).toContainEqual({ operation });
+  expect(done).toHaveLength(1 + more.length);
+  const replacements = events.filter(
+    ({ value }) => (value as { replacesData?: boolean } | null)?.replacesData,
+  );
+  return [...new Set(replacements.map(({ node }) => node))];
+}
+
+test.runIf(TRACING.isMet() && REDIS.isMet())(
+  'a restore of Redis may drop a user that was added after the backup',
+  OPTIONS,
+  async () => {
+    const systemParameters = { standalone: true, settings: 'aclfile=users.acl' };
+    const addUser = { at: 2.5e9, kind: 'maintenance/run', node: 'n1', operation: 'add-user' } as const;
+    expect(
+      await replacedBy('restore-backup', { system: 'redis-sentinel', nodes: 1, systemParameters }, [addUser]),
+    ).toEqual(['n1']);
+  },
+);
+
+test.runIf(TRACING.isMet() && ETCD.isMet())('an etcd member is replaced', OPTIONS, async () => {
+  expect(await replacedBy('replace-member', { system: 'etcd', nodes: 3 })).toEqual(['n3']);
+});
+
+test.runIf(TRACING.isMet() && ETCD.isMet())('etcd is rebuilt from one member', NIGHTLY, async () => {
+  expect(await replacedBy('force-new-cluster', { system: 'etcd', nodes: 3 })).toEqual(['n1', 'n2']);
+});
+
+test.runIf(TRACING.isMet() && program('nats-server').isMet())(
+  'a wiped NATS server catches up',
+  NIGHTLY,
+  async () => {
+    expect(
+      await replacedBy('wipe', { system: 'nats', nodes: 5, systemParameters: { reads: 'confirmed' } }),
+    ).toEqual(['n5']);
+  },
+);
+
+test.runIf(TRACING.isMet() && POSTGRES.isMet())(
+  'PostgreSQL is restored from a cold backup',
+  NIGHTLY,
+  async () => {
+    expect(await replacedBy('restore-backup', { system: 'postgres', nodes: 1 })).toEqual(['n1']);
+  },
+);
+
+test.runIf(TRACING.isMet() && POSTGRES.isMet())('a PostgreSQL standby is rebuilt', NIGHTLY, async () => {
+  const systemParameters = { replication: 'streaming' };
+  expect(await replacedBy('rebuild-standby', { system: 'postgres', nodes: 2, systemParameters })).toEqual([
+    'n2',
+  ]);
+});
