@@ -25,6 +25,8 @@ export interface ProcedureSetting {
   readonly replaceDirectory: ReplaceDirectory;
   /** Makes a stopped node's files durable. */
   sync(node: NodeId): unknown;
+  /** Reconnects a node that has lost power. Absent if a power loss leaves the node's network up. */
+  powerOn?(node: NodeId): void;
   report(observation: Observation): void;
 }
 
@@ -100,7 +102,13 @@ export class ProcedureRun {
     const copyOf = ({ home }: NodeLocation): string => `${home}/saved-data`;
     return {
       nodes,
-      cluster,
+      cluster: {
+        run: (id, ...rest) => {
+          // Only a start ends a power loss, and nothing starts a stopped node.
+          if (cluster.held.has(id)) this.setting.powerOn?.(id);
+          return cluster.run(id, ...rest);
+        },
+      },
       random,
       stop: (node) => this.step(node, 'stop', () => this.halt(node, true)),
       start: (node, { mode, version } = {}) =>

@@ -119,6 +119,10 @@ export class TracedServers implements NodeServers {
     });
   }
 
+  powerOn(): void {
+    this.options.network.regainPower();
+  }
+
   start(processes: readonly ServerProcess[]): void {
     const { listener, location, network, sim } = this.options;
     this.childCrashes.flush();

@@ -42,7 +42,7 @@ async function replacedBy(
   const events = [...history].filter(({ process }) => process === 'nemesis');
   const done = events.filter(({ f }) => f === 'maintenance/done').map(({ value }) => value);
   expect(done).toContainEqual({ operation });
-  expect(done).toHaveLength(1 + more.length);
+  expect(done).toHaveLength(1 + more.filter(({ kind }) => kind === 'maintenance/run').length);
   const replacements = events.filter(
     ({ value }) => (value as { replacesData?: boolean } | null)?.replacesData,
   );
@@ -87,9 +87,10 @@ test.runIf(TRACING.isMet() && POSTGRES.isMet())(
   },
 );
 
-test.runIf(TRACING.isMet() && POSTGRES.isMet())('a PostgreSQL standby is rebuilt', NIGHTLY, async () => {
+test.runIf(TRACING.isMet() && POSTGRES.isMet())('a PostgreSQL standby is rebuilt although it loses power', NIGHTLY, async () => {
   const systemParameters = { replication: 'streaming' };
-  expect(await replacedBy('rebuild-standby', { system: 'postgres', nodes: 2, systemParameters })).toEqual([
+const outage = { at: 1.6e9, kind: 'disk/lose-unsynced', node: 'n2', fate: 'lost' } as const;
+  expect(await replacedBy('rebuild-standby', { system: 'postgres', nodes: 2, systemParameters }, [outage])).toEqual([
     'n2',
   ]);
 });

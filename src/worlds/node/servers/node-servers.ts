@@ -21,6 +21,8 @@ export interface NodeServers {
   /** Writes a file and syncs it. */
   write(path: string, content: string): void;
   start(processes: readonly ServerProcess[]): void;
+  /** Ends a power loss without starting the servers. */
+  powerOn(): void;
   /** Runs a command to completion, alongside the servers. */
   perform(command: readonly string[], options: CommandOptions, done: (ended: EndedCommand) => void): void;
   /** Sends a signal to the servers, whose exits are then reported with `wasAsked`. */

@@ -449,6 +449,7 @@ class ServersRun {
         diskFaults.start(node);
         machine(node).start(JSON.parse(processes));
       },
+      powerOn: (node) => machine(node).powerOn(),
       kill: (node) => machine(node).kill(),
       terminate: (node, signal) => machine(node).terminate(STOP_SIGNALS[signal]),
       isStopping: (node) => machine(node).isStopping,

@@ -91,8 +91,12 @@ export class SimulatedServers implements NodeServers {
     this.host.files.syncAll();
   }
 
-  start(processes: readonly ServerProcess[]): void {
+  powerOn(): void {
     this.host.network.regainPower();
+  }
+
+  start(processes: readonly ServerProcess[]): void {
+    this.powerOn();
     this.expected = processes.length;
     for (const { name, command, env = {}, folder } of processes) {
       this.servers.set(this.run(name, command, env, folder), name);

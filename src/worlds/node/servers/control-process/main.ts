@@ -82,6 +82,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     random,
     sync: simulation.sync,
     keepsWaiting: (change) => simulation.keepsWaiting(JSON.stringify(change)),
+    powerOn: simulation.powerOn,
     replaceDirectory: task.isTraced ? replaceWithShell : replaceWithNode,
   });
   const clients = new Clients(deployment, task, simulation.launchClient);

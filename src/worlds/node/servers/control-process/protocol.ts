@@ -60,6 +60,7 @@ export interface SimulationCalls {
   sync(node: NodeId): void;
   /** Starts processes, given as a JSON list of `ServerProcess`. */
   start(node: NodeId, processes: string): void;
+  powerOn(node: NodeId): void;
   kill(node: NodeId): boolean;
   /** Sends a signal to the node's servers. */
   terminate(node: NodeId, signal: StopSignal): void;
