@@ -192,6 +192,14 @@ test('a workload gets the focuses whose effects it can observe', () => {
   expect(hasKind('corruption', 'nats set', 'nats register', 'etcd set')).toEqual([true, false, false]);
 });
 
+test('restores have their own focus, which does not take the time for replication on a single server', () => {
+  const groupOf = (system: string, workload: string) =>
+    campaignOf(system, {}, [workload]).cells[0]!.focuses!.get('restores')?.group;
+  expect(groupOf('etcd', 'set')).toBe('replication');
+  expect(groupOf('postgres', 'set')).toBe('other');
+  expect(groupOf('etcd', 'append')).toBeUndefined();
+});
+
 test('a run with a lagging node never has the default size of the log, but other runs may', () => {
   const runs = drawn('etcd', {}, 40).map(({ spec }) => ({
     lags: spec.nemeses[0]?.name === 'lag' && String(spec.nemeses[0].parameters.interruptions) !== 'none',

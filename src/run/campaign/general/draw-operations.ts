@@ -52,15 +52,25 @@ function wipe(kind: string, least: number, most: number): NemesisDraw {
 
 export const wipes: NemesisDraw = inTurn(wipe('wipe-in-quorum', 3, 6), wipe('wipe', 1 / 2, 1));
 
-/** Each run repeats one procedure. */
-export const procedures: NemesisDraw = (setting) => {
-  const pace = { interval: failovers(setting, 1, 4), duration: failovers(setting, 1) };
-  const draws = proceduresIn(setting)
-    .filter((name) => name !== WIPE)
-    .map(
-      (name): NemesisDraw =>
-        () =>
-          withinModel('maintenance', setting, { kinds: ['procedure'], procedures: name, ...pace }),
-    );
-  return inTurn(...draws)(setting);
-};
+/** Each run takes one of the procedures that may lose writes, or one of those that may not. */
+function declared(losesWrites: boolean): NemesisDraw {
+  return (setting) => {
+    const { deployment, timeLimit, random } = setting;
+    // A restore is prepared only once, and needs writes both before and after that.
+    const pace = losesWrites
+      ? { interval: milliseconds(timeLimit / random.between(3, 5)) }
+      : { interval: failovers(setting, 1, 4) };
+    const parameters = { kinds: ['procedure'], ...pace, duration: failovers(setting, 1) };
+    const draws = proceduresIn(setting)
+      .filter((name) => name !== WIPE && Boolean(deployment.procedures![name]!.losesWrites) === losesWrites)
+      .map(
+        (name): NemesisDraw =>
+          () =>
+            withinModel('maintenance', setting, { ...parameters, procedures: name }),
+      );
+    return inTurn(...draws)(setting);
+  };
+}
+
+export const procedures: NemesisDraw = declared(false);
+export const restores: NemesisDraw = declared(true);

@@ -20,7 +20,7 @@ import { drawLoad } from './draw-load.ts';
 import { drawMix } from './draw-mix.ts';
 import { drawParameters, drawValues } from './draw-parameters.ts';
 import type { FailoverProbe } from './failover-probe.ts';
-import { type Family, UPGRADES } from './families.ts';
+import { type Family, shareOf, UPGRADES } from './families.ts';
 import { ingredientsOf } from './ingredients.ts';
 
 /** A cell of a general campaign, from which runs are drawn. */
@@ -123,7 +123,7 @@ export function drawRun(
   const omitted = [...avoided].filter(([name]) => !ingredients.includes(name));
   const parts = {
     focus: family.name,
-    group: focus.group ?? 'other',
+    group: shareOf(focus, source).group,
     families,
     ingredients,
     ...(omitted.length > 0 && { avoided: Object.fromEntries(omitted) }),

@@ -6,7 +6,7 @@ import { COMPARE } from '../../../core/world/server-api.ts';
 import { isWeaklyConsistent, largeSizeOf, type Subject, showsLosses } from './cluster.ts';
 import { nemesesOf, pairsOf } from './draw-mix.ts';
 import { drawRun, type Source } from './draw-run.ts';
-import { FAMILIES, type Family } from './families.ts';
+import { FAMILIES, type Family, shareOf } from './families.ts';
 import type { NemesisDraw } from './fault-setting.ts';
 import { typeOf } from './ingredients.ts';
 
@@ -29,7 +29,7 @@ export function drawnCell(
   // Consecutive seeds follow this cycle. Each cell has another order, so that a few seeds cover many focuses.
   const random = randomOf(name);
   const cycle = random.shuffle(
-    focuses.flatMap((family) => Array<Family>(Math.ceil(weightOf(family, source))).fill(family)),
+    focuses.flatMap((family) => Array<Family>(Math.ceil(shareOf(family.focus!, source).weight)).fill(family)),
   );
   const familyOf = (seed: Seed) => cycle[numberOf(seed) % cycle.length]!;
 
@@ -81,10 +81,6 @@ function isPossible(family: Family, draw: NemesisDraw | undefined, subject: Subj
   return nemesesOf(family, draw, setting).length > 0;
 }
 
-function weightOf({ focus }: Family, subject: Subject): number {
-  return typeof focus!.weight === 'number' ? focus!.weight : focus!.weight(subject);
-}
-
 function sharesOf(focuses: readonly Family[], subject: Subject): Map<string, Share> {
   const { cell } = subject;
   // A workload's weight reflects how much of the API it covers. Protocol bugs show best in a workload that notices every lost write.
@@ -92,8 +88,8 @@ function sharesOf(focuses: readonly Family[], subject: Subject): Map<string, Sha
   const suitability = (isSensitive ? 1 : 1 / 8) / (cell.workload.weight ?? 1);
   return new Map(
     focuses.map((family): [string, Share] => {
-      const { group = 'other' } = family.focus!;
-      const weight = weightOf(family, subject) * (group === 'replication' ? suitability : 1);
+      const { group, weight: usual } = shareOf(family.focus!, subject);
+      const weight = usual * (group === 'replication' ? suitability : 1);
       // Native runs have no snapshots, so they gain little if the servers start slowly.
       return [family.name, { weight, group: group === 'native' && cell.system.slowStart ? 'other' : group }];
     }),

@@ -1,8 +1,9 @@
-import type { Group } from '../../../core/spec/campaign/campaign.ts';
+import type { Group, Share } from '../../../core/spec/campaign/campaign.ts';
 import { COMPARE } from '../../../core/world/server-api.ts';
 import { isPath } from '../../user-files/user-module.ts';
 import {
   builtInWorkloadOf,
+  isCluster,
   isWeaklyConsistent,
   mayAcceptConflicts,
   mayHaveLeader,
@@ -38,6 +39,8 @@ export interface Focus extends LoadShape {
   readonly group?: Group;
   /** Its share of its group's time. */
   readonly weight: number | ((subject: Subject) => number);
+  /** Its weight in the group `other` if the system cannot form a cluster. It would otherwise get all the time for replication. */
+  readonly soloWeight?: number;
   /** Absent if it has no faults of its own. Its threads then always stall, because it can find only races. */
   readonly draw?: NemesisDraw;
   /** The probabilities of the families that must join more often than usual. */
@@ -54,6 +57,13 @@ export interface Focus extends LoadShape {
   /** The range of the time for which the clients are idle, in addition to the duration. */
   readonly idleSeconds?: readonly [min: number, max: number];
   readonly beyondModel?: true;
+}
+
+/** The group and the weight of a focus for this system. */
+export function shareOf({ group = 'other', weight, soloWeight }: Focus, subject: Subject): Share {
+  if (soloWeight !== undefined && !isCluster(subject.deployment.nodes.max))
+    return { group: 'other', weight: soloWeight };
+  return { group, weight: typeof weight === 'number' ? weight : weight(subject) };
 }
 
 /** The focus whose seeds each stand for a batch of native runs. Its draw applies only if the servers cannot run natively. */
@@ -204,15 +214,22 @@ export const FAMILIES: readonly Family[] = [
     },
   },
   {
+    // After a disk error, a server may need a restart, which it gets only after the wiped node has caught up.
     name: 'replaced disks',
     needsCluster: true,
-    excludes: removesNodes,
+    excludes: (other) => removesNodes(other) || other === 'disk errors',
     focus: { ...SPARSE, weight: 8, draw: operations.wipes, failovers: 16, favours: { maintenance: 1 / 2 } },
   },
   {
     name: 'procedures',
     excludes: removesNodes,
-    focus: { ...SPARSE, weight: 8, draw: operations.procedures, prefersCluster: true },
+    focus: { ...SPARSE, weight: 6, soloWeight: 2, draw: operations.procedures, prefersCluster: true },
+  },
+  {
+    // Few workloads permit a restore, so it would seldom get its turn among the other procedures.
+    name: 'restores',
+    excludes: removesNodes,
+    focus: { ...SPARSE, weight: 10, soloWeight: 2, draw: operations.restores, prefersCluster: true },
   },
   {
     name: 'sites',
