@@ -1,6 +1,7 @@
 import { nodeNames } from '../../../core/spec/resolve.ts';
 import { proceduresOf } from '../../../core/spec/resolve-procedures.ts';
 import { WIPE } from '../../../core/world/maintenance-rules.ts';
+import type { Procedure } from '../../../core/world/process-deployment.ts';
 import { singleGroup, topologyOf } from '../../../core/world/topology.ts';
 import { isCluster } from './cluster.ts';
 import {
@@ -48,24 +49,42 @@ function wipe(kind: string, least: number, most: number): NemesisDraw {
 
 export const wipes: NemesisDraw = inTurn(wipe('wipe-in-quorum', 3, 6), wipe('wipe', 1 / 2, 1));
 
-/** Each run repeats one procedure. */
-function declared(changesVersion: boolean): NemesisDraw {
+/** Each run takes one of the module's procedures. */
+function declared(isWanted: (procedure: Procedure) => boolean | undefined): NemesisDraw {
   return (setting) => {
-    const pace = { interval: failovers(setting, 1, 4), duration: failovers(setting, 1) };
-    const draws = proceduresIn(setting)
-      .filter((name) => name !== WIPE)
-      .filter((name) => Boolean(setting.deployment.procedures![name]!.changesVersion) === changesVersion)
-      .map(
-        (name): NemesisDraw =>
-          () =>
-            withinModel('maintenance', setting, { kinds: ['procedure'], procedures: name, ...pace }),
-      );
-    // This draw is only one turn of `upgrades`, so the turn cannot choose its procedure too.
-    return inTurn(...draws)(changesVersion ? { ...setting, turn: setting.random.uint32() } : setting);
+    const { deployment, timeLimit, random } = setting;
+    const draws = proceduresIn(setting).flatMap((name): NemesisDraw[] => {
+      const procedure = deployment.procedures?.[name];
+      if (procedure === undefined || !isWanted(procedure)) return [];
+      // A restore is prepared only once, and needs writes both before and after that.
+      const interval = procedure.losesWrites
+        ? milliseconds(timeLimit / random.between(3, 5))
+        : failovers(setting, 1, 4);
+      const parameters = {
+        kinds: ['procedure'],
+        procedures: name,
+        interval,
+        duration: failovers(setting, 1),
+      };
+      return [() => withinModel('maintenance', setting, parameters)];
+    });
+    return inTurn(...draws)(setting);
   };
 }
 
-export const procedures: NemesisDraw = declared(false);
+export const procedures: NemesisDraw = declared(
+  ({ losesWrites, changesVersion }) => !losesWrites && !changesVersion,
+);
+export const restores: NemesisDraw = declared(
+  ({ losesWrites, changesVersion }) => losesWrites && !changesVersion,
+);
+
+/** This draw is one turn of `upgrades`, so the turn cannot choose its procedure too. */
+const declaredUpgrades: NemesisDraw = (setting) =>
+  declared(({ changesVersion }) => changesVersion)({
+    ...setting,
+    turn: setting.random.fork('turn').uint32(),
+  });
 
 /** An empty node receives its state from another version. */
 const wipesWhileMixed: NemesisDraw = (setting) => {
@@ -74,7 +93,7 @@ const wipesWhileMixed: NemesisDraw = (setting) => {
 };
 
 export const upgrades: NemesisDraw = inTurn(
-  declared(true),
+  declaredUpgrades,
   ...['upgrade', 'crash-upgrade', 'mixed-versions', 'full-stop-upgrade', 'rollback'].map(upgrade),
   wipesWhileMixed,
 );
