@@ -63,7 +63,11 @@ function stuckServer(history: History, index: number): Anomaly {
 
 function stuckChange(history: History, index: number): Anomaly {
   const { procedure, step, response, waited, load, lines } = history.value(index) as StuckChange;
-  const last = step === 'ready' && !procedure ? '' : ` Its last response was "${response}".`;
+  const result =
+    procedure && response === 'false'
+      ? 'Its function kept returning false.'
+      : `Its last response was "${response}".`;
+  const last = step === 'ready' && !procedure ? '' : ` ${result}`;
   const outcome = procedure
     ? `never finished the procedure ${procedure}`
     : `never ${step === 'leave' ? 'left' : 'joined'} the cluster`;

@@ -1,5 +1,6 @@
 import type { Deployed } from '../world/deploy.ts';
 import type { MaintenanceRules } from '../world/maintenance-rules.ts';
+import { MILLISECOND } from '../world/nanos.ts';
 import { semanticsOf } from '../world/semantics.ts';
 import { COMPARE } from '../world/server-api.ts';
 import type { Topology } from '../world/topology.ts';
@@ -10,9 +11,13 @@ import { type ProcedureContext, proceduresOf, whyNotPermitted } from './resolve-
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
 import type { SpecErrors } from './spec-errors.ts';
+import type { RunSettings } from './test-spec.ts';
 
-/** Joins the default nemeses of a test with `upgradeFrom`. */
-export const ROLLING_UPGRADE: NemesisSpec = { name: 'maintenance', parameters: { kinds: ['upgrade'] } };
+/** Joins the default nemeses of a test with `upgradeFrom`. Its pauses take half of the run, which leaves time for the restarts. */
+export function rollingUpgrade({ timeLimit, nodes }: RunSettings): NemesisSpec {
+  const pause = `${Math.max(1, Math.round(timeLimit / MILLISECOND / 4 / nodes))}ms`;
+  return { name: 'maintenance', parameters: { kinds: ['upgrade'], interval: pause, duration: pause } };
+}
 
 interface MaintainedTest {
   readonly deployed: Deployed | undefined;

@@ -26,7 +26,7 @@ import { withPlaces } from './nemesis-parameters.ts';
 import { plainParameters, readPlainParameters } from './plain-parameters.ts';
 import type { Registry, TestRegistry } from './registry.ts';
 import { type FunctionTest, resolveFunctionTest } from './resolve-function-test.ts';
-import { ROLLING_UPGRADE, resolveMaintenance } from './resolve-maintenance.ts';
+import { resolveMaintenance, rollingUpgrade } from './resolve-maintenance.ts';
 import { describeExcessByzantine, type ResolvedNemesis, resolveNemeses } from './resolve-nemeses.ts';
 import { validateProcedures } from './resolve-procedures.ts';
 import type { SpecInput } from './schema.ts';
@@ -194,7 +194,7 @@ export function resolveSpec(
   const nemeses = resolveNemeses(
     input.nemeses ?? [
       ...defaultNemeses(system, bugs, world),
-      ...(input.upgradeFrom ? [ROLLING_UPGRADE] : []),
+      ...(input.upgradeFrom ? [rollingUpgrade(settings)] : []),
     ],
     {
       system,

@@ -8,10 +8,12 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
 import { nodesIn, testedGroupsIn } from '../../core/world/topology.ts';
-import { CURRENT, PREVIOUS } from '../../core/world/versions.ts';
+import { PREVIOUS } from '../../core/world/versions.ts';
 import { upgradeTargetsOf } from '../perform/fault-kinds.ts';
 
 type Change = VersionChange & { readonly node: NodeId; readonly index: number };
+
+const REMEDY = 'raise --time-limit, or lower the interval of the maintenance nemesis';
 
 /** Reports an upgrade that did not reach all its nodes, or that did not change their code. */
 export function upgradeBlindSpots(test: SystemTest, history: History): BlindSpot[] {
@@ -27,7 +29,10 @@ export function upgradeBlindSpots(test: SystemTest, history: History): BlindSpot
     ...new Set(changes.flatMap(({ node, isUnchanged }) => (isUnchanged ? node : []))),
   ].sort();
   return [
-    ...(isUnfinished ? [spot('the faults ended before the upgrade had reached every node')] : []),
+    ...(isUnfinished ? [spot(`the faults ended before the upgrade had reached every node; ${REMEDY}`)] : []),
+    ...(wantsRollback(test) && !changes.some(({ version }) => version === PREVIOUS)
+      ? [spot(`the faults ended before any node was rolled back; ${REMEDY}`)]
+      : []),
     ...(unchanged.length > 0
       ? [spot(`the upgrade is not known to change the code of ${list(unchanged)}`)]
       : []),
@@ -47,7 +52,7 @@ export function withVersionsNamed(verdict: Verdict, test: SystemTest, history: H
     for (const node of testedNodesOf(test)) {
       const version = changes.findLast((change) => change.node === node && change.index <= end)?.version;
       const name =
-        version === PREVIOUS ? `${PREVIOUS} after ${CURRENT}` : (version ?? first) || "the machine's";
+        version === PREVIOUS ? `${PREVIOUS}, after a rollback,` : (version ?? first) || "the machine's";
       nodesByVersion.set(name, [...(nodesByVersion.get(name) ?? []), node]);
     }
     const versions = [...nodesByVersion].map(([name, nodes]) => `${name} on ${list(nodes)}`);
@@ -62,6 +67,13 @@ function hasVersions(test: SystemTest, history: History): boolean {
     test.spec.upgradeFrom !== undefined ||
     upgradeTargetsOf(test).length > 0 ||
     history.fCode(VERSION_CHANGED) >= 0
+  );
+}
+
+function wantsRollback({ spec: { script }, nemeses }: SystemTest): boolean {
+  return (
+    script?.faults.some((fault) => fault.kind === 'maintenance/upgrade' && fault.version === PREVIOUS) ??
+    nemeses.some(({ parameters: { kinds } }) => String(kinds).includes('rollback'))
   );
 }
 

@@ -90,6 +90,11 @@ test('an unfinished upgrade is a blind spot', async () => {
   expect(blindSpots).toContain('before the upgrade had reached every node');
 });
 
+test('a test of rollbacks that ends without one has a blind spot', async () => {
+  const { blindSpots } = await runStore('rollback', { upgradeFrom: release(), timeLimit: 1.3e9 }, 'rollback');
+  expect(blindSpots).toContain('before any node was rolled back');
+});
+
 test('a rollback needs the permission of the module', async () => {
   await expect(runStore('rollback', { upgradeFrom: release() })).rejects.toThrow('permitsRollback');
   const { events, outcome } = await runStore('rollback', { upgradeFrom: release() }, 'rollback');

@@ -199,10 +199,10 @@ export const FAMILIES: readonly Family[] = [
     },
   },
   {
-    // A node that has left could not be upgraded.
+    // A node that has left could not be upgraded, and a wipe needs all peers.
     name: UPGRADES,
     applies: ({ cell, upgradeFrom }) => upgradeFrom !== undefined && builtInWorkloadOf(cell) !== COMPARE,
-    excludes: (other) => other === 'membership',
+    excludes: removesNodes,
     focus: {
       ...SPARSE,
       weight: 24,
@@ -214,10 +214,9 @@ export const FAMILIES: readonly Family[] = [
     },
   },
   {
-    // After a disk error, a server may need a restart, which it gets only after the wiped node has caught up.
     name: 'replaced disks',
     needsCluster: true,
-    excludes: (other) => removesNodes(other) || other === 'disk errors',
+    excludes: removesNodes,
     focus: { ...SPARSE, weight: 8, draw: operations.wipes, failovers: 16, favours: { maintenance: 1 / 2 } },
   },
   {
