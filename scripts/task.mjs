@@ -20,6 +20,7 @@ const TASKS = {
     scheduler: ['dist/bench/scheduler/index.js'],
     'known-bugs': ['dist/bench/known-bugs/index.js'],
     clusters: ['dist/bench/clusters/index.js'],
+    operations: ['dist/bench/operations/index.js'],
     regress: ['dist/bench/regress/index.js'],
     clients: ['dist/bench/clients.js'],
     requests: ['dist/bench/known-bugs/request-rates.js'],

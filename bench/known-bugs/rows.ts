@@ -38,7 +38,12 @@ export const conda = (name: string, number: string, packages = [`${name}=${numbe
   number,
   packages,
 });
-const debian = (name: string, number: string, suite: string, packages: readonly string[]): Version => ({
+export const debian = (
+  name: string,
+  number: string,
+  suite: string,
+  packages: readonly string[],
+): Version => ({
   name,
   number,
   suite,
