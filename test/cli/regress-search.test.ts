@@ -113,6 +113,35 @@ test('a function test whose load ends before a slower restart has no confidence'
   expect((await run('regress', temporary('ids'), '--strict', '--runs', '10', ...ONE)).code).toBe(0);
 });
 
+test('in a long run, a test with its own loop outlasts a warm-up', async () => {
+  writeFileSync(
+    temporary('uptime.mjs'),
+    `import { createServer } from 'node:net';
+     createServer((socket) => socket.end(String(performance.now()))).listen(3000);`,
+  );
+  writeFileSync(
+    temporary('uptime.test.mjs'),
+    `import { once } from 'node:events';
+     import { connect } from 'node:net';
+     import { setTimeout } from 'node:timers/promises';
+     import { test } from 'momus/test';
+     test('uptime', async ({ host, always }) => {
+       await host('a').start('uptime.mjs');
+       await host('a').restart();
+       await setTimeout(1000);
+       always('warming up', Number(String(await once(connect(3000, 'a'), 'data'))) < 7000);
+     });`,
+  );
+  const codeFor = async (stretch: number) => {
+    writeFileSync(
+      temporary('uptime.yaml'),
+      stringify({ system: temporary('uptime.test.mjs'), seed: 1, stretch }),
+    );
+    return (await run('test', '--spec', temporary('uptime.yaml'), '--no-report')).code;
+  };
+  expect([await codeFor(1), await codeFor(8)]).toEqual([0, 1]);
+});
+
 test('the file of momus shrink has the original recipe', async () => {
   await run(
     'shrink',

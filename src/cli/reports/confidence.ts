@@ -38,7 +38,7 @@ function shortfallOf({
   sufficientRuns,
 }: Confidence): string {
   if (delayed !== undefined)
-    return `the saved violation still occurs if each clients(...) call lasts ${CLIENT_STRETCH} times as long${delayed.run ? ` (run ${delayed.run})` : ''}; an edit may only have delayed the bug, so lengthen the test`;
+    return `the saved violation still occurs if the test's load lasts ${CLIENT_STRETCH} times as long${delayed.run ? ` (run ${delayed.run})` : ''}; an edit may only have delayed the bug, so lengthen the test`;
   const remedy = 'on a commit where this test fails, run momus save FILE DIR --budget';
   if (rate === undefined) return `the file does not say how often new runs showed the bug; ${remedy} 5m`;
   if (rate.failed === 0)

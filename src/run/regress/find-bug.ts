@@ -31,7 +31,7 @@ export interface Confidence {
   readonly inconclusive: number;
   /** If no run reached a whole set of the file's `afterRestart`: the milestones that the closest run lacked. */
   readonly missing?: readonly string[] | undefined;
-  /** A run of a function test that showed the bug only with longer `clients(...)` calls. */
+  /** A run of a function test that showed the bug only with a longer load. */
   readonly delayed?: JudgedRun | undefined;
   /** How often the recipe showed the bug when it was saved. */
   readonly rate: FailureRate | undefined;

@@ -33,6 +33,7 @@ test.each([
   ],
   ['one new response', [http(201, 'paid')], [http(200, 'duplicate')], true],
   ['only ignored conflicts', [http(201, 'paid')], Array(5).fill(http(409, 'warming up')), false],
+  ['a new status with varying words', [http(200, '1')], ['ab', 'cd', 'ef'].map((id) => http(409, id)), false],
   ['varying data', ['ab'], ['cd', 'ef', 'gh', 'ij'], true],
 ])('a restarted host with %s', (_, before, after, serves) => {
   const { watch, fault, respond } = watched();

@@ -44,7 +44,7 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
     });
     if (search.decisive !== undefined) return verdictOf(run, search.decisive.result, terminal);
     if (search.confidence?.delayed) {
-      terminal.out(`? ${run}: skipped: the bug shows only if the test's clients run longer`);
+      terminal.out(`? ${run}: skipped: the bug shows only if the test's load lasts longer`);
       return SKIP;
     }
     const result = caseOf(

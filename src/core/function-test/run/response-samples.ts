@@ -97,9 +97,19 @@ function hasOnlyRejections(sample: Sample, baseline: Sample | undefined): boolea
   const accepted = responses.filter(({ isChecked }) => isChecked);
   if (accepted.length >= MIN_CHECKED * responses.length) return false;
   const shapes = responses.map(shapeOf);
-  const usual = new Set(afterStartup(withoutErrors(baseline).map(shapeOf)));
-  const isRepetitive = shapes.length >= MIN_REPEATS * new Set(shapes).size;
-  return usual.size > 0 && isRepetitive && !shapes.some((shape) => usual.has(shape));
+  const usual = afterStartup(withoutErrors(baseline).map(shapeOf));
+  // The words of a rejection may vary, as a trace ID does.
+  return areUnusual(shapes, usual) || areUnusual(shapes.map(statusOf), usual.map(statusOf));
+}
+
+function areUnusual(seen: readonly string[], usual: readonly string[]): boolean {
+  const isRepetitive = seen.length >= MIN_REPEATS * new Set(seen).size;
+  return usual.length > 0 && isRepetitive && !seen.some((one) => usual.includes(one));
+}
+
+/** Empty for other protocols than HTTP. */
+function statusOf(shape: string): string {
+  return shape.split(' ')[0]!;
 }
 
 function withoutErrors(sample: Sample | undefined): SampledResponse[] {

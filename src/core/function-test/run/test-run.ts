@@ -42,6 +42,7 @@ import { recordedWhenTriggered } from './recorded-when-triggered.ts';
 import { Recording } from './recording.ts';
 import { RestartWatch } from './restart-watch.ts';
 import { sabotagedBackend } from './sabotaged-backend.ts';
+import { Stretch } from './stretch.ts';
 import type { TestListeners, TestResult, TestTask, Variant } from './task.ts';
 import { TESTER } from './tester.ts';
 import { createBackend } from './tool-backend.ts';
@@ -82,6 +83,7 @@ export class TestRun {
   private thrown: ThrownInside | undefined;
   private readonly hosts: Hosts;
   private readonly failFast: FailFast;
+  private readonly stretch: Stretch | undefined;
   private readonly saboteur: Saboteur | undefined;
   /** An invalid call of a tool. The run then has no verdict. */
   private misuse: UsageError | undefined;
@@ -116,6 +118,8 @@ export class TestRun {
     this.coverage = coverageOf(task.steering);
     this.failFast = failFastOf(task, this.ledger.assertions);
     this.saboteur = task.sabotage && new Saboteur(task.sabotage, () => this.hosts.now());
+    if (task.stretch && isSimulated(task.world ?? 'sim'))
+      this.stretch = new Stretch(task.stretch, () => this.hosts);
     this.recording = new Recording(
       () => this.hosts.now(),
       (event) => {
@@ -126,6 +130,7 @@ export class TestRun {
         this.operations.note(event);
         this.signals.note(event);
         this.restarts.onEvent(event);
+        this.stretch?.onEvent(event);
         this.crashRun?.observe(event);
         if (this.failFast.onEvent(event) === 'stop') this.end();
       },
@@ -321,7 +326,7 @@ export class TestRun {
       recording: this.recording,
       ledger: this.ledger,
       restarts: this.restarts,
-      stretch: this.task.stretch,
+      stretch: this.stretch?.ofClients,
       semantics: semanticsOf({ ...this.task, written: true }),
       seed: () => this.task.seed,
       folder: dirname(this.task.file),

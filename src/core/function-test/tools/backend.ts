@@ -103,8 +103,8 @@ export interface Backend {
   readonly killsOf?: ((host: string) => number) | undefined;
   /** See `Semantics`. */
   readonly omitsWatchDetails?: boolean;
-  /** See the setting of this name. */
-  readonly stretch?: number | undefined;
+  /** Returns the factor on the length of a new `clients(...)` call. */
+  readonly stretch?: (() => number) | undefined;
   /** Present in a crash-point search. */
   readonly crashes?: Crashes;
   /** Registers a test function as a program on a host. Calls `killed` if a fault kills it. Returns a function that unregisters it. */

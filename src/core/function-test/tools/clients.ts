@@ -50,7 +50,7 @@ export function createClients(
       fails,
       timeout = DEFAULT_TIMEOUT,
     } = validated(backend.misuse, () => validateOptions(count, options, act));
-    const { stretch = 1 } = backend;
+    const stretch = backend.stretch?.() ?? 1;
     const end = performance.now() + stretch * timeOf(duration ?? (operations === undefined ? '10 s' : '1 h'));
     let remaining = stretch * (operations ?? Number.POSITIVE_INFINITY);
     let hasActed = false;

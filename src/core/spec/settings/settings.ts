@@ -359,7 +359,7 @@ export const SETTINGS = {
     help: 'real servers: start the nodes in the release in this directory, for the maintenance nemesis to upgrade',
     usually: 'none',
   },
-  /** Multiplies the duration and the operations of each `clients(...)` call. `momus regress` looks for a delayed bug with it. */
+  /** Lengthens the load of a function test in virtual time; see `Stretch`. `momus regress` looks for a delayed bug with it. */
   stretch: { type: ({ z }) => z.int().min(1).max(100), default: 1, inFunctions: true },
   /** Distinguishes the releases within version 1 of the semantics. Only `semantics.ts` reads it. */
   looks: { type: ({ oneOf }) => oneOf(['free', 'timed']), default: 'free', inFunctions: true },
