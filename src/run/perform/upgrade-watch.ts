@@ -11,7 +11,7 @@ import type { SystemTest } from '../../core/spec/resolve.ts';
 import { inQuotes } from '../../core/text/in-quotes.ts';
 import { nodesIn, testedGroupsIn } from '../../core/world/topology.ts';
 import type { World } from '../../core/world/world.ts';
-import { bypassedBy, filesDiffer } from '../../worlds/local/programs/counterparts.ts';
+import { bypassedBy, filesDiffer, foreignPackageIn } from '../../worlds/local/programs/counterparts.ts';
 import type { Monitor } from './monitor.ts';
 
 type OpenedFiles = (node: NodeId) => string[];
@@ -81,18 +81,23 @@ class UpgradeWatch implements Monitor {
     });
   }
 
-  /** Names the first file of the previous release in whose place a node has run other code. */
+  /** Names the first file or package of the previous release in whose place a node has run other code. */
   private bypasses(): string[] {
     const { upgradeFrom } = this.test.spec;
     if (upgradeFrom === undefined) return [];
     const release = realpathSync(upgradeFrom);
     const old = new Set([...this.oldCounts.keys()].flatMap((node) => this.oldFilesOf(node)));
+    const foreign = foreignPackageIn(old, release);
+    if (foreign !== undefined)
+      return [
+        `the previous release loaded the package ${inQuotes(foreign)} from outside its directory; install its own dependencies there`,
+      ];
     const bypassed = [...old]
       .flatMap((file) => bypassedBy(file, release) ?? [])
       .find((file) => !old.has(file));
     if (bypassed === undefined) return [];
     return [
-      `the previous release did not run its own ${inQuotes(relative(release, bypassed))}, but a copy outside its directory; look for an absolute path in a wrapper or a configuration file`,
+      `the previous release did not run its own ${inQuotes(relative(release, bypassed))}, but a copy outside its directory; look for a symlink, or an absolute path in a wrapper or a configuration file`,
     ];
   }
 }

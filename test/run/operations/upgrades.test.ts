@@ -4,7 +4,12 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { inVersion } from '../../../src/core/world/versions.ts';
-import { bypassedBy, counterpartOf, hasOtherCode } from '../../../src/worlds/local/programs/counterparts.ts';
+import {
+  bypassedBy,
+  counterpartOf,
+  foreignPackageIn,
+  hasOtherCode,
+} from '../../../src/worlds/local/programs/counterparts.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { runStore } from './run-store.ts';
 
@@ -51,6 +56,13 @@ test('the code that a wrapper has bypassed is found in the release', () => {
   const old = directoryWith({ 'lib/kv.py': 'old', 'lib/log.py': '' });
   expect(bypassedBy(join(current, 'lib/kv.py'), old)).toBe(join(old, 'lib/kv.py'));
   expect(bypassedBy(join(current, 'lib/log.py'), old)).toBeUndefined();
+});
+
+test('a dependency that the previous release has not installed is named', () => {
+  const old = directoryWith({ 'package.json': '{ "dependencies": { "@db/log": "1" } }' });
+  const own = [join(old, 'node_modules/@db/log/index.js'), '/kv/node_modules/tsx/index.js'];
+  expect(foreignPackageIn(own, old)).toBeUndefined();
+  expect(foreignPackageIn(['/kv/node_modules/@db/log/index.js'], old)).toBe('@db/log');
 });
 
 test('a rolling upgrade follows the roles, spares dependencies and waits for each node, wherever the release is', async () => {

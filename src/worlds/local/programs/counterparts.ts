@@ -2,12 +2,18 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileHash } from '../../../core/runtime/file-hash.ts';
+import { MOMUS } from '../../../core/runtime/path-view.ts';
 import { isGeneralDirectory } from '../../../core/runtime/project-root.ts';
 import { isDistributionFile } from '../../servers/program-folders.ts';
 import { installedProgram, isExecutable } from './search-path.ts';
 
 const CODE =
   /\.(?:[cm]?[jt]s|py[zw]?|rb|p[lm]|php|lua|sh|jar|war|class|beam|ez|escript|exs?|dll|wasm|so[.\d]*)$/;
+
+const MANIFESTS = ['package.json', 'requirements.txt', 'pyproject.toml'];
+
+/** Captures the name of the installed package that contains a file. */
+const PACKAGE = /^.*\/(?:node_modules|site-packages|dist-packages)\/((?:@[^/]+\/)?[^/]+)/;
 
 /**
  * Returns the counterpart of `path` in a release: the file that shares the longest end of its path, apart from version numbers in
@@ -58,12 +64,24 @@ export function hasOtherCode(declared: string, actual: string, release: string, 
 export function bypassedBy(file: string, release: string): string | undefined {
   if (file.startsWith(`${release}/`) || !isCode(file)) return undefined;
   // A library of the system may share its name with an unrelated file of the release.
-  const isLibrary =
-    (isDistributionFile(file) || /\/(node_modules|site-packages)\//.test(file)) && CODE.test(file);
+  const isLibrary = (isDistributionFile(file) || PACKAGE.test(file)) && CODE.test(file);
   const other = isLibrary ? join(release, file) : counterpartOf(file, release, []);
   return other !== undefined && existsSync(other) && filesDiffer(file, other)
     ? realpathSync(other)
     : undefined;
+}
+
+/** Returns a package that a release declares, but that these files provide from outside its directory. */
+export function foreignPackageIn(files: Iterable<string>, release: string): string | undefined {
+  const normalize = (text: string): string => text.toLowerCase().replaceAll('_', '-');
+  const manifests = MANIFESTS.map((name) => join(release, name)).filter((path) => existsSync(path));
+  const declared = new Set(
+    manifests.flatMap((path) => normalize(readFileSync(path, 'utf8')).split(/[^\w@/.-]+/)),
+  );
+  return [...files]
+    .filter((file) => !file.startsWith(`${release}/`) && !file.startsWith(`${MOMUS}/`))
+    .flatMap((file) => PACKAGE.exec(file)?.[1]?.replace(/\.py$/, '') ?? [])
+    .find((name) => declared.has(normalize(name)));
 }
 
 function isCode(path: string): boolean {
