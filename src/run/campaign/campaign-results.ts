@@ -15,6 +15,7 @@ import type { Finding, Reduction } from './findings/findings.ts';
 import type { KnownFinding } from './findings/known-findings.ts';
 import { ReductionQueue } from './findings/reduction-queue.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
+import { UPGRADES } from './general/families.ts';
 import { withAllKinds } from './run-report.ts';
 import { Scheduler } from './scheduler.ts';
 import { Tally } from './tally.ts';
@@ -59,6 +60,9 @@ export class CampaignResults {
       this.isGeneral,
       known,
     );
+    // Only the runs that begin in the previous release have this counter.
+    for (const { focuses, resolved } of campaign.cells)
+      if (focuses?.has(UPGRADES)) this.tally.coverage.add(resolved.spec, { struck: { versionChanges: 0 } });
     const total = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
     this.reductions = new ReductionQueue(this.tally.findings, store, {
       total,

@@ -3,7 +3,7 @@ import type { BlindSpot } from '../../../checkers/checker.ts';
 import { reasonFor } from '../../core/spec/accept.ts';
 import { mergeGuarantees } from '../../core/spec/blind-spots.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { MAINTENANCE } from '../perform/fault-counts.ts';
+import { MAINTENANCE, PROCEDURE } from '../perform/fault-counts.ts';
 import { isPath } from '../user-files/user-module.ts';
 import type { RunSummary } from './chunk.ts';
 
@@ -54,17 +54,24 @@ export class SystemCoverage {
 
   private unusedCapabilities(system: string): BlindSpot[] {
     const counts = this.struck.get(system) ?? {};
-    // An operation that ran but never succeeded is an unreached goal of its test.
-    const operations = Object.keys(counts)
-      .filter((name) => name.startsWith(MAINTENANCE) && counts[name] === 0)
-      .map((name) => `"${name.slice(MAINTENANCE.length)}"`);
+    const unused = (prefix: string): string =>
+      Object.keys(counts)
+        .filter((name) => name.startsWith(prefix) && counts[name] === 0)
+        .map((name) => `"${name.slice(prefix.length)}"`)
+        .join(', ');
     const gaps = {
       leads: counts.leaderChanges === 0 && 'no run saw the leader change',
       members: counts.membershipChanges === 0 && 'no membership change completed',
-      maintenance: operations.length > 0 && `no run tried ${operations.join(', ')}`,
+      // An operation that ran but never succeeded is an unreached goal of its test.
+      maintenance: unused(MAINTENANCE) && `no run tried ${unused(MAINTENANCE)}`,
+      procedures: unused(PROCEDURE) && `no run completed ${unused(PROCEDURE)}`,
+      toleratesWipes: counts.wipes === 0 && 'no wipe completed',
     };
-    return Object.entries(gaps).flatMap(([field, gap]) =>
+    const spots = Object.entries(gaps).flatMap(([field, gap]) =>
       gap ? blindSpot(`unused-capability:${field}`, `${system} declares ${field}, but ${gap}`) : [],
     );
+    if (counts.versionChanges === 0)
+      spots.push(blindSpot('ineffective-fault:maintenance/upgrade', `no run upgraded a node of ${system}`));
+    return spots;
   }
 }

@@ -1,5 +1,6 @@
 import { faultsOf, hadEffect } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
+import { MAINTENANCE_DONE, VERSION_CHANGED } from '../../../histories/maintenance-events.ts';
 import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { faultOfOp } from '../../core/faults/fault.ts';
@@ -7,6 +8,7 @@ import { FAULT_KINDS, findFaultDeclaration } from '../../core/faults/kinds.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { nodesNamedBy } from '../../core/spec/validate-script.ts';
 import { counted } from '../../core/text/counts.ts';
+import { type MaintenanceRules, WIPE } from '../../core/world/maintenance-rules.ts';
 import { groupOf, rolesIn, type Topology } from '../../core/world/topology.ts';
 
 /** The counters of what struck the servers, each with its noun. */
@@ -19,6 +21,9 @@ const NOUNS = {
   clockFaults: 'clock fault',
   diskFaults: 'disk fault',
   membershipChanges: 'membership change',
+  versionChanges: 'version change',
+  wipes: 'wipe',
+  procedures: 'procedure',
 } as const;
 
 /** The counters that faults declare, in the order of `NOUNS`. */
@@ -28,6 +33,9 @@ const COUNTERS = Object.keys(NOUNS).filter((name) =>
 
 /** The prefix of the counter for the requests of one maintenance operation. */
 export const MAINTENANCE = 'maintenance:';
+
+/** The prefix of the counter for the completions of one procedure. */
+export const PROCEDURE = 'procedure:';
 
 /** The prefix of the counter for the faults that hit the nodes or the links of one role. */
 const ROLE = 'role:';
@@ -59,7 +67,8 @@ export class FaultCounter {
       hasLeaders,
       memberRules,
       operations = [],
-    }: Pick<SystemTest, 'hasLeaders' | 'memberRules' | 'operations'>,
+      maintenanceRules,
+    }: Pick<SystemTest, 'hasLeaders' | 'memberRules' | 'operations' | 'maintenanceRules'>,
     topology: Topology = [],
   ): FaultCounts {
     const names = [
@@ -86,8 +95,24 @@ export class FaultCounter {
       const codes = [MEMBER_LEFT, MEMBER_JOINED].map((f) => history.fCode(f));
       counts.membershipChanges = history.f.filter((f, i) => i < history.length && codes.includes(f)).length;
     }
-    return counts;
+    return { ...counts, ...(maintenanceRules && operationCountsOf(history, maintenanceRules)) };
   }
+}
+
+/** Counts the version changes, and the completed wipes and procedures, if the test permits them. */
+function operationCountsOf(history: History, { hasPrevious, procedures }: MaintenanceRules): FaultCounts {
+  const countersOf = (name: string): string[] =>
+    !Array.isArray(procedures[name]) ? [] : name === WIPE ? ['wipes'] : ['procedures', PROCEDURE + name];
+  const names = [...(hasPrevious ? ['versionChanges'] : []), ...Object.keys(procedures).flatMap(countersOf)];
+  const counts = Object.fromEntries(names.map((name) => [name, 0]));
+  for (let i = 0; i < history.length && names.length > 0; i++) {
+    const f = history.fName(i);
+    if (f === VERSION_CHANGED && hasPrevious) counts.versionChanges!++;
+    if (f !== MAINTENANCE_DONE) continue;
+    for (const name of countersOf((history.value(i) as { readonly operation: string }).operation))
+      counts[name]!++;
+  }
+  return counts;
 }
 
 /** Selects the counters of a `FaultCounter` from all counts of a run. Returns undefined for a run without servers. */
@@ -95,7 +120,7 @@ export function faultCountsIn(counts: Readonly<Record<string, number>>): FaultCo
   if (counts.clockFaults === undefined) return undefined;
   return Object.fromEntries(
     Object.entries(counts).filter(
-      ([name]) => name in NOUNS || name.startsWith(MAINTENANCE) || name.startsWith(ROLE),
+      ([name]) => name in NOUNS || [MAINTENANCE, PROCEDURE, ROLE].some((prefix) => name.startsWith(prefix)),
     ),
   );
 }

@@ -50,6 +50,11 @@ test('a capability is a blind spot of a general campaign until a run uses it', (
   const unused = ({ coverage }: Tally) => coverage.blindSpotsOf(spec).map(({ name }) => name.split(':')[1]);
   expect(unused(tallyOf(true, UNUSED))).toEqual(['leads', 'members', 'maintenance']);
   expect(unused(tallyOf(true, { leaderChanges: 1, 'maintenance:compact': 1 }, UNUSED))).toEqual(['members']);
+  expect(unused(tallyOf(true, { 'procedure:restore': 0, wipes: 0, versionChanges: 0 }))).toEqual([
+    'procedures',
+    'toleratesWipes',
+    'maintenance/upgrade',
+  ]);
   expect(unused(tallyOf(false, UNUSED))).toEqual([]);
 });
 

@@ -18,6 +18,7 @@ test('wiped nodes catch up, and their counters may start again', async () => {
   ];
   const { outcome, events } = await runStore('', { nodes: 2, timeLimit: 4e9, script: { faults } });
   expect(events('done').map(({ node }) => node)).toEqual(['n1', 'n1', 'n2']);
+  expect(outcome.counts).toMatchObject({ wipes: 2, 'procedure:move': 0 });
   expect(outcome.valid).toBe(true);
 });
 

@@ -199,10 +199,10 @@ export const FAMILIES: readonly Family[] = [
     },
   },
   {
-    // A node that has left could not be upgraded, and a wipe needs all peers.
+    // A node that has left could not be upgraded.
     name: UPGRADES,
     applies: ({ cell, upgradeFrom }) => upgradeFrom !== undefined && builtInWorkloadOf(cell) !== COMPARE,
-    excludes: removesNodes,
+    excludes: (other) => other === 'membership',
     focus: {
       ...SPARSE,
       weight: 24,
