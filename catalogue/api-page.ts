@@ -73,7 +73,9 @@ function entryOf({ name, declaration, locals, file }: Export, entryPoint: string
   links.set(key, `[\`${name}\` in \`${entryPoint}\`](#${anchor})`);
   const newLocals = locals.filter((local) => !printedLocals.has(local));
   for (const local of newLocals) printedLocals.add(local);
-  const code = [declaration, ...newLocals]
+  // The entries of the exported tools already have these comments.
+  const shown = name === 'TestTools' ? declaration.replace(/^ *\/\*\*[\s\S]*?\*\/\n/gm, '') : declaration;
+  const code = [shown, ...newLocals]
     .join('\n')
     .replace(/^ *private .*\n/gm, '')
     .replace(/^( {4})+/gm, (indent) => indent.slice(indent.length / 2));

@@ -2,12 +2,11 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { Chalk } from 'chalk';
 import { LECTURES, type System, worldsOf } from '../src/core/world/system.ts';
-import { explanationPage } from '../src/report/explain/markdown.ts';
-import { explainSystem } from '../src/report/explain/system.ts';
 import { registry } from '../src/run/registry.ts';
 import { bugRun, type ExampleRun, rightRun } from './example-runs.ts';
 import { broadcastLadder, objectLattice, transactionLattice } from './lattices.ts';
 import { nemesisTables } from './nemesis-tables.ts';
+import { descriptionOf, excerptOf } from './system-page.ts';
 import { withTables } from './table-places.ts';
 import { workloadsPage } from './workloads-page.ts';
 
@@ -41,7 +40,7 @@ async function pageOf(system: System): Promise<string> {
   const right = await rightRun(system, STYLE);
   const wrong = bug === undefined ? undefined : await bugRun(system, bug, STYLE);
   return [
-    explanationPage(explainSystem(system)),
+    descriptionOf(system),
     runSection('A valid run', `${system.name}-right`, right),
     ...(wrong === undefined ? [] : [runSection(`A run with ${bug}`, `${system.name}-${bug}`, wrong)]),
   ].join('\n');
@@ -49,7 +48,9 @@ async function pageOf(system: System): Promise<string> {
 
 function runSection(heading: string, name: string, { command, text, picture }: ExampleRun): string {
   writeFileSync(`${PICTURES}/${name}.svg`, picture);
-  const printed = [`$ ${command}`, ...text.split('\n')].map((line) => `    ${line}`.trimEnd()).join('\n');
+  const printed = [`$ ${command}`, ...excerptOf(text).split('\n')]
+    .map((line) => `    ${line}`.trimEnd())
+    .join('\n');
   return `## ${heading}\n\n![${heading}](pictures/${name}.svg)\n\n${printed}\n`;
 }
 
