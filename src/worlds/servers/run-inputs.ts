@@ -11,7 +11,7 @@ export class RunInputs {
   searchPath: readonly string[] | undefined;
   /** The real paths of the files that programs have read. */
   readonly opened = new Set<string>();
-  /** The same for each host, including all files of packages. */
+  /** The files that each host has read, including all files of packages. */
   readonly openedBy = new Map<string, Set<string>>();
   /** The environment files that the run has used. Those among `opened` are added on demand. */
   readonly envFiles = new Set<string>();
