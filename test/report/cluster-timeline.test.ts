@@ -85,6 +85,17 @@ test('a disagreement ends the timeline, and lasting slowdowns take one line', as
   await expectReport('disagreement', checker.verdicts()[0]!, merged(CHURN), { nodes: 3, leaders });
 });
 
+test('consecutive partitions that healed before the evidence are folded, and a long fault is wrapped', async () => {
+  const history = merged(
+    kill(0.2),
+    ...[1, 2, 3, 4, 5].map((at) => isolate(at, 'n1')),
+    op(5.5, 'add', 3),
+    fault(6, 'members/leave', { node: 'n3', via: 'n1', overlaps: true, keepsRunning: true, on: 'response' }),
+    op(7, 'read', null, []),
+  );
+  await expectReport('healed', setFull().check(history, OPTIONS), history, { nodes: 3, leaders: [] });
+});
+
 test('a loss shows the faults around its write, and ends at the first read that missed it', async () => {
   const history = merged(CHURN, op(4.5, 'add', 3), op(15, 'read', null, []), op(22, 'read', null, []));
   await expectReport('loss', setFull().check(history, OPTIONS), history, { nodes: 3, leaders });

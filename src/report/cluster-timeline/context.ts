@@ -62,6 +62,7 @@ export function faultEntries(
       ...(partly && { firstEnd }),
       kind: 'fault',
       text: withGroupNames(texts.join('; '), history) + partly,
+      isPartition: first.kind === 'network/cut',
       isPinned: group.some((span) => suspects.includes(span)),
     };
   });

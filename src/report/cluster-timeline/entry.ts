@@ -18,6 +18,7 @@ export interface Candidate extends Omit<TimelineEntry, 'until'> {
   readonly firstEnd?: Nanos | undefined;
   /** Whether it is shown however far it is from the evidence. */
   readonly isPinned?: boolean | undefined;
+  readonly isPartition?: boolean | undefined;
   /** The node of a leadership. */
   readonly node?: string | undefined;
 }

@@ -1,4 +1,4 @@
-import { cut } from '../layout.ts';
+import { cut, wrap } from '../layout.ts';
 import type { Style } from '../style.ts';
 import { seconds } from './entry.ts';
 import type { Timeline } from './timeline.ts';
@@ -7,11 +7,15 @@ import type { Timeline } from './timeline.ts';
 export function formatTimeline({ entries, logs }: Timeline, { paint, width }: Style, indent: string): string {
   const column = seconds(entries.at(-1)!.time).length;
   const room = width - indent.length - 2;
-  const rows = entries.map(({ time, kind, text, until }) => {
+  const rows = entries.flatMap(({ time, kind, text, until }) => {
     if (kind === 'gap') return paint.dim(`${'...'.padStart(column)}  ${text}`);
     const duration = until === undefined ? '' : `, until ${seconds(until)}`;
-    const row = `${seconds(time).padStart(column)}  ${cut(text, room - column - duration.length)}${duration}`;
-    return kind === 'evidence' ? paint.bold(row) : row;
+    // Evidence can contain values of any size, so it is truncated.
+    const lines = kind === 'evidence' ? [text + duration] : wrap(text + duration, room - column).split('\n');
+    return lines.map((line, i) => {
+      const row = `${(i === 0 ? seconds(time) : '').padStart(column)}  ${cut(line, room - column)}`;
+      return kind === 'evidence' ? paint.bold(row) : row;
+    });
   });
   const excerpts = Object.entries(logs).map(([node, lines]) => [
     paint.dim(`log of ${node} since its last start`),

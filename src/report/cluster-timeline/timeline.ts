@@ -71,8 +71,10 @@ function select(all: readonly Candidate[], focus: readonly Nanos[], limit: numbe
   const begin = Math.min(...focus);
   const distanceOf = ({ time, end = time, firstEnd = end }: Candidate) =>
     Math.min(...focus.map((moment) => Math.max(0, time - moment, moment - firstEnd)));
+  const isHealed = (entry: Candidate | undefined) => entry?.isPartition && (entry.end ?? begin) < begin;
+  // If partitions healed before the evidence and nothing else happened between them, only the last is shown.
   const closest = all
-    .filter(({ isPinned }) => !isPinned)
+    .filter((entry, i) => !entry.isPinned && !(isHealed(entry) && isHealed(all[i + 1])))
     .sort((a, b) => distanceOf(a) - distanceOf(b) || b.time - a.time);
   const tooEarly = new Set(closest.filter(({ time, end = time }) => end < begin).slice(MAX_EARLIER));
   const pinned = all.filter(({ isPinned }) => isPinned);
