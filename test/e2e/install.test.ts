@@ -1,11 +1,15 @@
 // @module-tag slow
 // @module-tag e2e
 // @module-tag serial
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execaSync } from 'execa';
 import { expect, test } from 'vitest';
+import { isBroken, linksOn } from '../markdown-links.ts';
 import { ROOT } from '../source-files.ts';
 import { CHECKOUT } from '../suite/requirements.ts';
+import { INSTALLED } from './pack.ts';
 import { type Project, projects, TARBALL } from './project.ts';
 
 const { empty, installed } = projects();
@@ -23,6 +27,16 @@ test('npx runs the command, and programs import the package', async () => {
   expect(await project.run('npx --no-install momus list systems')).toContain('raft');
   const program = "import { runSpec } from 'momus'; console.log(typeof runSpec)";
   expect(await project.run(['node', '--input-type=module', '-e', program])).toBe('function');
+});
+
+test('the package has every file that its manual links to, and every page that its other pages link to', () => {
+  const root = join(INSTALLED, 'node_modules/momus');
+  const links = readdirSync(root, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.md') && !file.startsWith('node_modules'))
+    .flatMap((page) => linksOn(root, page))
+    .filter(({ from, to }) => /^(docs|examples|skills|README|CHANGELOG)/.test(from) || /\.md(#|$)/.test(to));
+  expect(links.length).toBeGreaterThan(300);
+  expect(links.filter((link) => isBroken(root, link))).toEqual([]);
 });
 
 // Each commit installs with npm, and with pnpm, whose strict layout reveals undeclared dependencies.
