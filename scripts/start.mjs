@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
-import { linkMomus } from '../found/link.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const MOMUS = 'dist/src/cli/main.js';
@@ -23,24 +22,24 @@ const replayed = momus('replay', run);
 if (fingerprintIn(found) === undefined || fingerprintIn(replayed) !== fingerprintIn(found))
   fail('the replay has another fingerprint');
 
-// The lowdb test imports this checkout as the package `momus`.
-linkMomus();
 say(`Open the report in a browser to see the timeline, the messages and the state of each node:
 
   ${join(ROOT, /\S+report\.html/.exec(found)?.[0] ?? '.momus')}
 
-Try next:
+Next, test a real server (this needs Linux and Python 3):
 
-  # Shrink the failure to one write, one read and one partition.
-  node ${MOMUS} shrink ${run}
+  # Search a small Raft server for bugs. The module kv.mjs describes the server.
+  node ${MOMUS} campaign examples/server/kv.mjs --workload set --seeds 1
 
-  # Test the correct Raft under random faults.
-  node ${MOMUS} test raft --runs 20
+  # Replay the finding.
+  node ${MOMUS} replay kv-1-reduced
 
-  # Find a bug in a published package: lowdb loses its whole file in a power failure.
-  node ${MOMUS} test found/lowdb/lowdb.test.mjs --runs 4
+  # Keep it as a regression test, which fails until the bug is fixed.
+  node ${MOMUS} save kv-1-reduced .momus/regressions --runs 0
+  node ${MOMUS} regress .momus/regressions
 
-To test your own service, read docs/getting-started.md.`);
+To describe your own server, read docs/test-a-cluster.md.
+To find races in a web service, read docs/getting-started.md.`);
 
 function say(text) {
   console.log(`\n${text}\n`);

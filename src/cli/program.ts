@@ -2,7 +2,6 @@ import { Command, CommanderError } from 'commander';
 import { printable } from '../../histories/text/printable.ts';
 import { InvariantError } from '../core/faults/invariant.ts';
 import { quoted } from '../core/spec/quoted.ts';
-import { own } from '../core/world/own.ts';
 import { blameOf, describeError, isUserError } from '../run/perform/describe-error.ts';
 import { VERSION } from '../version.ts';
 import { runAgainAsRoot } from '../worlds/local/ordinary-user.ts';
@@ -14,14 +13,18 @@ import { reflowHelp } from './terminal/reflow-help.ts';
 import { guarded, type Terminal } from './terminal/terminal.ts';
 
 const EXAMPLES = `
-Examples:
-  momus init service                             create a starter test (also: library, algorithm)
-  momus test raft --runs 100                     test a correct algorithm under random faults
-  momus test raft --bug stale-leader-read        test it with a seeded bug
-  momus replay raft-stale-leader-read-4711       replay a stored run exactly
-  momus list bugs                                list the seeded bugs
-  momus explain raft                             describe a system, its guarantees and its bugs
-  momus check history.jsonl                      check a history that another tool recorded
+Test a cluster (docs/test-a-cluster.md):
+  momus init server                        create an example server and its module
+  momus campaign ./kv.mjs                  search for bugs under faults
+  momus replay RUN                         replay a finding exactly
+  momus save RUN regressions               keep it as a regression test
+  momus regress regressions                fail until the bug is fixed
+
+Other examples:
+  momus init service                       create a test of an example service
+  momus test raft --bug stale-leader-read  find a seeded bug in a built-in system
+  momus explain raft                       describe a system and its bugs
+  momus check history.jsonl                check a history from another tool
 
 Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 crash, 130 interrupted.`;
 
@@ -30,37 +33,56 @@ const VERSION_FLAGS: readonly string[] = ['-v', '-V', '--version', 'version'];
 
 type AddCommand = (program: Command, terminal: Terminal, finish: SetExitCode) => void;
 
-/** Commands are loaded on demand, because loading all of them takes longer than some take to run. */
-const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
-  init: async () => (await import('./usage/init.ts')).initCommand,
-  test: async () => (await import('./usage/test.ts')).testCommand,
-  show: async () => (await import('./usage/show.ts')).showCommand,
-  serve: async () => (await import('./usage/serve.ts')).serveCommand,
-  replay: async () => (await import('./usage/replay.ts')).replayCommand,
-  diff: async () => (await import('./usage/diff.ts')).diffCommand,
-  at: async () => (await import('./usage/at.ts')).atCommand,
-  why: async () => (await import('./usage/why.ts')).whyCommand,
-  confirm: async () => (await import('./usage/confirm.ts')).confirmCommand,
-  shrink: async () => (await import('./usage/shrink.ts')).shrinkCommand,
-  save: async () => (await import('./usage/save.ts')).saveCommand,
-  regress: async () => (await import('./usage/regress.ts')).regressCommand,
-  campaign: async () => (await import('./usage/campaign.ts')).campaignCommand,
-  check: async () => (await import('./usage/check.ts')).checkCommand,
-  convert: async () => (await import('./usage/convert.ts')).convertCommand,
-  doctor: async () => (await import('./usage/doctor.ts')).doctorCommand,
-  images: async () => (await import('./usage/images.ts')).imagesCommand,
-  list: async () => (await import('./usage/list.ts')).listCommand,
-  explain: async () => (await import('./usage/explain.ts')).explainCommand,
-  maelstrom: async () => (await import('./usage/maelstrom.ts')).maelstromCommand,
-  mcp: async () => (await import('./usage/mcp.ts')).mcpCommand,
-  schema: async () => (await import('./usage/schema.ts')).schemaCommand,
-  worker: async () => (await import('./usage/worker.ts')).workerCommand,
+type Loaders = Readonly<Record<string, () => Promise<AddCommand>>>;
+
+const OTHER_COMMANDS = 'Other commands:';
+
+/** The commands under each heading of the help. They are loaded on demand, because loading all of them takes longer than some take to run. */
+const GROUPS: Readonly<Record<string, Loaders>> = {
+  'Find bugs:': {
+    init: async () => (await import('./usage/init.ts')).initCommand,
+    campaign: async () => (await import('./usage/campaign.ts')).campaignCommand,
+    test: async () => (await import('./usage/test.ts')).testCommand,
+    check: async () => (await import('./usage/check.ts')).checkCommand,
+    maelstrom: async () => (await import('./usage/maelstrom.ts')).maelstromCommand,
+  },
+  'Debug a failure:': {
+    replay: async () => (await import('./usage/replay.ts')).replayCommand,
+    show: async () => (await import('./usage/show.ts')).showCommand,
+    why: async () => (await import('./usage/why.ts')).whyCommand,
+    shrink: async () => (await import('./usage/shrink.ts')).shrinkCommand,
+    at: async () => (await import('./usage/at.ts')).atCommand,
+    diff: async () => (await import('./usage/diff.ts')).diffCommand,
+    confirm: async () => (await import('./usage/confirm.ts')).confirmCommand,
+    serve: async () => (await import('./usage/serve.ts')).serveCommand,
+  },
+  'Keep regression tests:': {
+    save: async () => (await import('./usage/save.ts')).saveCommand,
+    regress: async () => (await import('./usage/regress.ts')).regressCommand,
+  },
+  'Set up:': {
+    doctor: async () => (await import('./usage/doctor.ts')).doctorCommand,
+    images: async () => (await import('./usage/images.ts')).imagesCommand,
+    worker: async () => (await import('./usage/worker.ts')).workerCommand,
+    mcp: async () => (await import('./usage/mcp.ts')).mcpCommand,
+  },
+  [OTHER_COMMANDS]: {
+    list: async () => (await import('./usage/list.ts')).listCommand,
+    explain: async () => (await import('./usage/explain.ts')).explainCommand,
+    convert: async () => (await import('./usage/convert.ts')).convertCommand,
+    schema: async () => (await import('./usage/schema.ts')).schemaCommand,
+  },
 };
 
 /** Loads the command that the line starts with. If there is no such command, loads all commands, for help and suggestions. */
-function commandsFor([first = '']: readonly string[]): Promise<AddCommand[]> {
-  const loader = own(COMMANDS, first);
-  return Promise.all((loader === undefined ? Object.values(COMMANDS) : [loader]).map((load) => load()));
+function commandsFor([first]: readonly string[]): Promise<{ heading: string; add: AddCommand }[]> {
+  const all = Object.entries(GROUPS).flatMap(([heading, loaders]) =>
+    Object.entries(loaders).map(([name, load]) => ({ heading, name, load })),
+  );
+  const named = all.filter(({ name }) => name === first);
+  return Promise.all(
+    (named.length > 0 ? named : all).map(async ({ heading, load }) => ({ heading, add: await load() })),
+  );
 }
 
 /** Runs a parsed command in a container and returns its exit code. Returns undefined if the command should run locally. */
@@ -123,6 +145,7 @@ export async function programFor(
     .description('Tests distributed systems under faults and checks their histories for consistency.')
     .version(VERSION, '-v, --version', 'print the version')
     .helpOption('-h, --help', 'print help')
+    .commandsGroup(OTHER_COMMANDS)
     .helpCommand('help [command]', 'print help for a command')
     .configureHelp({ helpWidth: terminal.width })
     .configureOutput({
@@ -132,7 +155,8 @@ export async function programFor(
     })
     .addHelpText('after', EXAMPLES)
     .exitOverride();
-  for (const add of await commandsFor(argv)) add(program, terminal, finish);
+  for (const { heading, add } of await commandsFor(argv))
+    add(program.commandsGroup(heading), terminal, finish);
   return program;
 }
 

@@ -16,6 +16,14 @@ test('help is printed on request, and for want of a command', async () => {
   expect((await momus('help', 'replay')).out).toContain('Usage: momus replay');
 });
 
+test('help groups every command, and its first examples lead from a server to a regression test', async () => {
+  const { out } = await momus('--help');
+  expect(out).toMatch(/^Find bugs:\n {2}init /m);
+  expect(out).not.toMatch(/^Commands:/m);
+  const examples = out.match(/(?<=^ {2}momus )\w+/gm)!;
+  expect(examples.slice(0, 5)).toEqual(['init', 'campaign', 'replay', 'save', 'regress']);
+});
+
 test('the version is that of the package', async () => {
   for (const asked of ['--version', '-v', '-V', 'version'])
     expect(await momus(asked)).toMatchObject({ code: 0, out: expect.stringMatching(/^\d+\.\d+\.\d+/) });

@@ -19,7 +19,7 @@ A campaign file:
 /** Adds `momus campaign`. */
 export function campaignCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('campaign'), CAMPAIGN)
-    .description('Run many tests, from a campaign file, for one server, or for every built-in system')
+    .description('Search for bugs in a server, the tests of a campaign file, or every built-in system')
     .argument('[file]', 'a campaign file (YAML), or a server; see docs/ci-and-campaigns.md')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: CampaignFlags) => {
