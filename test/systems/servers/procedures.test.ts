@@ -87,10 +87,14 @@ test.runIf(TRACING.isMet() && POSTGRES.isMet())(
   },
 );
 
-test.runIf(TRACING.isMet() && POSTGRES.isMet())('a PostgreSQL standby is rebuilt although it loses power', NIGHTLY, async () => {
-  const systemParameters = { replication: 'streaming' };
-const outage = { at: 1.6e9, kind: 'disk/lose-unsynced', node: 'n2', fate: 'lost' } as const;
-  expect(await replacedBy('rebuild-standby', { system: 'postgres', nodes: 2, systemParameters }, [outage])).toEqual([
-    'n2',
-  ]);
-});
+test.runIf(TRACING.isMet() && POSTGRES.isMet())(
+  'a PostgreSQL standby is rebuilt although it loses power',
+  NIGHTLY,
+  async () => {
+    const systemParameters = { replication: 'streaming' };
+    const outage = { at: 1.6e9, kind: 'disk/lose-unsynced', node: 'n2', fate: 'lost' } as const;
+    expect(
+      await replacedBy('rebuild-standby', { system: 'postgres', nodes: 2, systemParameters }, [outage]),
+    ).toEqual(['n2']);
+  },
+);
