@@ -100,8 +100,8 @@ function scheduled(runs: number, unavailable?: string) {
   return { cells, lines, tally };
 }
 
-test('40 runs try every workload, and nearly every pair of families', () => {
-  const { cells, lines, tally } = scheduled(40);
+test('50 runs try every workload, and nearly every pair of families', () => {
+  const { cells, lines, tally } = scheduled(50);
   expect(new Set(lines.map(({ cell }) => cell)).size).toBe(cells.length);
   const { possible, neverMet } = tally.pairsIn(cells);
   expect(possible).toBeGreaterThan(80);

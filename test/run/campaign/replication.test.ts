@@ -48,7 +48,8 @@ test("a user's workload gets the focuses of the workload that it is like", async
   writeFileSync(file, "export const workload = { like: 'set', generator: () => ({}), checkers: () => [] };");
   const [own, set] = (await readGeneralCampaign('etcd', { workload: [file, 'set'] } as never)).cells;
   expect(own!.draw!(1).spec.workload).toBe(file);
-  expect([...own!.focuses!.keys()]).toEqual([...set!.focuses!.keys()]);
+  // The checks after a restore know only the built-in workloads.
+  expect([...own!.focuses!.keys()]).toEqual([...set!.focuses!.keys()].filter((name) => name !== 'restores'));
 });
 
 test.each([

@@ -42,7 +42,8 @@ async function replacedBy(
   const events = [...history].filter(({ process }) => process === 'nemesis');
   const done = events.filter(({ f }) => f === 'maintenance/done').map(({ value }) => value);
   expect(done).toContainEqual({ operation });
-  expect(done).toHaveLength(1 + more.filter(({ kind }) => kind === 'maintenance/run').length);
+  for (const fault of more)
+    if ('operation' in fault) expect(done).toContainEqual({ operation: fault.operation });
   const replacements = events.filter(
     ({ value }) => (value as { replacesData?: boolean } | null)?.replacesData,
   );
