@@ -14,7 +14,7 @@ const NIGHTLY = { ...OPTIONS, tags: ['nightly'] };
 /** Runs a procedure on the last node while n1 crashes, and expects a valid run. Returns the nodes whose data it has replaced. */
 async function replacedBy(
   operation: string,
-  input: Omit<SpecInput, 'seed'>,
+  input: Omit<SpecInput, 'seed'> & { readonly system: string },
   more: readonly ScriptedFault[] = [],
 ) {
   const start = { at: 1e9, node: `n${input.nodes}` };
