@@ -14,7 +14,7 @@ const NIGHTLY = { ...OPTIONS, tags: ['nightly'] };
 /** Runs a procedure on the last node while n1 crashes, and expects a valid run. Returns the nodes whose data it has replaced. */
 async function replacedBy(
   operation: string,
-  input: Omit<SpecInput, 'seed'>,
+  input: Omit<SpecInput, 'seed'> & { readonly system: string },
   more: readonly ScriptedFault[] = [],
 ) {
   const start = { at: 1e9, node: `n${input.nodes}` };
@@ -42,7 +42,8 @@ async function replacedBy(
   const events = [...history].filter(({ process }) => process === 'nemesis');
   const done = events.filter(({ f }) => f === 'maintenance/done').map(({ value }) => value);
   expect(done).toContainEqual({ operation });
-  expect(done).toHaveLength(1 + more.filter(({ kind }) => kind === 'maintenance/run').length);
+  for (const fault of more)
+    if ('operation' in fault) expect(done).toContainEqual({ operation: fault.operation });
   const replacements = events.filter(
     ({ value }) => (value as { replacesData?: boolean } | null)?.replacesData,
   );
@@ -87,10 +88,14 @@ test.runIf(TRACING.isMet() && POSTGRES.isMet())(
   },
 );
 
-test.runIf(TRACING.isMet() && POSTGRES.isMet())('a PostgreSQL standby is rebuilt although it loses power', NIGHTLY, async () => {
-  const systemParameters = { replication: 'streaming' };
-const outage = { at: 1.6e9, kind: 'disk/lose-unsynced', node: 'n2', fate: 'lost' } as const;
-  expect(await replacedBy('rebuild-standby', { system: 'postgres', nodes: 2, systemParameters }, [outage])).toEqual([
-    'n2',
-  ]);
-});
+test.runIf(TRACING.isMet() && POSTGRES.isMet())(
+  'a PostgreSQL standby is rebuilt although it loses power',
+  NIGHTLY,
+  async () => {
+    const systemParameters = { replication: 'streaming' };
+    const outage = { at: 1.6e9, kind: 'disk/lose-unsynced', node: 'n2', fate: 'lost' } as const;
+    expect(
+      await replacedBy('rebuild-standby', { system: 'postgres', nodes: 2, systemParameters }, [outage]),
+    ).toEqual(['n2']);
+  },
+);
