@@ -77,10 +77,10 @@ export class ProcedureRun {
     this.cluster.modes.clear();
   }
 
+  /** A node whose data was replaced stays down, since only the remaining steps would have made its start safe. */
   abandon(): void {
     this.isAbandoned = true;
-    this.cluster.held.clear();
-    this.cluster.modes.clear();
+    for (const node of this.stopped) if (!this.behind.has(node)) this.cluster.held.delete(node.id);
   }
 
   /** Ends a node's processes, and keeps nemeses and the supervisor from starting them. */

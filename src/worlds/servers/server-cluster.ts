@@ -265,6 +265,8 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   async recover(operator?: MemberOperator): Promise<ReadonlyMap<NodeId, string>> {
     this.isRecovering = true;
     const notReady = new Map<NodeId, string>();
+    // A stuck procedure has left an erased node down, which ends the run.
+    if (this.held.size > 0) return notReady;
     const remaining = this.all().filter(({ gone }) => !gone);
     if (this.deployment.recover !== undefined)
       await this.deployment.recover(this).catch((error: unknown) => notReady.set('', messageOf(error)));

@@ -74,6 +74,22 @@ test('a mistake in a procedure is not blamed on the servers', async () => {
   expect(JSON.stringify(outcome.verdicts)).toContain('stop n1 first');
 });
 
+test('a procedure that fails after erasing a node does not blame the servers for the loss', async () => {
+  const { outcome } = await runStore('procedure,procedures=move', SINGLE, 'mistyped');
+  expect(outcome.valid).toBe('unknown');
+});
+
+test('a wipe may wait for a peer that needs a restart after a disk error', async () => {
+  const faults = [{ at: 0.5e9, kind: 'disk/eio', node: 'n2', probability: 1 } as const, wipe('n1', 1e9)];
+  const { anomalies, events, outcome } = await runStore(
+    '',
+    { nodes: 2, timeLimit: 2e9, script: { faults } },
+    'fragile',
+  );
+  expect([anomalies, events('done').length]).toEqual([[], 1]);
+  expect(JSON.stringify(outcome.verdicts)).toContain('Momus restarted n2');
+});
+
 test('a restore follows the final reads, and may lose writes', async () => {
   const { outcome, events } = await runStore('procedure,procedures=restore', SINGLE);
   expect(events('deferred', 'done')).toHaveLength(2);
@@ -82,6 +98,7 @@ test('a restore follows the final reads, and may lose writes', async () => {
 
 test.each([
   ['move', 'stuck', 'procedure-stuck', 'move: verify'],
+  ['move', 'blocked', 'procedure-stuck', 'move: mount'],
   ['restore', 'inventing', 'unexpected', 'after restore'],
   ['restore', 'read-only', 'never-recovered', 'after restore'],
   ['restore', 'damaged', 'corrupt-state', 'mode after restore'],

@@ -5,8 +5,10 @@ import {
   MAINTENANCE_DONE,
   PROCEDURE_DEFERRED,
   PROCEDURE_STEP,
+  type ProcedureStep,
 } from '../../../../histories/maintenance-events.ts';
 import type { Op } from '../../../../histories/op.ts';
+import { HEAL } from '../../../core/controller/interpreter.ts';
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import { whyNotPermitted } from '../../../core/spec/resolve-procedures.ts';
@@ -37,6 +39,8 @@ export class ProcedureWatch implements Monitor {
   private unfinished: string | undefined;
   private deferred: string | undefined;
   private lastEvent = 0;
+  /** The nodes that have not started since their data was replaced. */
+  private readonly erased = new Set<NodeId>();
   /** The kinds of operation that every node served just before the deferred procedure. */
   private readonly servedByAll = new Set<string>();
   private valuesRead = 0;
@@ -60,17 +64,26 @@ export class ProcedureWatch implements Monitor {
     return inject();
   }
 
-  onEvent(event: Op): void {
-    const { process, type, f, value, index } = event;
+  onEvent(event: Op): 'stop' | undefined {
+    const { process, type, f, value, node, index } = event;
     if (process !== 'nemesis') {
       if (type === 'invoke') this.invocations.set(process, event);
       else this.noteOperation(this.invocations.get(process)!, { type });
     } else if (f === PROCEDURE_STEP || f === PROCEDURE_DEFERRED || f === MAINTENANCE_DONE) {
-      const { operation } = value as { readonly operation: string };
+      const { operation, step, replacesData } = value as Partial<ProcedureStep>;
+      if (replacesData) this.erased.add(node!);
+      else if (step?.split(' (')[0] === 'start') this.erased.delete(node!);
       if (f === PROCEDURE_DEFERRED) this.deferred = operation;
       if (f !== MAINTENANCE_DONE) [this.unfinished, this.lastEvent] = [operation, index];
       else if (operation === this.unfinished) this.unfinished = undefined;
+    } else if (f === HEAL && type !== 'invoke' && this.erased.size > 0) {
+      // The final reads would blame the servers for the missing nodes.
+      const { state, doubts } = this.liveness;
+      if (!state.isStuck && !doubts.isUndecided)
+        doubts.addUndecided(`the procedure ${this.unfinished} did not bring back ${list([...this.erased])}`);
+      return 'stop';
     }
+    return undefined;
   }
 
   async afterFinale(): Promise<void> {

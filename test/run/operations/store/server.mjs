@@ -10,6 +10,7 @@ const file = `${data}/set`;
 const stored = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
 const items = new Set(stored?.[FIELD]);
 const starts = (stored?.starts ?? 0) + 1;
+let isHealthy = true;
 
 function merge(values) {
   for (const value of values) items.add(value);
@@ -28,6 +29,7 @@ async function exchange(values) {
 const HANDLERS = {
   merge,
   mode: () => mode,
+  isHealthy: () => isHealthy,
   add: (value) => exchange(merge([value])).then(() => value),
   read: () => exchange([]).then(() => exchange([...items])),
 };
@@ -41,7 +43,8 @@ createServer(async (request, response) => {
     const { f, value } = await json(request);
     if (mode === 'read-only' && f === 'add') throw new Error(mode);
     response.end(JSON.stringify(await HANDLERS[f](value)));
-  } catch {
+  } catch (error) {
+    if (error.code === 'EIO') isHealthy = false;
     response.destroy();
   }
 }).listen(8080, address);

@@ -14,6 +14,8 @@ const proceduresOf = (variant) => ({
       if (variant !== 'careless') await stop(node);
       await save(node);
       await erase(node);
+      if (variant === 'blocked' || variant === 'mistyped')
+        await step('mount', async () => variant === 'mistyped' && node.disk.mount());
       await restore(node);
       await start(node, { mode: variant || 'moved' });
       await step('verify', async () => (await call(node, { f: 'mode' })) === 'moved');
@@ -55,7 +57,8 @@ export const system = {
     startsWithin: 5e9,
     defaults: { rate: 3, concurrency: 3, timeLimit: 6e9, settle: 0 },
     toleratesWipes: variant === 'roles' ? ['back'] : variant !== 'intolerant',
-    caughtUp: async () => variant !== 'lagging',
+    caughtUp: async (_, { nodes }) =>
+      variant === 'fragile' ? call(nodes[1], { f: 'isHealthy' }) : variant !== 'lagging',
     assertions: [
       { increases: 'starts', pattern: /^start (?<value>\d+)/, acrossRestarts: true, optional: true },
     ],
