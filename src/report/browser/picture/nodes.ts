@@ -111,6 +111,10 @@ const MAX_STEPS = 400;
 const MERGE_DISTANCE = 4;
 /** The distance between labels when more than `MAX_STEPS` steps are in view, px. */
 const CROWDED_SPACING = 240;
+/** Labels hide the arrows of messages, so a row that needs more labels shows only the ticks of its log entries. */
+const MAX_LABELS_OVER_MESSAGES = 2;
+/** The maximum width of a label in a run with messages, px. */
+const MAX_WIDTH_OVER_MESSAGES = 240;
 
 /**
  * Draws the text of the nodes' log entries, and of their disk calls if the run has no network messages. When several steps
@@ -124,7 +128,8 @@ export function drawStepLabels({ pen, run, view, scene, ink }: Frame): void {
   const isLog = (i: number) => step.kind[i] === STEP.log;
   const isError = (i: number) => isLog(i) && isErrorLevel(log.level[step.ref[i]! - 1]!);
   const isDisk = (i: number) => step.kind[i] === STEP.disk || step.kind[i] === STEP.synced;
-  const showsDisk = !isCrowded && run.message.sent.length === 0;
+  const hasMessages = run.message.sent.length > 0;
+  const showsDisk = !isCrowded && !hasMessages;
   for (const row of scene.rows) {
     if (row.node < 0 || row.height < MIN_HEIGHT_FOR_TEXT) continue;
     const labels: { x: number; step: number }[] = [];
@@ -137,12 +142,14 @@ export function drawStepLabels({ pen, run, view, scene, ink }: Frame): void {
       else if (x - lastLabel.x <= MERGE_DISTANCE && (isError(i) || !isError(lastLabel.step)))
         lastLabel.step = i;
     }
+    if (hasMessages && (isCrowded || labels.length > MAX_LABELS_OVER_MESSAGES)) continue;
     const y = row.y + row.height / 2 + 15;
     labels.forEach(({ x, step: i }, labelIndex) => {
       const colour = isError(i) ? ink.proof : ink.soft;
       pen.fillStyle = colour;
       pen.fillRect(x - 1, y - 7, 1.5, 12);
-      const maxWidth = (labels[labelIndex + 1]?.x ?? scene.width - RIGHT_MARGIN) - x - 10;
+      const room = (labels[labelIndex + 1]?.x ?? scene.width - RIGHT_MARGIN) - x - 10;
+      const maxWidth = hasMessages ? Math.min(room, MAX_WIDTH_OVER_MESSAGES) : room;
       const { what: description } = eventAt(run, { time: 0, source: SOURCE.step, index: i })!;
       const text = description.startsWith('log: ')
         ? `log: ${logLabel(description.slice('log: '.length))}`
