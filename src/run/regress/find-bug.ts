@@ -203,8 +203,8 @@ class BugFinder {
 
   /** A function test may rely on its own durations, so a violation in its long run only withdraws the confidence. */
   private async tryLongRuns(): Promise<void> {
-    const { resolved, past } = this;
-    const draws = drawsOf(lengthened(recipeTestOf(resolved, past)), 'long');
+    const { resolved, past, load } = this;
+    const draws = drawsOf(lengthened(load.apply(recipeTestOf(resolved, past))), 'long');
     for (let i = 0; i < this.counted / RUNS_PER_LONG_RUN && !this.decisive && !this.delayed; i++) {
       const result = await this.run(draws(i));
       if (result.state === 'stopped' || (resolved.kind === 'system' && isInvalid(result)))
