@@ -29,12 +29,14 @@ test('npx runs the command, and programs import the package', async () => {
   expect(await project.run(['node', '--input-type=module', '-e', program])).toBe('function');
 });
 
-test('the package has every file that its manual links to, and every page that its other pages link to', () => {
+test('the package has the pages, examples and design notes that its manual links to', () => {
   const root = join(INSTALLED, 'node_modules/momus');
   const links = readdirSync(root, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.md') && !file.startsWith('node_modules'))
     .flatMap((page) => linksOn(root, page))
-    .filter(({ from, to }) => /^(docs|examples|skills|README|CHANGELOG)/.test(from) || /\.md(#|$)/.test(to));
+    .filter(({ from }) => /^(docs|examples|skills|README|CHANGELOG)/.test(from))
+    // These are only in a checkout, because some of them describe bugs that must be reported privately.
+    .filter(({ to }) => !/^(found|bench|catalogue|test|CONTRIBUTING)/.test(to));
   expect(links.length).toBeGreaterThan(300);
   expect(links.filter((link) => isBroken(root, link))).toEqual([]);
 });
