@@ -1,4 +1,4 @@
-/** The events that end a maintenance operation. Their value has the field `operation`, and after a failure also `reason`. */
+/** The events that end a maintenance operation. Their value has the field `operation`, and after a failure also `reason`, and `erased` if a procedure leaves such nodes down. */
 export const MAINTENANCE_DONE = 'maintenance/done';
 export const MAINTENANCE_FAILED = 'maintenance/failed';
 

@@ -75,7 +75,10 @@ export class Procedures {
         const change = { ...run.position, procedure: run.operation, completed, isLate: limit.isOver };
         if (keepsWaiting(change) ?? !change.isLate) continue;
         run.abandon();
-        this.end(run, MAINTENANCE_FAILED, { reason: `${change.step}: ${change.response}` });
+        this.end(run, MAINTENANCE_FAILED, {
+          reason: `${change.step}: ${change.response}`,
+          ...(cluster.held.size > 0 && { erased: [...cluster.held] }),
+        });
         return false;
       }
     }

@@ -3,9 +3,9 @@ import type { Anomaly, Verdict } from '../../../../checkers/checker.ts';
 import { formatTime, formatValue, list } from '../../../../checkers/history/describe.ts';
 import {
   MAINTENANCE_DONE,
+  MAINTENANCE_FAILED,
   PROCEDURE_DEFERRED,
   PROCEDURE_STEP,
-  type ProcedureStep,
 } from '../../../../histories/maintenance-events.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { HEAL } from '../../../core/controller/interpreter.ts';
@@ -39,8 +39,8 @@ export class ProcedureWatch implements Monitor {
   private unfinished: string | undefined;
   private deferred: string | undefined;
   private lastEvent = 0;
-  /** The nodes that have not started since their data was replaced. */
-  private readonly erased = new Set<NodeId>();
+  /** The nodes that a stuck procedure has left down, after replacing their data. */
+  private readonly erased: NodeId[] = [];
   /** The kinds of operation that every node served just before the deferred procedure. */
   private readonly servedByAll = new Set<string>();
   private valuesRead = 0;
@@ -65,22 +65,22 @@ export class ProcedureWatch implements Monitor {
   }
 
   onEvent(event: Op): 'stop' | undefined {
-    const { process, type, f, value, node, index } = event;
+    const { process, type, f, value, index } = event;
     if (process !== 'nemesis') {
       if (type === 'invoke') this.invocations.set(process, event);
       else this.noteOperation(this.invocations.get(process)!, { type });
     } else if (f === PROCEDURE_STEP || f === PROCEDURE_DEFERRED || f === MAINTENANCE_DONE) {
-      const { operation, step, replacesData } = value as Partial<ProcedureStep>;
-      if (replacesData) this.erased.add(node!);
-      else if (step?.split(' (')[0] === 'start') this.erased.delete(node!);
+      const { operation } = value as { readonly operation: string };
       if (f === PROCEDURE_DEFERRED) this.deferred = operation;
       if (f !== MAINTENANCE_DONE) [this.unfinished, this.lastEvent] = [operation, index];
       else if (operation === this.unfinished) this.unfinished = undefined;
-    } else if (f === HEAL && type !== 'invoke' && this.erased.size > 0) {
+    } else if (f === MAINTENANCE_FAILED) {
+      this.erased.push(...((value as { readonly erased?: NodeId[] }).erased ?? []));
+    } else if (f === HEAL && type !== 'invoke' && this.erased.length > 0) {
       // The final reads would blame the servers for the missing nodes.
       const { state, doubts } = this.liveness;
       if (!state.isStuck && !doubts.isUndecided)
-        doubts.addUndecided(`the procedure ${this.unfinished} did not bring back ${list([...this.erased])}`);
+        doubts.addUndecided(`the procedure ${this.unfinished} did not bring back ${list(this.erased)}`);
       return 'stop';
     }
     return undefined;
