@@ -16,7 +16,7 @@ any spec is used; otherwise 0.`;
 export function regressCommand(program: Command, terminal: Terminal, finish: SetExitCode): void {
   withFlags(program.command('regress'), REGRESS)
     .description('Run every saved spec in a directory')
-    .argument('<dir>', 'directory of spec files written by momus save')
+    .argument('<dir>', 'directory of spec files written by momus save, or one such file')
     .addHelpText('after', EXAMPLES)
     .action(async (dir: string, flags: RegressFlags) => {
       const { regress } = await import('../commands/regress.ts');

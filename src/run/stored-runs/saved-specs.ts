@@ -7,16 +7,16 @@ import { formatRegression, formatSpec, isSameSpec } from '../../core/spec/file/f
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 
-/** The spec files in a directory, sorted by name. Throws a `UsageError` if the directory is missing or has none. */
+const SPEC_NAME = /\.ya?ml$/;
+
+/** The spec files in a directory, sorted by name, or the one file that `dir` names. Throws a `UsageError` if there is none. */
 export function savedSpecs(dir: string): string[] {
   const stats = statUserPath(dir);
   if (stats === undefined)
     throw new UsageError(`${dir}: no such directory; momus save RUN ${dir} creates it and puts a spec there`);
-  if (!stats.isDirectory())
-    throw new UsageError(
-      `${dir}: is not a directory; name one with spec files (momus replay runs a single one)`,
-    );
-  const files = readdirSync(dir).filter((name) => /\.ya?ml$/.test(name));
+  if (stats.isFile() && SPEC_NAME.test(dir)) return [dir];
+  if (!stats.isDirectory()) throw new UsageError(`${dir}: is not a directory or a spec file (*.yaml)`);
+  const files = readdirSync(dir).filter((name) => SPEC_NAME.test(name));
   if (files.length === 0)
     throw new UsageError(`${dir}: has no spec files (*.yaml); momus save RUN ${dir} puts one there`);
   return files.sort().map((name) => join(dir, name));
