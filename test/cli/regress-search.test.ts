@@ -76,7 +76,8 @@ test('a function test whose load ends before a slower restart has no confidence'
     );
   writeFileSync(
     temporary('ids.test.mjs'),
-    `import { once } from 'node:events';
+    `import assert from 'node:assert';
+     import { once } from 'node:events';
      import { connect } from 'node:net';
      import { test } from 'momus/test';
      test('ids', async ({ host, clients, faults, always }) => {
@@ -86,6 +87,7 @@ test('a function test whose load ends before a slower restart has no confidence'
        const load = clients(1, { rate: 10, for: '3 s' }, async () => {
          for (const name of ['ids', 'other']) {
            const [id] = await once(connect(3000, name).setEncoding('utf8'), 'data', { signal: AbortSignal.timeout(50) }).catch(() => []);
+           assert.notEqual(id, 'none');
            if (Number(id)) always('IDs are unique', seen.size < seen.add(id).size);
          }
        });
@@ -108,6 +110,10 @@ test('a function test whose load ends before a slower restart has no confidence'
   writeServer(0, '++id <= 50 ? Math.random() : 1');
   expect((await run('regress', temporary('ids'), '--runs', '10', ...ONE)).out).toMatch(
     / 0% confidence.*still\s+occurs/s,
+  );
+  writeServer(0, `++id <= 50 ? Math.random() : 'none'`);
+  expect((await run('regress', temporary('ids'), '--runs', '10', ...ONE)).out).toMatch(
+    / 0% confidence.*longer\s+run\s+failed/s,
   );
   writeServer(0, 'Math.random()');
   expect((await run('regress', temporary('ids'), '--strict', '--runs', '10', ...ONE)).code).toBe(0);
@@ -168,8 +174,18 @@ test('a bug that shows only after the end of the recipe is still red', async () 
     'delayed',
     '(kept.reads = (kept.reads ?? 0) + 1) > 70 ? null : kept[query.key] ?? null',
   );
-  const { code, out } = await run('regress', dir, ...ONE);
+  const { code, out } = await run('regress', join(dir, 'a.yaml'), ...ONE);
   expect([code, out]).toEqual([1, expect.stringContaining('in a longer run')]);
+});
+
+test('a long run that crashes is no pass', async () => {
+  const dir = regressionFor(
+    'crashing',
+    '(kept.reads = (kept.reads ?? 0) + 1) > 70 ? process.exit(1) : kept[query.key] ?? null',
+  );
+  const { code, out } = await run('regress', dir, '--threads', '2');
+  expect(out).toMatch(/in\s+a\s+longer\s+run/);
+  expect(code).not.toBe(0);
 });
 
 test('a pass states its confidence in JSON and JUnit', async () => {

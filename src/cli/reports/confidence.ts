@@ -1,7 +1,10 @@
 import { blindSpot } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot } from '../../../checkers/checker.ts';
+import { printable } from '../../../histories/text/printable.ts';
+import { anomalyKinds } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
+import type { RunResult } from '../../run/pool/run-task.ts';
 import { runsForConfidence, WANTED_CONFIDENCE } from '../../run/regress/confidence.ts';
 import type { Confidence } from '../../run/regress/find-bug.ts';
 import { CLIENT_STRETCH } from '../../run/regress/load.ts';
@@ -37,8 +40,7 @@ function shortfallOf({
   delayed,
   sufficientRuns,
 }: Confidence): string {
-  if (delayed !== undefined)
-    return `the saved violation still occurs if the test's load lasts ${CLIENT_STRETCH} times as long${delayed.run ? ` (run ${delayed.run})` : ''}; an edit may only have delayed the bug, so lengthen the test`;
+  if (delayed !== undefined) return delayText(delayed);
   const remedy = 'on a commit where this test fails, run momus save FILE DIR --budget';
   if (rate === undefined) return `the file does not say how often new runs showed the bug; ${remedy} 5m`;
   if (rate.failed === 0)
@@ -55,6 +57,23 @@ function shortfallOf({
   ]
     .filter(Boolean)
     .join('; ');
+}
+
+/** Says why the long runs do not rule out a delayed bug. */
+export function delayText({ result, hasBug }: NonNullable<Confidence['delayed']>): string {
+  const stored = result.run ? ` (run ${result.run})` : '';
+  if (hasBug)
+    return `the saved violation still occurs if the test's load lasts ${CLIENT_STRETCH} times as long${stored}; an edit may only have delayed the bug, so lengthen the test`;
+  return `a longer run ${printable(endingOf(result))}${stored}, so an edit may only have delayed the bug; make the test pass with a longer load`;
+}
+
+function endingOf(result: RunResult): string {
+  if (result.state === 'stopped') return 'was stopped';
+  if (result.state === 'crashed') return `crashed: ${result.error.split('\n')[0]}`;
+  const { valid, verdicts } = result.outcome;
+  if (valid === false) return `failed with ${anomalyKinds(result.outcome).join(', ')}`;
+  if (valid === true) return 'was vacuous';
+  return `was unknown: ${verdicts.find((verdict) => verdict.valid === 'unknown')?.reason}`;
 }
 
 /** Describes what `save` has measured, and warns if `regress` cannot reach the wanted confidence with it. */

@@ -31,8 +31,8 @@ export interface Confidence {
   readonly inconclusive: number;
   /** If no run reached a whole set of the file's `afterRestart`: the milestones that the closest run lacked. */
   readonly missing?: readonly string[] | undefined;
-  /** A run of a function test that showed the bug only with a longer load. */
-  readonly delayed?: JudgedRun | undefined;
+  /** A long run that did not pass, so that an edit may only have delayed the bug. */
+  readonly delayed?: { readonly result: RunResult; readonly hasBug: boolean } | undefined;
   /** How often the recipe showed the bug when it was saved. */
   readonly rate: FailureRate | undefined;
   /** The value of `--runs` that would give the wanted confidence, if there is one. */
@@ -70,6 +70,9 @@ const MIN_DRAWS = { traced: 5, simulated: 20 };
 /** This many conclusive runs are followed by one long run. */
 const RUNS_PER_LONG_RUN = 12;
 
+/** The search gives up after this many inconclusive long runs in a row. */
+const MAX_LONG_MISSES = 3;
+
 /** Searches the current program for a saved bug. The result depends neither on the machine's speed nor on the number of threads. */
 export function findBug(
   resolved: ResolvedSpec,
@@ -88,7 +91,7 @@ class BugFinder {
   private decisive: Attempt | undefined;
   /** See `Confidence.counted`. */
   private counted = 0;
-  private delayed: JudgedRun | undefined;
+  private delayed: Confidence['delayed'];
 
   constructor(resolved: ResolvedSpec, past: PastFailure, options: FindBugOptions) {
     this.resolved = resolved;
@@ -201,15 +204,25 @@ class BugFinder {
     if (this.counted >= runsForConfidence(rate)) await this.tryLongRuns();
   }
 
-  /** A function test may rely on its own durations, so a violation in its long run only withdraws the confidence. */
   private async tryLongRuns(): Promise<void> {
     const { resolved, past, load } = this;
     const draws = drawsOf(lengthened(load.apply(recipeTestOf(resolved, past))), 'long');
-    for (let i = 0; i < this.counted / RUNS_PER_LONG_RUN && !this.decisive && !this.delayed; i++) {
+    let [passed, misses] = [0, 0];
+    for (let i = 0; passed < this.counted / RUNS_PER_LONG_RUN && !this.decisive && !this.delayed; i++) {
       const result = await this.run(draws(i));
-      if (result.state === 'stopped' || (resolved.kind === 'system' && isInvalid(result)))
-        await this.add('long', result);
-      else if (result.state === 'judged' && showsBug(result, past)) this.delayed = result;
+      if (isConclusive(result, past)) {
+        [passed, misses] = [passed + 1, 0];
+        continue;
+      }
+      await this.add('long', result);
+      // A function test may rely on its own durations, so its failure only withdraws the confidence.
+      const isExcused = this.decisive && resolved.kind !== 'system' && result.state !== 'stopped';
+      if (isExcused) {
+        this.decisive = undefined;
+        this.attempts.pop();
+      }
+      if (isExcused || ++misses === MAX_LONG_MISSES)
+        this.delayed = { result, hasBug: showsBug(result, past) };
     }
   }
 

@@ -13,6 +13,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { readBudget } from '../../flags/budget.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import { poolOf } from '../../flags/threads.ts';
+import { delayText } from '../../reports/confidence.ts';
 import { caseOf } from '../../reports/regression.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { readExtraRuns } from './confirm.ts';
@@ -44,7 +45,7 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
     });
     if (search.decisive !== undefined) return verdictOf(run, search.decisive.result, terminal);
     if (search.confidence?.delayed) {
-      terminal.out(`? ${run}: skipped: the bug shows only if the test's load lasts longer`);
+      terminal.out(`? ${run}: skipped: ${delayText(search.confidence.delayed)}`);
       return SKIP;
     }
     const result = caseOf(
