@@ -9,7 +9,7 @@ import { INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
 import { HEAL } from '../../core/controller/interpreter.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { upgradeBlindSpots } from './versions.ts';
+import { upgradeEvidence } from './versions.ts';
 
 /**
  * A checker that reports the blind spots of a spec test: operations that `checkers` ignore, nemeses that stayed idle,
@@ -28,10 +28,12 @@ export function evidence(test: SystemTest, checkers: readonly Checker[]): Checke
     name: 'evidence',
     about: 'lists operations that no checker examined and nemeses that injected no fault; always valid',
     check(history) {
+      const upgrade = upgradeEvidence(test, history);
+      const possibleGaps = [...nemesisGaps(declared), ...upgrade.gaps];
       const spots = [
         ...uncheckedOperations(history, scopes),
         ...idleNemeses(history, declared),
-        ...upgradeBlindSpots(test, history),
+        ...upgrade.spots,
       ];
       const goals = servers ? maintenanceGoals(history, retries) : [];
       const { reached, names: goalNames } = goalVerdictFields(goals);
@@ -42,7 +44,7 @@ export function evidence(test: SystemTest, checkers: readonly Checker[]): Checke
         anomalies: [],
         counts: {},
         vacuous,
-        ...(declared.length > 0 && { possibleGaps: nemesisGaps(declared) }),
+        ...(possibleGaps.length > 0 && { possibleGaps }),
         ...((names ?? goalNames) && { names: { ...names, ...goalNames } }),
         ...(goals.length > 0 && { reached }),
       };

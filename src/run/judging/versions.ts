@@ -1,5 +1,6 @@
 import { blindSpot } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot, Verdict } from '../../../checkers/checker.ts';
+import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import { list } from '../../../checkers/history/describe.ts';
 import { permanentlyKilled } from '../../../checkers/history/faulty-nodes.ts';
 import type { History } from '../../../histories/history.ts';
@@ -15,28 +16,49 @@ type Change = VersionChange & { readonly node: NodeId; readonly index: number };
 
 const REMEDY = 'raise --time-limit, or lower the interval of the maintenance nemesis';
 
-/** Reports an upgrade that did not reach all its nodes, or that did not change their code. */
-export function upgradeBlindSpots(test: SystemTest, history: History): BlindSpot[] {
-  if (!hasVersions(test, history)) return [];
-  const spot = (text: string): BlindSpot => blindSpot('ineffective-fault:maintenance/upgrade', text);
+const UPGRADE = 'ineffective-fault:maintenance/upgrade';
+const COMPLETE_UPGRADE = 'ineffective-fault:maintenance/upgrade/complete';
+const ROLLBACK = 'ineffective-fault:maintenance/upgrade/rollback';
+
+/**
+ * Reports an upgrade that did not reach all its nodes, or that did not change their code. Each of the `gaps` has its own name, so that
+ * only a run which achieves the same thing closes it.
+ */
+export function upgradeEvidence(test: SystemTest, history: History): { spots: BlindSpot[]; gaps: string[] } {
+  const spots: BlindSpot[] = [];
+  const gaps: string[] = [];
+  if (!hasVersions(test, history)) return { spots, gaps };
+  const expect = (name: BlindSpotName, isReached: boolean, text: string): void => {
+    gaps.push(name);
+    if (!isReached) spots.push(blindSpot(name, text));
+  };
   const changes = changesIn(history);
-  if (changes.length === 0) return [spot('no node was upgraded, so the new version never ran')];
+  expect(UPGRADE, changes.length > 0, 'no node was upgraded, so the new version never ran');
   const gone = permanentlyKilled(history);
-  const isUnfinished = nodesToUpgrade(test).some(
-    (node) => !gone.has(node) && !changes.some((change) => change.node === node),
-  );
+  const nodes = nodesToUpgrade(test);
+  if (nodes.length > 0)
+    expect(
+      COMPLETE_UPGRADE,
+      nodes.every((node) => gone.has(node) || changes.some((change) => change.node === node)),
+      `the faults ended before the upgrade had reached every node; ${REMEDY}`,
+    );
+  if (wantsRollback(test))
+    expect(
+      ROLLBACK,
+      changes.some(({ version }) => version === PREVIOUS),
+      `the faults ended before any node was rolled back; ${REMEDY}`,
+    );
   const unchanged = [
     ...new Set(changes.flatMap(({ node, isUnchanged }) => (isUnchanged ? node : []))),
   ].sort();
-  return [
-    ...(isUnfinished ? [spot(`the faults ended before the upgrade had reached every node; ${REMEDY}`)] : []),
-    ...(wantsRollback(test) && !changes.some(({ version }) => version === PREVIOUS)
-      ? [spot(`the faults ended before any node was rolled back; ${REMEDY}`)]
-      : []),
-    ...(unchanged.length > 0
-      ? [spot(`the upgrade is not known to change the code of ${list(unchanged)}`)]
-      : []),
-  ];
+  if (unchanged.length > 0)
+    spots.push(
+      blindSpot(
+        'ineffective-fault:maintenance/upgrade/code',
+        `the upgrade is not known to change the code of ${list(unchanged)}`,
+      ),
+    );
+  return { spots, gaps };
 }
 
 /** Adds to each anomaly the versions that the nodes ran at its last event. */

@@ -118,6 +118,6 @@ function sameCodeText(nodes: readonly NodeId[]): string {
 }
 
 function verdictWith(texts: readonly string[]): Verdict {
-  const spots = texts.map((text) => blindSpot('ineffective-fault:maintenance/upgrade', text));
+  const spots = texts.map((text) => blindSpot('ineffective-fault:maintenance/upgrade/code', text));
   return { checker: 'upgrade', valid: true, anomalies: [], counts: {}, ...blindSpotVerdictFields(spots) };
 }

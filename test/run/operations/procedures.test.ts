@@ -112,6 +112,17 @@ test('after a restore, every node that served before must serve again', async ()
   expect(anomalies).toMatchObject([{ message: expect.stringMatching(/every add on n\d failed/) }]);
 });
 
+test('after a restore, a key must be readable on as many nodes as before', async () => {
+  const system = STORE.replace('store.mjs', 'registers.mjs');
+  const run = (nodes: number) => runStore('procedure', { system, nodes, rate: 50, timeLimit: 3e9 });
+  expect((await run(2)).anomalies).toMatchObject([
+    { message: expect.stringMatching(/every read of the key \S+ on n2 failed/) },
+  ]);
+  const sharded = await run(3);
+  expect(sharded.anomalies).toEqual([]);
+  expect(sharded.blindSpots).toContain('succeeded on 1 instead of 2 nodes');
+});
+
 test('a restore that leaves no data is a blind spot', async () => {
   const { blindSpots } = await runStore('procedure,procedures=restore', SINGLE, 'forgetful');
   expect(blindSpots).toContain('no data survived');

@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { BlindSpots, evidenceOf } from '../../../src/core/spec/blind-spots.ts';
 import { inVersion } from '../../../src/core/world/versions.ts';
 import {
   bypassedBy,
@@ -105,6 +106,19 @@ test('an unfinished upgrade is a blind spot', async () => {
 test('a test of rollbacks that ends without one has a blind spot', async () => {
   const { blindSpots } = await runStore('rollback', { upgradeFrom: release(), timeLimit: 1.3e9 }, 'rollback');
   expect(blindSpots).toContain('before any node was rolled back');
+});
+
+test('a run of a mixed cluster does not make up for an unfinished upgrade or rollback', async () => {
+  const spots = new BlindSpots<null>();
+  const add = async (kind: string, timeLimit: number) => {
+    const { outcome } = await runStore(kind, { upgradeFrom: release(), timeLimit, rate: 15 }, 'rollback');
+    spots.add(evidenceOf(outcome.verdicts), null);
+    return spots.all.flatMap(({ name }) => /upgrade\/(.*)/.exec(name)?.[1] ?? []);
+  };
+  await add('upgrade', 1.3e9);
+  await add('rollback', 1.3e9);
+  expect(await add('mixed-versions', 2e9)).toEqual(['complete', 'rollback']);
+  expect(await add('full-stop-upgrade', 2e9)).toEqual(['rollback']);
 });
 
 test('a rollback needs the permission of the module', async () => {

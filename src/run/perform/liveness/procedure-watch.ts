@@ -43,6 +43,10 @@ export class ProcedureWatch implements Monitor {
   private readonly erased: NodeId[] = [];
   /** The kinds of operation that every node served just before the deferred procedure. */
   private readonly servedByAll = new Set<string>();
+  /** The number of nodes that served each of the `reads` at that time. */
+  private readonly readers = new Map<Invocation, number>();
+  /** Set if fewer nodes serve a key than before. */
+  private lostReplica: string | undefined;
   private valuesRead = 0;
   private isEmpty = false;
 
@@ -95,6 +99,8 @@ export class ProcedureWatch implements Monitor {
       const probes = await Promise.all(state.liveNodes.map((node) => prober.probe(node, [kind])));
       if (probes.flat().every(({ error }) => error === undefined)) this.servedByAll.add(kind);
     }
+    for (const op of [...this.reads.values()]) this.readers.set(op, await this.countReaders(prober, op));
+    prober.disconnect();
     const hasFinished = await this.health.runDeferred?.();
     // The history receives the last events of the procedure meanwhile.
     await state.sleep(SECOND);
@@ -116,8 +122,12 @@ export class ProcedureWatch implements Monitor {
     const anomalies = [...this.anomalies, ...integrity.anomalies];
     const texts =
       unfinished === undefined ? [...integrity.vacuous] : [`the procedure ${unfinished} did not finish`];
-    if (this.isEmpty) texts.push(`no data survived the procedure ${deferred}, so no value was checked`);
-    const spots = texts.map((text) => blindSpot('ineffective-fault:maintenance/procedure', text));
+    if (this.lostReplica !== undefined) texts.push(this.lostReplica);
+    const spots = texts.map((text) => blindSpot('vacuous-check:procedure', text));
+    // An early backup is empty, so another run of this procedure can close the gap.
+    const gap = `ineffective-fault:maintenance/procedure/${deferred}` as const;
+    if (this.isEmpty)
+      spots.push(blindSpot(gap, `no data survived the procedure ${deferred}, so no value was checked`));
     return [
       {
         checker: 'procedure',
@@ -125,6 +135,7 @@ export class ProcedureWatch implements Monitor {
         anomalies,
         counts: {},
         ...blindSpotVerdictFields(spots),
+        ...((this.isEmpty || this.valuesRead > 0) && { possibleGaps: [gap] }),
       },
     ];
   }
@@ -138,18 +149,24 @@ export class ProcedureWatch implements Monitor {
       this.written.add(entryOf(key, f === 'cas' && Array.isArray(value) ? value[1] : value));
   }
 
+  private async countReaders(prober: Prober, op: Invocation): Promise<number> {
+    const { liveNodes, baseline } = this.liveness.state;
+    const results = await Promise.all(liveNodes.map((node) => prober.perform(node, op)));
+    const isRequired = (node: NodeId): boolean =>
+      baseline.services.has('read') && baseline.mustServe(node, 'read', baseline.kinds.keysOf(op));
+    return liveNodes.filter((node, i) => results[i]!.type === 'ok' || isRequired(node)).length;
+  }
+
   /** Reads come first, because a write could replace a wrong value. */
   private async serves(prober: Prober): Promise<boolean> {
     const servesKind = (kind: string): Promise<boolean> =>
       this.succeeds(
         kind,
         async (node) => (await prober.probe(node, [kind]))[0]?.error,
-        this.servedByAll.has(kind),
+        this.servedByAll.has(kind) ? this.liveness.state.liveNodes.length : 1,
       );
-    // A node that begins to serve late must also show its values.
-    if (this.servedByAll.has('read') && !(await servesKind('read'))) return false;
-    for (const op of [...this.reads.values()])
-      if (!(await this.succeeds('read', (node) => this.read(prober, node, op), false))) return false;
+    for (const [op, count] of this.readers)
+      if (!(await this.succeeds(readText(op), (node) => this.read(prober, node, op), count))) return false;
     for (const [kind] of this.liveness.state.baseline.served) if (!(await servesKind(kind))) return false;
     return true;
   }
@@ -162,31 +179,41 @@ export class ProcedureWatch implements Monitor {
     const values: unknown[] = value instanceof Set ? [...value] : [value ?? []].flat();
     this.valuesRead += values.length;
     const stray = values.find((item) => !this.written.has(entryOf(op.key, item)));
-    const key = op.key === undefined ? '' : ` of the key ${formatValue(op.key)}`;
     if (stray !== undefined)
       this.fail(
         'unexpected',
-        `a read${key} on ${node} returned ${formatValue(stray)}, which was never written`,
+        `a ${readText(op)} on ${node} returned ${formatValue(stray)}, which was never written`,
       );
     return undefined;
   }
 
-  /** Makes an attempt on each node, until one or all have succeeded, or the bound has passed. */
+  /**
+   * Makes an attempt on each node, until as many have succeeded as `before`, or the bound has passed. If that was only some of the
+   * nodes, a lower number is a blind spot, because the procedure may have placed the data differently.
+   */
   private async succeeds(
     kind: string,
     attempt: (node: NodeId) => Promise<string | undefined>,
-    needsAll: boolean,
+    before: number,
   ): Promise<boolean> {
     const { state, bound, doubts } = this.liveness;
     const began = bound.reading();
+    const all = state.liveNodes.length;
     for (let nodes = state.liveNodes; ; ) {
       const until = state.world.now();
       const errors: (string | undefined)[] = [];
       for (const node of nodes) errors.push(await attempt(node));
       nodes = nodes.filter((_, i) => errors[i] !== undefined);
-      const isPartial = nodes.length < state.liveNodes.length;
-      if (needsAll ? nodes.length === 0 : isPartial) return true;
+      const served = all - nodes.length;
+      const isPartial = served > 0;
+      if (isPartial && served >= Math.min(before, all)) return true;
       const status = bound.statusOf({ began, until }, 'operations');
+      if (isPartial && before < all && (status !== 'pending' || this.lostReplica !== undefined)) {
+        this.lostReplica ??= printable(
+          `after the procedure ${this.deferred}, a ${kind} succeeded on ${served} instead of ${before} nodes`,
+        );
+        return true;
+      }
       const what = `every ${kind}${isPartial ? ` on ${list(nodes)}` : ''} failed for ${formatTime(until - began.time)}`;
       if (status === 'undecided') doubts.addClockExcuse(what);
       if (status === 'overdue')
@@ -201,6 +228,10 @@ export class ProcedureWatch implements Monitor {
     if (!this.anomalies.some((anomaly) => anomaly.kind === kind))
       this.anomalies.push({ kind, subtype: `after ${this.deferred}`, message, ops: [this.lastEvent] });
   }
+}
+
+function readText({ key }: Invocation): string {
+  return key === undefined ? 'read' : `read of the key ${formatValue(key)}`;
 }
 
 /** A read of `"5"` matches a write of `5`. */
