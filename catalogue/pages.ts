@@ -51,7 +51,7 @@ function runSection(heading: string, name: string, { command, text, picture }: E
   const printed = [`$ ${command}`, ...excerptOf(text).split('\n')]
     .map((line) => `    ${line}`.trimEnd())
     .join('\n');
-  return `## ${heading}\n\n![${heading}](pictures/${name}.svg)\n\n${printed}\n`;
+  return `## ${heading}\n\n![Space-time diagram](pictures/${name}.svg)\n\n${printed}\n`;
 }
 
 function listOfSystems(): string {
