@@ -26,6 +26,13 @@ export function linksOn(root: string, page: string): Link[] {
     });
 }
 
+/** The paths in a page's inline code, as in `bench/README.md#clusters`. Patterns and commands are left out. */
+export function pathsOn(root: string, page: string): string[] {
+  return [...proseOf(root, page).matchAll(/`([^`\n]*)`/g)]
+    .map(([, code]) => code!)
+    .filter((code) => /^\w[\w-]*[./][\w./#-]*$/.test(code));
+}
+
 /** The anchors that GitHub gives to the headings of a page. */
 function anchorsOf(root: string, page: string): Set<string> {
   const anchors = new Set<string>();

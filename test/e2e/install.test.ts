@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { execaSync } from 'execa';
 import { expect, test } from 'vitest';
 import { isBroken, linksOn } from '../markdown-links.ts';
+import { PACKAGED_PAGES } from '../packaged-files.ts';
 import { ROOT } from '../source-files.ts';
 import { CHECKOUT } from '../suite/requirements.ts';
 import { INSTALLED } from './pack.ts';
@@ -29,14 +30,14 @@ test('npx runs the command, and programs import the package', async () => {
   expect(await project.run(['node', '--input-type=module', '-e', program])).toBe('function');
 });
 
-test('the package has the pages, examples and design notes that its manual links to', () => {
+test('every link in the package leads to a file and a heading in the package', () => {
   const root = join(INSTALLED, 'node_modules/momus');
-  const links = readdirSync(root, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.md') && !file.startsWith('node_modules'))
-    .flatMap((page) => linksOn(root, page))
-    .filter(({ from }) => /^(docs|examples|skills|README|CHANGELOG)/.test(from))
-    // These are only in a checkout, because some of them describe bugs that must be reported privately.
-    .filter(({ to }) => !/^(found|bench|catalogue|test|CONTRIBUTING)/.test(to));
+  const pages = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.md') && !file.startsWith('node_modules'),
+  );
+  // The quick tests of links and of outage cases rely on this list.
+  expect(pages.toSorted()).toEqual(PACKAGED_PAGES.toSorted());
+  const links = pages.flatMap((page) => linksOn(root, page));
   expect(links.length).toBeGreaterThan(300);
   expect(links.filter((link) => isBroken(root, link))).toEqual([]);
 });
