@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { isLegacyTrial } from '../src/core/world/interleaving.ts';
+import { readmeCases } from './readme-cases.ts';
 import { ROOT } from './source-files.ts';
 
 const FOUND = join(ROOT, 'found');
@@ -217,5 +218,24 @@ describe('searching seeds', () => {
 
   test('a control fails if a seed has no record', () => {
     expect(findControlFailure(() => [{ ...PASSED, seed: 1 }], 2)).toMatchObject({ seed: 2 });
+  });
+});
+
+describe("the README's bugs, which the nightly tier reproduces", () => {
+  const readme = (...items: string[]) =>
+    ['## Bugs that Momus found', ...items, '## Limits', '- found/knex'].join('\n');
+
+  test('are cases of found/', () => {
+    expect([...caseNames(), ...applicationNames()]).toEqual(expect.arrayContaining(readmeCases()));
+  });
+
+  test('are read from links and from paths', () => {
+    const items = ['- [a](found/servers/a/README.md)', '- b (`found/servers/b-c`)', '- See found/d.io.'];
+    expect(readmeCases(readme(...items))).toEqual(['servers/a', 'servers/b-c', 'd.io']);
+  });
+
+  test('cannot drop out unnoticed', () => {
+    expect(() => readmeCases(readme())).toThrow('has no list');
+    expect(() => readmeCases(readme('- a bug'))).toThrow('names no directory');
   });
 });

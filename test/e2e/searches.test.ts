@@ -8,7 +8,9 @@ import { parse } from 'yaml';
 import { worldsOf } from '../../src/core/world/system.ts';
 import { registry } from '../../src/run/registry.ts';
 import { EFFORT } from '../effort.ts';
+import { readmeCases } from '../readme-cases.ts';
 import { ROOT } from '../source-files.ts';
+import { MICROMAMBA, TRACING } from '../suite/requirements.ts';
 import { Project, projects } from './project.ts';
 
 const { installed } = projects();
@@ -65,3 +67,11 @@ test('the built-in campaign passes every correct system and finds every seeded b
 test.for(QUICK)('found/%s is found again, and its control passes', { tags: ['nightly'] }, async (name) => {
   await new Project(ROOT).run(`node found/run.mjs ${name} --controls 5`);
 });
+
+test.runIf(TRACING.isMet() && MICROMAMBA.isMet()).for(readmeCases())(
+  "the README's bug found/%s is found again, and its control passes",
+  { tags: ['nightly'], timeout: 3_600_000 },
+  async (name) => {
+    await new Project(ROOT).run(`node found/run.mjs ${name} --controls 2 --threads 1`);
+  },
+);
