@@ -6,6 +6,7 @@ import { whatChanged } from '../../src/cli/commands/replay/what-changed.ts';
 import { COMMIT, VERSION } from '../../src/version.ts';
 import { whyNoLinuxWorld } from '../../src/worlds/local/support.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
+import { inWorld } from '../suite/tags.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
 import { inShell, storedRun } from './in-shell.ts';
 
@@ -41,27 +42,29 @@ function script(path: string, text: string): void {
 
 const first = (folder: string) => ({ PATH: [folder, process.env.PATH].join(delimiter) });
 
-test.for(['default', 'virtual', 'linux'] as const)(
-  'in the %s world the first program on the PATH runs, also for a shell, and is recorded',
-  async (world, context) => {
-    // Both names are in /usr/bin, which often has Node, too.
-    const folder = projectOf(`
+for (const world of ['default', 'virtual', 'linux'] as const)
+  test(
+    `in the ${world} world the first program on the PATH runs, also for a shell, and is recorded`,
+    inWorld(world),
+    async (context) => {
+      // Both names are in /usr/bin, which often has Node, too.
+      const folder = projectOf(`
 assert.equal((await box.run('uname')).stdout, 'mine\\n');
 assert.equal((await box.run('sh', '-c', 'id; momus-tool')).stdout, 'mine\\ntool\\n');`);
-    for (const name of ['uname', 'id']) script(join(folder, 'bin', name), '#!/bin/sh\necho mine');
-    const { code, text } = await inShell(folder, first('bin'), ...testIn(world, context));
-    expect(code, text).toBe(0);
-    const { programs, momus, commit } = storedRun(folder).manifest;
-    expect({ momus, commit }).toEqual({ momus: VERSION, commit: COMMIT });
-    expect(programs).toContainEqual({
-      name: 'uname',
-      path: join(folder, 'bin/uname'),
-      hash: expect.any(String),
-    });
-    if (world !== 'linux')
-      expect(programs).toContainEqual(expect.objectContaining({ name: 'cli.js', version: '1.2.3' }));
-  },
-);
+      for (const name of ['uname', 'id']) script(join(folder, 'bin', name), '#!/bin/sh\necho mine');
+      const { code, text } = await inShell(folder, first('bin'), ...testIn(world, context));
+      expect(code, text).toBe(0);
+      const { programs, momus, commit } = storedRun(folder).manifest;
+      expect({ momus, commit }).toEqual({ momus: VERSION, commit: COMMIT });
+      expect(programs).toContainEqual({
+        name: 'uname',
+        path: join(folder, 'bin/uname'),
+        hash: expect.any(String),
+      });
+      if (world !== 'linux')
+        expect(programs).toContainEqual(expect.objectContaining({ name: 'cli.js', version: '1.2.3' }));
+    },
+  );
 
 test.for(['sim', 'default'] as const)(
   'in the %s world a command of node_modules/.bin runs',
@@ -73,20 +76,25 @@ test.for(['sim', 'default'] as const)(
   },
 );
 
-test.for([
+for (const [world, call] of [
   ['default', 'run'],
   ['default', 'start'],
   ['sim', 'run'],
   ['virtual', 'start'],
   ['linux', 'start'],
-] as const)('in the %s world, %s of a missing program is a usage error', async ([world, call], context) => {
-  const folder = projectOf(`await box.${call}('no-such-program');`);
-  const { code, text } = await inShell(folder, first('/opt/mine'), ...testIn(world, context));
-  expect(text).toMatch(/no program "no-such-program" on this machine; Momus searched .*: \/opt\/mine, /);
-  expect(text).toContain(join(folder, 'node_modules/.bin'));
-  expect(text).not.toContain('failed');
-  expect(code).toBe(64);
-});
+] as const)
+  test(
+    `in the ${world} world, ${call} of a missing program is a usage error`,
+    inWorld(world),
+    async (context) => {
+      const folder = projectOf(`await box.${call}('no-such-program');`);
+      const { code, text } = await inShell(folder, first('/opt/mine'), ...testIn(world, context));
+      expect(text).toMatch(/no program "no-such-program" on this machine; Momus searched .*: \/opt\/mine, /);
+      expect(text).toContain(join(folder, 'node_modules/.bin'));
+      expect(text).not.toContain('failed');
+      expect(code).toBe(64);
+    },
+  );
 
 test('a test that handles a missing program still fails for its own reasons', async (context) => {
   const folder = projectOf(

@@ -55,7 +55,9 @@ export function testPage(page: string, momus: () => string = () => ROOT): void {
   const blocks = blocksIn(textOf(page));
   const needs = [...new Set(blocks.flatMap(needsOf))];
   const name = needs.length === 0 ? page : `${page} (needs ${needs.join(', ')})`;
-  test(name, { timeout: TIMEOUT, ...nightlyUnless(!NIGHTLY_PAGES.includes(page)) }, async ({ skip }) => {
+  const { tags } = nightlyUnless(!NIGHTLY_PAGES.includes(page));
+  if (needs.includes('root')) tags.push('needs-tun');
+  test(name, { timeout: TIMEOUT, tags }, async ({ skip }) => {
     const packages = needs.flatMap((need) => /^npm:(.*)/.exec(need)?.[1] ?? []);
     expect(await mismatchesOf(page, blocks.filter(canRun), new Project(packages, momus()))).toBe('');
     skip(!blocks.every(canRun), 'this machine cannot run all examples of the page');

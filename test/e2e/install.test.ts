@@ -50,7 +50,7 @@ test('npm installs it globally', { tags: ['nightly'] }, async () => {
 });
 
 // npm downloads every development dependency to build it.
-test.runIf(isCheckout)('npm installs it from a Git URL', { tags: ['nightly'] }, async () => {
+test.runIf(isCheckout)('npm installs it from a Git URL', { tags: ['nightly', 'needs-git'] }, async () => {
   const project = empty();
   await project.install(`git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`);
   await expectWorking(project);

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { TAGS } from './tags.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 
@@ -10,8 +11,8 @@ export interface Requirement {
   /** Completes "This machine lacks: ...". */
   readonly needs: string;
   isMet(): boolean;
-  /** Set where `.ci/run` cannot provide it, even as root with apt and micromamba. */
-  readonly isExcused?: true;
+  /** Set where `.ci/run` cannot provide it, even as root with apt and micromamba: the tag of the tests that may then skip. */
+  readonly excuses?: keyof typeof TAGS;
 }
 
 /** A requirement that `.ci/run` provides. `probe` is called at most once. */
@@ -20,8 +21,9 @@ function provided(needs: string, probe: () => boolean): Requirement {
   return { needs, isMet: () => (isMet ??= probe()) };
 }
 
-function excused(needs: string, probe: () => boolean): Requirement {
-  return { ...provided(needs, probe), isExcused: true };
+/** A feature of the machine that no package provides. */
+function feature(excuses: keyof typeof TAGS, needs: string, probe: () => boolean): Requirement {
+  return { ...provided(needs, probe), excuses };
 }
 
 function succeeds(command: string, ...args: string[]): boolean {
@@ -48,7 +50,7 @@ export const TRACING = provided('ptrace, on Linux for x86-64 or arm64', () =>
 export const PID_NAMESPACES = provided('the right to create PID namespaces', () =>
   succeeds('unshare', '--pid', '--fork', '--mount-proc', 'true'),
 );
-export const SANDBOX = excused('user namespaces', () =>
+export const SANDBOX = feature('needs-userns', 'user namespaces', () =>
   succeeds('unshare', '--user', '--map-user=65534', '--net', '--pid', '--fork', '--mount-proc', 'true'),
 );
 export const GCC = program('gcc');
@@ -102,8 +104,8 @@ export const SSH_HOSTS = packages('ssh');
 export const CONTAINERS = packages('containers');
 export const EMULATORS = packages('emulators');
 
-export const CHECKOUT = excused('a Git checkout', () => existsSync(join(ROOT, '.git')));
-export const TUN = excused('/dev/net/tun', () => existsSync('/dev/net/tun'));
+export const CHECKOUT = feature('needs-git', 'a Git checkout', () => existsSync(join(ROOT, '.git')));
+export const TUN = feature('needs-tun', '/dev/net/tun', () => existsSync('/dev/net/tun'));
 
 /** What the tests need in all. A run with skipped tests lists the requirements that are not met. */
 export const REQUIREMENTS: readonly Requirement[] = [
@@ -136,18 +138,21 @@ export const REQUIREMENTS: readonly Requirement[] = [
   ...['nats-server', 'docker-registry', 'zstd', 'curl'].map((name) => program(name)),
   ...[GO, PYTHON_TESTS, program('javac', 'default-jdk-headless')],
   program('aarch64-linux-gnu-as', 'binutils-aarch64-linux-gnu'),
-  ...[CHECKOUT, TUN, SANDBOX, excused('/dev/fuse', () => existsSync('/dev/fuse'))],
-  excused('an x86-64 CPU', () => process.arch === 'x64'),
+  ...[CHECKOUT, TUN, SANDBOX, feature('needs-fuse', '/dev/fuse', () => existsSync('/dev/fuse'))],
+  feature('needs-x64', 'an x86-64 CPU', () => process.arch === 'x64'),
 ];
 
-/** Explains why tests skipped. Where CI `canInstall`, a skip is a failure unless the machine lacks something that no package provides. */
-export function judgeSkips(
+/** Explains why tests skipped. Where CI `canInstall`, a skip is a failure unless the test has the tag of a feature that the machine lacks. */
+export function judgeSkips<Test extends { readonly tags: readonly string[] }>(
+  skipped: readonly Test[],
   requirements: readonly Requirement[],
   canInstall: boolean,
-): { readonly lacking: readonly string[]; readonly fails: boolean } {
+): { readonly lacking: readonly string[]; readonly failed: readonly Test[] } {
   const unmet = requirements.filter((requirement) => !requirement.isMet());
+  const isExcused = ({ tags }: Test) =>
+    unmet.some(({ excuses }) => excuses !== undefined && tags.includes(excuses));
   return {
     lacking: unmet.map(({ needs }) => needs),
-    fails: canInstall && !unmet.some(({ isExcused }) => isExcused),
+    failed: canInstall ? skipped.filter((test) => !isExcused(test)) : [],
   };
 }

@@ -6,21 +6,55 @@ import { parseDurations } from './durations.ts';
 import { describeSelection, withinBudget } from './gate.ts';
 import { mirroringTests } from './mirrors.ts';
 import { Relevance } from './relevance.ts';
-import { judgeSkips, type Requirement } from './requirements.ts';
+import { judgeSkips, REQUIREMENTS, type Requirement } from './requirements.ts';
 import { longestFirst } from './sequencer.ts';
 import { isInMode, TAGS, type TestFile, testFiles } from './tags.ts';
 
 const FILES = testFiles();
 
-const met: Requirement = { needs: 'a shell', isMet: () => true };
-const missing: Requirement = { needs: 'a server', isMet: () => false };
-const hardware: Requirement = { needs: 'another CPU', isMet: () => false, isExcused: true };
+/** The requirements on a machine that lacks only these. */
+function machineWithout(...missing: string[]): Requirement[] {
+  return REQUIREMENTS.map((one) => ({ ...one, isMet: () => !missing.includes(one.needs) }));
+}
 
-test('a skip fails where CI can install, unless the hardware is missing', () => {
-  expect(judgeSkips([met], true)).toEqual({ lacking: [], fails: true });
-  expect(judgeSkips([met, missing], true)).toEqual({ lacking: ['a server'], fails: true });
-  expect(judgeSkips([met, missing], false)).toEqual({ lacking: ['a server'], fails: false });
-  expect(judgeSkips([met, hardware], true)).toEqual({ lacking: ['another CPU'], fails: false });
+const SKIPPED = [
+  { name: 'server', tags: ['serial'] },
+  { name: 'disk', tags: ['serial', 'needs-fuse'] },
+  { name: 'network', tags: ['needs-tun'] },
+  { name: 'both', tags: ['needs-tun', 'needs-fuse'] },
+];
+
+test.each([
+  [[], ['server', 'disk', 'network', 'both']],
+  [['micromamba'], ['server', 'disk', 'network', 'both']],
+  [['/dev/fuse'], ['server', 'network']],
+  [['/dev/net/tun', '/dev/fuse'], ['server']],
+])('where CI can install, a machine without %j fails the skipped tests %j', (missing, expected) => {
+  const { lacking, failed } = judgeSkips(SKIPPED, machineWithout(...missing), true);
+  expect(lacking).toEqual(missing);
+  expect(failed.map(({ name }) => name)).toEqual(expected);
+});
+
+test('where CI cannot install, no skip fails', () => {
+  expect(judgeSkips(SKIPPED, machineWithout('micromamba'), false)).toEqual({
+    lacking: ['micromamba'],
+    failed: [],
+  });
+});
+
+// Otherwise only a machine that lacks the feature would notice a missing tag.
+test.each([
+  ['needs-fuse', /\bwhyNoFuseDisks\(/],
+  ['needs-tun', /\bwhyNoLinuxWorld\(|\bhasLinuxWorld\b|\bTUN\.isMet/],
+  ['needs-userns', /\bSANDBOX\.isMet/],
+  ['needs-x64', /process\.arch === 'x64'(?! \?)|\bCAN_DEBUG\b/],
+  ['needs-git', /\bCHECKOUT\.isMet/],
+])('each file that probes for the feature uses the tag %s', (tag, probe) => {
+  const lacksTag = ({ path }: TestFile) => {
+    const text = readFileSync(join(ROOT, path), 'utf8');
+    return probe.test(text) && !text.includes(tag) && !(tag === 'needs-tun' && text.includes('inWorld('));
+  };
+  expect(pathsOf(FILES.filter(lacksTag))).toEqual([]);
 });
 
 test('tags are read from the first lines of a file, and from the options of its tests', () => {

@@ -62,15 +62,20 @@ export class SummaryReporter implements Reporter {
       );
     const unmet = skipped.filter((test) => !foreign.includes(test));
     if (unmet.length > 0) {
-      const { lacking, fails } = judgeSkips(
+      const { lacking, failed } = judgeSkips(
+        unmet,
         this.options.isQuick ? [LINUX, TRACING] : REQUIREMENTS,
         process.env.MOMUS_CI === 'installs',
       );
-      if (fails) process.exitCode = 1;
-      printTests(
-        `${fails ? 'FAILED: in CI as root every test must run. ' : ''}${unmet.length} skipped:`,
-        unmet,
-      );
+      const excused = unmet.filter((test) => !failed.includes(test));
+      if (excused.length > 0) printTests(`${excused.length} skipped:`, excused);
+      if (failed.length > 0) {
+        process.exitCode = 1;
+        printTests(
+          `FAILED: in CI as root, a test may skip only with the needs-* tag of a missing feature. ${failed.length} skipped:`,
+          failed,
+        );
+      }
       if (lacking.length > 0) console.log(`This machine lacks: ${lacking.join('; ')}`);
     }
 

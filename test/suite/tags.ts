@@ -18,7 +18,17 @@ export const TAGS = {
   traced: 'traces programs itself, so it runs in a process instead of a thread',
   'node-internals': 'runs Node.js programs in the simulator, which needs --expose-internals',
   e2e: 'uses the packed package, installed in a project outside the repository',
+  'needs-fuse': 'may skip in CI on a machine without /dev/fuse',
+  'needs-tun': 'may skip in CI on a machine without /dev/net/tun, which the linux world needs',
+  'needs-userns': 'may skip in CI on a machine without user namespaces',
+  'needs-x64': 'may skip in CI on a machine without an x86-64 CPU',
+  'needs-git': 'may skip in CI outside a Git checkout',
 } as const;
+
+/** The options of a test that repeats in several worlds: the given tags, and the features that its world needs. */
+export function inWorld(world: string, { tags }: { tags: string[] } = { tags: [] }): { tags: string[] } {
+  return { tags: world === 'linux' ? [...tags, 'needs-tun'] : tags };
+}
 
 /** The options of a test that is reported as skipped, without failing CI, unless this machine is suitable. */
 export function otherMachineUnless(isSuitable: boolean): { tags: string[] } {

@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag e2e
 // @module-tag serial
+// @module-tag needs-tun
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';

@@ -25,7 +25,7 @@ const OPEN_DEVICES = `
 const canRun = hasLinuxWorld && [ETCD, POSTGRES, REDIS, SSH_HOSTS].every((need) => need.isMet());
 
 // Each commit runs etcd, PostgreSQL and Redis, and etcd also without root and over ssh. The nightly tier runs the other combinations.
-describe.runIf(canRun)('real servers', () => {
+describe.runIf(canRun)('real servers', { tags: ['needs-tun'] }, () => {
   let project: Project;
 
   beforeAll(async () => {

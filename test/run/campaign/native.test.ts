@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag traced
+// @module-tag needs-userns
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

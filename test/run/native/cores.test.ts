@@ -20,7 +20,7 @@ func main() {
 
 const temporary = temporaryFolder();
 
-describe.runIf(CAN_DEBUG)('replay --core and --stacks', () => {
+describe.runIf(CAN_DEBUG)('replay --core and --stacks', { tags: ['needs-x64'] }, () => {
   let store: string;
   beforeAll(async () => {
     mkdirSync(temporary('node_modules'));

@@ -9,7 +9,7 @@ import { batch, CAN_DEBUG, storeRuns } from './kv-project.ts';
 
 const temporary = temporaryFolder();
 
-describe.runIf(CAN_DEBUG)('replay --gdb', () => {
+describe.runIf(CAN_DEBUG)('replay --gdb', { tags: ['needs-x64'] }, () => {
   let store: string;
   beforeAll(async () => {
     // Momus then single-steps threads too.

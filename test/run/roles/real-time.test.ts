@@ -73,8 +73,10 @@ async function strikesSingleProcesses(input: Pick<SpecInput, 'world' | 'hosts'>)
     .toMatchObject([{ node, value: { process: 'store', code: 1, excuse: expect.anything() } }]);
 }
 
-test.runIf(whyNoLinuxWorld() === undefined)('faults hit single processes in the linux world', () =>
-  strikesSingleProcesses({ world: 'linux' }),
+test.runIf(whyNoLinuxWorld() === undefined)(
+  'faults hit single processes in the linux world',
+  { tags: ['needs-tun'] },
+  () => strikesSingleProcesses({ world: 'linux' }),
 );
 
 test.runIf(noHosts === undefined)('faults hit single processes on remote hosts', () =>

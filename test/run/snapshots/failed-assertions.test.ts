@@ -9,6 +9,7 @@ const temporary = temporaryFolder();
 
 test.skipIf(!hasSnapshots)(
   'a full run does not hide an assertion that fails in the copy of a snapshot',
+  { tags: ['needs-x64'] },
   async () => {
     const patch = `
       const { Channel } = await import(${built('run/snapshots/channel.js')});

@@ -90,7 +90,7 @@ const pausing = (ms: number): Partial<TestSpec> => ({
 
 beforeEach(endOwnWorkers);
 
-describe.runIf(hasSnapshots)('snapshots of function tests', { timeout: 300_000 }, () => {
+describe.runIf(hasSnapshots)('snapshots of function tests', { tags: ['needs-x64'], timeout: 300_000 }, () => {
   test('branches and scripts give the same runs as from time zero', async () => {
     const branches = [at(700, 1), at(700, 2), at(700, 3), at(250, 1)].map((branch) => ({ branch }));
     await expectSameRuns('simulated', [...branches, pausing(500), pausing(650)]);

@@ -13,7 +13,7 @@ const FLAGS = '--world virtual --nodes 2 --rate 20 --nemesis none --time-limit 4
 
 test.runIf(hasSnapshots)(
   'why and shrink explain a stored failure of traced servers from its history',
-  { timeout: 600_000 },
+  { tags: ['needs-x64'], timeout: 600_000 },
   async () => {
     const project = temporary('project');
     mkdirSync(project);

@@ -135,7 +135,7 @@ test('seeds of a group share the randomness of the startup, and no other', async
   expect([0, 1, 2, 3].map(distinct)).toEqual([4, 5, 5, 5]);
 });
 
-describe.runIf(hasSnapshots)('snapshots of a startup', () => {
+describe.runIf(hasSnapshots)('snapshots of a startup', { tags: ['needs-x64'] }, () => {
   beforeEach(endOwnWorkers);
 
   test.each(['simulated', 'traced'])('give the same runs as from time zero: %s', async (name) => {

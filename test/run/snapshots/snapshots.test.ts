@@ -74,7 +74,7 @@ function runner() {
 
 beforeEach(endOwnWorkers);
 
-describe.runIf(hasSnapshots)('snapshots', () => {
+describe.runIf(hasSnapshots)('snapshots', { tags: ['needs-x64'] }, () => {
   test(
     'seeds share a boot and give the same runs as from time zero, also after the snapshot is destroyed',
     LONG,

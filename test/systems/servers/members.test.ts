@@ -23,6 +23,7 @@ function goesOn(events: readonly Op[]): boolean {
 
 describe.skipIf(unsupported !== undefined)(
   `a cluster that nodes leave and join again (${unsupported ?? 'as root'})`,
+  { tags: ['needs-tun'] },
   () => {
     for (const [system, program] of [
       ['etcd', 'etcd'],

@@ -1,5 +1,7 @@
 // @module-tag slow
 // @module-tag serial
+// @module-tag needs-tun
+// @module-tag needs-fuse
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { FAULT_KINDS } from '../../../src/core/faults/kinds.ts';

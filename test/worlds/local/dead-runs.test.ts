@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag serial
+// @module-tag needs-tun
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { clean, deadRuns } from '../../../src/worlds/local/dead-runs.ts';

@@ -10,6 +10,7 @@ const name = `momus-test-${process.pid}`;
 
 test.skipIf(unsupported !== undefined)(
   `where there are no control groups, servers that clear their environment are still paused and killed (${unsupported ?? 'as root'})`,
+  { tags: ['needs-tun'], timeout: 60_000 },
   async () => {
     await execa('ip', ['netns', 'add', name]);
     try {
@@ -32,5 +33,4 @@ test.skipIf(unsupported !== undefined)(
       await execa('ip', ['netns', 'delete', name]);
     }
   },
-  60_000,
 );

@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag serial
+// @module-tag needs-tun
 import { describe, expect, test } from 'vitest';
 import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { momusWithPages } from '../../cli/momus.ts';

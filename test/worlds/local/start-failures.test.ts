@@ -57,6 +57,7 @@ const FAILURES: readonly [what: string, message: string, process: string, more?:
 
 describe.skipIf(unsupported !== undefined)(
   `servers that do not come up (${unsupported ?? 'as root'})`,
+  { tags: ['needs-tun'] },
   () => {
     test.each(FAILURES)('are reported with %s', async (_, message, process, more = '') => {
       const file = join(folder, `broken-${FAILURES.findIndex(([, one]) => one === message)}.mjs`);

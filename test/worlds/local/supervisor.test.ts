@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag serial
+// @module-tag needs-tun
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import type { ProcessDeployment } from '../../../src/core/world/process-deployment.ts';
@@ -118,6 +119,7 @@ describe.skipIf(unsupported !== undefined)(`a supervisor (${unsupported ?? 'as r
 
   test.skipIf(whyNoFuseDisks() !== undefined)(
     'says which ends nobody is to blame for, because the disk was full',
+    { tags: ['needs-fuse'] },
     async () => {
       const script = 'echo 1 > $0/file || exit 6; sleep 0.1; exit 5';
       const world = await worldOf(script, {}, { plainDisks: false, faults: new Set(['disk/enospc']) });

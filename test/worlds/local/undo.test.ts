@@ -1,5 +1,7 @@
 // @module-tag slow
 // @module-tag serial
+// @module-tag needs-tun
+// @module-tag needs-fuse
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -88,7 +88,7 @@ async function startMomus() {
   return { momus, lease: own()! };
 }
 
-describe.skipIf(unsupported !== undefined)(`the linux world (${why})`, () => {
+describe.skipIf(unsupported !== undefined)(`the linux world (${why})`, { tags: ['needs-tun'] }, () => {
   test(
     'a store with stale followers is found to be wrong, and nothing of the run is left',
     REAL,

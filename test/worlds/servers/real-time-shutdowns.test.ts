@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { whyNoLinuxWorld } from '../../../src/worlds/local/support.ts';
 import { ROOT } from '../../source-files.ts';
-import { nightlyUnless } from '../../suite/tags.ts';
+import { inWorld, nightlyUnless } from '../../suite/tags.ts';
 import { project } from '../node/project.ts';
 import { noHosts, sshHosts } from '../remote/ssh-hosts.ts';
 
@@ -29,7 +29,7 @@ for (const [world, mode, isInCi] of [
 ] as const)
   test.runIf((world === 'linux' ? whyNoLinuxWorld() : noHosts) === undefined)(
     `the shutdown "${mode}" is judged in the ${world} world`,
-    nightlyUnless(isInCi),
+    inWorld(world, nightlyUnless(isInCi)),
     async () => {
       const cwd = project({});
       const args = [

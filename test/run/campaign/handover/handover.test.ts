@@ -58,38 +58,46 @@ describe.runIf(TRACING.isMet())('a stored run of traced servers', () => {
   });
 });
 
-describe.runIf(TRACING.isMet() && GCC.isMet() && process.arch === 'x64')('a crash without a message', () => {
-  async function symptoms(scripts: readonly string[], flags: readonly string[] = []) {
-    const at = serverProject(scripts);
-    compile(CRASH, at('crash'), ['-w', ...flags]);
-    const { outcome } = await runServers(at('mock.mjs'), '', { world: 'virtual', timeLimit: 6e8, settle: 0 });
-    return symptomsOf(outcome)
-      .map(({ key }) => key.replace(/^crashed mock:? (was ended by )?/, ''))
-      .sort();
-  }
-  const direct = (...modes: string[]) => modes.map((mode) => `exec ./crash ${mode}`);
+describe.runIf(TRACING.isMet() && GCC.isMet() && process.arch === 'x64')(
+  'a crash without a message',
+  { tags: ['needs-x64'] },
+  () => {
+    async function symptoms(scripts: readonly string[], flags: readonly string[] = []) {
+      const at = serverProject(scripts);
+      compile(CRASH, at('crash'), ['-w', ...flags]);
+      const { outcome } = await runServers(at('mock.mjs'), '', {
+        world: 'virtual',
+        timeLimit: 6e8,
+        settle: 0,
+      });
+      return symptomsOf(outcome)
+        .map(({ key }) => key.replace(/^crashed mock:? (was ended by )?/, ''))
+        .sort();
+    }
+    const direct = (...modes: string[]) => modes.map((mode) => `exec ./crash ${mode}`);
 
-  test('is named by its signal and its top frames', async () => {
-    const modes = direct('store', 'measure', 'notify', 'check', 'recurse', 'guarded', 'message');
-    expect(await symptoms([...modes, './crash store; exit $?', './crash verify; sleep 99'])).toEqual([
-      'FATAL: no checkpoint',
-      'SIGABRT in check < main',
-      'SIGABRT in guarded < main',
-      'SIGSEGV in measure < main',
-      'SIGSEGV in notify < main',
-      'SIGSEGV in recurse',
-      'SIGSEGV in store < main',
-      'a child process was ended by SIGABRT in verify < main',
-    ]);
-  });
+    test('is named by its signal and its top frames', async () => {
+      const modes = direct('store', 'measure', 'notify', 'check', 'recurse', 'guarded', 'message');
+      expect(await symptoms([...modes, './crash store; exit $?', './crash verify; sleep 99'])).toEqual([
+        'FATAL: no checkpoint',
+        'SIGABRT in check < main',
+        'SIGABRT in guarded < main',
+        'SIGSEGV in measure < main',
+        'SIGSEGV in notify < main',
+        'SIGSEGV in recurse',
+        'SIGSEGV in store < main',
+        'a child process was ended by SIGABRT in verify < main',
+      ]);
+    });
 
-  test.each([['-s'], ['-s', '-static']])(
-    'is named by offsets in a stripped program (%#)',
-    async (...flags) => {
-      const keys = await symptoms(direct('store', 'store', 'check', 'check', 'verify'), flags);
-      expect(keys).toEqual(
-        ['ABRT', 'ABRT', 'SEGV'].map((name) => expect.stringContaining(`SIG${name} in crash+0x`)),
-      );
-    },
-  );
-});
+    test.each([['-s'], ['-s', '-static']])(
+      'is named by offsets in a stripped program (%#)',
+      async (...flags) => {
+        const keys = await symptoms(direct('store', 'store', 'check', 'check', 'verify'), flags);
+        expect(keys).toEqual(
+          ['ABRT', 'ABRT', 'SEGV'].map((name) => expect.stringContaining(`SIG${name} in crash+0x`)),
+        );
+      },
+    );
+  },
+);

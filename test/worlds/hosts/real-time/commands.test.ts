@@ -6,6 +6,7 @@ import { runInRealTime } from '../../../../src/worlds/hosts/real-time/run-in-rea
 import { runInWorker } from '../../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
 import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
+import { inWorld } from '../../../suite/tags.ts';
 import { projectWith } from '../project-with.ts';
 
 const FILES = {
@@ -37,10 +38,12 @@ const run = {
 };
 const unsupported = { virtual: await whyNoVirtualTime(), linux: whyNoLinuxWorld() };
 
-test.for(['virtual', 'linux'] as const)(
-  'in the %s world a command gives what it printed, and is killed with its host for good',
-  async (world, { skip }) => {
-    skip(unsupported[world] !== undefined, `needs the ${world} world: ${unsupported[world]}`);
-    expect((await run[world]()).thrown).toBeUndefined();
-  },
-);
+for (const world of ['virtual', 'linux'] as const)
+  test(
+    `in the ${world} world a command gives what it printed, and is killed with its host for good`,
+    inWorld(world),
+    async ({ skip }) => {
+      skip(unsupported[world] !== undefined, `needs the ${world} world: ${unsupported[world]}`);
+      expect((await run[world]()).thrown).toBeUndefined();
+    },
+  );

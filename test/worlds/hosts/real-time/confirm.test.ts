@@ -35,7 +35,9 @@ test('deposits survive', async ({ host, faults, record, check, sleep }) => {
 });`,
 };
 
-test('a power loss of virtual time takes deposits in real time, too', async ({ skip }) => {
+test('a power loss of virtual time takes deposits in real time, too', { tags: ['needs-tun'] }, async ({
+  skip,
+}) => {
   const unsupported = whyNoLinuxWorld();
   skip(unsupported !== undefined, `the linux world: ${unsupported}`);
   const folder = projectWith([], FILES);

@@ -8,6 +8,7 @@ import { runInWorker } from '../../../../src/worlds/hosts/worker-process/run-in-
 import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
 import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { check } from '../../../checkers/story.ts';
+import { inWorld } from '../../../suite/tags.ts';
 import { hasPython } from '../../stdio/has-python.ts';
 import { projectWith } from '../project-with.ts';
 
@@ -53,35 +54,37 @@ const run = {
 };
 const unsupported = { virtual: await whyNoVirtualTime(), linux: whyNoLinuxWorld() };
 
-test.for(['virtual', 'linux'] as const)(
-  'in the %s world programs in any language write what momus/test would have said',
-  async (world, { skip }) => {
-    skip(
-      unsupported[world] !== undefined || !hasPython,
-      `needs Python and the ${world} world: ${unsupported[world]}`,
-    );
-    const { history, thrown } = await run[world]();
-    expect(thrown).toBeUndefined();
-    const said = Array.from({ length: history.length }, (_, i) => i)
-      .filter((i) => ['promise', 'line/unread'].includes(history.fName(i)))
-      .map((i) => [history.node(i), history.value(i)]);
-    expect(said).toHaveLength(6);
-    expect(said).toEqual(
-      expect.arrayContaining([
-        ['full', { promise: 'always', name: 'c', held: false, details: "{ 'ä': 1 }", at: 'worker.py:15' }],
-        ['client', { promise: 'sometimes', name: 'without an end', held: true }],
-        ['client', { promise: 'reachable', name: 'too', held: true }],
-        [
-          'client',
-          {
-            line: '{"sometime":"mistyped"}',
-            program: 'sh',
-            why: expect.stringContaining('did you mean "sometimes"'),
-          },
-        ],
-      ]),
-    );
-    const verdict = check(counter(), history);
-    expect([verdict.valid, verdict.counts.adds]).toEqual([true, 200]);
-  },
-);
+for (const world of ['virtual', 'linux'] as const)
+  test(
+    `in the ${world} world programs in any language write what momus/test would have said`,
+    inWorld(world),
+    async ({ skip }) => {
+      skip(
+        unsupported[world] !== undefined || !hasPython,
+        `needs Python and the ${world} world: ${unsupported[world]}`,
+      );
+      const { history, thrown } = await run[world]();
+      expect(thrown).toBeUndefined();
+      const said = Array.from({ length: history.length }, (_, i) => i)
+        .filter((i) => ['promise', 'line/unread'].includes(history.fName(i)))
+        .map((i) => [history.node(i), history.value(i)]);
+      expect(said).toHaveLength(6);
+      expect(said).toEqual(
+        expect.arrayContaining([
+          ['full', { promise: 'always', name: 'c', held: false, details: "{ 'ä': 1 }", at: 'worker.py:15' }],
+          ['client', { promise: 'sometimes', name: 'without an end', held: true }],
+          ['client', { promise: 'reachable', name: 'too', held: true }],
+          [
+            'client',
+            {
+              line: '{"sometime":"mistyped"}',
+              program: 'sh',
+              why: expect.stringContaining('did you mean "sometimes"'),
+            },
+          ],
+        ]),
+      );
+      const verdict = check(counter(), history);
+      expect([verdict.valid, verdict.counts.adds]).toEqual([true, 200]);
+    },
+  );

@@ -63,6 +63,7 @@ test('it', async ({ host, network, faults, record, check, sleep, random }) => {$
 
 test.skipIf(whyNoLinuxWorld() !== undefined)(
   'hosts have networks, disks and names of their own',
+  { tags: ['needs-tun'] },
   async () => {
     const { thrown } = await run(`
   await host('bank').start('bank.mjs');
@@ -86,6 +87,7 @@ test.skipIf(whyNoLinuxWorld() !== undefined)(
 
 test.skipIf(whyNoLinuxWorld() !== undefined)(
   'programs are any of this machine, and what they promise is heard',
+  { tags: ['needs-tun'] },
   async () => {
     const { thrown, history, output } = await run(`
   await host('db').start('redis');
@@ -109,6 +111,7 @@ test.skipIf(whyNoLinuxWorld() !== undefined)(
 
 test.skipIf(whyNoLinuxWorld() !== undefined)(
   'what programs record stands in the order in which it happened, whatever ends them',
+  { tags: ['needs-tun'] },
   async () => {
     const { thrown, history } = await run(`
   await host('tickets').start('tickets.mjs');

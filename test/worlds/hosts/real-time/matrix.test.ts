@@ -10,7 +10,7 @@ import {
   runsOnCommit,
   SPEC_ROWS,
 } from '../../../core/verdicts/matrix.ts';
-import { nightlyUnless } from '../../../suite/tags.ts';
+import { inWorld, nightlyUnless } from '../../../suite/tags.ts';
 
 const runners = Object.keys(RUNNERS) as (keyof typeof RUNNERS)[];
 const lacksLinux = whyNoLinuxWorld() !== undefined;
@@ -19,12 +19,14 @@ for (const world of ['linux', 'running'] as const)
   for (const runner of runners)
     test.skipIf(world === 'linux' && lacksLinux)(
       `no violation is lost in the ${world} world under ${runner}`,
-      { timeout: 600_000, ...nightlyUnless(runsOnCommit(world, runner)) },
+      { timeout: 600_000, ...inWorld(world, nightlyUnless(runsOnCommit(world, runner))) },
       () => expectAllReported(world, runner),
     );
 
 for (const [name, row] of Object.entries(SPEC_ROWS))
   if (typeof row !== 'string' && !/^(sim|virtual) /.test(name))
-    test.skipIf(name.startsWith('linux') && lacksLinux)(`no violation is lost in a spec test: ${name}`, () =>
-      expectSystemReports(...row),
+    test.skipIf(name.startsWith('linux') && lacksLinux)(
+      `no violation is lost in a spec test: ${name}`,
+      inWorld(name.split(' ')[0]!),
+      () => expectSystemReports(...row),
     );

@@ -58,9 +58,13 @@ test.skipIf(!hasAssembler).each([
   ['close and dup', atPoint(plainListing, 'xor eax, eax')],
   ['batches of system calls', BATCH],
   ['addresses', ADDRESSES.join('\n')],
-])('the listing for %s gives the code that the GNU assembler makes of it', (_, text) => {
-  expect(Buffer.from(assemble(text).code).toString('hex')).toBe(byGnu(text).toString('hex'));
-});
+])(
+  'the listing for %s gives the code that the GNU assembler makes of it',
+  { tags: ['needs-x64'] },
+  (_, text) => {
+    expect(Buffer.from(assemble(text).code).toString('hex')).toBe(byGnu(text).toString('hex'));
+  },
+);
 
 test.each([
   ['jmp nowhere', 'no label nowhere'],

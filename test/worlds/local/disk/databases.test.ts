@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag serial
+// @module-tag needs-fuse
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag serial
+// @module-tag needs-fuse
 import { execFileSync, spawn } from 'node:child_process';
 import {
   chmodSync,

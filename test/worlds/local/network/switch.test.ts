@@ -15,6 +15,7 @@ const THERE = [['n1', 'n2']] as const;
 
 describe.skipIf(unsupported !== undefined)(
   `a switch between namespaces (${unsupported ?? 'as root'})`,
+  { tags: ['needs-tun'] },
   () => {
     let rig: Rig;
     beforeAll(async () => {

@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag serial
+// @module-tag needs-tun
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';

@@ -32,7 +32,7 @@ function build(name: string): string {
   return path;
 }
 
-describe.runIf(isX86).each(Object.keys(BUILDS))('a program built %s', (name) => {
+describe.runIf(isX86).each(Object.keys(BUILDS))('a program built %s', { tags: ['needs-x64'] }, (name) => {
   test('keeps constants and data that look like instructions', () => {
     const path = build(name);
     const native = execFileSync(path, { encoding: 'utf8' });
@@ -51,33 +51,43 @@ describe.runIf(isX86).each(Object.keys(BUILDS))('a program built %s', (name) => 
   });
 });
 
-test.runIf(isX86)('in the C and C++ libraries, the tracer patches exactly what objdump shows', () => {
-  for (const name of ['libc.so.6', 'libstdc++.so.6']) {
-    const path = realpathSync(execFileSync('gcc', [`-print-file-name=${name}`], { encoding: 'utf8' }).trim());
-    const { patched, wrong, skipped } = compareWithObjdump(path);
-    expect({ wrong, skipped }).toEqual({ wrong: [], skipped: [] });
-    expect(patched.length).toBeGreaterThan(0);
-  }
-});
+test.runIf(isX86)(
+  'in the C and C++ libraries, the tracer patches exactly what objdump shows',
+  { tags: ['needs-x64'] },
+  () => {
+    for (const name of ['libc.so.6', 'libstdc++.so.6']) {
+      const path = realpathSync(
+        execFileSync('gcc', [`-print-file-name=${name}`], { encoding: 'utf8' }).trim(),
+      );
+      const { patched, wrong, skipped } = compareWithObjdump(path);
+      expect({ wrong, skipped }).toEqual({ wrong: [], skipped: [] });
+      expect(patched.length).toBeGreaterThan(0);
+    }
+  },
+);
 
-test.runIf(isX86 && program('lscpu', 'util-linux').isMet())('lscpu runs', () => {
+test.runIf(isX86 && program('lscpu', 'util-linux').isMet())('lscpu runs', { tags: ['needs-x64'] }, () => {
   expect(compareWithObjdump('/usr/bin/lscpu').wrong).toEqual([]);
   expect(runProgram(1, '/usr/bin/lscpu', '-p').code).toBe(0);
 });
 
-test.runIf(isX86)('a damaged file has no patches in bytes that no table describes', () => {
-  const path = build('default');
-  const bytes = readFileSync(path);
-  const all = compareWithObjdump(path).patched.length;
-  const frames = /\.eh_frame_hdr +\w+ +\w+ +\w+ +(\w+)/.exec(
-    execFileSync('objdump', ['-h', path], { encoding: 'utf8' }),
-  );
-  const at = Number.parseInt(frames![1]!, 16);
-  writeFileSync(path, bytes.fill(0x7f, at + 8, at + 64));
-  const { patched, wrong } = compareWithObjdump(path);
-  expect(wrong).toEqual([]);
-  expect(patched.length).toBeLessThanOrEqual(all);
-});
+test.runIf(isX86)(
+  'a damaged file has no patches in bytes that no table describes',
+  { tags: ['needs-x64'] },
+  () => {
+    const path = build('default');
+    const bytes = readFileSync(path);
+    const all = compareWithObjdump(path).patched.length;
+    const frames = /\.eh_frame_hdr +\w+ +\w+ +\w+ +(\w+)/.exec(
+      execFileSync('objdump', ['-h', path], { encoding: 'utf8' }),
+    );
+    const at = Number.parseInt(frames![1]!, 16);
+    writeFileSync(path, bytes.fill(0x7f, at + 8, at + 64));
+    const { patched, wrong } = compareWithObjdump(path);
+    expect(wrong).toEqual([]);
+    expect(patched.length).toBeLessThanOrEqual(all);
+  },
+);
 
 const ARM64_LISTING = `
   .globl _start
