@@ -7,7 +7,12 @@ const canRun = TRACING.isMet() && REDIS.isMet();
 
 describeReplay('0.5.0', 'counters-1', { like: 'files' });
 describeReplay('0.6.0', 'counters-1', { like: 'files' });
-describeReplay('0.5.0', 'redis-sentinel-1', { like: 'redis', canRun, tags: ['nightly'] });
+describeReplay('0.5.0', 'redis-sentinel-1', {
+  like: 'redis',
+  canRun,
+  loaderCachePages: 10,
+  tags: ['nightly'],
+});
 describeReplay('0.6.0', 'redis-sentinel-1', { like: 'redis', canRun, loaderCachePages: 10 });
 describeReplay('0.7.0', 'counters-1', { like: 'files', tags: ['nightly'] });
 describeReplay('0.7.0', 'redis-sentinel-1', {

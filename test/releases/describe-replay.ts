@@ -1,46 +1,66 @@
-import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
+import { visibleCpu } from '../../src/core/runtime/cpu-model.ts';
 import { anomalyKinds } from '../../src/core/spec/outcome.ts';
 import { openRun } from '../../src/store/recorded-run.ts';
+import { PID_NAMESPACES } from '../suite/requirements.ts';
 import { otherMachineUnless } from '../suite/tags.ts';
+import { project } from '../worlds/node/project.ts';
 import { copyOf } from './copy-of.ts';
-import { machineFor } from './fence/machine.ts';
-import { momusIn } from './fence/project.ts';
+import { mustReproduce } from './fence/machine.ts';
+import { type Launch, momusIn } from './fence/project.ts';
+import { withLoaderCache } from './loader-cache.ts';
 import { WALLETS } from './wallets.ts';
 
 interface ReplayOptions {
   /** The entry of `WALLETS` that depends on the same programs as the run. Omit it if the run replays on every machine. */
   readonly like?: string;
-  /** The size of `/etc/ld.so.cache` in pages of 4 KiB, if the history depends on it. Each starting program maps that file. */
+  /**
+   * For a history that depends on the addresses in its programs: the recorded size of `/etc/ld.so.cache` in pages of 4 KiB. The replay
+   * gets a cache of that size, and emulates `cpuid` only if the recording did.
+   */
   readonly loaderCachePages?: number;
+  /** Whether the run traces Node.js, whose exact version then matters. */
+  readonly tracesNode?: boolean;
   readonly canRun?: boolean;
   readonly tags?: string[];
 }
 
-/** Declares the tests of a stored run. Its verdict must be the same on every machine, and its history on the machine that recorded it. */
+/** Declares the tests of a stored run. Its verdict must be the same on every machine, and its history wherever its programs have the same versions. */
 export function describeReplay(
   release: string,
   id: string,
-  { like, loaderCachePages, canRun = true, tags = [] }: ReplayOptions = {},
+  { like, loaderCachePages, tracesNode = false, canRun = true, tags = [] }: ReplayOptions = {},
 ): void {
   const stored = join(import.meta.dirname, 'stores', release);
   const { valid, anomalies, record } = openRun(join(stored, 'store/runs', id));
-  const recordedOn = (wallet: string): unknown =>
-    JSON.parse(readFileSync(join(stored, 'trials', wallet, 'machine.json'), 'utf8'));
-  const hasOtherCache = () =>
-    loaderCachePages !== undefined &&
-    Math.ceil(statSync('/etc/ld.so.cache').size / 4_096) !== loaderCachePages;
+  const { platform, files = {} } = record!;
+  const isNative = platform?.cpuid === 'native';
+  const canPinAddresses = () => PID_NAMESPACES.isMet() && (isNative || platform?.cpuid === visibleCpu());
   const isForeign =
     canRun &&
     like !== undefined &&
-    (!isDeepStrictEqual(recordedOn(like), machineFor(WALLETS[like]!)) || hasOtherCache());
+    (!mustReproduce(join(stored, 'trials', like, 'machine.json'), WALLETS[like]!) ||
+      (tracesNode && record!.node !== process.version) ||
+      (loaderCachePages !== undefined && !canPinAddresses()));
+
+  function launch(): Launch {
+    if (isForeign || loaderCachePages === undefined) return {};
+    const executables = Object.keys(files).filter((path) => path.startsWith('/usr/bin/'));
+    return {
+      prefix: withLoaderCache(project({}), loaderCachePages, executables),
+      env: isNative ? { MOMUS_CPUID: 'native' } : {},
+    };
+  }
 
   describe.runIf(canRun)(`the run ${id} of ${release}`, { timeout: 600_000, tags }, () => {
     let output: string | undefined;
     function replay() {
-      output ??= momusIn(copyOf(release), ['replay', id, '--runs', '0', '--json', '--store', 'store']);
+      output ??= momusIn(
+        copyOf(release),
+        ['replay', id, '--runs', '0', '--json', '--store', 'store'],
+        launch(),
+      );
       return JSON.parse(output);
     }
 

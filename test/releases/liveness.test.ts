@@ -16,11 +16,11 @@ describeReplay(RELEASE, 'primary-1', { like: 'files', ...nightlyUnless(IS_GATE) 
 describeReplay(RELEASE, 'primary-2', { like: 'files' });
 // An outage that is never-recovered, the same outage excused by a clock jump, and an abandoned join.
 for (const seed of [3, 4, 5]) describeReplay(RELEASE, `primary-${seed}`, { like: 'files' });
-// The client program is traced. The entry of Redis identifies the CPU, the kernel and the C library.
+// The client program is traced. The entry of Redis identifies the architecture and the C library.
 describeReplay(RELEASE, 'primary-6', {
   like: 'redis',
   canRun: TRACING.isMet() && REDIS.isMet(),
-  loaderCachePages: 10,
+  tracesNode: true,
 });
 
 test('the saved regressions still fail', () => {

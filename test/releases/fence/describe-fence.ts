@@ -11,7 +11,7 @@ import { IS_GATE, nightlyUnless, otherMachineUnless } from '../../suite/tags.ts'
 import { project } from '../../worlds/node/project.ts';
 import { canBuild } from '../../worlds/traced/behaviours/build.ts';
 import { FlippedBuild } from './flipped-build.ts';
-import { machineFor } from './machine.ts';
+import { mustReproduce } from './machine.ts';
 import { createProject, momusIn } from './project.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
 
@@ -49,8 +49,7 @@ function canRun({ needs, installed }: Scenario): boolean {
 
 /** Whether this machine must reproduce the stored history. */
 function isPinned({ directory }: FenceRun, scenario: Scenario): boolean {
-  const recordedOn = JSON.parse(readFileSync(join(directory, 'machine.json'), 'utf8'));
-  return isDeepStrictEqual(recordedOn, machineFor(scenario));
+  return mustReproduce(join(directory, 'machine.json'), scenario);
 }
 
 /**

@@ -7,14 +7,17 @@ import type { Scenario } from './scenarios.ts';
 const PACKAGES = join(import.meta.dirname, '../../../node_modules');
 const FREESTANDING = ['-nostdlib', '-ffreestanding', '-fno-stack-protector'];
 
+/** How a command of Momus is started. */
+export interface Launch extends Pick<Scenario, 'env'> {
+  /** A command that runs its further arguments. */
+  readonly prefix?: readonly string[];
+}
+
 /** Runs a command of the Momus that is installed in a project, and returns its output. Throws unless it ends with a verdict. */
-export function momusIn(
-  project: string,
-  args: readonly string[],
-  { env }: Pick<Scenario, 'env'> = {},
-): string {
+export function momusIn(project: string, args: readonly string[], { env, prefix = [] }: Launch = {}): string {
   const main = join(project, 'node_modules/momus/dist/src/cli/main.js');
-  const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], {
+  const [program, ...words] = [...prefix, process.execPath, main, ...args];
+  const { status, stdout, stderr } = spawnSync(program!, words, {
     cwd: project,
     encoding: 'utf8',
     env: { ...process.env, FENCE_LABEL: 'set', ...env },
