@@ -143,6 +143,7 @@ function summaryOf(runs: readonly JudgedRun[], confidence: BugSearch['confidence
   return [
     runs.some(({ outcome }) => outcome.valid === false) ? 'the saved bug did not show' : 'no violation',
     ` in ${counted(runs.length, 'run')}`,
+    confidence?.delayed ? ', but a longer run did not pass' : '',
     open === 0 ? '' : ` (${grouped(open)} without a verdict)`,
     confidence === undefined ? '' : `; ${confidenceText(confidence)}`,
   ].join('');

@@ -1,6 +1,6 @@
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
-import { MILLISECOND } from '../../core/world/nanos.ts';
+import { MILLISECOND, SECOND } from '../../core/world/nanos.ts';
 import type { JudgedRun } from '../pool/run-task.ts';
 import { type Milestones, missingMilestones } from './milestones.ts';
 
@@ -15,11 +15,19 @@ const MAX_MISSES = 10;
 /** Function tests are usually much shorter than workloads, and their clients run on without faults. */
 export const CLIENT_STRETCH = 8;
 
+const MIN_SETTLE = 30 * SECOND;
+
 /** Makes a run long enough for a bug that an edit has delayed, for example with a cache or a warm-up. */
 export function lengthened(spec: TestSpec): TestSpec {
   return isFunctionTest(spec)
     ? { ...spec, stretch: CLIENT_STRETCH, timeLimit: CLIENT_STRETCH * spec.timeLimit }
-    : { ...spec, timeLimit: MAX_STRETCH * spec.timeLimit };
+    : {
+        ...spec,
+        timeLimit: MAX_STRETCH * spec.timeLimit,
+        // Repeated restarts reset a server's timers and counters, so the run also needs a long end without faults.
+        recovery: Math.max(spec.recovery, 2 * spec.timeLimit),
+        settle: Math.max(spec.settle, MIN_SETTLE),
+      };
 }
 
 type Load = 'served' | 'afterRestart';

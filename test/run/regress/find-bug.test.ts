@@ -171,6 +171,21 @@ test('a recipe that serves fewer operations than the bug needs is lengthened', a
   expect((await searchWith(0.1)).confidence).toMatchObject({ level: 0 });
 });
 
+test('a bug that needs a long time without faults shows in a long run', async () => {
+  const found = await search(({ recovery, settle }) =>
+    recovery > SAVED.spec.timeLimit && settle > 20 * SECOND ? 'stale-read' : 'valid',
+  );
+  expect(found.decisive?.source).toBe('long');
+});
+
+test.each(['unknown', 'vacuous', 'crashed'])(
+  'long runs that all end as %s give no confidence',
+  async (kind) => {
+    const result = await reported(({ timeLimit }) => (timeLimit > SAVED.spec.timeLimit ? kind : 'valid'));
+    expect(result).toMatchObject({ confidence: 0, blindSpotNames: ['low-confidence'] });
+  },
+);
+
 test('runs whose restarted nodes never serve do not count for a bug that followed a restart', async () => {
   const found = await search(() => 'valid', { past: { ...PAST, afterRestart: [['n*: response']] } });
   expect(found.confidence).toMatchObject({ level: 0 });
