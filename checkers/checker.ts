@@ -57,7 +57,7 @@ export interface Anomaly {
   readonly loss?: string | undefined;
   /** The counterexample: a minimal set of events, as indices into the whole history. */
   readonly ops: readonly number[];
-  /** For an assertion across nodes, which has no `ops`: the conflicting observations, in order. */
+  /** For an assertion across nodes or a check after a restore: the observations that show it, in order. */
   readonly observations?: readonly NodeEvent[] | undefined;
   readonly key?: Key | undefined;
   /** The keys involved in the violation. The operations may have touched other keys too. */

@@ -112,15 +112,28 @@ test('after a restore, every node that served before must serve again', async ()
   expect(anomalies).toMatchObject([{ message: expect.stringMatching(/every add on n\d failed/) }]);
 });
 
-test('after a restore, a key must be readable on as many nodes as before', async () => {
+function restoreRegisters(variant: string, nodes = 2) {
   const system = STORE.replace('store.mjs', 'registers.mjs');
-  const run = (nodes: number) => runStore('procedure', { system, nodes, rate: 50, timeLimit: 3e9 });
-  expect((await run(2)).anomalies).toMatchObject([
-    { message: expect.stringMatching(/every read of the key \S+ on n2 failed/) },
+  return runStore('procedure', { system, nodes, rate: 50, timeLimit: 3e9 }, variant);
+}
+
+test.each([
+  ['unreadable', /every read of the key \S+ on n2 failed/],
+  ['read-only', /every write of the key \S+ failed/],
+  ['discarding', /lacks a write/],
+  ['split', /on n2 failed.*lacks a write/],
+  ['decaying', /returned -7/],
+])('a restore fails if it leaves one key %s', async (variant, message) => {
+  expect((await restoreRegisters(variant)).anomalies).toMatchObject([
+    { message: expect.stringMatching(message) },
   ]);
-  const sharded = await run(3);
-  expect(sharded.anomalies).toEqual([]);
-  expect(sharded.blindSpots).toContain('succeeded on 1 instead of 2 nodes');
+});
+
+test('if only some nodes served a key, fewer nodes after a restore are a blind spot', async () => {
+  const [correct, damaged] = [await restoreRegisters('', 3), await restoreRegisters('unreadable', 3)];
+  expect([correct.outcome.valid, damaged.outcome.valid]).toEqual([true, true]);
+  expect(correct.blindSpots).not.toContain('procedure');
+  expect(damaged.blindSpots).toContain('succeeded on 1 instead of 2 nodes');
 });
 
 test('a restore that leaves no data is a blind spot', async () => {

@@ -8,7 +8,11 @@ import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 export const STORE = join(import.meta.dirname, 'store/store.mjs');
 
 /** Runs the replicated set under a `maintenance` nemesis of these kinds. */
-export async function runStore(kinds: string, input: Partial<SpecInput> = {}, variant = '') {
+export async function runStore(
+  kinds: string,
+  input: Omit<SpecInput, 'system' | 'seed'> & { system?: string } = {},
+  variant = '',
+) {
   const nemeses = kinds ? parseNemeses(`maintenance:kinds=${kinds},interval=700ms,duration=200ms`) : [];
   const spec = { system: STORE, seed: 1, nemeses, systemParameters: { variant }, ...input };
   const { history, outcome } = await runSpec(resolveSpec(spec, await registryWith({ system: spec.system })));

@@ -1,4 +1,4 @@
-// Registers in the clients' memory. After a restore, n2 cannot read the first key; the nodes after n2 never serve any.
+// Registers in the clients' memory. A restore damages the first key as the variant says. Only n1 and n2 serve.
 import { system as store } from './store.mjs';
 
 export const system = {
@@ -7,9 +7,11 @@ export const system = {
   serves: { register: ['read', 'write'] },
   deploy(options) {
     const values = new Map();
-    let restored = [];
+    const { variant } = options.parameters;
+    let damaged;
     const run = async () => {
-      restored = [...values.keys()].slice(0, 1);
+      [damaged] = values.keys();
+      if (variant === 'decaying') setTimeout(() => values.set(damaged, -7), 10_000);
     };
     return {
       ...store.deploy(options),
@@ -22,8 +24,11 @@ export const system = {
           },
           async invoke({ f, key, value }) {
             if (node > 'n2') return { type: 'fail', error: 'not a replica' };
-            if (node === 'n2' && restored.includes(key)) return { type: 'fail', error: 'bad index' };
-            if (f === 'write') values.set(key, value);
+            const damage = key === damaged && variant;
+            if ((damage === 'unreadable' && node === 'n2') || (damage === 'read-only' && f === 'write'))
+              return { type: 'fail', error: 'bad index' };
+            if (damage === 'split' && node === 'n2' && f === 'read') return { type: 'ok', value: null };
+            if (f === 'write' && damage !== 'discarding') values.set(key, value);
             return { type: 'ok', value: values.get(key) ?? null };
           },
           async close() {},
