@@ -186,7 +186,26 @@ function overlap(evidence: Evidence, x: Zone, y: Zone): Anomaly {
   const [old, young] = oldAndYoung(evidence.ops, x, y);
   const shortOld = shortened(evidence, old, young);
   const [fewOld, fewYoung] = minimalEvidence(evidence, shortOld, shortened(evidence, young, shortOld));
-  return overlapAnomaly(evidence, fewOld, fewYoung);
+  // Known findings list the kind, so it does not depend on the order of the explanation.
+  const kind = evidence.ops.kind[fewOld.last] === READ ? 'stale-read' : 'nonlinearizable';
+  return overlapAnomaly(evidence, kind, ...inWriteOrder(evidence, fewOld, fewYoung));
+}
+
+/**
+ * Swaps the zones if real time proves that `young` came first. This happens when a correct read overtakes a slow stale
+ * read. The counterexample keeps its first and last event, on which finding IDs depend.
+ */
+function inWriteOrder(evidence: Evidence, old: Zone, young: Zone): [old: Zone, young: Zone] {
+  const { ops, chains } = evidence;
+  if (old.first < 0) return [old, young];
+  const { call, ret } = ops;
+  const established = young.first < 0 ? -1 : ret[young.first]!;
+  const later = [old.first, chains.writer[old.firstCluster]!].find(
+    (op) => op >= 0 && call[op]! > established,
+  );
+  if (later === undefined) return [old, young];
+  const canOmitLast = old.firstCluster === old.lastCluster && ret[old.last]! < eventOf(evidence, young.last);
+  return [young, canOmitLast ? { ...old, last: later } : old];
 }
 
 /** Returns the two values whose order the violation contradicts, if it involves exactly two. */
@@ -198,7 +217,7 @@ export function returnedValue({ ops, chains }: Evidence, violation: RegisterViol
   return { older: chains.value[old.lastCluster]!, newer: chains.value[young.firstCluster]! };
 }
 
-/** The zone with the later last invocation is the old zone, and that invocation is the offending operation. */
+/** The zone with the later last invocation is presumed to be the old zone. See `inWriteOrder` for the exception. */
 function oldAndYoung({ call }: RegisterOperations, x: Zone, y: Zone): [old: Zone, young: Zone] {
   return call[x.last]! > call[y.last]! ? [x, y] : [y, x];
 }
@@ -218,11 +237,10 @@ function shortened({ ops, chains }: Evidence, zone: Zone, other: Zone): Zone {
  * Describes an overlap: the old chain came first, then the young chain, and then `old.last` observed the old
  * chain again.
  */
-function overlapAnomaly(evidence: Evidence, old: Zone, young: Zone): Anomaly {
-  const { kind } = evidence.ops;
+function overlapAnomaly(evidence: Evidence, kind: AnomalyName, old: Zone, young: Zone): Anomaly {
   const before = value(evidence, evidence.chains.value[old.lastCluster]!);
   const after = value(evidence, evidence.chains.value[young.firstCluster]!);
-  const stale = kind[old.last] === READ;
+  const stale = evidence.ops.kind[old.last] === READ;
   const links = [...chainLinks(evidence, old), ...chainLinks(evidence, young)];
   const proof = [old.first, young.last, young.first, old.last, ...links];
   const core = proof.length;
@@ -244,7 +262,7 @@ function overlapAnomaly(evidence: Evidence, old: Zone, young: Zone): Anomaly {
   ];
   const witnesses = proof.slice(core).map((op) => eventOf(evidence, op));
   const more = witnesses.length === 0 ? {} : { witnesses };
-  return anomaly(evidence, stale ? 'stale-read' : 'nonlinearizable', proof, text, more);
+  return anomaly(evidence, kind, proof, text, more);
 }
 
 function firstHalf(evidence: Evidence, old: Zone, young: Zone): Phrase {

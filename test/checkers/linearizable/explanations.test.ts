@@ -200,3 +200,20 @@ test('of several violations the one that shows first is told', () => {
   );
   expect(explain(history)).toMatchObject({ kind: 'stale-read', ops: [1, 3, 5] });
 });
+
+test.each([7, null])(
+  'a slow stale read of %s is blamed, and not the correct read that overtakes it',
+  (stale) => {
+    const history = events(
+      ...alone(1, stale === null ? 'read' : 'write', stale),
+      ...alone(2, 'write', 13),
+      [3, 'invoke', 'read'],
+      ...alone(4, 'read', null, 13),
+      [3, 'ok', 'read', stale],
+    );
+    const { kind, message, ops } = explain(history);
+    expect(kind).toBe('stale-read');
+    expect(message).toContain(`yet that read returned ${stale},`);
+    expect(ops).toEqual(stale === null ? [3, 7] : [1, 3, 7]);
+  },
+);
