@@ -4,9 +4,11 @@ import { NEMESIS, type Op } from '../../histories/op.ts';
 import { lastLineText, programWordsIn, TOLERATED_CALLS } from '../../histories/recorded-texts.ts';
 import { blindSpot, blindSpotVerdictFields } from '../blind-spot.ts';
 import type { Anomaly, BlindSpot, Checker, OnlineChecker, Verdict } from '../checker.ts';
+import { damagedFilesNamedBy } from './damaged-files.ts';
 import { errorPattern } from './errors.ts';
 import { type Explanation, explained } from './explained.ts';
 import { withLegacyExcuse } from './legacy-excuses.ts';
+import { withoutLogPrefix } from './log-prefix.ts';
 import { firstUnsupportedEnd, isUnsupportedEnd, UNSUPPORTED } from './unsupported.ts';
 
 /** Event names (`f`) that a world records when a process ends without being killed by a fault. */
@@ -85,6 +87,7 @@ function checkCrashes(history: History, stop: string | undefined): Verdict {
       ? []
       : [`a program that ends on purpose calls ${stop}: that is no crash`];
   const excused = ends.filter(({ why, excuse }) => why === 'fault' && excuse !== undefined);
+  const damaged = withCause('mistake').flatMap((end) => damagedFilesNamedBy(end, history));
   const unsupported =
     anomalies.length === 0 && total('unsupported') > 0 ? firstUnsupportedEnd(history) : null;
   return {
@@ -97,7 +100,14 @@ function checkCrashes(history: History, stop: string | undefined): Verdict {
     ...(excused.length > 0 && {
       excused: excused.map(({ excuse, description }) => `${excuse}: ${description}`),
     }),
+    ...(damaged.length > 0 && { details: { damagedFiles: damaged.map(({ file }) => file) } }),
     notes: [
+      ...new Set(
+        damaged.map(
+          ({ node, file }) =>
+            `hint: ${node} lost unsynced changes of ${file} before it crashed, and the error seems to name that file`,
+        ),
+      ),
       ...excused.map(
         ({ nodes, excuse, description }) =>
           `excused, since ${excuse}: ${describeCounts(nodes, 'exited')}: ${description}`,
@@ -224,7 +234,10 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
   const why = isUnsupportedEnd(f, error) ? 'unsupported' : expected === undefined ? 'mistake' : 'fault';
   const excuse = kind === 'awaited' && crashSignalOf(end) === undefined ? undefined : expected;
   const programError = withoutTolerated(error, log);
-  const description = explained(programError, end);
+  const description = explained(
+    f === EXIT ? withoutLogPrefix(programError, lastLineText('')) : programError,
+    end,
+  );
   const signal = fatalSignalOf(end);
   const ended = signal === undefined || description.includes(signal) ? '' : ` was ended by ${signal}`;
   const place = frames?.length ? ` in ${frames.join(' < ')}` : '';

@@ -8,3 +8,14 @@ export function withHints(verdicts: readonly Verdict[], hints: readonly string[]
     verdict === failed ? { ...verdict, notes: [...(verdict.notes ?? []), ...hints.map(printable)] } : verdict,
   );
 }
+
+/** Like `withHints`, for hints about unsynced files. If all failures name damaged files, it omits the hints about other files. */
+export function withDurabilityHints(verdicts: readonly Verdict[], hints: readonly string[] = []): Verdict[] {
+  const failed = verdicts.filter(({ valid }) => valid === false);
+  const mayExplain = (hint: string, { details }: Verdict) =>
+    (details?.damagedFiles as readonly string[] | undefined)?.some((file) => hint.includes(file)) ?? true;
+  return withHints(
+    verdicts,
+    hints.filter((hint) => failed.some((verdict) => mayExplain(hint, verdict))),
+  );
+}

@@ -21,7 +21,7 @@ import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import type { Redaction } from '../../core/function-test/run/task.ts';
 import type { LedgerEvidence } from '../../core/ledger/ledger.ts';
 import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
-import { withHints } from '../../core/spec/hints.ts';
+import { withDurabilityHints, withHints } from '../../core/spec/hints.ts';
 import type { LastOutput, Outcome, ProgramOutput } from '../../core/spec/outcome.ts';
 import { beyondAssumptions, type ResolvedSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
@@ -178,7 +178,7 @@ export function outcomeOf(
         omittedResult(ledger),
       )
     : checked;
-  const allVerdicts = withHints(
+  const allVerdicts = withDurabilityHints(
     [
       ...hungShutdowns(history),
       ...stuckPrograms(history),

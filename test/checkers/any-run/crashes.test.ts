@@ -5,6 +5,8 @@ import { historyOf } from '../../../histories/builder.ts';
 import type { Op, OpEvent } from '../../../histories/op.ts';
 import type { Fault } from '../../../src/core/faults/fault.ts';
 import { DiskFaultLog } from '../../../src/core/ledger/disk-fault-log.ts';
+import { withDurabilityHints } from '../../../src/core/spec/hints.ts';
+import { summaryOf, symptomKeyOf } from '../../../src/run/campaign/findings/symptoms.ts';
 
 const noticed = (f: string, node: string, value: unknown, error?: string): OpEvent => ({
   time: 0,
@@ -130,4 +132,44 @@ test('in a history of release 0.4.0, a disk error excuses a deliberate panic, bu
   expect(isValid(eio, 'Exception in thread "main" java.lang.NullPointerException')).toBe(false);
   expect(isValid(eio, 'Exception in thread "main" java.io.IOException: Input/output error')).toBe(true);
   expect(isValid({ kind: 'disk/bit-flip', node: 'n1' } as Fault, nilPointer)).toBe(true);
+});
+
+const exitWith = (error: string) => noticed('process/exit', 'n1', { process: 'db', code: 1 }, error);
+
+test.each([
+  ['    2026-01-05T09:00:05.474Z [ERROR] bad ID', '[ERROR] bad ID', '    # [ERROR] bad ID'],
+  ['[2026-01-05T09:00:05+01:00] bad ID', 'bad ID', '[#] bad ID'],
+  ['expiry: 2026-01-05T09:00:05Z is over', 'expiry: 2026-01-05T09:00:05Z is over', 'expiry: # is over'],
+])(
+  'the title of a crash omits a leading timestamp, and its identity does not: %s',
+  (line, title, identity) => {
+    const verdict = check(exitWith(line));
+    const anomaly = verdict.anomalies[0]!;
+    const key = symptomKeyOf(anomaly, verdict);
+    expect(key).toBe(`crashed db: ${identity}`);
+    expect(anomaly.message).toBe(`n1 crashed once: db: ${title}`);
+    expect(summaryOf({ key, isSpecific: true, anomalies: [anomaly] }, anomaly).summary).toBe(`db: ${title}`);
+  },
+);
+
+test('a damaged file that a crash names replaces the hints about other files', () => {
+  const fault = { time: 0, process: 'nemesis', f: 'disk/lose-unsynced' } as const;
+  const lost = ['/d/node-id', '/d/version', '/d/snapshot'].map((file) => ({ file, ranges: [] }));
+  const powerLoss = (node: string): OpEvent[] => [
+    { ...fault, type: 'invoke', value: { node } },
+    { ...fault, type: 'info', value: { lost } },
+  ];
+  const other = ['hint: /d/snapshot'];
+  const notes = (...events: OpEvent[]) => withDurabilityHints([check(...events)], other)[0]!.notes;
+  const about = (file: string) => [expect.stringContaining(`n1 lost unsynced changes of ${file} `)];
+  const badId = exitWith('version 2: invalid node ID');
+  expect(notes(...powerLoss('n1'), badId)).toEqual(about('/d/node-id'));
+  expect(notes(noticed('power/lost', 'n1', { lost }), badId)).toEqual(about('/d/node-id'));
+  expect(notes(...powerLoss('n1'), exitWith('/d/snapshot: EOF'))).toEqual([
+    ...about('/d/snapshot'),
+    ...other,
+  ]);
+  expect(notes(...powerLoss('n1'), exitWith('index out of range'))).toEqual(other);
+  expect(notes(...powerLoss('n2'), badId)).toEqual(other);
+  expect(notes(badId, ...powerLoss('n1'))).toEqual(other);
 });

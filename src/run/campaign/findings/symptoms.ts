@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 
+import { withoutLogPrefix } from '../../../../checkers/any-run/log-prefix.ts';
 import type { Anomaly, Verdict } from '../../../../checkers/checker.ts';
 import { ANOMALIES, type AnomalyName } from '../../../../checkers/glossary/anomalies.ts';
 import { type AnomalyKind, REFUTES, refutedBy } from '../../../../checkers/transactions/anomalies.ts';
@@ -148,8 +149,12 @@ function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader
  */
 export function summaryOf({ key }: Symptom, anomaly: Anomaly): { summary: string; isQuoted?: true } {
   const { kind, subtype, message, error, at } = anomaly;
-  if (kind === 'crashed')
-    return { summary: located(firstLine(error ?? ''), at) + placeOf(anomaly), isQuoted: true };
+  if (kind === 'crashed') {
+    const line = firstLine(error ?? '');
+    // An exit has no source location, and its error is the name of the process and a log line.
+    const title = at === undefined ? withoutLogPrefix(line, /^.*?: /.exec(line)?.[0]) : located(line, at);
+    return { summary: title + placeOf(anomaly), isQuoted: true };
+  }
   if (kind === 'failed' || key.startsWith(INVARIANT)) return { summary: firstLine(message) };
   if (error !== undefined) return { summary: message, isQuoted: true };
   const definition = own(ANOMALIES as Readonly<Record<string, string>>, kind) ?? firstLine(message);
