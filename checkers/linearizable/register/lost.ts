@@ -43,7 +43,9 @@ export function lostWrite(
     replaces || before < 0
       ? phrase`${describe(lost)} was acknowledged`
       : phrase`${describe(lost)} overwrote ${describe(before)} and was acknowledged`;
-  const proof = [...(before < 0 ? [] : [before]), lost, witness].map((op) => ret[op]!);
+  const proof = [...(before < 0 ? [] : [before]), lost, witness].map(
+    (op) => (ret[op] === NEVER ? call : ret)[op]!,
+  );
   return {
     kind: 'lost',
     ...counterexample(

@@ -3,7 +3,13 @@ import type { History } from '../../../histories/history.ts';
 import type { OpEvent, OpType } from '../../../histories/op.ts';
 
 /** `[process, type, f, value, error]`, one every millisecond. */
-export type Event = readonly [process: number, type: OpType, f: string, value?: unknown, error?: string];
+export type Event = readonly [
+  process: OpEvent['process'],
+  type: OpType,
+  f: string,
+  value?: unknown,
+  error?: string,
+];
 
 /** A history of one object. */
 export function events(...rows: readonly Event[]): History {

@@ -217,3 +217,16 @@ test.each([7, null])(
     expect(ops).toEqual(stale === null ? [3, 7] : [1, 3, 7]);
   },
 );
+
+test('the counterexample of a lost write refers to the invocation of an indeterminate write', () => {
+  const history = events(
+    [1, 'invoke', 'write', 7],
+    [1, 'info', 'write', 7],
+    ...alone(2, 'cas', [7, 13]),
+    ...alone(3, 'read', null, 7),
+    ['nemesis', 'invoke', 'heal'],
+    ['nemesis', 'info', 'heal'],
+    ...alone(3, 'read', null, null),
+  );
+  expect(explain(history)).toMatchObject({ kind: 'lost', ops: [0, 3, 9] });
+});
