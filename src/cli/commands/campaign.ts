@@ -52,6 +52,7 @@ import {
   isFailing,
   MAX_FINDINGS,
   needsOf,
+  originOf,
 } from '../reports/finding-list.ts';
 import { findingSuite } from '../reports/finding-suite.ts';
 import { nativePointers, nativeReport } from '../reports/native-runs.ts';
@@ -185,7 +186,7 @@ async function runWithLiveView(run: CampaignRun, executor: Executor, terminal: T
       // Seeded bugs are expected to fail.
       if (run.campaign.expect !== 'valid') return;
       const needs = finding.isReduced ? `; ${needsOf(finding).flat().join(' ')}` : '';
-      const text = `${findingName(finding, terminal.width)}, seed ${finding.fastest.seed}${needs}`;
+      const text = `${findingName(finding, terminal.width)}, ${originOf(finding)}${needs}`;
       printAbove(
         finding.status === 'new'
           ? terminal.paintErr.red(`✗ ${text}`)
@@ -264,14 +265,15 @@ function verdict(
 ): string {
   const runs = counted(tally.total.runs, 'run');
   if (planned.expect === 'valid') {
-    const { invalid, crashed, unknown, valid } = tally.total;
+    const { invalid, crashed, unknown, valid, failedProbes } = tally.total;
     const tallies = [
       invalid > 0 ? paint.red.bold(`✗ ${grouped(invalid)} invalid`) : '',
       crashed > 0 ? paint.red.bold(`✗ ${grouped(crashed)} crashed`) : '',
       unknown > 0 ? paint.yellow(`? ${grouped(unknown)} unknown`) : '',
       paint.green(`✓ ${grouped(valid)} valid`),
     ];
-    return `${runs}: ${tallies.filter((text) => text !== '').join(', ')}`;
+    const probes = paint.red.bold(`✗ ${counted(failedProbes, 'failover probe')} failed`);
+    return `${runs}: ${tallies.filter((text) => text !== '').join(', ')}${failedProbes > 0 ? `; ${probes}` : ''}`;
   }
   const judged = [...cells].map(([id, cell]) => ({
     bug: cell.resolved.spec.bugs.length > 0,
@@ -384,7 +386,7 @@ function printJson(
   terminal: Terminal,
 ): void {
   for (const [id, cell] of cells) {
-    const { kinds, blindSpots: spots, ...counts } = tally.cells.get(id)!;
+    const { kinds, blindSpots: spots, failedProbes, ...counts } = tally.cells.get(id)!;
     const stoppedSeeds = stopped.all.filter((run) => run.cell === id).map(({ seed }) => seed);
     const { seed: _, ...spec } = plainSpec(cell.resolved.spec);
     const isExpected = asExpected(cell.resolved.spec, tally.cells.get(id)!, planned);
@@ -393,6 +395,7 @@ function printJson(
         cell: id,
         asExpected: isExpected,
         ...counts,
+        ...(failedProbes > 0 && { failedProbes }),
         kinds: Object.fromEntries(kinds),
         ...blindSpotFields([...spots.all, ...tally.coverage.blindSpotsOf(cell.resolved.spec)]),
         guarantees: tally.coverage.guarantees.get(cell.resolved.spec.system),

@@ -4,7 +4,7 @@ import { cut, table, widthOf, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
 import type { Tally } from '../../run/campaign/tally.ts';
-import { findingName } from './finding-list.ts';
+import { findingName, originOf } from './finding-list.ts';
 
 const DAY = 24 * HOUR;
 const YEAR = 365 * DAY;
@@ -66,8 +66,8 @@ export function liveView(run: CampaignRun, where: string, { paint, width }: Styl
   // If the line is too narrow, drop the seed and keep the finding's name.
   const showsSeeds = Math.max(...names.map(widthOf)) + ROOM_FOR_SEED <= width;
   const rows = names.map((name, i) => {
-    const { count, fastest } = failures[i]!;
-    return [`  ${grouped(count)}`, ...(showsSeeds ? [`seed ${fastest.seed}`] : []), name];
+    const finding = failures[i]!;
+    return [`  ${grouped(finding.count)}`, ...(showsSeeds ? [originOf(finding)] : []), name];
   });
   const omitted = failures.length - rows.length;
   return [
@@ -92,7 +92,7 @@ export function rateText(perSecond: number): string {
 
 /** Formats the failure counts: `3 failures, 2 findings`, or `3 failures, 2 findings, 1 new`. */
 export function failuresText({ total, findings: { all } }: Pick<Tally, 'total' | 'findings'>): string {
-  const failed = total.runs - total.valid;
+  const failed = total.runs - total.valid + total.failedProbes;
   if (failed === 0) return 'no failure';
   const newCount = all.filter(({ status }) => status === 'new').length;
   return `${counted(failed, 'failure')}, ${counted(all.length, 'finding')}${newCount < all.length ? `, ${grouped(newCount)} new` : ''}`;

@@ -43,7 +43,11 @@ export function asExpected(
 ): boolean {
   if (expect === 'bugs-found' && bugs.length > 0) return counts.invalid > 0;
   if (strict && counts.blindSpots.uncovered.length > 0) return false;
-  return counts.runs > 0 && counts.valid === counts.runs;
+  return counts.runs > 0 && !hasFailure(counts);
+}
+
+function hasFailure({ runs, valid, failedProbes }: CellCounts): boolean {
+  return valid < runs || failedProbes > 0;
 }
 
 /** Formats a campaign's report: a line for each test, then the findings, then the blind spots. */
@@ -88,7 +92,7 @@ function cellTable(
   });
   // An interrupted test counts as failed only if one of its runs failed.
   const unexpected = rows.filter(
-    ({ good: isExpected, counts }) => !isExpected && (!interrupted || counts.valid < counts.runs),
+    ({ good: isExpected, counts }) => !isExpected && (!interrupted || hasFailure(counts)),
   );
   const shown = rows.length <= MAX_CELLS ? rows : unexpected.slice(0, MAX_CELLS);
   // Show the model column only if some test differs from the model that its system assumes.
@@ -144,13 +148,13 @@ function variantName(resolved: ResolvedSpec): string {
 }
 
 /** Whether a test is undecided: it never ran, or was stopped before any of its runs failed. */
-function isUndecided({ seeds }: Cell, { runs, valid }: CellCounts, interrupted: boolean): boolean {
-  return runs === 0 || (interrupted && valid === runs && runs < seedCount(seeds));
+function isUndecided({ seeds }: Cell, counts: CellCounts, interrupted: boolean): boolean {
+  return !hasFailure(counts) && (counts.runs === 0 || (interrupted && counts.runs < seedCount(seeds)));
 }
 
 /** Formats the `foundColumn` column: the kinds of anomaly, most frequent first. */
 function foundColumn({ runs, kinds }: CellCounts, isExpected: boolean, { paint, width }: Style): string {
-  if (runs === 0) return paint.dim('not run');
+  if (runs === 0 && kinds.size === 0) return paint.dim('not run');
   if (kinds.size === 0) return isExpected ? paint.dim('nothing') : paint.red('nothing');
   const text = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, n]) => (n > 1 ? `${n} ${kind}` : kind));
   const short = cut(text.join(', '), width / 2);

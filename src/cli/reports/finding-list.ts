@@ -29,6 +29,16 @@ export function findingName({ subject, kinds, valid, fastest }: Finding, width: 
   return `${cut(`${valid === 'crashed' ? 'crash: ' : fastest.isUnconfirmed ? 'unconfirmed ' : ''}${kinds[0]}`, width)} in ${sanitizeName(subject)}`;
 }
 
+/** Names the fastest run of a finding: `seed 22`. */
+export function originOf({ fastest }: Finding): string {
+  return fastest.isProbe ? 'failover probe' : `seed ${fastest.seed}`;
+}
+
+/** Says how often a finding has occurred: `3 of 8 runs`. */
+export function frequencyOf({ count, isProbeOnly }: Finding, runs: number): string {
+  return isProbeOnly ? 'only in a failover probe' : `${count} of ${counted(runs, 'run')}`;
+}
+
 /** Whether a finding is a confirmed violation that resembles no known finding. */
 export function isCertain({ valid, resembles, fastest }: Finding): boolean {
   return valid === false && resembles === undefined && !fastest.isUnconfirmed;
@@ -90,7 +100,13 @@ export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'p
       'unsure',
       `may be the known finding ${resembles}, but no reduction has confirmed that`,
     ),
-    ...fact(fastest.isTrial, 'seen', 'in an extra run: a trial of a search or of a reduction, or a probe'),
+    ...fact(
+      fastest.isTrial,
+      'seen',
+      fastest.isProbe
+        ? 'in an extra run that pauses nodes to measure the failover time'
+        : 'in an extra run: a trial of a search or of a reduction',
+    ),
     ...fact(reference !== undefined, status === 'known' ? 'reason' : 'source', reference),
     ...pointersOf(finding),
   ];
@@ -180,9 +196,9 @@ function entry(
   report: FindingReport,
   { paint, width }: Style,
 ): string {
-  const { id, count, status, valid } = finding;
+  const { id, status, valid } = finding;
   const color = status === 'new' && valid !== 'unknown' ? paint.red : paint.yellow;
-  const title = `${id}  ${color(findingName(finding, width / 2))}, ${count} of ${counted(report.runs, 'run')}`;
+  const title = `${id}  ${color(findingName(finding, width / 2))}, ${frequencyOf(finding, report.runs)}`;
   const evidenceLines = (one: Finding, indent: string) => {
     const evidence = evidenceOf(one, width / 2);
     return evidence === '' ? [] : [wrap(printable(evidence), width, indent)];

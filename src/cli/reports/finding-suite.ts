@@ -1,7 +1,14 @@
 import { counted } from '../../core/text/counts.ts';
 import type { CaseState, Suite, SuiteCase } from '../../report/formats/suite-case.ts';
 import type { Finding } from '../../run/campaign/findings/findings.ts';
-import { evidenceOf, type FindingReport, factsOf, findingName, isFailing } from './finding-list.ts';
+import {
+  evidenceOf,
+  type FindingReport,
+  factsOf,
+  findingName,
+  frequencyOf,
+  isFailing,
+} from './finding-list.ts';
 
 const MAX_NAME_LENGTH = 200;
 
@@ -40,7 +47,7 @@ export function findingSuite(
           kind: 'unknown',
         };
   const caseOf = (finding: Finding): SuiteCase => {
-    const { id, status, count, valid, kinds, resembles } = finding;
+    const { id, status, valid, kinds, resembles } = finding;
     const summary = evidenceOf(finding, MAX_NAME_LENGTH);
     const found = findingName(finding, MAX_NAME_LENGTH);
     const isAccepted = !isFailing(finding, hasKnown);
@@ -53,7 +60,7 @@ export function findingSuite(
           : STATES[String(valid)]!,
       found: `${hasKnown || status === 'documented' ? `${status}: ` : ''}${found}`,
       kind: valid === false ? kinds[0]! : String(valid),
-      explanation: `${found}, ${count} of ${counted(runs, 'run')}${summary && `: ${summary}`}`,
+      explanation: `${found}, ${frequencyOf(finding, runs)}${summary && `: ${summary}`}`,
       look: factsOf(finding, report),
       finding: { id, baseline: !hasKnown ? undefined : isAccepted ? 'unchanged' : 'new' },
     };

@@ -56,7 +56,7 @@ export class WatchedCampaign {
       for (const [id, reduction] of Object.entries(record.reductions ?? {}))
         this.tally.findings.addReduction(id, reduction as Reduction);
       for (const line of (record.failedTrials ?? []) as readonly RunSummary[])
-        this.tally.findings.add(line, this.specs.get(line.cell)!, line.causes!);
+        this.tally.addFailedTrial(line);
     }
     this.readOffset = this.folder.follow(this.readOffset, (line) =>
       this.addRun(line as RunSummary & { readonly at: number }),

@@ -209,7 +209,7 @@ export class CampaignResults {
   private addFailedTrial(line: RunSummary, whole?: WholeRun): Finding[] {
     this.failedTrials.push(line);
     this.offer(line, whole);
-    return this.tally.findings.add(line, this.cells.get(line.cell)!.resolved.spec, line.causes!);
+    return this.tally.addFailedTrial(line);
   }
 
   private withCauses(report: RunReport): RunSummary {

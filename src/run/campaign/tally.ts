@@ -19,6 +19,8 @@ export interface Counts {
   invalid: number;
   unknown: number;
   crashed: number;
+  /** The failover probes that were invalid or crashed. They do not count as `runs`. */
+  failedProbes: number;
 }
 
 /**
@@ -76,8 +78,7 @@ export class Tally {
     count(total, line);
     const cell = this.cells.get(line.cell)!;
     count(cell, line);
-    for (const kind of (line.kinds ?? []).map(withoutNumbers))
-      cell.kinds.set(kind, (cell.kinds.get(kind) ?? 0) + 1);
+    countKinds(cell, line);
     this.native.add(line);
     this.draws.add(line);
     total.operations += line.operations;
@@ -101,10 +102,25 @@ export class Tally {
     return line.valid === true ? [] : this.findings.add(line, spec, causes);
   }
 
+  /** Counts a failure outside the campaign's runs. Only a probe can fail although all of those runs pass. Returns the new findings. */
+  addFailedTrial(line: RunSummary): Finding[] {
+    if (line.isProbe) {
+      const cell = this.cells.get(line.cell)!;
+      this.total.failedProbes++;
+      cell.failedProbes++;
+      countKinds(cell, line);
+    }
+    return this.findings.add(line, this.specs.get(line.cell)!, line.causes!);
+  }
+
   causesOf(line: RunSummary): readonly Cause[] {
     if (line.valid === true) return [];
     return line.causes ?? causesFromSummary(line, this.specs.get(line.cell)!, this.isGeneralCampaign);
   }
+}
+
+function countKinds({ kinds }: CellCounts, line: RunSummary): void {
+  for (const kind of (line.kinds ?? []).map(withoutNumbers)) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
 }
 
 /** Masks the numbers in an error message, which vary from run to run. Anomaly kinds have no spaces, and stay unchanged. */
@@ -113,7 +129,7 @@ function withoutNumbers(kind: string): string {
 }
 
 function noCounts(): Counts {
-  return { runs: 0, valid: 0, invalid: 0, unknown: 0, crashed: 0 };
+  return { runs: 0, valid: 0, invalid: 0, unknown: 0, crashed: 0, failedProbes: 0 };
 }
 
 function count(counts: Counts, { valid }: RunSummary): void {

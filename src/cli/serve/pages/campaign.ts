@@ -75,8 +75,9 @@ function testLine(spec: TestSpec, counts: CellCounts, record: CampaignState['rec
   const isExpected = asExpected(spec, counts, record);
   const found = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, times]) => `${grouped(times)} ${kind}`);
   const nemeses = (spec.nemeses ?? []).map(({ name }) => name).join(', ');
-  const className = runs === 0 ? 'soft' : isExpected ? 'right' : 'accent';
-  return markup`<tr><td class="sign"><b class="${className}">${runs === 0 ? '-' : isExpected ? '✓' : '✗'}</b></td>
+  const isUntested = runs + counts.failedProbes === 0;
+  const className = isUntested ? 'soft' : isExpected ? 'right' : 'accent';
+  return markup`<tr><td class="sign"><b class="${className}">${isUntested ? '-' : isExpected ? '✓' : '✗'}</b></td>
 <td class="name">${sanitizeName([spec.system, ...(spec.bugs ?? [])].join(' with '))}</td><td>${sanitizeName(spec.workload)}</td><td>${nemeses || 'none'}</td>
 <td class="number">${grouped(runs)}</td><td class="${isExpected ? 'soft' : 'accent'}">${cut(found.join(', '), MAX_NAME_LENGTH) || (runs > 0 && 'nothing')}</td></tr>`;
 }

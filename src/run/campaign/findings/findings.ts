@@ -57,6 +57,8 @@ export interface Finding {
   readonly isReduced: boolean;
   /** The number of runs that show it. Failover probes count as one run, and only if no other run shows it. */
   readonly count: number;
+  /** Set if only failover probes show it. */
+  readonly isProbeOnly?: true | undefined;
   /** The campaign's run whose replay takes the fewest events. */
   readonly fastest: RunSummary;
   /** The ID of the smallest stored run: a reduced one, or else the fastest. */
@@ -298,6 +300,7 @@ export class Findings {
     const { kind, summary, isQuoted } = (smallest ?? counted[0]!).variant;
     const isKnown = entry !== undefined && uncovered.length === 0;
     const isUnconfirmed = !smallest && !entry && groups.every(({ cause }) => this.knownById.has(cause.id));
+    const runs = [...new Set(counted.map(({ group }) => group))].reduce((sum, { count }) => sum + count, 0);
     return {
       id,
       status: isKnown ? 'known' : documented !== undefined ? 'documented' : 'new',
@@ -319,7 +322,8 @@ export class Findings {
         ...(smallest?.settings ?? []),
       ],
       isReduced: smallest !== undefined || observed.trigger !== undefined,
-      count: [...new Set(counted.map(({ group }) => group))].reduce((sum, { count }) => sum + count, 0) || 1,
+      count: runs || 1,
+      ...(runs === 0 && { isProbeOnly: true }),
       fastest,
       smallest: smallest?.run ?? fastest.run,
       also: [...new Set(groups.map(({ cause }) => cause.id))].filter((other) => other !== id).sort(),
