@@ -16,6 +16,7 @@ import type { KnownFinding } from './findings/known-findings.ts';
 import { ReductionQueue } from './findings/reduction-queue.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
 import { UPGRADES } from './general/families.ts';
+import { withUpgradeAdvice } from './general/upgrade-advice.ts';
 import { withAllKinds } from './run-report.ts';
 import { Scheduler } from './scheduler.ts';
 import { Tally } from './tally.ts';
@@ -222,7 +223,7 @@ export class CampaignResults {
   }
 
   private withParts(report: RunReport, drawn: RunParts): RunSummary {
-    const line = this.withCauses(report);
+    const line = withUpgradeAdvice(this.withCauses(report));
     const { cpuTime = 0, shrinkTime = 0 } = line.native?.counts ?? {};
     // A native batch draws its own faults, and may use several cores.
     const isNative = line.native !== undefined && line.native.unavailable === undefined;

@@ -1,9 +1,10 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
-import type { Guidance } from '../../core/spec/campaign/campaign.ts';
+import type { DrawnTest, Guidance } from '../../core/spec/campaign/campaign.ts';
 import { counted } from '../../core/text/counts.ts';
 import { LONG_STALL } from '../../core/watchdog/hang.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import { StoreError } from '../../store/store-error.ts';
+import { nodesToUpgrade } from '../judging/versions.ts';
 import { isPast, type StoppedRun } from '../pool/run-task.ts';
 import { CampaignResults } from './campaign-results.ts';
 import type { Chunk, Executor, RunSummary } from './chunk.ts';
@@ -19,6 +20,9 @@ const GRACE = { share: 0.1, least: 30_000 };
 
 /** The real time for one run of a general campaign: a share of the campaign's time limit, within a range of ms. */
 const RUN_TIME = { share: 0.1, least: 10_000, most: 60_000 };
+
+/** The real time for a run that upgrades all nodes, until one such upgrade is complete. */
+const UPGRADE_TIME = { share: 0.5, most: 300_000 };
 
 /** Reasons why a campaign is over. */
 export type Ending = 'seeds' | 'failures' | 'distinct' | 'runs' | 'time' | 'interrupted';
@@ -212,6 +216,16 @@ export class CampaignRun extends CampaignResults {
     return { maxTime, ...(this.tally.total.runs > 0 && { deadline: Date.now() + limit - this.elapsed }) };
   }
 
+  /** Extends the time of an upgrade. A slow run uses up the share of its focus, so a short campaign may get no second attempt. */
+  private upgradeTimeFor(test: DrawnTest, { maxTime }: Chunk): Pick<Chunk, 'maxTime'> {
+    if (maxTime === undefined || test.spec.upgradeFrom === undefined || this.tally.hasCompleteUpgrade)
+      return {};
+    if (test.kind !== 'system' || nodesToUpgrade(test).length === 0) return {};
+    const limit = this.campaign.stop.time! / MILLISECOND;
+    const extended = Math.min(UPGRADE_TIME.most, UPGRADE_TIME.share * limit, limit - this.elapsed);
+    return { maxTime: Math.max(maxTime, extended) };
+  }
+
   private async performChunk(
     planned: Chunk,
     guidance: Guidance | undefined,
@@ -225,7 +239,11 @@ export class CampaignRun extends CampaignResults {
       if (this.isStopped) return;
       const drawn = draw();
       const chunk = drawn
-        ? { ...planned, spec: guidance ? this.sites.inform(drawn.spec) : drawn.spec }
+        ? {
+            ...planned,
+            ...this.upgradeTimeFor(drawn, planned),
+            spec: guidance ? this.sites.inform(drawn.spec) : drawn.spec,
+          }
         : planned;
       const stopped: StoppedRun[] = [];
       const finished = await executor.perform(chunk, (run) => stopped.push(run));

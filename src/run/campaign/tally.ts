@@ -2,6 +2,7 @@ import { nameIn } from '../../../checkers/blind-spot.ts';
 import { BlindSpots } from '../../core/spec/blind-spots.ts';
 import { closedFaultGaps } from '../../core/spec/gaps.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { COMPLETE_UPGRADE } from '../judging/versions.ts';
 import type { RunSummary } from './chunk.ts';
 import type { Cause } from './findings/causes.ts';
 import { type Finding, Findings } from './findings/findings.ts';
@@ -49,6 +50,8 @@ export class Tally {
   readonly avoidance: Avoidance;
   readonly draws = new DrawTally();
   readonly native = new NativeTally();
+  /** Whether a run has upgraded all its nodes. */
+  hasCompleteUpgrade = false;
   private readonly specs: ReadonlyMap<string, TestSpec>;
   /** Whether the campaign generates a random test for each run. Each anomaly kind then counts as a separate cause. */
   private readonly isGeneralCampaign: boolean;
@@ -81,6 +84,7 @@ export class Tally {
     countKinds(cell, line);
     this.native.add(line);
     this.draws.add(line);
+    if (line.gaps?.[COMPLETE_UPGRADE]) this.hasCompleteUpgrade = true;
     total.operations += line.operations;
     total.faults += line.faults;
     total.nanos += line.nanos;

@@ -14,10 +14,12 @@ import { upgradeTargetsOf } from '../perform/fault-kinds.ts';
 
 type Change = VersionChange & { readonly node: NodeId; readonly index: number };
 
-const REMEDY = 'raise --time-limit, or lower the interval of the maintenance nemesis';
+/** The advice for an upgrade or a rollback that ran out of time. */
+export const UPGRADE_REMEDY = 'raise --time-limit, or lower the interval of the maintenance nemesis';
 
 const UPGRADE = 'ineffective-fault:maintenance/upgrade';
-const COMPLETE_UPGRADE = 'ineffective-fault:maintenance/upgrade/complete';
+/** The gap that a run closes by upgrading all its nodes. */
+export const COMPLETE_UPGRADE = 'ineffective-fault:maintenance/upgrade/complete';
 const ROLLBACK = 'ineffective-fault:maintenance/upgrade/rollback';
 
 /**
@@ -40,13 +42,13 @@ export function upgradeEvidence(test: SystemTest, history: History): { spots: Bl
     expect(
       COMPLETE_UPGRADE,
       nodes.every((node) => gone.has(node) || changes.some((change) => change.node === node)),
-      `the faults ended before the upgrade had reached every node; ${REMEDY}`,
+      `the faults ended before the upgrade had reached every node; ${UPGRADE_REMEDY}`,
     );
   if (wantsRollback(test))
     expect(
       ROLLBACK,
       changes.some(({ version }) => version === PREVIOUS),
-      `the faults ended before any node was rolled back; ${REMEDY}`,
+      `the faults ended before any node was rolled back; ${UPGRADE_REMEDY}`,
     );
   const unchanged = [
     ...new Set(changes.flatMap(({ node, isUnchanged }) => (isUnchanged ? node : []))),
@@ -99,7 +101,8 @@ function wantsRollback({ spec: { script }, nemeses }: SystemTest): boolean {
   );
 }
 
-function nodesToUpgrade(test: SystemTest): NodeId[] {
+/** The nodes that a complete upgrade must reach. Empty if the test plans none. */
+export function nodesToUpgrade(test: SystemTest): NodeId[] {
   const { script } = test.spec;
   if (script !== undefined)
     return script.faults.flatMap((fault) => (fault.kind === 'maintenance/upgrade' ? fault.node : []));
