@@ -3,8 +3,9 @@ import { expect, test } from 'vitest';
 import { undeclaredIn } from '../../src/cli/commands/doctor/undeclared.ts';
 import { ROOT } from '../source-files.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
+import { momus } from './momus.ts';
 
-async function suggestions(system: string, deployment = ''): Promise<string[] | undefined> {
+function moduleWith(system: string, deployment: string): string {
   const module = `export const system = {
     name: 'bare',
     about: 'a server that is never started',
@@ -21,8 +22,11 @@ async function suggestions(system: string, deployment = ''): Promise<string[] | 
     }),
     ${system}
   };`;
-  const path = join(projectWith([], { 'bare.mjs': module }), 'bare.mjs');
-  return (await undeclaredIn(path))?.map(({ declare }) => declare);
+  return join(projectWith([], { 'bare.mjs': module }), 'bare.mjs');
+}
+
+async function suggestions(system: string, deployment = ''): Promise<string[] | undefined> {
+  return (await undeclaredIn(moduleWith(system, deployment)))?.map(({ declare }) => declare);
 }
 
 test('doctor suggests the declarations that a cluster lacks', async () => {
@@ -46,6 +50,13 @@ test('a single server gets no advice about membership', async () => {
   const suggested = await suggestions('', 'nodes: { default: 1, min: 1, max: 1 }');
   expect(suggested).toContain('nodes.max: 3');
   expect(suggested).not.toContain('members');
+});
+
+test('doctor shows which role stores data, and names the role that could grow', async () => {
+  const roles = '{ agent: { nodes: 4, clients: true }, server: { nodes: 3, stores: true } }';
+  const { out, err } = await momus('doctor', moduleWith('', `nodes: undefined, roles: ${roles}`));
+  expect(out, err).toMatch(/server3 +0 +stores/);
+  expect(out).toContain('roles.server.nodes: { min: 3, max: 5 }');
 });
 
 test('the example of `momus init server` declares everything in the tutorial', async () => {

@@ -142,6 +142,7 @@ async function examineModules(names: readonly string[]): Promise<Module[]> {
 function groupRow(group: NodeGroup): string[] {
   const traits = {
     clients: group.hasClients,
+    stores: group.storesData,
     leader: group.mayHaveLeader,
     members: group.mayChangeMembers,
     dependency: group.isDependency,

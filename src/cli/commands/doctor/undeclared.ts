@@ -7,7 +7,7 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { worldsOf } from '../../../core/world/system.ts';
-import { hasRoles, type Topology } from '../../../core/world/topology.ts';
+import { hasRoles, type Topology, testedGroupsIn } from '../../../core/world/topology.ts';
 import {
   deployed,
   isCluster,
@@ -24,7 +24,9 @@ export interface Undeclared {
   readonly tests: string;
 }
 
-interface Capability extends Undeclared {
+interface Capability {
+  readonly declare: string | ((subject: Subject) => string);
+  readonly tests: string;
   readonly isDeclared: (subject: Subject) => boolean;
   /** Default: it suits every server. */
   readonly suits?: (subject: Subject) => boolean;
@@ -35,6 +37,20 @@ const hasEqualNodes = ({ cell }: Subject) => !hasRoles(cell.topology);
 const hasQuorums = (subject: Subject) => isReplicated(subject) && !isWeaklyConsistent(subject.cell);
 const hasEntries = (field: object = {}) => Object.keys(field).length > 0;
 
+/** With roles, the size belongs to a role. The suggestion names the role that most likely has a quorum. */
+function maxNodes(max: number): (subject: Subject) => string {
+  return ({ cell: { topology } }) => {
+    if (!hasRoles(topology)) return `nodes.max: ${max}`;
+    const { role, nodes } = testedGroupsIn(topology).toSorted(
+      (a, b) =>
+        Number(b.mayHaveLeader) - Number(a.mayHaveLeader) ||
+        Number(b.storesData) - Number(a.storesData) ||
+        b.nodes.length - a.nodes.length,
+    )[0]!;
+    return `roles.${role}.nodes: { min: ${nodes.length}, max: ${max} }`;
+  };
+}
+
 /** The most valuable capabilities come first. */
 const CAPABILITIES: readonly Capability[] = [
   {
@@ -42,7 +58,7 @@ const CAPABILITIES: readonly Capability[] = [
     tests: 'anything: the campaign runs only in virtual time',
     isDeclared: ({ cell }) => worldsOf(cell.system).includes('virtual'),
   },
-  { declare: 'nodes.max: 3', tests: 'replication and failover', isDeclared: isReplicated },
+  { declare: maxNodes(3), tests: 'replication and failover', isDeclared: isReplicated },
   {
     declare: "assumes.network: 'fair-loss'",
     tests: 'partitions and lost messages',
@@ -106,7 +122,7 @@ const CAPABILITIES: readonly Capability[] = [
     isDeclared: ({ cell }) => cell.topology.some(({ tolerates }) => tolerates > 0),
   },
   {
-    declare: 'nodes.max: 5',
+    declare: maxNodes(5),
     tests: 'minorities of two nodes',
     suits: isReplicated,
     isDeclared: ({ deployment }) => largestGroupOf(deployment, deployment.nodes.max) >= 5,
@@ -146,7 +162,10 @@ export async function undeclaredIn(module: string): Promise<Undeclared[] | undef
   if (subjects.length === 0) return undefined;
   return CAPABILITIES.filter(
     ({ suits = () => true, isDeclared }) => subjects.some(suits) && !subjects.some(isDeclared),
-  ).map(({ declare, tests }) => ({ declare, tests }));
+  ).map(({ declare, tests }) => ({
+    declare: typeof declare === 'string' ? declare : declare(subjects[0]!),
+    tests,
+  }));
 }
 
 /** The default topology of a module, if it declares roles. */
