@@ -32,7 +32,7 @@ export function repetition(): Checker {
         ...eventValues(history, SPIN).map((program) =>
           blindSpot(
             'nondeterminism',
-            `a replay may differ: ${program} ran for seconds without a system call, and was preempted at a point that is not reproducible`,
+            `a replay may differ: ${program} ran for seconds without a system call, and was preempted at a point that is not reproducible (raise MOMUS_PREEMPT_AFTER if the computation ends by itself)`,
           ),
         ),
         ...eventValues(history, REFUSED).map(unsupportedFeature),

@@ -72,7 +72,7 @@ test.runIf(TRACING.isMet())(
       `await host('a').run('sh', '-c', ${JSON.stringify(script)});`,
     );
     expect(text).toMatch(
-      /not deterministic.* sh ran for seconds .* a limitation of Momus.*MOMUS_PREEMPT_AFTER/,
+      /not deterministic.* sh ran for seconds .*MOMUS_PREEMPT_AFTER.* a limitation of Momus/,
     );
     expect(code).toBe(1);
   },

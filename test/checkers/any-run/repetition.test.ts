@@ -14,7 +14,7 @@ test('unsupported calls and replays that may differ are blind spots, once for al
   expect(repetition().check(history, { budget: DEFAULT_BUDGET })).toMatchObject({
     valid: true,
     vacuous: [
-      expect.stringMatching(/^a replay may differ: mongod ran for seconds/),
+      expect.stringMatching(/^a replay may differ: mongod ran for seconds.*MOMUS_PREEMPT_AFTER/),
       expect.stringMatching(/^mariadbd tried to use io_uring_setup, which is not supported in virtual time/),
     ],
   });

@@ -1,15 +1,17 @@
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
+import { NEWEST } from '../../../src/core/world/semantics.ts';
+import { ComputeLimit } from '../../../src/worlds/traced/kernel/time/compute-limit.ts';
 import { StallNotice } from '../../../src/worlds/traced/kernel/time/stall-notice.ts';
 
 /** The notices after 30 samples, each `cpuStep` ms of CPU time and `virtualStep` ns after the one before. Every third sample is of `cron`. */
-function noticesOf(cpuStep: number, virtualStep: number, isSpinning = false) {
+function noticesOf(cpuStep: number, virtualStep: number, isSpinning = false, advice?: string) {
   const notices: string[] = [];
   const stall = new StallNotice({ read: () => cpuStep, reset() {} }, (text) => void notices.push(text));
   for (let i = 0; i < 30; i++) {
     const program = i % 3 === 0 ? 'cron' : 'db';
     const process = { program, realId: 1, machine: { id: 'n1', now: i * virtualStep } };
-    stall.sample(process, () => `${program}_loop`, isSpinning);
+    stall.sample(process, () => `${program}_loop`, isSpinning, advice);
   }
   return notices;
 }
@@ -18,6 +20,14 @@ test('ten CPU seconds without progress name the busiest program and its place, o
   expect(noticesOf(1_000, MILLISECOND)).toEqual([
     'no progress for 10 s of CPU time: db on host n1 is busy in db_loop, at 0.0 s of virtual time',
   ]);
+});
+
+test('the notice names the preemption limit only while a thread waits for it', () => {
+  const limit = new ComputeLimit(NEWEST);
+  expect(noticesOf(1_000, 0, false, limit.adviceAfter(10))[0]).toMatch(/after 30 s.*MOMUS_PREEMPT_AFTER=2/);
+  expect(limit.adviceAfter(1)).toBeUndefined();
+  limit.preempts(30);
+  expect(limit.adviceAfter(10)).toBeUndefined();
 });
 
 test('time that passes while a spinning thread is preempted is no progress', () => {

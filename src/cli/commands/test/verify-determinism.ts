@@ -17,8 +17,7 @@ const OTHER_PROCESS_HINT =
 /** Programs on hosts keep no state between runs, and see neither the real time zone nor the real date. */
 const HOSTS_HINT =
   'each run starts new programs, so the likely cause is a file that changed between the runs, or a source of nondeterminism that Momus does not control; if docs/platforms-and-limits.md does not list it, please report it';
-const PREEMPTION_HINT =
-  'this is a limitation of Momus; if the computation ends by itself, set MOMUS_PREEMPT_AFTER to more CPU seconds than it takes';
+const PREEMPTION_HINT = 'this is a limitation of Momus';
 
 /** How a run differs from the first. */
 interface Difference {

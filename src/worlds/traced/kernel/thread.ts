@@ -281,7 +281,7 @@ export class LinuxThread extends WaitingThread implements Thread {
       if (isCpuSecond) {
         const { stall, computeLimit } = process.machine.runState;
         this.cpuSeconds++;
-        stall.sample(process, this.place, this.cpuPreemptions > 0);
+        stall.sample(process, this.place, this.cpuPreemptions > 0, computeLimit.adviceAfter(this.cpuSeconds));
         // SIGXCPU counts the whole process's CPU time, so the first signal may hit a thread that has only just resumed.
         const found = this.parkIfSpinning(
           began,

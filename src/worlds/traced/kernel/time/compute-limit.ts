@@ -5,6 +5,9 @@ import type { Semantics } from '../../../../core/world/semantics.ts';
 /** Compiling a large script or hashing a password takes seconds, and several times longer on a slow or busy machine. */
 const DEFAULT_SECONDS = 30;
 
+/** The CPU seconds without a system call after which a thread is likely to be the cause of a stall. */
+const LONG_COMPUTATION = 3;
+
 /** Parses the value of `MOMUS_PREEMPT_AFTER`. Throws a `UsageError` unless it is empty or a positive number. */
 function parseSeconds(given: string | undefined): number {
   if (given === undefined || given === '') return DEFAULT_SECONDS;
@@ -25,6 +28,12 @@ export class ComputeLimit {
   constructor({ unbrokenCounterLoops }: Semantics) {
     // Under these old semantics, ordinary loops over a clock need preemptions.
     this.seconds = unbrokenCounterLoops ? 0 : parseSeconds(outside(() => process.env.MOMUS_PREEMPT_AFTER));
+  }
+
+  /** Explains the wait for a thread that has computed this long. Undefined if the limit is not the cause of a wait. */
+  adviceAfter(cpuSeconds: number): string | undefined {
+    if (cpuSeconds < LONG_COMPUTATION || cpuSeconds >= this.seconds) return undefined;
+    return `it is preempted after ${this.seconds} s without a system call; if it waits for another thread, set MOMUS_PREEMPT_AFTER=2 to save time`;
   }
 
   /** Whether to preempt a thread that has computed this long. After one preemption, waiting cannot keep the run deterministic. */

@@ -40,6 +40,7 @@ export class StallNotice {
     { program, realId, machine: { id, now } }: BusyProcess & { readonly realId: number },
     place: () => string,
     isSpinning = false,
+    advice?: string,
   ): void {
     if (this.hasNotified) return;
     if (isSpinning) this.lastProgress = now;
@@ -58,7 +59,7 @@ export class StallNotice {
     const moment = `at ${(now / SECOND).toFixed(1)} s of virtual time`;
     outside(() =>
       this.print(
-        `no progress for ${NOTIFY_AFTER / 1_000} s of CPU time: ${name} is busy in ${place()}, ${moment}`,
+        `no progress for ${NOTIFY_AFTER / 1_000} s of CPU time: ${name} is busy in ${place()}, ${moment}${advice ? `; ${advice}` : ''}`,
       ),
     );
   }
