@@ -3,6 +3,7 @@ import type { BlindSpot } from '../../../checkers/checker.ts';
 import { reasonFor } from '../../core/spec/accept.ts';
 import { mergeGuarantees } from '../../core/spec/blind-spots.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { COMPLETE_UPGRADE } from '../judging/versions.ts';
 import { MAINTENANCE, PROCEDURE } from '../perform/fault-counts.ts';
 import { isPath } from '../user-files/user-module.ts';
 import type { RunSummary } from './chunk.ts';
@@ -12,8 +13,11 @@ export class SystemCoverage {
   readonly guarantees = new Map<string, Readonly<Record<string, boolean>>>();
   /** The sums of the runs' `FaultCounts`. Only a general campaign has them, because it must use everything that a system declares. */
   readonly struck = new Map<string, Record<string, number>>();
+  /** The systems for which a run has tried to upgrade every node. Such a run has its own blind spot if it falls short. */
+  private readonly withFullUpgrade = new Set<string>();
 
-  add({ system }: TestSpec, run: Pick<RunSummary, 'guarantees' | 'struck'>): void {
+  add({ system }: TestSpec, run: Pick<RunSummary, 'guarantees' | 'struck' | 'gaps'>): void {
+    if (run.gaps?.[COMPLETE_UPGRADE] !== undefined) this.withFullUpgrade.add(system);
     if (run.guarantees)
       this.guarantees.set(system, mergeGuarantees([{ guarantees: this.guarantees.get(system) }, run]));
     if (run.struck === undefined) return;
@@ -72,6 +76,10 @@ export class SystemCoverage {
     );
     if (counts.versionChanges === 0)
       spots.push(blindSpot('ineffective-fault:maintenance/upgrade', `no run upgraded a node of ${system}`));
+    else if (counts.versionChanges !== undefined && !this.withFullUpgrade.has(system))
+      spots.push(
+        blindSpot(COMPLETE_UPGRADE, `no run upgraded every node of ${system}; raise --budget or --seeds`),
+      );
     return spots;
   }
 }

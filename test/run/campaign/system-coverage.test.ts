@@ -58,6 +58,14 @@ test('a capability is a blind spot of a general campaign until a run uses it', (
   expect(unused(tallyOf(false, UNUSED))).toEqual([]);
 });
 
+test('a campaign that has only drawn mixed clusters has a blind spot', () => {
+  const { coverage } = tallyOf(true, { versionChanges: 2 });
+  const name = 'ineffective-fault:maintenance/upgrade/complete';
+  expect(coverage.blindSpotsOf(spec)).toMatchObject([{ name }]);
+  coverage.add(spec, { gaps: { [name]: true } });
+  expect(coverage.blindSpotsOf(spec)).toEqual([]);
+});
+
 test('the page shows the sums, unless an earlier release stored the runs', () => {
   const record = { name: 'etcd', build: '', ended: true, expect: 'valid', cells: {} };
   const page = (tally: Tally) =>
