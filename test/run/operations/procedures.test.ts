@@ -136,6 +136,10 @@ test('if only some nodes served a key, fewer nodes after a restore are a blind s
   expect(damaged.blindSpots).toContain('succeeded on 1 instead of 2 nodes');
 });
 
+test('a restored value that changes without a write is a blind spot', async () => {
+  expect((await restoreRegisters('vanishing')).blindSpots).toContain('2 different results');
+});
+
 test('a restore that leaves no data is a blind spot', async () => {
   const { blindSpots } = await runStore('procedure,procedures=restore', SINGLE, 'forgetful');
   expect(blindSpots).toContain('no data survived');

@@ -43,12 +43,16 @@ export class RestoreCheck {
   private readonly readers = new Map<Invocation, number>();
   /** The entries that reads have returned since the procedure. */
   private readonly seen = new Set<string>();
+  /** The distinct results of each read. */
+  private readonly results = new Map<Invocation, Set<string>>();
+  private readonly isLinearizable: boolean;
 
   constructor(liveness: Liveness, written: WrittenValues, procedure: string) {
     this.liveness = liveness;
     this.written = written;
     this.procedure = procedure;
     this.prober = new Prober(liveness.state);
+    this.isLinearizable = claimsLinearizability(liveness.state.test.workloadOptions.guarantees);
   }
 
   /** Measures what works. Call it just before the procedure. */
@@ -74,11 +78,13 @@ export class RestoreCheck {
       if (!(await this.readsAllKeys())) return false;
       this.prober.disconnect();
       await this.liveness.state.sleep(QUIET_TIME);
-      const hadData = this.seen.size > 0;
       this.seen.clear();
+      if (!this.isLinearizable) this.results.clear();
       if (!(await this.readsAllKeys())) return false;
-      this.hasData = hadData || this.seen.size > 0;
-      if (hadData && this.seen.size === 0) this.addDoubt('the restored data disappeared');
+      this.hasData = this.seen.size > 0;
+      // An indeterminate write from before the procedure may have taken effect between two reads.
+      for (const [op, { size }] of this.results)
+        if (size > 1) this.addDoubt(`a ${textOf(op)} had ${size} different results without a new write`);
       for (const [read, readers] of this.readers) if (!(await this.keepsWrite(read, readers))) return false;
       return await this.servesAllKinds();
     } finally {
@@ -95,7 +101,7 @@ export class RestoreCheck {
 
   /** Writes a new value to the key of `read` through one node, and expects it on the others. */
   private async keepsWrite(read: Invocation, readers: number): Promise<boolean> {
-    const { baseline, liveNodes, test } = this.liveness.state;
+    const { baseline, liveNodes } = this.liveness.state;
     const { key } = read;
     const [f] = baseline.served.find(([kind]) => kind === 'write' || kind === 'add') ?? [];
     if (f === undefined) return true;
@@ -104,7 +110,7 @@ export class RestoreCheck {
     let isAcknowledged = false;
     const write = async (node: NodeId): Promise<string | undefined> => {
       const drawn = this.prober.drawKind(f, ({ value }) => !this.seen.has(entryOf(key, value)));
-      if (drawn === undefined) return undefined;
+      if (drawn === undefined) return void this.addDoubt('the workload had no new value to write');
       const completion = await this.prober.perform(node, { ...drawn, ...(key !== undefined && { key }) });
       if (completion.error === FULL) return void this.addDoubt('the system was full');
       if (completion.type !== 'fail') expected.add(entryOf(key, drawn.value));
@@ -118,7 +124,7 @@ export class RestoreCheck {
       what: textOf(read),
       nodes: readers,
       attempt: (node) => this.read(node, read, expected),
-      isOptional: !claimsLinearizability(test.workloadOptions.guarantees),
+      isOptional: !this.isLinearizable,
     };
     if (isAcknowledged && !(await this.meets(readBack))) return false;
     const needsAll =
@@ -153,6 +159,7 @@ export class RestoreCheck {
     const values: unknown[] = value instanceof Set ? [...value] : [value ?? []].flat();
     const entries = values.map((item) => entryOf(op.key, item));
     for (const entry of entries) this.seen.add(entry);
+    this.results.set(op, (this.results.get(op) ?? new Set<string>()).add(entries.toSorted().join()));
     const stray = values.find((_, i) => !this.written.entries.has(entries[i]!));
     if (stray !== undefined)
       this.fail(

@@ -11,6 +11,7 @@ export const system = {
     let damaged;
     const run = async () => {
       [damaged] = values.keys();
+      if (variant === 'vanishing') setTimeout(() => values.delete(damaged), 10_000);
       if (variant === 'decaying') setTimeout(() => values.set(damaged, -7), 10_000);
     };
     return {
