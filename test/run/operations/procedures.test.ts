@@ -112,15 +112,20 @@ test('after a restore, every node that served before must serve again', async ()
   expect(anomalies).toMatchObject([{ message: expect.stringMatching(/every add on n\d failed/) }]);
 });
 
-function restoreRegisters(variant: string, nodes = 2) {
+function restoreRegisters(variant: string, nodes = 2, workloadParameters = {}) {
   const system = STORE.replace('store.mjs', 'registers.mjs');
-  return runStore('procedure', { system, nodes, rate: 50, timeLimit: 3e9 }, variant);
+  return runStore('procedure', { system, nodes, workloadParameters, rate: 50, timeLimit: 3e9 }, variant);
 }
 
 test.each([
   ['unreadable', /every read of the key \S+ on n2 failed/],
-  ['read-only', /every write of the key \S+ failed/],
-  ['discarding', /lacks a write/],
+  ['read-only', /every write of the key .* failed/],
+  ['discarding write on n1', /lacks a write/],
+  ['discarding write on n2', /lacks a write/],
+  ['discarding cas on n2', /lacks a write/],
+  ['discarding delete on n1', /lacks a write/],
+  ['mismatching', /every cas of the key .* failed/],
+  ['corrupt', /bad checksum/],
   ['split', /on n2 failed.*lacks a write/],
   ['decaying', /returned -7/],
 ])('a restore fails if it leaves one key %s', async (variant, message) => {
@@ -128,6 +133,19 @@ test.each([
     { message: expect.stringMatching(message) },
   ]);
 });
+
+test.each([
+  ['', true],
+  ['read-only', false],
+  ['discarding cas on n1', false],
+])(
+  'a restore of registers without plain writes is checked with compare-and-set: %j',
+  async (variant, valid) => {
+    const { outcome, blindSpots } = await restoreRegisters(variant, 2, { writes: 0, deletes: 0 });
+    expect(outcome.valid).toBe(valid);
+    expect(blindSpots).not.toContain('procedure');
+  },
+);
 
 test('if only some nodes served a key, fewer nodes after a restore are a blind spot', async () => {
   const [correct, damaged] = [await restoreRegisters('', 3), await restoreRegisters('unreadable', 3)];

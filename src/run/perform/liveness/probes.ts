@@ -187,7 +187,7 @@ export class Prober {
   }
 
   /** Makes a compare-and-set expect the current value. */
-  private async prepared(node: NodeId, op: Invocation): Promise<Invocation> {
+  async prepared(node: NodeId, op: Invocation): Promise<Invocation> {
     if (!this.needsRead(op)) return op;
     const { type, value = null } = await this.perform(node, { ...op, f: 'read', value: null });
     return type === 'ok' ? { ...op, value: [value, (op.value as unknown[])[1]] } : op;

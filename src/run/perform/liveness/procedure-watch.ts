@@ -56,7 +56,7 @@ export class ProcedureWatch implements Monitor {
     const { process, type, f, value, index } = event;
     if (process !== 'nemesis') {
       if (type === 'invoke') this.invocations.set(process, event);
-      else this.written.note(this.invocations.get(process)!, { type });
+      else this.written.note(this.invocations.get(process)!, { type, value });
     } else if (f === PROCEDURE_STEP || f === PROCEDURE_DEFERRED || f === MAINTENANCE_DONE) {
       const { operation } = value as { readonly operation: string };
       if (f === PROCEDURE_DEFERRED) this.deferred = operation;
@@ -83,8 +83,16 @@ export class ProcedureWatch implements Monitor {
     const hasFinished = await this.health.runDeferred?.();
     // The history receives the last events of the procedure meanwhile.
     await state.sleep(SECOND);
-    if (hasFinished && (await this.check.verify()))
-      this.integrity = (await state.world.checkIntegrity?.()) ?? [];
+    if (!hasFinished || !(await this.check.verify(() => this.checkIntegrity()))) return;
+    // A check may compare replicas.
+    await state.sleep(Math.max(state.test.spec.settle, SECOND));
+    await this.checkIntegrity();
+  }
+
+  /** It runs twice, because new writes may either replace damaged data or cause damage. */
+  private async checkIntegrity(): Promise<void> {
+    if (integrityVerdict(this.integrity).anomalies.length > 0) return;
+    this.integrity = [...this.integrity, ...((await this.liveness.state.world.checkIntegrity?.()) ?? [])];
   }
 
   verdicts(): Verdict[] {
@@ -101,7 +109,9 @@ export class ProcedureWatch implements Monitor {
       ...integrity.anomalies,
     ];
     const texts =
-      unfinished === undefined ? [...integrity.vacuous] : [`the procedure ${unfinished} did not finish`];
+      unfinished === undefined
+        ? [...new Set(integrity.vacuous)]
+        : [`the procedure ${unfinished} did not finish`];
     if (doubt !== undefined) texts.push(doubt);
     const spots = texts.map((text) => blindSpot('vacuous-check:procedure', text));
     // An early backup is empty, so another run of this procedure can close the gap.

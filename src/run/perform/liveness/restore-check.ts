@@ -1,4 +1,4 @@
-import { FULL } from '../../../../checkers/any-run/progress.ts';
+import { FULL, isUnmetCondition } from '../../../../checkers/any-run/progress.ts';
 import type { Anomaly } from '../../../../checkers/checker.ts';
 import { formatTime, formatValue, list } from '../../../../checkers/history/describe.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
@@ -9,10 +9,13 @@ import { SECOND } from '../../../core/world/nanos.ts';
 import { errorOf } from './baseline.ts';
 import type { Liveness } from './liveness.ts';
 import { Prober } from './probes.ts';
-import { entryOf, type WrittenValues } from './written-values.ts';
+import { entryAfter, entryOf, type WrittenValues } from './written-values.ts';
 
 /** How long the restored system is left alone before its keys are read again, since it may load or compact data in the background. */
 const QUIET_TIME = 30 * SECOND;
+
+/** The updates of registers and sets. In this order, each finds a value to work on. */
+const UPDATES = ['write', 'add', 'cas', 'delete'];
 
 /** Something that must work again. */
 interface Duty {
@@ -22,8 +25,10 @@ interface Duty {
   readonly attempt: (node: NodeId) => Promise<string | undefined>;
   /** The number of nodes on which it must succeed. */
   readonly nodes: number;
+  /** The node that is tried first. */
+  readonly first?: NodeId | undefined;
   /** Whether a correct system may fail it. */
-  readonly isOptional?: boolean;
+  readonly isOptional?: () => boolean;
 }
 
 /** Checks that a system works after a procedure that may lose writes, and returns only values that were written. */
@@ -45,6 +50,8 @@ export class RestoreCheck {
   private readonly seen = new Set<string>();
   /** The distinct results of each read. */
   private readonly results = new Map<Invocation, Set<string>>();
+  /** The entries of indeterminate updates, which may take effect at any time. */
+  private readonly indeterminate = new Set<string>();
   private readonly isLinearizable: boolean;
 
   constructor(liveness: Liveness, written: WrittenValues, procedure: string) {
@@ -71,8 +78,8 @@ export class RestoreCheck {
     prober.disconnect();
   }
 
-  /** Returns whether the system serves again. */
-  async verify(): Promise<boolean> {
+  /** Returns whether the system serves again. `beforeUpdates` sees the data as it was restored. */
+  async verify(beforeUpdates: () => Promise<void>): Promise<boolean> {
     try {
       // Reads come first, because a write could replace a wrong value.
       if (!(await this.readsAllKeys())) return false;
@@ -85,8 +92,9 @@ export class RestoreCheck {
       // An indeterminate write from before the procedure may have taken effect between two reads.
       for (const [op, { size }] of this.results)
         if (size > 1) this.addDoubt(`a ${textOf(op)} had ${size} different results without a new write`);
-      for (const [read, readers] of this.readers) if (!(await this.keepsWrite(read, readers))) return false;
-      return await this.servesAllKinds();
+      this.prober.disconnect();
+      await beforeUpdates();
+      return (await this.keepsUpdates()) && (await this.servesAllKinds());
     } finally {
       this.prober.disconnect();
     }
@@ -99,37 +107,79 @@ export class RestoreCheck {
     return true;
   }
 
-  /** Writes a new value to the key of `read` through one node, and expects it on the others. */
-  private async keepsWrite(read: Invocation, readers: number): Promise<boolean> {
+  /** Tries each kind of update on each key, through each node that must serve it. */
+  private async keepsUpdates(): Promise<boolean> {
     const { baseline, liveNodes } = this.liveness.state;
-    const { key } = read;
-    const [f] = baseline.served.find(([kind]) => kind === 'write' || kind === 'add') ?? [];
-    if (f === undefined) return true;
-    // An indeterminate attempt may take effect last.
-    const expected = new Set<string>();
-    let isAcknowledged = false;
-    const write = async (node: NodeId): Promise<string | undefined> => {
-      const drawn = this.prober.drawKind(f, ({ value }) => !this.seen.has(entryOf(key, value)));
-      if (drawn === undefined) return void this.addDoubt('the workload had no new value to write');
-      const completion = await this.prober.perform(node, { ...drawn, ...(key !== undefined && { key }) });
-      if (completion.error === FULL) return void this.addDoubt('the system was full');
-      if (completion.type !== 'fail') expected.add(entryOf(key, drawn.value));
-      isAcknowledged ||= completion.type === 'ok';
-      return completion.type === 'ok' ? undefined : errorOf(completion);
+    const kinds = UPDATES.filter((f) => baseline.served.some(([kind]) => kind === f));
+    const write = kinds.find((f) => f !== 'delete');
+    if (write === undefined) {
+      this.addDoubt('no write was tested, because none had succeeded before');
+      return true;
+    }
+    const writers = kinds.some((f) => this.servedByAll.has(f)) ? liveNodes : [undefined];
+    for (const writer of writers)
+      for (const f of kinds) if (!(await this.keepsUpdate(f, writer))) return false;
+    // The remaining checks need data.
+    return !kinds.includes('delete') || this.keepsUpdate(write, undefined);
+  }
+
+  /** Updates all keys before it reads them back, so that it waits only once for the replicas. */
+  private async keepsUpdate(f: string, writer: NodeId | undefined): Promise<boolean> {
+    const readBacks: Duty[] = [];
+    const isOptional = (): boolean => !this.isLinearizable || (f === 'delete' && !this.written.hasEmptyRead);
+    for (const [read, nodes] of this.readers) {
+      const update = this.updateOf({ ...read, f }, writer, (entry) =>
+        readBacks.push({
+          what: textOf(read),
+          nodes,
+          attempt: (node) => this.read(node, read, entry),
+          isOptional,
+        }),
+      );
+      if (!(await this.meets(update))) return false;
+    }
+    for (const readBack of readBacks) if (!(await this.meets(readBack))) return false;
+    return true;
+  }
+
+  /** The duty to accept one update of a key. `writer` is tried first, but only has to succeed if every node must serve the key. */
+  private updateOf(target: Invocation, writer: NodeId | undefined, onSuccess: (entry: string) => void): Duty {
+    const { f, key } = target;
+    const { liveNodes } = this.liveness.state;
+    const isBound =
+      writer !== undefined &&
+      this.servedByAll.has(f) &&
+      liveNodes.every((node) => this.mustServe(node, target));
+    let [isDone, mayReject] = [false, false];
+    const send = async (node: NodeId): Promise<string | undefined> => {
+      const drawn = this.prober.drawKind(f, (op) => !this.seen.has(entryAfter({ ...op, key })));
+      if (drawn === undefined) return void this.addDoubt(`the workload generated no further ${f}`);
+      const op = { ...drawn, ...(key !== undefined && { key }) };
+      const sent = await this.prober.prepared(node, op);
+      const { type, error } = await this.prober.perform(node, sent);
+      if (error === FULL) return void this.addDoubt('the system was full');
+      if (type === 'ok') return void onSuccess(entryAfter(op));
+      if (type === 'info') this.indeterminate.add(entryAfter(op));
+      // A system may reject a compare-and-set or a deletion of a missing key, and a stale read leads to a mismatch.
+      if (f === 'cas' && isUnmetCondition(type, error))
+        mayReject ||= !this.isLinearizable || sent === op || (sent.value as unknown[])[0] === null;
+      if (f === 'delete' && type === 'fail')
+        mayReject ||= this.doubt !== undefined || this.indeterminate.has(entryAfter(op));
+      return errorOf({ error });
     };
-    const what = textOf({ ...read, f });
-    const once = async (node: NodeId) => (isAcknowledged ? undefined : write(node));
-    if (!(await this.meets({ what, nodes: 1, attempt: once }))) return false;
-    const readBack: Duty = {
-      what: textOf(read),
-      nodes: readers,
-      attempt: (node) => this.read(node, read, expected),
-      isOptional: !this.isLinearizable,
+    const attempt = async (node: NodeId): Promise<string | undefined> => {
+      if (isDone || (isBound && node !== writer)) return undefined;
+      const error = await send(node);
+      isDone = error === undefined;
+      return error;
     };
-    if (isAcknowledged && !(await this.meets(readBack))) return false;
-    const needsAll =
-      this.servedByAll.has(f) && liveNodes.every((node) => this.mustServe(node, { ...read, f }));
-    return !needsAll || this.meets({ what, nodes: liveNodes.length, attempt: write });
+    return {
+      what: textOf(target),
+      nodes: isBound ? liveNodes.length : 1,
+      first: writer,
+      attempt,
+      isOptional: () => mayReject,
+    };
   }
 
   private async servesAllKinds(): Promise<boolean> {
@@ -138,6 +188,7 @@ export class RestoreCheck {
       const attempt = async (node: NodeId) => (await this.prober.probe(node, [kind]))[0]?.error;
       const nodes = this.servedByAll.has(kind) ? liveNodes.length : 1;
       if (!(await this.meets({ what: kind, nodes, attempt }))) return false;
+      if (this.prober.exhausted.has(kind)) this.addDoubt(`the workload generated no further ${kind}`);
     }
     return true;
   }
@@ -147,12 +198,8 @@ export class RestoreCheck {
     return baseline.services.has(op.f) && baseline.mustServe(node, op.f, baseline.kinds.keysOf(op));
   }
 
-  /** Returns the error of the read, if any. With `expected`, it must return one of these entries. */
-  private async read(
-    node: NodeId,
-    op: Invocation,
-    expected?: ReadonlySet<string>,
-  ): Promise<string | undefined> {
+  /** Returns the error of the read, if any. With `expected`, it must return that entry. */
+  private async read(node: NodeId, op: Invocation, expected?: string): Promise<string | undefined> {
     const completion = await this.prober.perform(node, op);
     if (completion.type !== 'ok') return errorOf(completion);
     const { value } = completion;
@@ -167,19 +214,27 @@ export class RestoreCheck {
         node,
         `a ${textOf(op)} on ${node} returned ${formatValue(stray)}, which was never written`,
       );
-    const isCurrent = expected === undefined || entries.some((entry) => expected.has(entry));
-    return isCurrent ? undefined : 'the result lacks a write that was acknowledged after the procedure';
+    if (expected === undefined) return undefined;
+    const found = entries.length > 0 ? entries : [entryOf(op.key, null)];
+    // Only a register's value can be replaced by a late update.
+    const mayBeReplaced =
+      !this.liveness.state.baseline.services.has('add') &&
+      found.some((entry) => this.indeterminate.has(entry));
+    if (found.includes(expected)) return undefined;
+    if (mayBeReplaced)
+      return void this.addDoubt(`a ${textOf(op)} returned an indeterminate update instead of a later one`);
+    return 'the result lacks a write that was acknowledged after the procedure';
   }
 
   /**
    * Makes an attempt on each node, until enough have succeeded or the bound has passed. If a duty concerns only some of the nodes,
    * a lower number proves no violation, because the procedure may have placed the data differently.
    */
-  private async meets({ what, attempt, nodes: needed, isOptional }: Duty): Promise<boolean> {
+  private async meets({ what, attempt, nodes: needed, first, isOptional }: Duty): Promise<boolean> {
     const { state, bound, doubts } = this.liveness;
     const began = bound.reading();
     const all = state.liveNodes.length;
-    for (let nodes = state.liveNodes; ; ) {
+    for (let nodes = state.liveNodes.toSorted((a, b) => Number(b === first) - Number(a === first)); ; ) {
       const until = state.world.now();
       const errors: (string | undefined)[] = [];
       for (const node of nodes) errors.push(await attempt(node));
@@ -190,7 +245,7 @@ export class RestoreCheck {
       const outage = `every ${what}${served > 0 ? ` on ${list(nodes)}` : ''} failed for ${formatTime(until - began.time)}`;
       const text = `${outage}; the last error was "${errors.findLast(Boolean)}"`;
       const mayHaveMoved = served > 0 && needed < all;
-      if ((isOptional || mayHaveMoved) && (status !== 'pending' || this.doubt !== undefined)) {
+      if ((isOptional?.() || mayHaveMoved) && (status !== 'pending' || this.doubt !== undefined)) {
         this.addDoubt(mayHaveMoved ? `a ${what} succeeded on ${served} instead of ${needed} nodes` : text);
         return true;
       }

@@ -8,12 +8,22 @@ export class WrittenValues {
   readonly entries = new Set<string>();
   /** A successful read of each key. */
   readonly reads = new Map<unknown, Invocation>();
+  /** Whether a read has returned no value. Some clients fail such a read instead. */
+  hasEmptyRead = false;
 
-  note({ f, key, value }: Pick<Op, 'f' | 'key' | 'value'>, { type }: Pick<Completion, 'type'>): void {
+  note(
+    { f, key, value }: Pick<Op, 'f' | 'key' | 'value'>,
+    { type, value: result }: Pick<Completion, 'type' | 'value'>,
+  ): void {
+    this.hasEmptyRead ||= f === 'read' && type === 'ok' && (result ?? null) === null;
     if (f === 'read' && type === 'ok') this.reads.set(key, { f, value, ...(key !== undefined && { key }) });
-    if (f !== 'read' && type !== 'fail')
-      this.entries.add(entryOf(key, f === 'cas' && Array.isArray(value) ? value[1] : value));
+    if (f !== 'read' && type !== 'fail') this.entries.add(entryAfter({ f, key, value }));
   }
+}
+
+/** The entry that an update leaves behind. */
+export function entryAfter({ f, key, value }: Pick<Op, 'f' | 'key' | 'value'>): string {
+  return entryOf(key, f === 'cas' && Array.isArray(value) ? value[1] : value);
 }
 
 /** A read of `"5"` matches a write of `5`. */
