@@ -35,6 +35,7 @@ export const BLIND_SPOT_KINDS = {
   'untried-crash-points': { subject: null },
   'untried-interleavings': { subject: null },
   'low-confidence': { subject: null },
+  'fixed-load': { subject: null },
   'unrepeatable-operations': { subject: null },
   'uncompared-state': { subject: null },
   difference: { subject: 'path' },

@@ -148,6 +148,31 @@ test('in a long run, a test with its own loop outlasts a warm-up', async () => {
   expect([await codeFor(1), await codeFor(8)]).toEqual([0, 1]);
 });
 
+test.each([
+  ['a loop', 'await loop()', ['fixed-load']],
+  ['a loop beside clients', 'await Promise.all([loop(), load(ask)])', ['fixed-load']],
+  ['clients with a limit', 'let n = 0; await load(() => n++ < 5 && ask())', ['fixed-load']],
+  ['clients between a setup and final checks', 'await loop(); await load(ask); await loop()', []],
+])('a pass says whether its load was lengthened: %s', async (name, body, spots) => {
+  writeFileSync(
+    temporary(`${name}.test.mjs`),
+    `import { test } from 'momus/test';
+     test('load', async ({ clients, always, sleep }) => {
+       const ask = () => always('holds', true);
+       const load = (act) => clients(1, { rate: 20, for: '1 s' }, act);
+       const loop = async () => { for (let i = 0; i < 20; i++) await sleep(50).then(ask); };
+       ${body};
+     });`,
+  );
+  const recorded = { failed: 20, runs: 20, cost: '0.1s', recipe: {} };
+  const spec = { system: `${name}.test.mjs`, seed: 1, semantics: 10, anomalies: ['holds'], recorded };
+  writeFileSync(temporary(`${name}.yaml`), stringify(spec));
+  const { out } = await run('regress', temporary(`${name}.yaml`), '--runs', '3', '--json', ...ONE);
+  const { confidence, blindSpotNames = [] } = JSON.parse(out);
+  expect(confidence).toBeGreaterThan(0.99);
+  expect(blindSpotNames).toEqual(spots);
+});
+
 test('the file of momus shrink has the original recipe', async () => {
   await run(
     'shrink',

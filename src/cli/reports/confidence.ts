@@ -12,18 +12,26 @@ import { MIN_SCRIPTS, planOf } from '../../run/regress/plan.ts';
 
 const WANTED = percent(WANTED_CONFIDENCE);
 
+const FIXED_LOAD = {
+  own: "Momus cannot lengthen the test's own sequence of requests, so a bug that an edit has only delayed would pass; send the requests with clients(...)",
+  clients:
+    'the clients did little more in a longer run, so a bug that an edit has only delayed would pass; remove the limit on their operations',
+} as const;
+
 /** Rounds down, and never claims certainty. */
 function percent(level: number): string {
   return `${Math.min(99, Math.floor(100 * level))}%`;
 }
 
 /** States what a pass means. */
-export function confidenceText({ level, rate }: Confidence): string {
-  return rate?.failed ? `${percent(level)} confidence` : 'confidence unknown';
+export function confidenceText({ level, rate, fixedLoad }: Confidence): string {
+  if (!rate?.failed) return 'confidence unknown';
+  return `${percent(level)} confidence${fixedLoad ? ' for this load' : ''}`;
 }
 
-/** The blind spot of a pass that has less than the wanted confidence. It says what would suffice. */
+/** The blind spot of a pass that may have missed the bug. It says what would suffice. */
 export function confidenceSpots(confidence: Confidence | undefined, isSimulated: boolean): BlindSpot[] {
+  if (confidence?.fixedLoad) return [blindSpot('fixed-load', FIXED_LOAD[confidence.fixedLoad])];
   if (confidence === undefined || confidence.level >= WANTED_CONFIDENCE) return [];
   const text = isSimulated
     ? shortfallOf(confidence)

@@ -111,9 +111,11 @@ function withoutBug(
   const ofRuns = blindSpotsIn(confidence?.counted ? conclusive : runs);
   const { world, strict, accept = {} } = runs[0]!.outcome.spec;
   const weak = [...renamedBugSpots(attempts, bug), ...confidenceSpots(confidence, isSimulated(world))];
-  const reason = reasonFor('low-confidence', accept);
-  const spots = [...ofRuns.all, ...(reason === undefined ? weak : [])];
-  const accepted = reason === undefined ? [] : weak.map((spot) => ({ ...spot, reason: printable(reason) }));
+  const spots = [...ofRuns.all, ...weak.filter(({ name }) => reasonFor(name, accept) === undefined)];
+  const accepted = weak.flatMap((spot) => {
+    const reason = reasonFor(spot.name, accept);
+    return reason === undefined ? [] : { ...spot, reason: printable(reason) };
+  });
   const remarks = remarkLines({ accepted: [...ofRuns.accepted, ...accepted] });
   const evidence = {
     ...(confidence && { confidence: confidence.rate?.failed ? confidence.level : null }),

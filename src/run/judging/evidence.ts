@@ -9,6 +9,7 @@ import { INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
 import { HEAL } from '../../core/controller/interpreter.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import { upgradeEvidence } from './versions.ts';
 
 /**
@@ -89,4 +90,14 @@ export function countServed(history: History): number {
   for (let i = 0; i < (index < 0 ? history.length : index); i++)
     if (history.type[i] === OK && history.process[i] !== NEMESIS) served++;
   return served;
+}
+
+/** The time from the first to the last invocation before the faults had healed. */
+export function loadDurationOf(history: History): Nanos {
+  const { index } = healingOf(history);
+  const isRequest = (i: number): boolean => history.type[i] === INVOKE && history.process[i] !== NEMESIS;
+  let [first, last] = [0, (index < 0 ? history.length : index) - 1];
+  while (first < last && !isRequest(first)) first++;
+  while (first < last && !isRequest(last)) last--;
+  return first < last ? history.time[last]! - history.time[first]! : 0;
 }

@@ -8,7 +8,7 @@ import type { Seed } from '../../core/world/random.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { summarizeFindings, summarizeVerdicts } from '../../report/record/judged.ts';
 import type { Store } from '../../store/store.ts';
-import { countServed, restartMilestonesIn } from '../judging/evidence.ts';
+import { countServed, loadDurationOf, restartMilestonesIn } from '../judging/evidence.ts';
 import { judge, type UnjudgedRun } from '../judging/judge.ts';
 import { judgeInThread } from '../judging/judge-in-thread.ts';
 import { runCoverageOf } from '../judging/run-coverage.ts';
@@ -99,8 +99,15 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
       took,
       seen,
       ...(resolved.kind === 'system'
-        ? { served: countServed(history), afterRestart: restartMilestonesIn(history) }
-        : { afterRestart: (performed as TestResult).afterRestart }),
+        ? {
+            served: countServed(history),
+            afterRestart: restartMilestonesIn(history),
+            loadLength: { clients: loadDurationOf(history) },
+          }
+        : {
+            afterRestart: (performed as TestResult).afterRestart,
+            loadLength: (performed as TestResult).loadLength,
+          }),
       sites: performed.sites,
       printed,
       crash,

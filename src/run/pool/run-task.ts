@@ -1,6 +1,7 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import { isAssertionReport } from '../../core/faults/invariant.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
+import type { LoadLength } from '../../core/function-test/run/load-meter.ts';
 import type { Outcome, ProgramOutput } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Stall } from '../../core/watchdog/hang.ts';
@@ -113,6 +114,8 @@ export interface JudgedRun {
   readonly logs?: Logs | undefined;
   /** For a spec test: the number of operations that succeeded before healing. */
   readonly served?: number | undefined;
+  /** In steps for a function test, and in nanoseconds for a workload. */
+  readonly loadLength?: LoadLength | undefined;
   /** The milestones that restarted nodes have reached before healing. */
   readonly afterRestart?: readonly string[] | undefined;
   /** The coverage, if the run was steered and found no violation. */

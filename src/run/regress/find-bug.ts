@@ -1,3 +1,4 @@
+import type { LoadLength } from '../../core/function-test/run/load-meter.ts';
 import { tracesPrograms } from '../../core/spec/auto-world.ts';
 import { type FailureRate, type PastFailure, runsToConfirm } from '../../core/spec/past-failure.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
@@ -9,7 +10,7 @@ import { isInvalid, type JudgedRun, type RunResult, withFurther } from '../pool/
 import type { Driver } from '../search/driver.ts';
 import { LookAhead, type SearchTask } from '../search/look-ahead.ts';
 import { confidenceAfter, runsForConfidence } from './confidence.ts';
-import { lengthened, RecipeLoad } from './load.ts';
+import { fixedPartOf, lengthened, RecipeLoad } from './load.ts';
 import { otherRuns, performExtraRuns } from './other-runs.ts';
 import { MIN_SCRIPTS, planOf, type Step } from './plan.ts';
 import { recheck } from './recheck.ts';
@@ -33,6 +34,8 @@ export interface Confidence {
   readonly missing?: readonly string[] | undefined;
   /** A long run that did not pass, so that an edit may only have delayed the bug. */
   readonly delayed?: { readonly result: RunResult; readonly hasBug: boolean } | undefined;
+  /** The part of the load that the long runs did not lengthen. */
+  readonly fixedLoad?: keyof LoadLength | undefined;
   /** How often the recipe showed the bug when it was saved. */
   readonly rate: FailureRate | undefined;
   /** The value of `--runs` that would give the wanted confidence, if there is one. */
@@ -92,6 +95,7 @@ class BugFinder {
   /** See `Confidence.counted`. */
   private counted = 0;
   private delayed: Confidence['delayed'];
+  private fixedLoad: Confidence['fixedLoad'];
 
   constructor(resolved: ResolvedSpec, past: PastFailure, options: FindBugOptions) {
     this.resolved = resolved;
@@ -147,9 +151,13 @@ class BugFinder {
     this.decisive ??= attempts.find(({ result }) => showsBug(result, this.past));
     for (const { result } of attempts) {
       if (this.decisive) return;
-      if (result.state !== 'judged' || (isInvalid(result) && !(await this.options.tolerates(result))))
-        this.decisive = { source, result };
+      if (await this.isDecisive(result)) this.decisive = { source, result };
     }
+  }
+
+  private async isDecisive(result: RunResult): Promise<boolean> {
+    if (result.state !== 'judged' || showsBug(result, this.past)) return true;
+    return isInvalid(result) && !(await this.options.tolerates(result));
   }
 
   private async searchInterleavings(runs: number): Promise<void> {
@@ -201,29 +209,35 @@ class BugFinder {
         steps = steps.filter(([source]) => source === 'script');
     }
     await lookAhead.drain();
-    if (this.counted >= runsForConfidence(rate)) await this.tryLongRuns();
+    if (!this.decisive && this.counted >= runsForConfidence(rate)) await this.tryLongRuns();
   }
 
   private async tryLongRuns(): Promise<void> {
     const { resolved, past, load } = this;
-    const draws = drawsOf(lengthened(load.apply(recipeTestOf(resolved, past))), 'long');
-    let [passed, misses] = [0, 0];
-    for (let i = 0; passed < this.counted / RUNS_PER_LONG_RUN && !this.decisive && !this.delayed; i++) {
+    // A script cannot be lengthened, so the workload takes its place.
+    const test = past.recipe?.keepsScript
+      ? { ...recipeTestOf(resolved, {}), nemeses: [] }
+      : recipeTestOf(resolved, past);
+    const draws = drawsOf(lengthened(load.apply(test)), 'long');
+    const passed: RunResult[] = [];
+    for (let [i, misses] = [0, 0]; passed.length < this.counted / RUNS_PER_LONG_RUN; i++) {
       const result = await this.run(draws(i));
       if (isConclusive(result, past)) {
-        [passed, misses] = [passed + 1, 0];
+        passed.push(result);
+        misses = 0;
         continue;
       }
-      await this.add('long', result);
+      const hasFailed = await this.isDecisive(result);
       // A function test may rely on its own durations, so its failure only withdraws the confidence.
-      const isExcused = this.decisive && resolved.kind !== 'system' && result.state !== 'stopped';
-      if (isExcused) {
-        this.decisive = undefined;
-        this.attempts.pop();
-      }
-      if (isExcused || ++misses === MAX_LONG_MISSES)
-        this.delayed = { result, hasBug: showsBug(result, past) };
+      const isExcused = hasFailed && resolved.kind !== 'system' && result.state !== 'stopped';
+      if (!isExcused) this.attempts.push({ source: 'long', result });
+      if (!hasFailed && ++misses < MAX_LONG_MISSES) continue;
+      if (hasFailed && !isExcused) this.decisive = { source: 'long', result };
+      else this.delayed = { result, hasBug: showsBug(result, past) };
+      return;
     }
+    const normal = this.attempts.flatMap(({ source, result }) => (source === 'recipe' ? result : []));
+    this.fixedLoad = fixedPartOf(normal, passed);
   }
 
   private confidence(): Confidence {
@@ -234,6 +248,7 @@ class BugFinder {
     return {
       level: delayed ? 0 : confidenceAfter(counted, rate),
       delayed,
+      fixedLoad: this.fixedLoad,
       counted,
       inconclusive: draws.length - counted,
       missing: this.load.missing,

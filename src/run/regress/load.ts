@@ -1,7 +1,8 @@
+import type { LoadLength } from '../../core/function-test/run/load-meter.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND, SECOND } from '../../core/world/nanos.ts';
-import type { JudgedRun } from '../pool/run-task.ts';
+import type { JudgedRun, RunResult } from '../pool/run-task.ts';
 import { type Milestones, missingMilestones } from './milestones.ts';
 
 /** The least factor by which a short run lengthens the recipe. */
@@ -28,6 +29,20 @@ export function lengthened(spec: TestSpec): TestSpec {
         recovery: Math.max(spec.recovery, 2 * spec.timeLimit),
         settle: Math.max(spec.settle, MIN_SETTLE),
       };
+}
+
+/** Returns the part of the load that no long run has made twice as long as in every normal run. */
+export function fixedPartOf(
+  normal: readonly RunResult[],
+  long: readonly RunResult[],
+): keyof LoadLength | undefined {
+  const longest = (runs: readonly RunResult[], part: keyof LoadLength): number =>
+    runs.reduce(
+      (most, run) => Math.max(most, run.state === 'judged' ? (run.loadLength?.[part] ?? -1) : -1),
+      -1,
+    );
+  if (longest(long, 'clients') < 0) return 'own';
+  return (['clients', 'own'] as const).find((part) => longest(long, part) < 2 * longest(normal, part));
 }
 
 type Load = 'served' | 'afterRestart';

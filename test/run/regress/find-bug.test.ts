@@ -30,9 +30,9 @@ const PAST: PastFailure = {
   cost: SECOND,
 };
 
-/** Builds a run that is `valid`, `vacuous`, `unknown` or `stopped`, or else has this kind of anomaly. */
+/** Builds a run that is `valid`, `limited` in length, `vacuous`, `unknown` or `stopped`, or else has this kind of anomaly. */
 function runWith(spec: TestSpec, kind: string, error?: string): RunResult {
-  const valid = kind === 'unknown' ? kind : kind === 'valid' || kind === 'vacuous';
+  const valid = kind === 'unknown' ? kind : ['valid', 'vacuous', 'limited'].includes(kind);
   const anomalies = valid ? [] : [{ kind, error, ops: [], message: '' }];
   const verdicts = [{ checker: 'c', valid, anomalies, vacuous: kind === 'vacuous' ? ['no read'] : [] }];
   const outcome = { spec, valid, verdicts, counts: { leaderChanges: 1 }, fingerprint: 'f' };
@@ -40,6 +40,7 @@ function runWith(spec: TestSpec, kind: string, error?: string): RunResult {
     state: kind === 'stopped' ? kind : 'judged',
     seed: spec.seed,
     took: 1,
+    loadLength: { clients: spec.script || kind === 'limited' ? 1 : spec.timeLimit },
     outcome,
   } as unknown as RunResult;
 }
@@ -185,6 +186,16 @@ test.each(['unknown', 'vacuous', 'crashed'])(
     expect(result).toMatchObject({ confidence: 0, blindSpotNames: ['low-confidence'] });
   },
 );
+
+test('long runs that are no longer than the others leave a blind spot', async () => {
+  expect(await reported(() => 'limited')).toMatchObject({ state: 'passed', blindSpotNames: ['fixed-load'] });
+});
+
+test('if the recipe is a script, the long runs use the workload', async () => {
+  const past = { ...PAST, recipe: { keepsScript: true } };
+  const found = await search(({ script }) => (script ? 'valid' : 'stale-read'), { past });
+  expect(found.decisive?.source).toBe('long');
+});
 
 test('runs whose restarted nodes never serve do not count for a bug that followed a restart', async () => {
   const found = await search(() => 'valid', { past: { ...PAST, afterRestart: [['n*: response']] } });

@@ -22,6 +22,12 @@ export class RestartWatch {
     readonly [NodeId, SampledResponse | undefined]
   >();
   private readonly responses = new ResponseSamples<Phase>();
+  private readonly onStep: ((host: NodeId | undefined) => void) | undefined;
+
+  /** `onStep` is called whenever any host receives a response or makes progress. */
+  constructor(onStep?: (host: NodeId | undefined) => void) {
+    this.onStep = onStep;
+  }
 
   onEvent({ process, type, f, value, node }: Op): void {
     if (process !== 'nemesis') {
@@ -49,6 +55,7 @@ export class RestartWatch {
     const isRestarted = this.phases.has(server);
     const tap = this.responses.tap(server, port, () => this.phases.get(server) ?? 'original');
     const onReceive = (): void => {
+      this.onStep?.(client);
       if (isRestarted) this.lastResponses.set(client, [server, tap.latest()]);
       else this.lastResponses.delete(client);
     };
@@ -57,6 +64,7 @@ export class RestartWatch {
 
   /** Receives each invariant that `host` evaluates, and each of its successful operations. */
   onProgress(step: string, host: NodeId | undefined): void {
+    this.onStep?.(host);
     for (const connected of this.connected) this.reached.add(`${connected}: ${step}`);
     // Another replica may have led to the step, so a direct cause is a milestone of its own.
     const [server, response] = this.lastResponses.get(host) ?? [];

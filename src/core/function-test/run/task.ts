@@ -19,6 +19,7 @@ import type { Seed } from '../../world/random.ts';
 import type { SiteVisits } from '../../world/sites.ts';
 import type { FileHashes, UsedProgram } from '../../world/used-program.ts';
 import type { ThrownInside } from './failure.ts';
+import type { LoadLength } from './load-meter.ts';
 
 /** The settings of a spec that a function test uses unchanged. */
 type Setting =
@@ -92,6 +93,7 @@ export interface TestResult {
   readonly faults: readonly ScriptedFault[];
   /** When each call of `faults(...)` began. */
   readonly faultsBegan: readonly Nanos[];
+  readonly loadLength?: LoadLength | undefined;
   /** The milestones of `RestartWatch`. Only in virtual time. */
   readonly afterRestart?: readonly string[] | undefined;
   /** The programs that were traced in the simulator, named as in the spec. Absent in other worlds. */

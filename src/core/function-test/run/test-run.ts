@@ -35,6 +35,7 @@ import { playFaults } from './drawn-faults.ts';
 import { drawsFrom } from './draws.ts';
 import { failedEvent, failureOf, type TestFailure, type ThrownInside, thrownInside } from './failure.ts';
 import type { Caller, Hosts } from './hosts.ts';
+import { LoadMeter } from './load-meter.ts';
 import { OperationCounts } from './operation-counts.ts';
 import { logsOf, Outputs } from './outputs.ts';
 import { awaitPendingWork } from './pending-work.ts';
@@ -66,7 +67,8 @@ export class TestRun {
   readonly recording: Recording;
   readonly ledger = new Ledger(() => this.hosts.now());
   readonly outputs: Outputs;
-  readonly restarts = new RestartWatch();
+  private readonly load = new LoadMeter();
+  readonly restarts = new RestartWatch((host) => this.load.onStep(host));
   /** Undefined unless the run is steered. */
   readonly coverage: Coverage | undefined;
   /** The test's first failure. */
@@ -130,6 +132,7 @@ export class TestRun {
         this.operations.note(event);
         this.signals.note(event);
         this.restarts.onEvent(event);
+        this.load.onEvent(event);
         this.stretch?.onEvent(event);
         this.crashRun?.observe(event);
         if (this.failFast.onEvent(event) === 'stop') this.end();
@@ -215,6 +218,7 @@ export class TestRun {
       counts: atReturn === undefined ? counts : { ...counts, nanos: atReturn.time },
       faults: this.injected.slice(0, atReturn?.faults),
       faultsBegan: this.faultStartTimes,
+      loadLength: this.load.length,
       afterRestart: this.restarts.milestones(
         this.failure !== undefined || verdicts.some(({ valid }) => valid === false),
       ),
@@ -326,6 +330,7 @@ export class TestRun {
       recording: this.recording,
       ledger: this.ledger,
       restarts: this.restarts,
+      load: this.load,
       stretch: this.stretch?.ofClients,
       semantics: semanticsOf({ ...this.task, written: true }),
       seed: () => this.task.seed,

@@ -8,6 +8,7 @@ import type { Semantics } from '../../world/semantics.ts';
 import type { Backend, Done, StartContext } from '../tools/backend.ts';
 import type { Caller, Hosts, ProgramToStart } from './hosts.ts';
 import { inDirectory } from './in-directory.ts';
+import type { LoadMeter } from './load-meter.ts';
 import { manualFaults } from './manual-faults.ts';
 import type { Recording } from './recording.ts';
 import type { RestartWatch } from './restart-watch.ts';
@@ -19,6 +20,7 @@ export interface BackendOptions
   readonly recording: Recording;
   readonly ledger: Ledger;
   readonly restarts: RestartWatch;
+  readonly load: LoadMeter;
   readonly semantics: Semantics;
   /** Returns the run's seed, which changes when another seed continues from a snapshot of the startup. */
   seed(): Seed;
@@ -59,6 +61,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
   return {
     random: options.random,
     stretch: options.stretch,
+    onClient: (host) => options.load.onClient(host),
     omitsWatchDetails: options.semantics.omitsWatchDetails,
     killsOf: options.semantics.partialKills ? undefined : caller.killsOf,
     setHostResolver(request, watchHostCrash) {
@@ -67,6 +70,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     },
     visit(host, killed) {
       hosts.add(host);
+      options.load.onVisit(host);
       return caller.visit(host, killed);
     },
     addressOf(host) {
@@ -88,6 +92,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     },
     execute(host, file, args, context, done) {
       hosts.add(host);
+      options.load.onStep(currentHost());
       let end: CommandEnd;
       const enter = caller.entering(() => done(end));
       hosts.execute(host, programOf(file, args, context), (ended) => {

@@ -105,6 +105,8 @@ export interface Backend {
   readonly omitsWatchDetails?: boolean;
   /** Returns the factor on the length of a new `clients(...)` call. */
   readonly stretch?: (() => number) | undefined;
+  /** Receives the host of each new client. */
+  readonly onClient?: ((host: string) => void) | undefined;
   /** Present in a crash-point search. */
   readonly crashes?: Crashes;
   /** Registers a test function as a program on a host. Calls `killed` if a fault kills it. Returns a function that unregisters it. */

@@ -57,6 +57,7 @@ export function createClients(
     const defaults: RecordOptions = { timeout, ...(fails && { fails }) };
 
     const runClient = async (name: string, hostName: string): Promise<void> => {
+      backend.onClient?.(hostName);
       // Each client has its own random stream, so that its choices never depend on how long other clients take.
       const source = () => backend.random(name);
       const client: Client = {
