@@ -6,6 +6,7 @@ import type { Planned } from '../../../core/generator/generator.ts';
 import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
+import { Backoff } from './backoff.ts';
 import { errorOf, patternOf, type Shortfall } from './baseline.ts';
 import { Draws, MAX_DRAWS } from './draws.ts';
 import type { OperationKinds } from './operation-kinds.ts';
@@ -48,6 +49,7 @@ export class Prober {
   private readonly clients = new Map<NodeId, ClientThread>();
   private readonly successes = new Set<string>();
   private process: number;
+  private readonly backoff = new Backoff();
 
   constructor(state: RunState) {
     const { workload, workloadOptions } = state.test;
@@ -136,9 +138,13 @@ export class Prober {
 
   /** Performs an operation, by default on the open connection to the node. */
   async perform(node: NodeId, op: Invocation, client = this.connect(node)): Promise<Completion> {
+    const { pause } = this.backoff;
+    // A lease could expire during the pause.
+    if (pause > 0 && !this.kinds.needsSession(op.f)) await this.state.sleep(pause);
     const completion = (await new Promise<Completion | undefined>((resolve) =>
       client.perform(op, node, resolve),
     )) ?? { type: 'info' };
+    this.backoff.note(errorOf(completion));
     this.state.onProbe?.(op, completion);
     this.state.holds.note(client.process, op, completion);
     if (completion.type === 'ok') this.successes.add(`${node} ${op.f}`);
