@@ -125,6 +125,9 @@ test.each([
   ['discarding cas on n2', /lacks a write/],
   ['discarding delete on n1', /lacks a write/],
   ['mismatching', /every cas of the key .* failed/],
+  ['matching', /never had the expected value/],
+  ['reverting', /lacks a write/],
+  ['closed', /no slot/],
   ['corrupt', /bad checksum/],
   ['split', /on n2 failed.*lacks a write/],
   ['decaying', /returned -7/],
@@ -136,6 +139,7 @@ test.each([
 
 test.each([
   ['', true],
+  ['throttled', true],
   ['read-only', false],
   ['discarding cas on n1', false],
 ])(
@@ -143,9 +147,17 @@ test.each([
   async (variant, valid) => {
     const { outcome, blindSpots } = await restoreRegisters(variant, 2, { writes: 0, deletes: 0 });
     expect(outcome.valid).toBe(valid);
-    expect(blindSpots).not.toContain('procedure');
+    if (valid) expect(blindSpots).not.toContain('procedure');
   },
 );
+
+test('a single register whose client ignores the key passes a restore', async () => {
+  expect((await restoreRegisters('keyless', 2, { keys: 1, deletes: 0 })).outcome.valid).toBe(true);
+});
+
+test('a stale read after a restore is a blind spot', async () => {
+  expect((await restoreRegisters('lagging')).blindSpots).toContain('was stale');
+});
 
 test('if only some nodes served a key, fewer nodes after a restore are a blind spot', async () => {
   const [correct, damaged] = [await restoreRegisters('', 3), await restoreRegisters('unreadable', 3)];

@@ -83,10 +83,7 @@ export class ProcedureWatch implements Monitor {
     const hasFinished = await this.health.runDeferred?.();
     // The history receives the last events of the procedure meanwhile.
     await state.sleep(SECOND);
-    if (!hasFinished || !(await this.check.verify(() => this.checkIntegrity()))) return;
-    // A check may compare replicas.
-    await state.sleep(Math.max(state.test.spec.settle, SECOND));
-    await this.checkIntegrity();
+    if (hasFinished) await this.check.verify(() => this.checkIntegrity());
   }
 
   /** It runs twice, because new writes may either replace damaged data or cause damage. */

@@ -9,6 +9,7 @@ import { SECOND } from '../../../core/world/nanos.ts';
 import { errorOf } from './baseline.ts';
 import type { Liveness } from './liveness.ts';
 import { Prober } from './probes.ts';
+import { findSpareKey } from './spare-key.ts';
 import { entryAfter, entryOf, type WrittenValues } from './written-values.ts';
 
 /** How long the restored system is left alone before its keys are read again, since it may load or compact data in the background. */
@@ -49,9 +50,11 @@ export class RestoreCheck {
   /** The entries that reads have returned since the procedure. */
   private readonly seen = new Set<string>();
   /** The distinct results of each read. */
-  private readonly results = new Map<Invocation, Set<string>>();
+  private readonly results = new Map<Invocation, Map<string, readonly string[]>>();
   /** The entries of indeterminate updates, which may take effect at any time. */
   private readonly indeterminate = new Set<string>();
+  /** The entries that each read must return. */
+  private readonly expected = new Map<Invocation, readonly string[]>();
   private readonly isLinearizable: boolean;
 
   constructor(liveness: Liveness, written: WrittenValues, procedure: string) {
@@ -75,29 +78,43 @@ export class RestoreCheck {
       const nodes = liveNodes.filter((node, i) => results[i]!.type === 'ok' || this.mustServe(node, op));
       this.readers.set(op, nodes.length);
     }
+    const spare = await findSpareKey(prober, this.written, liveNodes);
+    if (spare !== undefined) this.readers.set(spare, 1);
     prober.disconnect();
   }
 
-  /** Returns whether the system serves again. `beforeUpdates` sees the data as it was restored. */
-  async verify(beforeUpdates: () => Promise<void>): Promise<boolean> {
+  /** Stops at the first failure. `whenQuiet` is called with the restored data, and again after the updates. */
+  async verify(whenQuiet: () => Promise<void>): Promise<void> {
     try {
       // Reads come first, because a write could replace a wrong value.
-      if (!(await this.readsAllKeys())) return false;
-      this.prober.disconnect();
-      await this.liveness.state.sleep(QUIET_TIME);
+      if (!(await this.readsAllKeys())) return;
+      await this.stayQuiet();
       this.seen.clear();
       if (!this.isLinearizable) this.results.clear();
-      if (!(await this.readsAllKeys())) return false;
+      if (!(await this.readsAllKeys())) return;
       this.hasData = this.seen.size > 0;
-      // An indeterminate write from before the procedure may have taken effect between two reads.
-      for (const [op, { size }] of this.results)
-        if (size > 1) this.addDoubt(`a ${textOf(op)} had ${size} different results without a new write`);
-      this.prober.disconnect();
-      await beforeUpdates();
-      return (await this.keepsUpdates()) && (await this.servesAllKinds());
+      for (const [op, results] of this.results) {
+        // An indeterminate write from before the procedure may have taken effect between two reads.
+        if (results.size > 1)
+          this.addDoubt(`a ${textOf(op)} had ${results.size} different results without a new write`);
+        else this.expected.set(op, [...results.values()][0]!);
+      }
+      await whenQuiet();
+      if (!(await this.keepsUpdates())) return;
+      await this.stayQuiet();
+      if (!(await this.readsBack())) return;
+      await whenQuiet();
+      await this.rejectsMismatches();
+      await this.servesAllKinds();
     } finally {
       this.prober.disconnect();
     }
+  }
+
+  private async stayQuiet(): Promise<void> {
+    const { state } = this.liveness;
+    this.prober.disconnect();
+    await state.sleep(Math.max(QUIET_TIME, state.test.spec.settle));
   }
 
   private async readsAllKeys(): Promise<boolean> {
@@ -125,21 +142,48 @@ export class RestoreCheck {
 
   /** Updates all keys before it reads them back, so that it waits only once for the replicas. */
   private async keepsUpdate(f: string, writer: NodeId | undefined): Promise<boolean> {
-    const readBacks: Duty[] = [];
-    const isOptional = (): boolean => !this.isLinearizable || (f === 'delete' && !this.written.hasEmptyRead);
-    for (const [read, nodes] of this.readers) {
-      const update = this.updateOf({ ...read, f }, writer, (entry) =>
-        readBacks.push({
-          what: textOf(read),
-          nodes,
-          attempt: (node) => this.read(node, read, entry),
-          isOptional,
-        }),
-      );
-      if (!(await this.meets(update))) return false;
+    for (const read of this.readers.keys()) {
+      const kept = f === 'add' ? (this.expected.get(read) ?? []) : [];
+      const onSuccess = (entry: string) => this.expected.set(read, [...kept, entry]);
+      if (!(await this.meets(this.updateOf({ ...read, f }, writer, onSuccess)))) return false;
     }
-    for (const readBack of readBacks) if (!(await this.meets(readBack))) return false;
+    return this.readsBack();
+  }
+
+  private async readsBack(): Promise<boolean> {
+    for (const [read, expected] of this.expected) {
+      const isDeleted = expected.includes(entryOf(read.key, null));
+      const duty: Duty = {
+        what: textOf(read),
+        nodes: this.readers.get(read)!,
+        attempt: (node) => this.read(node, read, expected),
+        isOptional: () => !this.isLinearizable || (isDeleted && !this.written.hasEmptyRead),
+      };
+      if (!(await this.meets(duty))) return false;
+    }
     return true;
+  }
+
+  /** Sends each node a compare-and-set that expects a value that was never written. */
+  private async rejectsMismatches(): Promise<void> {
+    const { baseline, liveNodes } = this.liveness.state;
+    if (!baseline.services.has('cas')) return;
+    for (const { key } of this.readers.keys()) {
+      const drawn = this.prober.drawKind(
+        'cas',
+        (op) => !this.written.entries.has(entryAfter({ ...op, key })),
+      );
+      if (drawn === undefined) return this.addDoubt('the workload generated no further cas');
+      const [, value] = drawn.value as unknown[];
+      const op = { ...drawn, key, value: [value, value] };
+      for (const node of liveNodes)
+        if ((await this.prober.perform(node, op)).type === 'ok')
+          return this.fail(
+            'unexpected',
+            node,
+            `a ${textOf(op)} on ${node} succeeded, although the key never had the expected value ${formatValue(value)}`,
+          );
+    }
   }
 
   /** The duty to accept one update of a key. `writer` is tried first, but only has to succeed if every node must serve the key. */
@@ -182,15 +226,14 @@ export class RestoreCheck {
     };
   }
 
-  private async servesAllKinds(): Promise<boolean> {
+  private async servesAllKinds(): Promise<void> {
     const { baseline, liveNodes } = this.liveness.state;
     for (const [kind] of baseline.served) {
       const attempt = async (node: NodeId) => (await this.prober.probe(node, [kind]))[0]?.error;
       const nodes = this.servedByAll.has(kind) ? liveNodes.length : 1;
-      if (!(await this.meets({ what: kind, nodes, attempt }))) return false;
+      if (!(await this.meets({ what: kind, nodes, attempt }))) return;
       if (this.prober.exhausted.has(kind)) this.addDoubt(`the workload generated no further ${kind}`);
     }
-    return true;
   }
 
   private mustServe(node: NodeId, op: Invocation): boolean {
@@ -198,32 +241,37 @@ export class RestoreCheck {
     return baseline.services.has(op.f) && baseline.mustServe(node, op.f, baseline.kinds.keysOf(op));
   }
 
-  /** Returns the error of the read, if any. With `expected`, it must return that entry. */
-  private async read(node: NodeId, op: Invocation, expected?: string): Promise<string | undefined> {
+  /** Returns the error of the read, if any. With `expected`, it must return these entries. */
+  private async read(
+    node: NodeId,
+    op: Invocation,
+    expected: readonly string[] = [],
+  ): Promise<string | undefined> {
     const completion = await this.prober.perform(node, op);
     if (completion.type !== 'ok') return errorOf(completion);
     const { value } = completion;
     const values: unknown[] = value instanceof Set ? [...value] : [value ?? []].flat();
     const entries = values.map((item) => entryOf(op.key, item));
     for (const entry of entries) this.seen.add(entry);
-    this.results.set(op, (this.results.get(op) ?? new Set<string>()).add(entries.toSorted().join()));
+    this.results.set(op, (this.results.get(op) ?? new Map()).set(entries.toSorted().join(), entries));
+    if (new Set(entries).size < entries.length) this.addDoubt(`a ${textOf(op)} returned an element twice`);
     const stray = values.find((_, i) => !this.written.entries.has(entries[i]!));
     if (stray !== undefined)
       this.fail(
         'unexpected',
         node,
-        `a ${textOf(op)} on ${node} returned ${formatValue(stray)}, which was never written`,
+        `a ${textOf(op)} on ${node} returned ${formatValue(stray)}, which was never written${op.key === undefined ? '' : ' to this key'}`,
       );
-    if (expected === undefined) return undefined;
-    const found = entries.length > 0 ? entries : [entryOf(op.key, null)];
+    const found = new Set(entries.length > 0 ? entries : [entryOf(op.key, null)]);
+    if (expected.every((entry) => found.has(entry))) return undefined;
     // Only a register's value can be replaced by a late update.
     const mayBeReplaced =
       !this.liveness.state.baseline.services.has('add') &&
-      found.some((entry) => this.indeterminate.has(entry));
-    if (found.includes(expected)) return undefined;
+      [...found].some((entry) => this.indeterminate.has(entry));
     if (mayBeReplaced)
       return void this.addDoubt(`a ${textOf(op)} returned an indeterminate update instead of a later one`);
-    return 'the result lacks a write that was acknowledged after the procedure';
+    if (this.isLinearizable) this.addDoubt(`a ${textOf(op)} on ${node} was stale`);
+    return 'the result lacks a write that was acknowledged or read after the procedure';
   }
 
   /**
@@ -243,7 +291,8 @@ export class RestoreCheck {
       if (served > 0 && served >= Math.min(needed, all)) return true;
       const status = bound.statusOf({ began, until }, 'operations');
       const outage = `every ${what}${served > 0 ? ` on ${list(nodes)}` : ''} failed for ${formatTime(until - began.time)}`;
-      const text = `${outage}; the last error was "${errors.findLast(Boolean)}"`;
+      const last = [...new Set(errors.filter(Boolean))].map((error) => `"${error}"`);
+      const text = `${outage}; the last ${last.length > 1 ? 'errors were' : 'error was'} ${list(last)}`;
       const mayHaveMoved = served > 0 && needed < all;
       if ((isOptional?.() || mayHaveMoved) && (status !== 'pending' || this.doubt !== undefined)) {
         this.addDoubt(mayHaveMoved ? `a ${what} succeeded on ${served} instead of ${needed} nodes` : text);

@@ -9,6 +9,7 @@ export const system = {
     const values = new Map();
     const { variant } = options.parameters;
     let damaged;
+    let lastRequest = 0;
     let isOverwritten = false;
     const check = async () => (variant === 'corrupt' && damaged && !isOverwritten ? 'bad checksum' : null);
     const run = async () => {
@@ -26,17 +27,25 @@ export const system = {
           async open(id) {
             node = id;
           },
-          async invoke({ f, key, value }) {
+          async invoke({ f, key: name, value }) {
+            const key = variant === 'keyless' ? 'only' : name;
             if (node > 'n2') return { type: 'fail', error: 'not a replica' };
+            if (variant === 'throttled' && damaged && Date.now() < lastRequest + 1000)
+              return { type: 'fail', error: 'rate limit' };
+            lastRequest = Date.now();
             const damage = key === damaged && variant;
             if ((damage === 'unreadable' && node === 'n2') || (damage === 'read-only' && f !== 'read'))
               return { type: 'fail', error: 'bad index' };
             if (damage === 'split' && node === 'n2' && f === 'read') return { type: 'ok', value: null };
             const current = values.get(key) ?? null;
             if (f === 'read') return { type: 'ok', value: current };
-            if (f === 'cas' && (value[0] !== current || damage === 'mismatching'))
+            if (variant === 'closed' && damaged && !values.has(key))
+              return { type: 'fail', error: 'no slot' };
+            if (f === 'cas' && ((value[0] !== current && damage !== 'matching') || damage === 'mismatching'))
               return { type: 'fail', error: 'mismatch' };
-            if (damage !== `discarding ${f} on ${node}`) values.set(key, f === 'cas' ? value[1] : value);
+            if (damage === 'lagging') setTimeout(() => values.set(key, f === 'cas' ? value[1] : value), 200);
+            else if (damage !== `discarding ${f} on ${node}`) values.set(key, f === 'cas' ? value[1] : value);
+            if (damage === 'reverting') setTimeout(() => values.delete(key), 10_000);
             if (key === damaged) isOverwritten = true;
             return { type: 'ok', value };
           },
