@@ -121,11 +121,23 @@ onMachines('runs that are killed amid faults leave nothing, and no skewed clock'
   }
 });
 
-onMachines('etcd is linearizable under all faults that machines can have', async () => {
+/** Expects a valid run of etcd, and returns the kinds of its faults. */
+async function testEtcd(nemeses: readonly string[], timeLimit: string): Promise<string[]> {
   const hosts = ['n1', 'n2', 'n3'].flatMap((host) => ['--host', `ssh://admin@${host}`]);
-  const faults = ['--nemesis', 'partition,packet,reconnect,kill,pause,clock,disk:kinds=enospc'];
-  const store = temporary('store');
-  const flags = ['--seed', '1', '--rate', '10', '--time-limit', '5m', '--settle', '30s', '--store', store];
+  const faults = ['--nemesis', nemeses.join()];
+  const store = temporary(`store-${nemeses.join('-').replace(/\W/g, '-')}`);
+  const flags = [
+    '--seed',
+    '1',
+    '--rate',
+    '10',
+    '--time-limit',
+    timeLimit,
+    '--settle',
+    '30s',
+    '--store',
+    store,
+  ];
   const run = machines!.spawn(
     process.execPath,
     ['bin/momus.mjs', 'test', 'etcd', ...hosts, ...faults, ...flags],
@@ -140,6 +152,22 @@ onMachines('etcd is linearizable under all faults that machines can have', async
     .filter((op) => op.process === 'nemesis' && op.type === 'info');
   // etcd ends when its disk is full.
   expect(done.filter(({ error, value }) => error !== undefined && !value?.expected)).toEqual([]);
-  const kinds = [/cut/, /shape/, /network\/reset/, /kill/, /pause/, /clock/, /enospc/];
-  expect(kinds.filter((kind) => !done.some(({ f }) => kind.test(f)))).toEqual([]);
+  return done.map(({ f }) => f);
+}
+
+onMachines('etcd is linearizable under all faults that machines can have', async () => {
+  const nemeses = {
+    partition: /cut/,
+    packet: /shape/,
+    reconnect: /network\/reset/,
+    kill: /kill/,
+    pause: /pause/,
+    clock: /clock/,
+    'disk:kinds=enospc': /enospc/,
+  };
+  const done = await testEtcd(Object.keys(nemeses), '5m');
+  // In real time, the speed of the machines decides which nemeses get a turn.
+  for (const [nemesis, kind] of Object.entries(nemeses))
+    if (!done.some((f) => kind.test(f)))
+      expect(await testEtcd([nemesis], '1m')).toContainEqual(expect.stringMatching(kind));
 });
