@@ -152,12 +152,22 @@ test.each([
   ['a loop', 'await loop()', ['fixed-load']],
   ['a loop beside clients', 'await Promise.all([loop(), load(ask)])', ['fixed-load']],
   ['clients with a limit', 'let n = 0; await load(() => n++ < 5 && ask())', ['fixed-load']],
+  [
+    'clients that only read',
+    `for (let i = 0; i < 20; i++) await fetch('http://a:3000', { method: 'POST' }); await load(ask)`,
+    ['fixed-load'],
+  ],
   ['clients between a setup and final checks', 'await loop(); await load(ask); await loop()', []],
 ])('a pass says whether its load was lengthened: %s', async (name, body, spots) => {
   writeFileSync(
+    temporary('ok.cjs'),
+    `require('node:http').createServer((_, res) => res.end()).listen(3000);`,
+  );
+  writeFileSync(
     temporary(`${name}.test.mjs`),
     `import { test } from 'momus/test';
-     test('load', async ({ clients, always, sleep }) => {
+     test('load', async ({ host, clients, always, sleep }) => {
+       await host('a').start('ok.cjs');
        const ask = () => always('holds', true);
        const load = (act) => clients(1, { rate: 20, for: '1 s' }, act);
        const loop = async () => { for (let i = 0; i < 20; i++) await sleep(50).then(ask); };

@@ -16,6 +16,8 @@ const FIXED_LOAD = {
   own: "Momus cannot lengthen the test's own sequence of requests, so a bug that an edit has only delayed would pass; send the requests with clients(...)",
   clients:
     'the clients did little more in a longer run, so a bug that an edit has only delayed would pass; remove the limit on their operations',
+  updates:
+    'a longer run made hardly more updates, so a bug that an edit has only delayed would pass; let clients(...) write for as long as they run',
 } as const;
 
 /** Rounds down, and never claims certainty. */

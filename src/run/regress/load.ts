@@ -42,7 +42,9 @@ export function fixedPartOf(
       -1,
     );
   if (longest(long, 'clients') < 0) return 'own';
-  return (['clients', 'own'] as const).find((part) => longest(long, part) < 2 * longest(normal, part));
+  return (['clients', 'own', 'updates'] as const).find(
+    (part) => longest(long, part) < 2 * longest(normal, part),
+  );
 }
 
 type Load = 'served' | 'afterRestart';

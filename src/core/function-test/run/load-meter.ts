@@ -1,3 +1,4 @@
+import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
 import type { Op } from '../../../../histories/op.ts';
 import type { NodeId } from '../../faults/fault.ts';
 import { TESTER } from './tester.ts';
@@ -8,16 +9,19 @@ export interface LoadLength {
   readonly clients?: number | undefined;
   /** The load that the test's own code generates beside the clients or the faults. */
   readonly own?: number | undefined;
+  /** The recorded operations and HTTP requests that are not reads, including those of the setup. */
+  readonly updates?: number | undefined;
 }
 
 /** Fewer steps are no load; a test may only ask for the leader before it injects a fault. */
-const MIN_OWN_STEPS = 10;
+const MIN_STEPS = 10;
 
 /** Counts the steps of a test's code: responses, commands, successful operations and evaluated invariants. */
 export class LoadMeter {
-  private readonly sources = new Map<NodeId | undefined, keyof LoadLength>([[TESTER, 'own']]);
+  private readonly sources = new Map<NodeId | undefined, 'clients' | 'own'>([[TESTER, 'own']]);
   private clients: number | undefined;
   private own = 0;
+  private updates = 0;
   /** The values of `own` at the first and the latest fault or client step. The setup and the final checks lie outside. */
   private first: number | undefined;
   private latest = 0;
@@ -25,10 +29,14 @@ export class LoadMeter {
   private beforeFaults: number | undefined;
 
   get length(): LoadLength {
-    const { clients, own, first = 0 } = this;
+    const { clients, own, updates, first = 0 } = this;
     // If the clients end before the faults, all that follows is the load.
     const latest = clients === this.beforeFaults ? own : this.latest;
-    return { clients, own: latest - first >= MIN_OWN_STEPS ? own - first : undefined };
+    return {
+      clients,
+      own: latest - first >= MIN_STEPS ? own - first : undefined,
+      updates: updates >= MIN_STEPS ? updates : undefined,
+    };
   }
 
   onClient(host: NodeId): void {
@@ -49,10 +57,12 @@ export class LoadMeter {
     this.mark();
   }
 
-  onEvent({ process, type }: Op): void {
-    if (process !== 'nemesis' || type !== 'invoke') return;
-    this.beforeFaults ??= this.clients ?? 0;
-    this.mark();
+  onEvent(event: Op): void {
+    if (event.type !== 'invoke') return;
+    if (event.process === 'nemesis') {
+      this.beforeFaults ??= this.clients ?? 0;
+      this.mark();
+    } else if (!isReadOnly(event)) this.updates++;
   }
 
   private mark(): void {

@@ -127,12 +127,12 @@ export class TestRun {
       (event) => {
         if (this.lateEvents === null) task.onEvent?.(event);
         else this.lateEvents.push(event);
+        this.load.onEvent(event);
         if (event.marks?.request) return;
         this.ledger.observe(event);
         this.operations.note(event);
         this.signals.note(event);
         this.restarts.onEvent(event);
-        this.load.onEvent(event);
         this.stretch?.onEvent(event);
         this.crashRun?.observe(event);
         if (this.failFast.onEvent(event) === 'stop') this.end();
