@@ -29,19 +29,23 @@ export function withFinalRetries(
   let hasBegun = false;
   let attempts = 0;
   let emptyPolls = 0;
+  let lastTries: Draft[] | undefined;
 
   const retry = (): Generator | null => {
     const { operations } = outage;
     if (operations.length === 0) return null;
-    status = bound.statusOf(outage, 'reads');
-    if (status === 'pending')
+    const retryStatus = bound.statusOf(outage, 'reads');
+    if (retryStatus === 'pending')
       return phases(
         sleep(bound.pauseIn(outage, MAX_PAUSE)),
         once(operations[attempts++ % operations.length]!),
         DONE,
       );
+    // Late retries are far apart, and may all have missed the one node that serves them.
+    lastTries ??= state.semantics.untestedExcuses ? [] : outage.onEachNode;
+    if (lastTries.length > 0) return phases(once(lastTries.shift()!), DONE);
     if (state.excuses.reason !== undefined) return null;
-    if (status === 'undecided') doubts.addClockExcuse('the final reads kept failing');
+    if (retryStatus === 'undecided') doubts.addClockExcuse('the final reads kept failing');
     else state.isDown = true;
     return null;
   };
@@ -143,6 +147,12 @@ class FailedReads implements Outage {
     const last = this.operations.at(-1);
     const isLong = this.until - this.began.time >= MAX_OUTAGE;
     return last !== undefined && (!this.hasAnswered || DELIVERIES.has(last.f) || isLong);
+  }
+
+  /** The first operation, for each node that has failed one. */
+  get onEachNode(): Draft[] {
+    const nodes = new Set(this.operations.map(({ node }) => node));
+    return [...nodes].map((node) => ({ ...this.operations[0]!, node }));
   }
 
   observe({ type, f, key, value, node, error, time }: Op): void {
