@@ -122,6 +122,15 @@ function keyOf(i: number): Key {
   return `x${i}`;
 }
 
+/** Returns the key of the register that follows all of `keys`, or nothing if none of them is a register's key. */
+export function keyAfter(keys: readonly (Key | undefined)[]): Key | undefined {
+  const last = keys.reduce(
+    (most: number, key) => Math.max(most, Number(/^x(\d+)$/.exec(String(key))?.[1] ?? -1)),
+    -1,
+  );
+  return last < 0 ? undefined : keyOf(last + 1);
+}
+
 /** Returns the key that replaces `key` after healing. */
 function laterKey(key: Key | undefined): Key {
   return String(key).replace('x', 'y');

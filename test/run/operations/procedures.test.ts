@@ -129,8 +129,12 @@ test.each([
   ['reverting', /lacks a write/],
   ['closed', /no slot/],
   ['corrupt', /bad checksum/],
-  ['split', /on n2 failed.*lacks a write/],
+  ['split', /on n2 lacks a write of \d+/],
   ['decaying', /returned -7/],
+  ['matching+throttled', /never had the expected value/],
+  ['closed+throttled', /every write of the key "x3" failed/],
+  ['unreadable+not-found', /bad index/],
+  ['reverting+not-found', /lacks a write/],
 ])('a restore fails if it leaves one key %s', async (variant, message) => {
   expect((await restoreRegisters(variant)).anomalies).toMatchObject([
     { message: expect.stringMatching(message) },
@@ -139,7 +143,7 @@ test.each([
 
 test.each([
   ['', true],
-  ['throttled', true],
+  ['+throttled', true],
   ['read-only', false],
   ['discarding cas on n1', false],
 ])(
@@ -150,6 +154,27 @@ test.each([
     if (valid) expect(blindSpots).not.toContain('procedure');
   },
 );
+
+test('a node that begins to serve its own copy after a restore loses writes', async () => {
+  const { anomalies } = await restoreRegisters('usurping', 3);
+  expect(anomalies).toMatchObject([{ message: expect.stringContaining('on n3 lacks a write') }]);
+});
+
+test('a rate limit that the probes keep exhausting leaves the run undecided', async () => {
+  const { outcome } = await restoreRegisters('+rationed', 2, { writes: 0, deletes: 0 });
+  expect(outcome.valid).toBe('unknown');
+  expect(outcome.verdicts.map(({ reason }) => reason).join()).toContain('like that of a rate limit');
+});
+
+test('a write that disappears after a restore is lost', async () => {
+  expect((await restoreRegisters('reverting')).anomalies).toMatchObject([{ kind: 'lost' }]);
+});
+
+test('a restore may drop a key although the client fails reads of missing keys', async () => {
+  const { outcome, blindSpots } = await restoreRegisters('dropped+not-found');
+  expect(outcome.valid).toBe(true);
+  expect(blindSpots).not.toContain('procedure');
+});
 
 test('a single register whose client ignores the key passes a restore', async () => {
   expect((await restoreRegisters('keyless', 2, { keys: 1, deletes: 0 })).outcome.valid).toBe(true);

@@ -75,11 +75,17 @@ export const system = {
       about: 'every nth flaky request fails, for 20 s after it gets stuck',
     },
     lease: { type: 'number', default: 1, about: 'how long a lock lasts, in s' },
+    limit: { type: 'integer', default: 1e9, about: 'requests per second' },
+    leader: { type: 'text', default: 'n', about: 'a pattern for the nodes that serve requests' },
+    live: { type: 'boolean', default: false, about: 'whether only requests for live leases get stuck' },
   },
-  deploy({ parameters: { stuck, error, from, until, except, only, flaky, period, lease } }) {
+  deploy({
+    parameters: { stuck, error, from, until, except, only, flaky, period, lease, limit, leader, live },
+  }) {
     let began;
     let matches = 0;
     let flakes = 0;
+    const admitted = [];
     const withheld = new Set();
     const operations = service(
       lease * 1e3,
@@ -99,12 +105,16 @@ export const system = {
         async invoke({ f, key, value }) {
           const time = (Date.now() - (began ??= Date.now())) / 1e3;
           const request = `${f} ${key} ${this.node} ${JSON.stringify(value)}`;
+          if (!this.node.match(leader)) return fail('not the leader');
+          if (admitted.at(-limit) > time - 1) return fail('come back later');
+          admitted.push(time);
           if (time > from && time < from + 20 && new RegExp(flaky).test(request) && ++flakes % period === 0)
             return { type: f === 'poll' || f === 'read' ? 'fail' : 'info', error: 'reset' };
           const isStuck =
             time > from &&
             time < until &&
             new RegExp(stuck).test(request) &&
+            (!live || operations.exists(key).value) &&
             ++matches % except !== 0 &&
             matches % only === 0;
           if (isStuck && error === 'withheld' && f === 'poll') return ok([['poll', {}]]);

@@ -11,7 +11,7 @@ async function run(
   workload: string,
   seed: number,
   systemParameters: Record<string, string | number>,
-  fewSuccesses = true,
+  settings = {},
 ) {
   const { outcome } = await runServers(join(import.meta.dirname, 'coordinator.mjs'), '', {
     workload,
@@ -19,8 +19,9 @@ async function run(
     systemParameters,
     rate: 60,
     timeLimit: 2e9,
-    fewSuccesses,
+    fewSuccesses: true,
     script: { faults: [{ at: 1.3e9, kind: 'process/pause', node: 'n1' }] },
+    ...settings,
   });
   return {
     valid: outcome.valid,
@@ -110,9 +111,54 @@ test.each(['^$', 'dequeue'])('a queue that withholds few messages fails (flaky: 
 });
 
 test('final polls that wait for recovery do not lower the success rate', async () => {
-  expect(await run('kafka', 1, { stuck: 'poll', from: 2.5, until: 50 }, false)).toEqual(RECOVERED);
+  expect(await run('kafka', 1, { stuck: 'poll', from: 2.5, until: 50 }, { fewSuccesses: false })).toEqual(
+    RECOVERED,
+  );
 });
 
 test('a log whose polls are mostly empty is not stuck', async () => {
   expect(await run('kafka', 1, { stuck: 'poll', error: 'withheld', from: 1, except: 6 })).toEqual(RECOVERED);
+});
+
+/** Runs a service with a rate limit. It gets stuck at the end of the workload. */
+function runLimited(workload: string, rate: number, limit: number, stuck = '^$') {
+  const time = rate > 3 ? 15 : rate > 1 ? 60 : 100;
+  const script = { faults: [{ at: (time - 1) * 1e9, kind: 'process/pause', node: 'n1' }] };
+  return run(workload, 1, { stuck, limit, from: time - 0.5 }, { rate, timeLimit: time * 1e9, script });
+}
+
+test.each([
+  ['lock', 10, 20, 'release'],
+  ['set', 3, 1, 'add .*[37]$'],
+  ['queue', 10, 20, 'enqueue .* n2'],
+  ['kafka', 1, 3, 'poll .*log2'],
+  ['lease', 1, 3, 'revoke [0-9]*[147] '],
+  ['lease', 10, 5, 'revoke [0-9]*[147] '],
+])(
+  'a %s service with %i requests per second and a limit of %i fails only if it is stuck',
+  async (workload, rate, limit, stuck) => {
+    expect((await runLimited(workload, rate, limit)).valid).toBe(true);
+    expect((await runLimited(workload, rate, limit, stuck)).message).toContain('never recovered');
+  },
+);
+
+test.each([
+  ['lock', 'release'],
+  ['lease', 'grant'],
+])('a %s service is undecided if its rate limit masks a stuck %s', async (workload, stuck) => {
+  expect((await runLimited(workload, 3, 1)).valid).toBe(true);
+  expect((await runLimited(workload, 3, 1, stuck)).valid).toBe('unknown');
+});
+
+test('a rate limit does not make every refusal of a node normal', async () => {
+  expect((await runLimited('queue', 10, 5, 'enqueue .* n2')).isChecked).toBe(false);
+});
+
+test('leases that expire between slow probes do not hide a stuck shard', async () => {
+  const way = { stuck: 'revoke [0-9]*[147] ', live: 'true', from: 2.5 };
+  expect((await run('lease', 1, way)).message).toContain('never recovered');
+});
+
+test.each(['n1', 'n2', 'n3'])('the final reads find the leader %s, which recovers late', async (leader) => {
+  expect((await run('set', 1, { leader, stuck: '.', until: 120 }, { nodes: 3 })).valid).toBe(true);
 });

@@ -40,6 +40,7 @@ export class Service {
   needsSession = false;
   /** Whether it was invoked before the faults had healed, unlike a kind that only the final reads use. */
   isInWorkload = false;
+  hasKeys = false;
 }
 
 /** Operations that must work again, but do not. Without `nodes`, no node serves them. With `keys`, other keys work. */
@@ -98,6 +99,7 @@ export class Baseline {
     if (!services.has(kind)) services.set(kind, new Service());
     const service = services.get(kind)!;
     service.isInWorkload ||= phase !== 'healed';
+    service.hasKeys ||= kinds.keysOf(invocation).length > 0;
     const error = kinds.isServed(invocation.f, completion) ? undefined : errorOf(completion);
     if (kinds.needsSession(invocation.f)) {
       service.needsSession = true;

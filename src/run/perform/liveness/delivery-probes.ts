@@ -130,7 +130,8 @@ export class DeliveryProbes {
       yield async () => {
         const shortfall = (await this.receive(kind)) ?? this.silenceOf(kind);
         isPending = shortfall !== undefined && this.progress > before && restarts < MAX_RESTARTS;
-        return isPending || (++round >= UNCERTAIN_ROUNDS && this.isUncertain) ? undefined : shortfall;
+        if (isPending || (++round >= UNCERTAIN_ROUNDS && this.isUncertain)) return undefined;
+        return shortfall && this.isUncertain ? { ...shortfall, isTentative: true } : shortfall;
       };
     }
   }
@@ -218,6 +219,7 @@ export class DeliveryProbes {
         nodes: [first.node],
         keys: [first.log],
         lag: 'delivery',
+        isTentative: this.failedRounds.get(first.node)! > 0,
         ...(!first.isSure && { doubt: ON_EVERY_NODE }),
       }
     );

@@ -27,7 +27,7 @@ export class Duplicates {
       const node = state.liveNodes[tries % state.liveNodes.length]!;
       const op = await this.succeed(node, kind);
       if (op === undefined) continue;
-      const repeated = (await prober.send(node, op)).error;
+      const repeated = await prober.sendWithRetry(node, op);
       errors.set(kind, repeated && patternOf(repeated));
     }
     return errors.get(kind) === patternOf(error);

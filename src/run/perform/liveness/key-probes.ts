@@ -86,7 +86,12 @@ export class KeyProbes {
     const [found, end] = [new Set(shortfall[field]), world.now() + SWEEP_TIME];
     for (const target of this.targets.slice(this.targets.indexOf(stuck) + 1)) {
       if (target.kind !== stuck.kind || world.now() >= end) break;
-      const other = await this.attempt(target, []);
+      let other: Shortfall | undefined;
+      await this.prober.pacer.retry(async () => {
+        const failures: Probe[] = [];
+        other = await this.attempt(target, failures);
+        return other && failures[0]?.error;
+      });
       if (String(other?.nodes) === String(shortfall.nodes))
         for (const key of other?.[field] ?? []) found.add(key);
     }
@@ -100,8 +105,8 @@ export class KeyProbes {
     if (!this.prober.withNewData.has(kind) || !isNew(op) || baseline.kinds.isReadOnly(kind)) return false;
     for (let i = 0; i < MAX_NEW.updates; i++) {
       const fresh = this.prober.drawKind(kind, isNew);
-      const probe = fresh && (await this.prober.send(liveNodes[i % liveNodes.length]!, fresh));
-      if (probe?.error === undefined || probe.error === 'timeout') return false;
+      const error = fresh && (await this.prober.sendWithRetry(liveNodes[i % liveNodes.length]!, fresh));
+      if (error === undefined || error === 'timeout') return false;
     }
     return true;
   }

@@ -14,7 +14,7 @@ const SAMPLE = 32;
 /** A session may send this multiple of its share of a kind, to prepare the other kinds. */
 const PREPARATIONS = 3;
 
-/** The number of failed operations that are kept for a retry. */
+/** The number of failed operations with one error that are kept for a retry. Twice as many are kept in all. */
 const MAX_FAILURES = 8;
 
 /** A correct system may reject an aborted transaction for ever. So a failure counts for this many rounds, unless new ones follow. */
@@ -41,14 +41,17 @@ export class NewKeyProbes {
   /** The run's failed operations that no retry has settled yet. */
   private unsettled: Op[];
   private round = 0;
+  private readonly pacedRounds = { clean: 0, failed: 0 };
+  /** The latest shortfall, and how often its kind has succeeded since. */
+  private suspicion: { readonly shortfall: Shortfall; successes: number } | undefined;
 
   constructor(state: RunState, prober: Prober, sessions: Sessions) {
     const { served, kinds } = state.baseline;
     this.state = state;
     this.prober = prober;
     this.sessions = sessions;
-    this.kinds = served.flatMap(([kind, { needsSession, isInWorkload, keys }]) =>
-      needsSession && isInWorkload && keys.size > 0 && !kinds.mayConflict(kind) && !kinds.isReadOnly(kind)
+    this.kinds = served.flatMap(([kind, { needsSession, isInWorkload, hasKeys }]) =>
+      needsSession && isInWorkload && hasKeys && !kinds.mayConflict(kind) && !kinds.isReadOnly(kind)
         ? kind
         : [],
     );
@@ -68,19 +71,27 @@ export class NewKeyProbes {
     const { baseline, liveNodes } = this.state;
     if (this.kinds.length === 0) return undefined;
     this.round++;
+    const isPaced = this.prober.pacer.isActive;
     for (const node of liveNodes) await this.sample(node, Math.ceil(SAMPLE / liveNodes.length));
     const suspects = this.failures.splice(0).filter(({ round }) => this.round - round <= MAX_AGE);
+    const isConfirmed = ({ round }: Failure): boolean => isPaced && round === this.round;
     for (const failure of suspects.reverse())
-      if (this.failures.length < MAX_FAILURES && (await this.persists(failure)))
+      if (this.hasRoomFor(failure) && (isConfirmed(failure) || (await this.persists(failure))))
         this.failures.unshift(failure);
     probes.push(...this.failures);
     const kind = this.failures.find((failure) => baseline.knowsNormalErrors(failure.kind))?.kind;
-    if (kind === undefined) return undefined;
+    if (isPaced) this.pacedRounds[kind === undefined ? 'clean' : 'failed']++;
+    // A paced round proves little if most leases expire during its pauses.
+    if (kind === undefined)
+      return isPaced && this.suspicion && this.suspicion.successes < SAMPLE / 2
+        ? this.withDoubt(this.suspicion.shortfall)
+        : undefined;
     const keys = this.failures.flatMap((failure) =>
       failure.kind === kind ? baseline.kinds.keysOf(failure.op) : [],
     );
     const isTentative = this.failures.every(({ round }) => round < this.round);
-    return { kinds: [kind], keys: [...new Set(keys)], isTentative };
+    this.suspicion = { shortfall: { kinds: [kind], keys: [...new Set(keys)], isTentative }, successes: 0 };
+    return this.withDoubt(this.suspicion.shortfall);
   }
 
   /** Retries the run's failed operations, until one fails on every node. Returns nothing once all are settled. */
@@ -108,10 +119,23 @@ export class NewKeyProbes {
     return op && { kinds: [kinds.kindOf(op)!], keys: kinds.keysOf(op), excuse };
   }
 
+  /** The first paced round may still exceed the rate limit of a single node. */
+  private withDoubt(shortfall: Shortfall): Shortfall {
+    const { clean, failed } = this.pacedRounds;
+    return clean > 0 && failed <= 1
+      ? { ...shortfall, doubt: 'but only above the rate of the workload' }
+      : shortfall;
+  }
+
+  private hasRoomFor({ error }: Failure): boolean {
+    const same = this.failures.filter((other) => patternOf(other.error) === patternOf(error));
+    return same.length < MAX_FAILURES && this.failures.length < 2 * MAX_FAILURES;
+  }
+
   /** Returns each node's failure of an operation, or nothing if a node serves it. */
-  private async failuresOf({ f, key, value }: Invocation): Promise<Probe[]> {
+  private async failuresOf({ f, key, value }: Invocation, ...first: NodeId[]): Promise<Probe[]> {
     const failures: Probe[] = [];
-    for (const node of this.state.liveNodes) {
+    for (const node of new Set([...first, ...this.state.liveNodes])) {
       const probe = await this.prober.send(node, { f, key, value });
       if (probe.error === undefined) return [];
       failures.push(probe);
@@ -119,7 +143,7 @@ export class NewKeyProbes {
     return failures;
   }
 
-  /** Runs a session that tries each kind `share` times. */
+  /** Runs a session that tries each kind `share` times. A paced session confirms a failure at once, before its lease expires. */
   private async sample(node: NodeId, share: number): Promise<void> {
     const { baseline } = this.state;
     const { kinds } = baseline;
@@ -134,15 +158,23 @@ export class NewKeyProbes {
         const isUseful = !kinds.isReadOnly(kind) && !kinds.mayConflict(kind);
         return isUseful && !keys.includes(op.key);
       },
-      onCompletion: (op, target, completion) => {
+      onCompletion: async (op, target, completion) => {
         const [kind, error] = [kinds.kindOf(op)!, errorOf(completion)];
         sent.set(kind, [...(sent.get(kind) ?? []), op.key]);
+        if (completion.type === 'ok' && this.suspicion?.shortfall.kinds.includes(kind))
+          this.suspicion.successes++;
         if (
           this.kinds.includes(kind) &&
           !kinds.isServed(op.f, completion) &&
           !baseline.isNormalError(kind, error)
-        )
-          this.failures.push({ kind, node: target, error, op, round: this.round });
+        ) {
+          const failure = { kind, node: target, error, op, round: this.round };
+          if (!this.prober.pacer.isActive) this.failures.push(failure);
+          else if (await this.persists(failure)) {
+            this.failures.push(failure);
+            return 'stop';
+          }
+        }
         return this.kinds.every((other) => (sent.get(other)?.length ?? 0) >= share) ? 'stop' : undefined;
       },
     });
@@ -150,7 +182,12 @@ export class NewKeyProbes {
 
   /** Whether the node fails an operation in the same way again, and no other node serves it. */
   private async persists({ op, node, error }: Failure): Promise<boolean> {
-    const failures = await this.failuresOf(op);
-    return failures.some((retry) => retry.node === node && patternOf(retry.error!) === patternOf(error));
+    let isSame = false;
+    await this.prober.pacer.retry(async () => {
+      const repeated = (await this.failuresOf(op, node))[0]?.error;
+      isSame = repeated !== undefined && patternOf(repeated) === patternOf(error);
+      return isSame ? undefined : repeated;
+    });
+    return isSame;
   }
 }

@@ -6,10 +6,10 @@ import type { Planned } from '../../../core/generator/generator.ts';
 import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
-import { Backoff } from './backoff.ts';
 import { errorOf, patternOf, type Shortfall } from './baseline.ts';
 import { Draws, MAX_DRAWS } from './draws.ts';
 import type { OperationKinds } from './operation-kinds.ts';
+import { Pacer } from './pacer.ts';
 import type { RunState } from './run-state.ts';
 
 /** One attempt of the recovery check. `error` is absent if the node served it. */
@@ -44,20 +44,29 @@ export class Prober {
   readonly capacityErrors = new Set<string>();
   /** The kinds of operation that have succeeded without using a key of the run. */
   readonly withNewData = new Set<string | undefined>();
+  /** The latest request of each kind that each node has served since `beginStage`. */
+  readonly servedInOutage = new Map<string, { readonly node: NodeId; readonly op: Invocation }>();
+  readonly pacer: Pacer;
   private readonly state: RunState;
   private readonly kinds: OperationKinds;
   private readonly clients = new Map<NodeId, ClientThread>();
   private readonly successes = new Set<string>();
   private process: number;
-  private readonly backoff = new Backoff();
 
   constructor(state: RunState) {
     const { workload, workloadOptions } = state.test;
     this.state = state;
+    this.pacer = new Pacer(state);
     this.kinds = state.baseline.kinds;
     this.process = state.baseline.maxProcess;
     this.draws = new Draws(workload.generator(workloadOptions), state.test.spec, workloadOptions.nodes, 0);
     this.draws.skipPast(state.baseline.invocations);
+  }
+
+  /** Forgets the outage of the previous stage. */
+  beginStage(): void {
+    this.pacer.reset();
+    this.servedInOutage.clear();
   }
 
   /** Tries each kind of operation once on a node, with a new client. */
@@ -76,6 +85,21 @@ export class Prober {
   /** Sends one operation. The connection stays open until `disconnect`. */
   async send(node: NodeId, op: Invocation): Promise<Probe> {
     return this.probeOf(node, op, await this.perform(node, await this.prepared(node, op)));
+  }
+
+  /** Returns the error of `send`, unless a slow retry succeeds. */
+  sendWithRetry(node: NodeId, op: Invocation): Promise<string | undefined> {
+    return this.pacer.retry(async () => (await this.send(node, op)).error);
+  }
+
+  /** Like `perform`, with a slow retry if the node does not serve the operation. */
+  async performWithRetry(node: NodeId, op: Invocation): Promise<Completion> {
+    let completion!: Completion;
+    await this.pacer.retry(async () => {
+      completion = await this.perform(node, op);
+      return this.probeOf(node, op, completion).error;
+    });
+    return completion;
   }
 
   /**
@@ -138,13 +162,13 @@ export class Prober {
 
   /** Performs an operation, by default on the open connection to the node. */
   async perform(node: NodeId, op: Invocation, client = this.connect(node)): Promise<Completion> {
-    const { pause } = this.backoff;
-    // A lease could expire during the pause.
-    if (pause > 0 && !this.kinds.needsSession(op.f)) await this.state.sleep(pause);
+    if (this.pacer.isActive) await this.pacer.awaitTurn();
     const completion = (await new Promise<Completion | undefined>((resolve) =>
       client.perform(op, node, resolve),
     )) ?? { type: 'info' };
-    this.backoff.note(errorOf(completion));
+    const isServed = this.kinds.isServed(op.f, completion);
+    this.pacer.noteResponse(isServed);
+    if (isServed) this.servedInOutage.set(`${node} ${this.kinds.kindOf(op)}`, { node, op });
     this.state.onProbe?.(op, completion);
     this.state.holds.note(client.process, op, completion);
     if (completion.type === 'ok') this.successes.add(`${node} ${op.f}`);

@@ -100,7 +100,8 @@ export class ProcedureWatch implements Monitor {
     const integrity = integrityVerdict(
       this.integrity.map((result) => ({ ...result, name: `${result.name} after ${deferred}` })),
     );
-    const { anomalies: found = [], doubt, hasData } = this.check ?? {};
+    const { anomalies: found = [], doubt } = this.check?.duties ?? {};
+    const hasData = this.check?.hasData;
     const anomalies = [
       ...found.map((anomaly) => ({ ...anomaly, ops: [this.lastEvent] })),
       ...integrity.anomalies,

@@ -19,12 +19,13 @@ import { KeyProbes } from './key-probes.ts';
 import type { Liveness } from './liveness.ts';
 import { NewKeyProbes } from './new-key-probes.ts';
 import { type Probe, Prober, type Round } from './probes.ts';
+import { rateLimitExcuse } from './rate-limit.ts';
 import type { RecoveryBound } from './recovery-bound.ts';
 import { ReplicaProbes } from './replica-probes.ts';
 import type { RunState } from './run-state.ts';
 import { SessionProbes } from './session-probes.ts';
 import { Sessions } from './sessions.ts';
-import { type Failures, unrecoveredOf } from './unrecovered.ts';
+import { type Failures, failuresIn, unrecoveredOf } from './unrecovered.ts';
 
 /** The first pause between rounds of probes, which then doubles. */
 const FIRST_PAUSE: Nanos = 100 * MILLISECOND;
@@ -123,6 +124,7 @@ export class RecoveryCheck implements Monitor {
     duplicates: Duplicates,
   ): Promise<Refusal[] | undefined> {
     const sequences = new SessionProbes(this.state, prober, sessions);
+    prober.beginStage();
     await sequences.outlastLeases();
     if (!(await this.awaitRecovery(prober, (failures) => sequences.attempt(failures)))) return undefined;
     if (!(await this.awaitEach(prober, new DeliveryProbes(this.state, prober, sessions).logStages())))
@@ -157,6 +159,7 @@ export class RecoveryCheck implements Monitor {
   ): Promise<boolean> {
     const { state, bound, doubts } = this;
     const outage: Failures = { began: bound.reading(), failures: [] };
+    prober.beginStage();
     for (let backoff = FIRST_PAUSE; ; backoff *= 2) {
       const [until, earlier] = [state.world.now(), outage.failures.length];
       const shortfall = await round(outage.failures);
@@ -184,8 +187,12 @@ export class RecoveryCheck implements Monitor {
         return true;
       }
       if (status !== 'pending' && !isTentative) {
+        const reason =
+          isBusy || status === 'undecided'
+            ? undefined
+            : (excuse ?? (await rateLimitExcuse({ state, bound }, prober, failuresIn(shortfall, outage))));
         if (status === 'undecided') doubts.addClockExcuse(what);
-        else if (excuse !== undefined && !isBusy) doubts.addUndecided(`${what}, but ${excuse}`);
+        else if (reason !== undefined) doubts.addUndecided(`${what}, but ${reason}`);
         // An error such as "disk full" may also be temporary, so it gets the whole bound and a restart first.
         else if (full.length > 0 && !isBusy) return continueFull();
         else this.conclude(widen && !isBusy ? await widen(shortfall) : shortfall, outage, what);
@@ -193,6 +200,7 @@ export class RecoveryCheck implements Monitor {
       }
       prober.disconnect();
       await state.sleep(bound.pauseIn(outage, backoff));
+      prober.pacer.slowDown(outage.began.time, bound.limitFor('operations'));
     }
   }
 

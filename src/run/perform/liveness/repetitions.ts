@@ -10,7 +10,7 @@ import type { Duties, Refusal, Variation } from '../../../core/spec/variation.ts
 import { SECOND } from '../../../core/world/nanos.ts';
 import { judge, type UnjudgedRun } from '../../judging/judge.ts';
 import type { Monitor } from '../monitor.ts';
-import { Baseline } from './baseline.ts';
+import { Baseline, errorOf, patternOf } from './baseline.ts';
 import { RECOVERY } from './doubts.ts';
 import { OperationKinds } from './operation-kinds.ts';
 
@@ -132,10 +132,13 @@ function dutiesIn(
   refusals: readonly Refusal[],
 ): Duties | undefined {
   const baseline = new Baseline(new OperationKinds(test));
+  const [errors, nodes] = [new Set<string>(), new Set<unknown>()];
   let began: number | undefined;
   for (let i = 0; i < history.length; i++) {
     if (history.type[i] !== INVOKE || history.process[i] === NEMESIS || history.pair[i]! < 0) continue;
     const [invocation, completion] = [history.op(i), history.op(history.pair[i]!)];
+    errors.add(patternOf(errorOf(completion)));
+    nodes.add(invocation.node);
     began ??= invocation.time;
     if (completion.type === 'ok' || invocation.time >= began + WARM_UP)
       baseline.noteCompletion(invocation, completion, 'before');
@@ -151,7 +154,8 @@ function dutiesIn(
     )
       duties[refusal.kind] ??= 'some node';
   }
-  return Object.keys(duties).length > 0 || refusals.every(({ kind }) => served.has(kind))
-    ? duties
-    : undefined;
+  // Under a rate limit, any node seems free to refuse. That does not explain an error that the control run never had.
+  const isExplained = ({ kind, error }: Refusal): boolean =>
+    served.has(kind) && (errors.has(patternOf(error)) || served.get(kind)!.lastSuccess.size < nodes.size);
+  return Object.keys(duties).length > 0 || refusals.every(isExplained) ? duties : undefined;
 }

@@ -17,6 +17,8 @@ const MAX_LEASE: Nanos = 5 * MINUTE;
 /** The last of the doubling pauses for sessions that cannot reach a kind of operation. */
 const MAX_BLOCKED_PAUSE: Nanos = 32 * SECOND;
 
+const THROTTLED = 'but a rate limit may have delayed it until its lease expired';
+
 /** Something that must succeed: a kind of operation anywhere, or on one node, or with one key. */
 interface Demand {
   readonly kind: string;
@@ -35,6 +37,9 @@ interface Failure extends Demand {
 /** The demands that one kind of operation has met. */
 interface MetDemands {
   hasSucceeded: boolean;
+  /** The nodes that have rejected it because of its data, and those that have refused it as they did before any fault. */
+  readonly rejecting: Set<NodeId>;
+  readonly refusing: Set<NodeId>;
   readonly nodes: Set<NodeId>;
   readonly keys: Set<unknown>;
 }
@@ -67,7 +72,13 @@ export class SessionProbes {
     this.sessions = sessions;
     for (const [kind, { needsSession, isInWorkload }] of state.baseline.services)
       if (needsSession && isInWorkload)
-        this.met.set(kind, { hasSucceeded: false, nodes: new Set(), keys: new Set() });
+        this.met.set(kind, {
+          hasSucceeded: false,
+          rejecting: new Set(),
+          refusing: new Set(),
+          nodes: new Set(),
+          keys: new Set(),
+        });
   }
 
   /** The failures of nodes that may be right to leave an operation to another node. */
@@ -205,12 +216,27 @@ export class SessionProbes {
       return isMet;
     };
     const isServed = error === undefined || isNormal;
+    if (error !== undefined && isNormal) met.rejecting.add(node);
+    else if (error !== undefined && baseline.isNormalError(kind, error)) met.refusing.add(node);
     met.hasSucceeded ||= settle({ kind }, error === undefined);
+    // A pause may have let the lease expire, so that the request did not reach the stuck part.
+    if (error !== undefined && isNormal && this.prober.pacer.isActive) {
+      this.keepOpen([{ kind, node }, ...keys.map((key) => ({ kind, key }))]);
+      return;
+    }
     if (!met.nodes.has(node) && this.isDemandedOn(kind, node) && settle({ kind, node }, isServed))
       met.nodes.add(node);
     for (const key of keys)
       if (!met.keys.has(key) && this.isDemandedWith(kind, key) && settle({ kind, key }, isServed))
         met.keys.add(key);
+  }
+
+  /** Keeps the earlier failures of these demands from being forgotten. */
+  private keepOpen(demands: readonly Demand[]): void {
+    for (const id of demands.map(idOf)) {
+      const failure = this.failures.get(id);
+      if (failure !== undefined) this.failures.set(id, { ...failure, round: this.round });
+    }
   }
 
   /** Any node may keep losing an operation that conflicts with others. */
@@ -223,6 +249,11 @@ export class SessionProbes {
     if (this.locks.has(key)) return true;
     if (!this.state.baseline.services.get(kind)!.keys.has(key)) return false;
     return this.met.get(kind)!.keys.size < MAX_KEYS || this.failures.has(idOf({ kind, key }));
+  }
+
+  private isThrottled(kind: string): boolean {
+    const { rejecting, refusing } = this.met.get(kind)!;
+    return [...rejecting].some((node) => refusing.has(node));
   }
 
   /** Returns the broadest failures that count: those of whole kinds, else those of one kind on some keys or on some nodes. */
@@ -238,8 +269,15 @@ export class SessionProbes {
       unexcused.length > 0
         ? undefined
         : 'a client that is gone may hold the lock, which has no lease of at most five minutes';
+    const isTentative = failures.every(({ round }) => round < this.round);
     const dead = failures.filter(({ node, key }) => node === undefined && key === undefined);
-    if (dead.length > 0) return { kinds: dead.map(({ kind }) => kind), excuse };
+    if (dead.length > 0)
+      return {
+        kinds: dead.map(({ kind }) => kind),
+        excuse,
+        isTentative,
+        ...(dead.every(({ kind }) => this.isThrottled(kind)) && { doubt: THROTTLED }),
+      };
     // An operation that fails for another reason than contention is the cause, such as a release that leaves its lock held.
     const kind = (failures.find(({ error }) => !CONTENTION_CODES.has(error)) ?? failures[0])?.kind;
     if (kind === undefined) return undefined;
@@ -249,6 +287,7 @@ export class SessionProbes {
       kinds: [kind],
       ...(keys.length > 0 ? { keys } : { nodes: ofKind.map(({ node }) => node!) }),
       excuse,
+      isTentative,
     };
   }
 }

@@ -3,7 +3,9 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Planned } from '../../../core/generator/generator.ts';
 import type { Completion } from '../../../core/world/client.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import { errorOf, patternOf } from './baseline.ts';
 import { type Draws, MAX_DRAWS } from './draws.ts';
+import { LONG_PAUSE } from './pacer.ts';
 import type { Prober } from './probes.ts';
 import type { RunState } from './run-state.ts';
 
@@ -17,12 +19,14 @@ export const MAX_TRIES = 4;
 /** The longest pause of a generator that a session makes too. */
 const MAX_PAUSE: Nanos = 5 * SECOND;
 
+// biome-ignore lint/suspicious/noConfusingVoidType: most plans return nothing
+type Decision = void | 'stop';
+
 /** Chooses the operations of a session, and receives their results. */
 export interface SessionPlan {
   isWanted(op: Planned): boolean;
   /** It may return `stop` to end the session. */
-  // biome-ignore lint/suspicious/noConfusingVoidType: most plans return nothing
-  onCompletion(op: Planned, node: NodeId, completion: Completion): void | 'stop';
+  onCompletion(op: Planned, node: NodeId, completion: Completion): Decision | Promise<Decision>;
 }
 
 /**
@@ -32,6 +36,8 @@ export interface SessionPlan {
 export class Sessions {
   private readonly state: RunState;
   private readonly prober: Prober;
+  /** The error patterns that a pause does not end, unlike those of a rate limit. */
+  private readonly lasting = new Set<string>(CONTENTION_CODES);
   private draws: Draws | undefined;
   private turn = 0;
 
@@ -51,7 +57,7 @@ export class Sessions {
     if (last === undefined) return;
     draws.complete(last, { type: 'info' });
     const client = prober.newClient();
-    for (let [sent, failures] = [0, 0]; sent < MAX_OPERATIONS && failures < MAX_FAILURES; sent++) {
+    for (let [sent, failures] = [0, 0]; sent < MAX_OPERATIONS; sent++) {
       const { time } = draws;
       let pause: Nanos | undefined;
       const op = draws.begin(
@@ -69,9 +75,14 @@ export class Sessions {
       const target = state.liveNodes.find((live) => live === op.node) ?? node;
       const completion = await prober.perform(target, op, client);
       draws.complete(op, { ...completion, node: completion.node ?? target });
-      if (plan.onCompletion(op, target, completion) === 'stop' || completion.type === 'info') break;
+      if ((await plan.onCompletion(op, target, completion)) === 'stop' || completion.type === 'info') break;
       const isBlocked = !kinds.isServed(op.f, completion) || CONTENTION_CODES.has(completion.error!);
       failures = isBlocked ? failures + 1 : 0;
+      if (failures < MAX_FAILURES) continue;
+      const error = patternOf(errorOf(completion));
+      if (failures > MAX_FAILURES) this.lasting.add(error);
+      if (this.lasting.has(error)) break;
+      await state.sleep(LONG_PAUSE);
     }
     client.close();
   }

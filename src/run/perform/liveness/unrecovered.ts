@@ -12,6 +12,11 @@ export interface Failures {
   readonly failures: Probe[];
 }
 
+/** The failures of an outage that a shortfall is about. */
+export function failuresIn({ kinds, nodes }: Shortfall, { failures }: Failures): Probe[] {
+  return failures.filter(({ kind, node }) => kinds.includes(kind) && (nodes?.includes(node) ?? true));
+}
+
 /** Collects the evidence that a system has not recovered. `load` is set for a livelock. */
 export function unrecoveredOf(
   { state, bound }: Pick<Liveness, 'state' | 'bound'>,
@@ -21,9 +26,7 @@ export function unrecoveredOf(
 ): Unrecovered {
   const { baseline } = state;
   const affected = nodes ?? state.liveNodes;
-  const failures = outage.failures.filter(
-    ({ kind, node }) => kinds.includes(kind) && affected.includes(node),
-  );
+  const failures = failuresIn({ kinds, nodes: affected }, outage);
   // The error of a stuck shard's owner says more than the usual refusals of the other nodes.
   const unusual = failures.filter(
     ({ kind, error }) => (keys ?? values) && !baseline.isNormalError(kind, error!),

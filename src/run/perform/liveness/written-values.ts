@@ -30,3 +30,8 @@ export function entryAfter({ f, key, value }: Pick<Op, 'f' | 'key' | 'value'>): 
 export function entryOf(key: unknown, value: unknown): string {
   return `${key} ${typeof value === 'object' ? formatValue(value) : value}`;
 }
+
+/** The text of the value in an entry of `key`. */
+export function valueIn(entry: string, key: unknown): string {
+  return entry.slice(entryOf(key, '').length);
+}

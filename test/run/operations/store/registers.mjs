@@ -1,4 +1,5 @@
 // Registers in the clients' memory. A restore damages the first key as the variant says. Only n1 and n2 serve.
+// A harmless trait may follow a plus sign.
 import { system as store } from './store.mjs';
 
 export const system = {
@@ -7,13 +8,16 @@ export const system = {
   serves: { register: ['read', 'write', 'cas', 'delete'] },
   deploy(options) {
     const values = new Map();
-    const { variant } = options.parameters;
+    const [variant, trait] = options.parameters.variant.split('+');
     let damaged;
+    const gap = { throttled: 1000, rationed: 50_000 }[trait] ?? 0;
+    let began;
     let lastRequest = 0;
     let isOverwritten = false;
     const check = async () => (variant === 'corrupt' && damaged && !isOverwritten ? 'bad checksum' : null);
     const run = async () => {
       [damaged] = [...values].find(([, value]) => value !== null);
+      if (variant === 'dropped') values.delete(damaged);
       if (variant === 'vanishing') setTimeout(() => values.delete(damaged), 10_000);
       if (variant === 'decaying') setTimeout(() => values.set(damaged, -7), 10_000);
     };
@@ -29,15 +33,20 @@ export const system = {
           },
           async invoke({ f, key: name, value }) {
             const key = variant === 'keyless' ? 'only' : name;
+            if (node > 'n2' && variant === 'usurping' && damaged && f === 'read')
+              return { type: 'ok', value: null };
             if (node > 'n2') return { type: 'fail', error: 'not a replica' };
-            if (variant === 'throttled' && damaged && Date.now() < lastRequest + 1000)
-              return { type: 'fail', error: 'rate limit' };
+            began ??= Date.now();
+            if (Date.now() > began + 3000 && Date.now() < lastRequest + gap)
+              return { type: 'fail', error: 'quota exceeded' };
             lastRequest = Date.now();
             const damage = key === damaged && variant;
             if ((damage === 'unreadable' && node === 'n2') || (damage === 'read-only' && f !== 'read'))
               return { type: 'fail', error: 'bad index' };
             if (damage === 'split' && node === 'n2' && f === 'read') return { type: 'ok', value: null };
             const current = values.get(key) ?? null;
+            if (f === 'read' && trait === 'not-found' && current === null)
+              return { type: 'fail', error: `no key ${key}` };
             if (f === 'read') return { type: 'ok', value: current };
             if (variant === 'closed' && damaged && !values.has(key))
               return { type: 'fail', error: 'no slot' };
