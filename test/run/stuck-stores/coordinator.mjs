@@ -6,7 +6,7 @@ const fail = (error) => ({ type: 'fail', error });
 /** Returns the operations of a correct service of locks, leases, logs, and a queue or a set. A lock expires after `lease` ms. */
 function service(lease, isVisible) {
   const [locks, fences, leases, logs] = [new Map(), new Map(), new Map(), {}];
-  const isLive = (hold) => hold?.until > Date.now();
+  const isLive = (hold) => hold?.until >= Date.now();
   const queue = [];
   let tokens = 0;
   const grant = (key, { ttl }) => leases.set(key, { ttl, until: Date.now() + ttl / 1e6 }) && ok();

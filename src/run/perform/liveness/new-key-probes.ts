@@ -21,7 +21,7 @@ const MAX_FAILURES = 8;
 const MAX_AGE = 6;
 
 /** Errors of a temporary outage. Any other error may be the final answer to an operation of an interrupted session. */
-const TEMPORARY = /unavailable|^timeout$|busy|temporar|leader|recovering|\b503\b/i;
+export const TEMPORARY = /unavailable|^timeout$|busy|temporar|leader|recovering|\b503\b/i;
 
 interface Failure extends Refusal {
   readonly op: Invocation;

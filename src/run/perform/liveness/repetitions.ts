@@ -12,6 +12,7 @@ import { judge, type UnjudgedRun } from '../../judging/judge.ts';
 import type { Monitor } from '../monitor.ts';
 import { Baseline, errorOf, patternOf } from './baseline.ts';
 import { RECOVERY } from './doubts.ts';
+import { TEMPORARY } from './new-key-probes.ts';
 import { OperationKinds } from './operation-kinds.ts';
 
 /** Performs a run in virtual time, without storing it. */
@@ -145,13 +146,14 @@ function dutiesIn(
   }
   const duties: Record<string, Duties[string]> = {};
   const served = new Map(baseline.served);
+  // A shard may get stuck in the control run too. But a timeout is normal for an operation that waits for a lock.
+  const isFinalAnswer = ({ kind, error }: Refusal): boolean =>
+    baseline.isNormalError(kind, error) &&
+    (baseline.kinds.isUserWorkload || error === 'timeout' || !TEMPORARY.test(error));
   for (const refusal of refusals) {
     if (!served.has(refusal.kind)) continue;
     if (baseline.isUnexpected(refusal)) duties[refusal.kind] = 'every node';
-    else if (
-      refusal.isNeverServed ||
-      (refusal.isRefusedByAll && !baseline.isNormalError(refusal.kind, refusal.error))
-    )
+    else if (refusal.isNeverServed || (refusal.isRefusedByAll && !isFinalAnswer(refusal)))
       duties[refusal.kind] ??= 'some node';
   }
   // Under a rate limit, any node seems free to refuse. That does not explain an error that the control run never had.
