@@ -134,7 +134,7 @@ test.each([
   ['matching+throttled', /never had the expected value/],
   ['closed+throttled', /every write of the key "x3" failed/],
   ['unreadable+not-found', /bad index/],
-  ['reverting+not-found', /lacks a write/],
+  ['reverting+not-found', /no key/],
 ])('a restore fails if it leaves one key %s', async (variant, message) => {
   expect((await restoreRegisters(variant)).anomalies).toMatchObject([
     { message: expect.stringMatching(message) },

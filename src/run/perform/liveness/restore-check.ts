@@ -16,6 +16,9 @@ const QUIET_TIME = 30 * SECOND;
 /** The updates of registers and sets. In this order, each finds a value to work on. */
 const UPDATES = ['write', 'add', 'cas', 'delete'];
 
+/** With fewer operations per node, the owners of shards may all succeed by luck. */
+const SAMPLE = 8;
+
 /** Checks that a system works after a procedure that may lose writes, and returns only values that were written. */
 export class RestoreCheck {
   readonly duties: RestoreDuties;
@@ -38,17 +41,10 @@ export class RestoreCheck {
 
   /** Measures what works. Call it just before the procedure. */
   async measure(): Promise<void> {
-    const { prober } = this;
-    const { liveNodes, baseline } = this.liveness.state;
-    for (const [kind] of baseline.served) {
-      this.servedByAll.add(kind);
-      if (liveNodes.every((node) => baseline.mustServe(node, kind, []))) continue;
-      for (const node of liveNodes)
-        if ((await prober.pacer.retry(() => this.attempt(node, kind))) !== undefined)
-          this.servedByAll.delete(kind);
-    }
+    for (const [kind] of this.liveness.state.baseline.served)
+      if (await this.isServedByAll(kind)) this.servedByAll.add(kind);
     await this.keys.measure();
-    prober.disconnect();
+    this.prober.disconnect();
   }
 
   /** Stops at the first failure. `whenQuiet` is called with the restored data, and again after the updates. */
@@ -69,6 +65,21 @@ export class RestoreCheck {
     } finally {
       this.prober.disconnect();
     }
+  }
+
+  private async isServedByAll(kind: string): Promise<boolean> {
+    const { prober } = this;
+    const { liveNodes, baseline } = this.liveness.state;
+    if (liveNodes.every((node) => baseline.mustServe(node, kind, []))) return true;
+    for (const node of liveNodes) {
+      // This gets past mismatches, which a follower may report too.
+      if ((await prober.pacer.retry(() => this.attempt(node, kind))) !== undefined) return false;
+      for (let i = 0; i < SAMPLE; i++) {
+        const op = prober.drawKind(kind);
+        if (op !== undefined && (await prober.sendWithRetry(node, op)) !== undefined) return false;
+      }
+    }
+    return true;
   }
 
   private async stayQuiet(): Promise<void> {

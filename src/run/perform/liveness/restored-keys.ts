@@ -141,6 +141,8 @@ export class RestoredKeys {
       return void this.duties.addDoubt(
         `a ${textOf(op)} returned an indeterminate update instead of a later one`,
       );
+    // A node that does not own the key may refuse it with the same error.
+    if (error !== undefined) return error;
     if (this.isLinearizable) this.duties.addDoubt(`a ${textOf(op)} on ${node} was stale`);
     return `${LACKS_WRITE} of ${valueIn(lacking, op.key)}, which the restored system had acknowledged or returned`;
   }
