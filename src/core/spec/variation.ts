@@ -11,6 +11,8 @@ export interface Refusal {
   readonly isNeverServed?: boolean;
   /** Whether every other node has failed this operation too. */
   readonly isRefusedByAll?: boolean;
+  /** Whether every node has served this kind before the first fault. */
+  readonly hasNoFollowers?: boolean;
 }
 
 /** A question about a run's recovery that only another run can answer. */

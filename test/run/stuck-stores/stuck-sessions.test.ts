@@ -151,6 +151,8 @@ test.each([
 });
 
 test('a rate limit does not make every refusal of a node normal', async () => {
+  expect((await runLimited('queue', 3, 1, 'enqueue .* n2')).isChecked).toBe(false);
+  expect(await runLimited('queue', 3, 1)).toEqual(RECOVERED);
   expect((await runLimited('queue', 10, 5, 'enqueue .* n2')).isChecked).toBe(false);
 });
 

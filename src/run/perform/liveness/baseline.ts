@@ -169,6 +169,12 @@ export class Baseline {
     return [...this.used].every(isFlawless) && keys.every((key) => service.keys.get(key)?.has(node));
   }
 
+  /** Whether every node has served this kind at least once before the first fault. */
+  hasNoFollowers(kind: string): boolean {
+    const { beforeFaults } = this.services.get(kind)!;
+    return [...this.used].every((node) => (beforeFaults.get(node)?.served ?? 0) > 0);
+  }
+
   /** Whether no operation of this kind has succeeded with any of its keys. */
   isNew(op: Invocation): boolean {
     const known = this.services.get(this.kinds.kindOf(op) ?? '')?.keys;

@@ -69,11 +69,8 @@ export class KeyProbes {
     target.nodes = liveNodes.filter(
       (node) => target.nodes.includes(node) && baseline.mustServe(node, kind, keys),
     );
-    for (const refusal of failed) {
-      if (target.nodes.includes(refusal.node) || baseline.isExpected(refusal)) continue;
-      // One failure may be a conflict, or the last moment of an outage.
-      if ((await this.send(target, refusal.node, false)) !== undefined) this.refusals.push(refusal);
-    }
+    for (const refusal of failed)
+      if (!target.nodes.includes(refusal.node)) await this.examine(target, refusal);
     return target.nodes.length === 0 ? undefined : { kinds: [kind], nodes: target.nodes, ...subject };
   }
 
@@ -96,6 +93,20 @@ export class KeyProbes {
         for (const key of other?.[field] ?? []) found.add(key);
     }
     return { ...shortfall, [field]: [...found] };
+  }
+
+  /** Records the refusal of a node that need not serve the target, unless it is normal or temporary. */
+  private async examine(target: Target, refusal: Refusal): Promise<void> {
+    const { baseline } = this.state;
+    const resend = () => this.send(target, refusal.node, false);
+    const hasNoFollowers = baseline.hasNoFollowers(refusal.kind);
+    let error: string | undefined;
+    // One failure may be a conflict, or the last moment of an outage.
+    if (!baseline.isExpected(refusal)) error = (await resend()) === undefined ? undefined : refusal.error;
+    // A normal error may be that of a rate limit, which masks another error.
+    else if (hasNoFollowers) error = await this.prober.pacer.retry(resend);
+    if (error !== undefined && !baseline.isExpected({ ...refusal, error }))
+      this.refusals.push({ ...refusal, error, hasNoFollowers });
   }
 
   /** Whether the store has accepted new data during this check, and now rejects all new data. */

@@ -133,13 +133,13 @@ function dutiesIn(
   refusals: readonly Refusal[],
 ): Duties | undefined {
   const baseline = new Baseline(new OperationKinds(test));
-  const [errors, nodes] = [new Set<string>(), new Set<unknown>()];
+  const errors = new Set<string>();
   let began: number | undefined;
   for (let i = 0; i < history.length; i++) {
     if (history.type[i] !== INVOKE || history.process[i] === NEMESIS || history.pair[i]! < 0) continue;
     const [invocation, completion] = [history.op(i), history.op(history.pair[i]!)];
     errors.add(patternOf(errorOf(completion)));
-    nodes.add(invocation.node);
+    baseline.noteInvocation(invocation, 'before');
     began ??= invocation.time;
     if (completion.type === 'ok' || invocation.time >= began + WARM_UP)
       baseline.noteCompletion(invocation, completion, 'before');
@@ -157,7 +157,7 @@ function dutiesIn(
       duties[refusal.kind] ??= 'some node';
   }
   // Under a rate limit, any node seems free to refuse. That does not explain an error that the control run never had.
-  const isExplained = ({ kind, error }: Refusal): boolean =>
-    served.has(kind) && (errors.has(patternOf(error)) || served.get(kind)!.lastSuccess.size < nodes.size);
+  const isExplained = ({ kind, error, hasNoFollowers }: Refusal): boolean =>
+    served.has(kind) && (errors.has(patternOf(error)) || !(hasNoFollowers || baseline.hasNoFollowers(kind)));
   return Object.keys(duties).length > 0 || refusals.every(isExplained) ? duties : undefined;
 }
