@@ -10,10 +10,11 @@ const SPIN = 'process/spin';
 const REFUSED = 'process/refused';
 
 /**
- * Prefixes of the world's counters for multithreaded programs and unsupported features
+ * Prefixes of the world's counters for multithreaded programs, busy-waiting programs and unsupported features
  * (`src/worlds/traced/kernel/run-state.ts`).
  */
 const THREADS = 'threads: ';
+const BUSY = 'busy: ';
 const UNSUPPORTED = 'unsupported: ';
 
 /** The call with which libuv and others probe for io_uring. They need a fallback anyway, because many sandboxes block it. */
@@ -49,8 +50,8 @@ export function nondeterminismIn(verdicts: readonly Verdict[]): string[] {
 
 /**
  * Derives verdicts from the counters of a virtual-time run. Unsupported features are blind spots. For multithreaded
- * programs, the verdict notes the limitation that threads switch only at or near system calls. A probe for io_uring
- * is a note too.
+ * programs, the verdict notes the limitation that threads switch only at or near system calls. A busy loop and a probe
+ * for io_uring are notes too.
  */
 export function tracingLimits(
   counts: Readonly<Record<string, number>>,
@@ -68,6 +69,8 @@ export function tracingLimits(
     limits.push(
       `threads of ${list(threaded)} switched only ${where} system calls, so data races may be missed`,
     );
+  for (const program of withPrefix(BUSY))
+    limits.push(`${program} waited in a busy loop, which wastes CPU time; the loop was fast-forwarded`);
   if (probers.length > 0)
     limits.push(`${list(probers)} ran without io_uring, which is not available in virtual time`);
   if (limits.length === 0) return spots.length === 0 ? [] : [passWithBlindSpots('tracing', spots)];

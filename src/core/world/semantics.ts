@@ -216,6 +216,8 @@ export interface Semantics {
   readonly wakesIdleGo: boolean;
   /** The socket option IP_FREEBIND is not supported. */
   readonly lacksFreeBind: boolean;
+  /** A thread that busy-waits is never paused between the rounds of its loop (`busy-loop.ts`). */
+  readonly unpausedBusyLoops: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -313,6 +315,7 @@ export const NEWEST: Semantics = {
   readsOnce: false,
   wakesIdleGo: false,
   lacksFreeBind: false,
+  unpausedBusyLoops: false,
   wording: [],
 };
 
@@ -441,6 +444,8 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     wakesIdleGo: true,
     lacksFreeBind: true,
   }),
+  // Version 10: release 0.8.0.
+  () => ({ unpausedBusyLoops: true }),
 ];
 
 /** The version assumed for stored specs that record no version. */

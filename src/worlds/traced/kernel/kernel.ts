@@ -345,6 +345,8 @@ export interface Kernel {
   signalOthers(to: number, signal: number): boolean;
   /** Updates the clocks in the shared page, and returns the monotonic time. */
   showClock(): Nanos;
+  /** Ends the fast-forwarding of `Repetition`, because a busy-waiting thread has paused instead. */
+  endStreak(): void;
   /** Reports that a thread of the named process computes or spins without system calls. */
   onSpin(process: string): void;
   /** Reports that the named process used an unsupported feature. */
@@ -365,6 +367,8 @@ export interface Kernel {
   trueTimeUntil(deadline: Deadline): Nanos;
   readonly futexes: FutexCalls;
   readonly runState: RunState;
+  /** The busy loops that wait for something to change. */
+  readonly busyLoops: Set<{ wake(): void }>;
   readonly sites: SiteHub | undefined;
   /** Null if programs see the real CPU. */
   readonly cpuid: { onLibrary(process: Process): void } | null;

@@ -81,6 +81,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly parksSysmon: boolean;
   readonly processes = new Map<number, LinuxProcess>();
   readonly futexes = new Futexes();
+  readonly busyLoops: ProcessKernel['busyLoops'] = new Set();
   readonly runState: RunState;
   readonly handlers: ProcessKernel['handlers'];
   readonly cpuid: CpuidWindow | null;
@@ -300,6 +301,10 @@ export class VirtualKernel implements Machine, ProcessKernel {
     if (this.sim.coverage) coverCall(this.sim.coverage, thread, outcome);
     this.repetition.count(thread, outcome, this.now);
     return outcome;
+  }
+
+  endStreak(): void {
+    this.repetition.reset();
   }
 
   answerFreeCall(thread: Thread): Outcome | null {

@@ -23,6 +23,7 @@ export class RunState {
   private budget: CallBudget;
   readonly computeLimit: ComputeLimit;
   readonly stall = new StallNotice();
+  private readonly busyPrograms = new Set<string>();
   /** Whether the servers of a spec test are still starting. Threads do not stall meanwhile. */
   isBooting = false;
   /** The number of system calls at which programs have stopped. */
@@ -69,6 +70,17 @@ export class RunState {
   /** Records that a process has started a second thread. */
   noteThreads({ program }: NamedProcess): void {
     this.count(`threads: ${program}`);
+  }
+
+  /** Records that a process busy-waits. That holds for the rest of the run, and for all processes of its program. */
+  noteBusyWait({ program }: NamedProcess): void {
+    if (!this.busyPrograms.has(program)) this.count(`busy: ${program}`);
+    this.busyPrograms.add(program);
+  }
+
+  /** Whether the program of a process is known to busy-wait. */
+  busyWaits({ program }: NamedProcess): boolean {
+    return this.busyPrograms.has(program);
   }
 
   /** Records that a process has used an unsupported feature for which the history has no event. */

@@ -19,6 +19,7 @@ import { SIGXCPU, type Stop } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
 import { HANDLED, type Outcome, type Thread, WAITS } from './kernel.ts';
 import { bitOf, FAULTS, type Signal, senderOf } from './signals.ts';
+import { BusyLoop } from './time/busy-loop.ts';
 import { BusyTime } from './time/busy-time.ts';
 import { extendedDeadline } from './time/short-sleeps.ts';
 import { endlessLoop, MAX_SPINS, SpinWatch } from './time/spin-watch.ts';
@@ -64,6 +65,9 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** The start and the maximum length of the current preemption. */
   private preemption: { readonly since: Nanos; readonly maxLength: Nanos } = { since: 0, maxLength: 0 };
   private readonly busy = new BusyTime();
+  private readonly busyLoop = this.process.machine.semantics.unpausedBusyLoops
+    ? null
+    : new BusyLoop(this, () => this.shortenPause());
   /** Consecutive free calls, such as logging (see `MAX_FREE_CALLS`). */
   private freeCalls = 0;
   /** The number of clock reads in the latest time slice. */
@@ -89,6 +93,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.busy.count(this.call, outcome);
     if (typeof outcome === 'number' && outcome > 0 && this.isSendingOverTcp)
       process.machine.runState.countWrite(process, outcome, this.clockReads);
+    const pause = this.busyLoop?.afterCall(outcome) ?? 0;
     if (outcome === HANDLED) return;
     if (outcome === WAITS) {
       this.isInCall = true;
@@ -99,7 +104,8 @@ export class LinuxThread extends WaitingThread implements Thread {
     }
     this.answer(outcome);
     this.temporaryMask = null;
-    if (typeof outcome === 'number') this.resumeInTurn();
+    if (pause > 0) this.pauseAfterCall(pause);
+    else if (typeof outcome === 'number') this.resumeInTurn();
     else this.go();
   }
 
@@ -178,10 +184,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   }
 
   attend(signal: number): void {
-    if (this.pause !== null) {
-      this.pause.wake = null;
-      this.endPauseAfter(this.wakeTime(), false);
-    }
+    this.shortenPause();
     if (!this.isWaiting || this.isSyncing) return;
     if ((this.wanted & bitOf(signal)) !== 0n) this.wake();
     else this.interrupt(this.process.signals.actions.restarts(signal));
@@ -412,6 +415,24 @@ export class LinuxThread extends WaitingThread implements Thread {
     const ran = this.ranFor(began);
     this.preemption = { since: this.process.machine.now + ran, maxLength: pause };
     this.endPauseAfter(ran + pause, true);
+  }
+
+  /** Pauses a busy-waiting thread after a call. The pause replaces the delays that `BusyTime` and `Repetition` add to each call. */
+  private pauseAfterCall(pause: Nanos): void {
+    const { machine, timeSlice } = this.process;
+    this.settle();
+    timeSlice.forget();
+    this.busy.reset();
+    machine.endStreak();
+    this.preemption = { since: machine.now, maxLength: pause };
+    this.endPauseAfter(this.isInterrupted ? 0 : pause + this.takeStall(), true);
+  }
+
+  /** Resumes the thread at once if it is paused. */
+  private shortenPause(): void {
+    if (this.pause === null) return;
+    this.pause.wake = null;
+    this.endPauseAfter(this.wakeTime(), false);
   }
 
   private endPauseAfter(delay: Nanos, sleeps: boolean): void {

@@ -17,6 +17,8 @@ export class TimeSlice {
   /** The descriptors that were last read and last polled. They are likely to be used again while idle. */
   read = -1;
   poll = -1;
+  /** Counts the reads and writes that took the fast path. */
+  transfers = 0;
   private readonly page: SharedPage;
   private readonly table: DescriptorTable;
   private readonly coversFiles: boolean;
@@ -117,11 +119,15 @@ export class TimeSlice {
     if (taken > 0) {
       table.get(this.prefetchedFd)!.read(taken);
       this.read = this.prefetchedFd;
+      this.transfers++;
     }
     calls.written(this.write);
   }
 
-  private readonly write = (fd: number, bytes: Buffer): void => void this.table.get(fd)!.write(bytes);
+  private readonly write = (fd: number, bytes: Buffer): void => {
+    this.table.get(fd)!.write(bytes);
+    this.transfers++;
+  };
 }
 
 function isIdle(description: Description | undefined): boolean {

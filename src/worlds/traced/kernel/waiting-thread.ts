@@ -134,7 +134,7 @@ export abstract class WaitingThread extends TracedThread {
     );
   }
 
-  private takeStall(): Nanos {
+  protected takeStall(): Nanos {
     const { stall } = this;
     this.stall = 0;
     if (stall !== 0) endOversleeping(this.process);

@@ -56,6 +56,12 @@ export class BusyTime {
     return this.perCall + (this.yields < 2 ? 0 : YIELD << Math.min(MAX_YIELD_DOUBLINGS, this.yields - 2));
   }
 
+  /** Forgets the calls so far, as if the thread had blocked. */
+  reset(): void {
+    this.callsWithoutBlocking = 0;
+    this.yields = 0;
+  }
+
   /** Counts a trapped instruction. Returns how long the thread yields now; usually 0. */
   atTrap(): Nanos {
     const yields = (++this.traps - FIRST_TRAPS) / TRAPS_PER_YIELD;

@@ -116,6 +116,11 @@ export class Repetition {
     if (transfersData(thread, outcome) || !this.fitsLoop(signatureOf(thread))) this.streak = 0;
   }
 
+  /** Ends the streak. */
+  reset(): void {
+    this.streak = 0;
+  }
+
   /** The virtual time to add to the next call. */
   get perCall(): Nanos {
     const skipped = this.streak - LEARNING_ENDS;
