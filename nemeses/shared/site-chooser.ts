@@ -14,6 +14,12 @@ import {
 /** The score of each trial at the site itself. A similar site with a trial adds 1 for each group that they share. */
 const TRIAL_SCORE = 3;
 
+/** Added to every site of a source line with a trial. The other call stacks of the line then exceed `RARE_ALLOWANCE`, and wait for the untried lines. */
+const LINE_SCORE = 4;
+
+/** Added to a site in a dependency. It exceeds the score of a second call stack in the program's own code, but not that of a repeated trial. */
+const DEPENDENCY_SCORE = 8;
+
 /** A rare site may not come again, so it is tried even if its score is this much above the threshold. */
 const RARE_ALLOWANCE = 4;
 
@@ -56,6 +62,9 @@ interface SiteState {
   readonly trials: Counts;
   /** For each group of the site, the number of sites in it that have had a trial. */
   readonly groups: readonly Counts[];
+  /** The number of sites on its source line that have had a trial. */
+  readonly line: Counts | undefined;
+  readonly isDependency: boolean;
   readonly wasRareInEarlierRuns: boolean;
   trialsInThisRun: number;
   visits: number;
@@ -68,14 +77,19 @@ interface SiteState {
  *
  * Similar sites count because one function may have dozens of callers. For example, each caller of the commit in etcd's storage engine is a
  * separate site. After trials at a few of them, the others must wait for the only site that installs a snapshot.
+ *
+ * Untried source lines come first, then the other call stacks of a line, and then the sites in dependencies.
  */
 export class SiteChooser {
   private readonly sites = new Map<string, SiteState>();
   private readonly counts = new Map<string, Counts>();
   private readonly tried: TriedSites;
   private readonly random: RandomStream;
+  private readonly ignoresOrigins: boolean;
 
-  constructor(tried: TriedSites, random: RandomStream) {
+  /** `ignoresOrigins` is `Semantics.ignoresSiteOrigins`. */
+  constructor(tried: TriedSites, random: RandomStream, ignoresOrigins = false) {
+    this.ignoresOrigins = ignoresOrigins;
     this.tried = tried;
     this.random = random;
   }
@@ -94,7 +108,10 @@ export class SiteChooser {
     state.lastVisits.set(node, now);
     if (kind === undefined) return undefined;
     const i = SITE_FAULTS.indexOf(kind);
-    if (state.trials[i] === 0) for (const group of state.groups) group[i]!++;
+    if (state.trials[i] === 0) {
+      for (const group of state.groups) group[i]!++;
+      if (state.line) state.line[i]!++;
+    }
     state.trials[i]!++;
     state.trialsInThisRun++;
     return { site, node, kind, lead: Math.min(MAX_LEAD, Math.floor(gap / 2)) };
@@ -111,9 +128,10 @@ export class SiteChooser {
       const i = SITE_FAULTS.indexOf(kind);
       // A redundant trial waits for its turn even at a rare site.
       const handicap = site.isTraced && REDUNDANT[kind]?.test(site.call) ? RARE_ALLOWANCE + 1 : 0;
+      const originScore = (state.line?.[i] ? LINE_SCORE : 0) + (state.isDependency ? DEPENDENCY_SCORE : 0);
       return state.groups.reduce(
         (score, group) => score + group[i]!,
-        handicap + TRIAL_SCORE * state.trials[i]!,
+        handicap + originScore + TRIAL_SCORE * state.trials[i]!,
       );
     });
     const least = Math.min(...scores);
@@ -130,9 +148,12 @@ export class SiteChooser {
     const { id } = site;
     let state = this.sites.get(id);
     if (state === undefined) {
+      const origin = this.ignoresOrigins ? undefined : site.origin;
       state = {
         trials: this.countsOf(id),
         groups: groupKeysOf(site).map((key) => this.countsOf(key)),
+        line: origin && this.countsOf(origin.line),
+        isDependency: origin?.isDependency ?? false,
         wasRareInEarlierRuns: own(this.tried, id)?.endsWith('r') ?? true,
         trialsInThisRun: 0,
         visits: 0,

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { newerVersionError, versionOf } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
+import type { SiteOrigin } from '../core/world/sites.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { makeFolders } from './make-folders.ts';
 import { textIn } from './plain-file.ts';
@@ -15,13 +16,15 @@ export interface StoredSite {
   readonly runs: number;
   /** The number of consecutive campaigns that have not reached the site. */
   readonly idle: number;
+  readonly origin?: SiteOrigin | undefined;
 }
 
 const count = z.int().min(0);
+const origin = z.object({ line: z.string(), isDependency: z.boolean() }).optional();
 const schema = z.object({
   sites: z.record(
     z.string(),
-    z.object({ trials: z.record(z.string(), count), runs: count.default(1), idle: count }),
+    z.object({ trials: z.record(z.string(), count), runs: count.default(1), idle: count, origin }),
   ),
 });
 

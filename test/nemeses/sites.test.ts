@@ -59,6 +59,27 @@ test('a rare site is tried although a similar site was, and even during another 
   expect([isChosen('', during), isChosen('r', during)]).toEqual([false, true]);
 });
 
+test('each source line comes before its other call stacks, and dependencies come last', () => {
+  const at = (description: string, hash: number, line: string, isDependency = false) => ({
+    ...siteOf(description, hash),
+    origin: { line, isDependency },
+  });
+  const dependency = at('write db in bolt.commit', 1, 'bolt', true);
+  const [first, secondStack] = [at('write log in save', 2, 'save'), at('write log in save', 3, 'save')];
+  const otherLine = at('write snap in trim', 4, 'trim');
+  const orderOf = (ignoresOrigins: boolean) => {
+    const chooser = new SiteChooser({}, randomOf(1), ignoresOrigins);
+    const order = new Set<Site>();
+    for (let threshold = 0; threshold < 10; threshold++)
+      for (const site of [dependency, first, secondStack, otherLine])
+        if (!order.has(site) && chooser.visit(site, 'n1', 0, { ...KILL, threshold, isStarting: true }))
+          order.add(site);
+    return [...order];
+  };
+  expect(orderOf(false)).toEqual([first, otherLine, secondStack, dependency]);
+  expect(orderOf(true)).toEqual([dependency, first, otherLine, secondStack]);
+});
+
 test('a node that is starting gets only one trial at the similar sites of one function', () => {
   const probes = ['a', 'b', 'c'].flatMap((directory, i) =>
     ['openat', 'write', 'unlinkat'].map((call, j) =>

@@ -218,6 +218,8 @@ export interface Semantics {
   readonly lacksFreeBind: boolean;
   /** A thread that busy-waits is never paused between the rounds of its loop (`busy-loop.ts`). */
   readonly unpausedBusyLoops: boolean;
+  /** The `sites` nemesis ignores the source lines of sites, and whether they are in dependencies. */
+  readonly ignoresSiteOrigins: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -316,6 +318,7 @@ export const NEWEST: Semantics = {
   wakesIdleGo: false,
   lacksFreeBind: false,
   unpausedBusyLoops: false,
+  ignoresSiteOrigins: false,
   wording: [],
 };
 
@@ -445,7 +448,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     lacksFreeBind: true,
   }),
   // Version 10: release 0.8.0.
-  () => ({ unpausedBusyLoops: true }),
+  () => ({ unpausedBusyLoops: true, ignoresSiteOrigins: true }),
 ];
 
 /** The version assumed for stored specs that record no version. */

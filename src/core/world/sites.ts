@@ -27,12 +27,22 @@ export interface Action {
   readonly callers?: readonly string[] | undefined;
 }
 
+/** Where a traced program makes a call: the innermost frame outside the wrappers of system calls. */
+export interface SiteOrigin {
+  /** A hash of that frame's instruction, the call and its file. Sites with the same hash differ only in their context. */
+  readonly line: string;
+  /** Whether the code belongs to a standard library or a third-party module. */
+  readonly isDependency: boolean;
+}
+
 /** Identifies a site across runs. */
 export interface SiteIdentity extends Action {
   /** A hash of the call and its context. */
   readonly id: string;
   /** The action and the ID, as histories, scripts and site files store them: `fsync wal/#.wal in syncLog [1k3x9z]`. */
   readonly name: string;
+  /** Only sites of traced programs have an origin. It is not part of the name. */
+  readonly origin?: SiteOrigin | undefined;
 }
 
 /** A place in a program at which a fault can strike: a file operation, a send or a receive, with its calling context. */
@@ -55,7 +65,7 @@ export interface Sites {
 
 /**
  * The trials of earlier runs. Each value has one digit for each of `SITE_FAULTS`. For the ID of a site, the digit is the number of
- * trials, and `r` follows if the site is rare. For a key from `groupKeysOf`, it is the number of sites with a trial.
+ * trials, and `r` follows if the site is rare. For a key from `groupKeysOf` or an origin's `line`, it is the number of sites with a trial.
  */
 export type TriedSites = Readonly<Record<string, string>>;
 
@@ -67,7 +77,11 @@ export function trialsByKind(trials: readonly number[]): Record<string, number> 
   return Object.fromEntries(SITE_FAULTS.flatMap((kind, i) => (trials[i] ? [[kind, trials[i]]] : [])));
 }
 
-export function newSite(action: Action, hash: number, kind: Pick<Site, 'isFile' | 'isTraced'>): Site {
+export function newSite(
+  action: Action,
+  hash: number,
+  kind: Pick<Site, 'isFile' | 'isTraced' | 'origin'>,
+): Site {
   const id = (hash >>> 0).toString(36);
   return { name: `${describeAction(action)} [${id}]`, id, ...action, ...kind };
 }

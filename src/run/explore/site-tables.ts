@@ -28,7 +28,7 @@ export interface SiteCoverage {
   /** The number of sites at which a kill or a power loss has struck. */
   readonly crashed: number;
   readonly trials: number;
-  /** The names of the sites without such a crash. */
+  /** The names of the sites without such a crash, in the order in which the `sites` nemesis prefers them. */
   readonly untried: readonly string[];
   /** When the campaign last discovered a new site, in ms since its start. 0 if it never did. */
   readonly lastNew: number;
@@ -37,7 +37,7 @@ export interface SiteCoverage {
 }
 
 interface Row {
-  readonly site: SiteIdentity;
+  site: SiteIdentity;
   /** One count for each of `SITE_FAULTS`. */
   readonly trials: number[];
   /** The number of runs that have reached the site. */
@@ -79,7 +79,7 @@ export class SiteTables {
     const groups = new Map<string, readonly number[]>();
     for (const { site, trials, runs } of sites.values()) {
       triedSites[site.id] = digitsOf(trials, scale) + (isRare(runs, mostRuns) ? 'r' : '');
-      for (const key of groupKeysOf(site))
+      for (const key of groupKeysOf(site).concat(site.origin?.line ?? []))
         groups.set(
           key,
           trials.map((count, i) => Math.sign(count) + (groups.get(key)?.[i] ?? 0)),
@@ -100,6 +100,8 @@ export class SiteTables {
       }
       const row = table.sites.get(site.name);
       if (row === undefined) continue;
+      // Tables of earlier releases have no origins.
+      row.site = site;
       row.idle = 0;
       row.runs++;
       for (const i of row.trials.keys()) row.trials[i]! += trials[i] ?? 0;
@@ -114,7 +116,8 @@ export class SiteTables {
     for (const table of this.tables.values()) {
       if (!table.isChanged) continue;
       const stored = [...table.sites].map(
-        ([name, { trials, runs, idle }]) => [name, { trials: trialsByKind(trials), runs, idle }] as const,
+        ([name, { site, trials, runs, idle }]) =>
+          [name, { trials: trialsByKind(trials), runs, idle, origin: site.origin }] as const,
       );
       table.file?.write(Object.fromEntries(stored.sort(([a], [b]) => (a < b ? -1 : 1))));
       table.isChanged = false;
@@ -126,12 +129,12 @@ export class SiteTables {
     const table = this.tables.get(tableName(spec));
     const reached = [...(table?.sites.values() ?? [])].filter(({ idle }) => idle === 0);
     if (table === undefined || reached.length === 0) return undefined;
-    const untried = reached.filter(({ trials: [kills, losses] }) => kills === 0 && losses === 0);
+    const untried = untriedInOrder(reached);
     return {
       reached: reached.length,
       crashed: reached.length - untried.length,
       trials: reached.flatMap(({ trials }) => trials).reduce((sum, count) => sum + count, 0),
-      untried: untried.map(({ site }) => site.name).sort(),
+      untried: untried,
       lastNew: table.lastNew,
       file: table.file?.path,
     };
@@ -143,14 +146,32 @@ export class SiteTables {
     if (table === undefined) {
       const file = this.store === undefined ? undefined : new SiteFile(this.store, name);
       table = { file, sites: new Map(), lastNew: 0, isChanged: false };
-      for (const [stored, { trials, runs, idle }] of Object.entries(file?.read() ?? {})) {
-        const row = { site: parseSite(stored), trials: SITE_FAULTS.map((kind) => trials[kind] ?? 0), runs };
+      for (const [stored, { trials, runs, idle, origin }] of Object.entries(file?.read() ?? {})) {
+        const row = {
+          site: { ...parseSite(stored), origin },
+          trials: SITE_FAULTS.map((kind) => trials[kind] ?? 0),
+          runs,
+        };
         if (idle < MAX_IDLE) table.sites.set(stored, { ...row, idle: idle + 1 });
       }
       this.tables.set(name, table);
     }
     return table;
   }
+}
+
+/** Names the sites without a crash: one site for each untried source line, then the other call stacks, and then the same for dependencies. */
+function untriedInOrder(rows: readonly Row[]): string[] {
+  const lineOf = ({ origin, id }: SiteIdentity) => origin?.line ?? id;
+  const isCrashed = ({ trials: [kills, losses] }: Row) => kills !== 0 || losses !== 0;
+  const seenLines = new Set(rows.filter(isCrashed).map(({ site }) => lineOf(site)));
+  const ranks: string[][] = [[], [], [], []];
+  const untried = rows.filter((row) => !isCrashed(row)).map(({ site }) => site);
+  for (const site of untried.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+    ranks[(site.origin?.isDependency ? 2 : 0) + (seenLines.has(lineOf(site)) ? 1 : 0)]!.push(site.name);
+    seenLines.add(lineOf(site));
+  }
+  return ranks.flat();
 }
 
 /** Names a spec's table. All workloads and variants of a server share one. Each version, seeded bug and function test has its own. */

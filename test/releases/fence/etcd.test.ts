@@ -2,4 +2,4 @@
 // @module-tag randomized
 import { describeFence } from './describe-fence.ts';
 
-describeFence(['etcd-watch', 'etcd-lease', 'etcd-http']);
+describeFence(['etcd-watch', 'etcd-lease', 'etcd-http', 'etcd-sites']);

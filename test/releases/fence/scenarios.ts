@@ -200,6 +200,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     fences: ['terseClients'],
     installed: ['etcd'],
   },
+  'etcd-sites': {
+    command: `etcd --world virtual --nodes 1 ${SHORT} --seed 1 --nemesis sites:kinds=stall,longest=10ms,interval=100ms`,
+    fences: ['ignoresSiteOrigins'],
+    installed: ['etcd'],
+  },
   'galera-conflicts': {
     command: `mariadb-galera --world virtual ${QUIET} --concurrency 6 --rate 300 --time-limit 300ms --seed 1`,
     fences: ['trustsDeadlocks'],

@@ -88,6 +88,26 @@ test('a group counts its sites with a trial', () => {
   ]);
 });
 
+test('untried lines are listed before further call stacks and dependencies, and later campaigns know the tried lines', () => {
+  const store = temporary('origins');
+  const visit = (id: string, line: string, kills = 0) => ({
+    site: { ...parseSite(`send [${id}]`), origin: { line, isDependency: line === 'library' } },
+    trials: [kills],
+  });
+  const tables = new SiteTables(store);
+  tables.add(spec, [visit('a', 'library'), visit('b', 'tried'), visit('c', 'tried', 1)]);
+  tables.add(spec, [visit('d', 'new'), visit('e', 'new'), visit('f', 'other')]);
+  expect(tables.coverageOf(spec)!.untried.map((name) => parseSite(name).id)).toEqual([
+    'd',
+    'f',
+    'b',
+    'e',
+    'a',
+  ]);
+  tables.save();
+  expect(new SiteTables(store).inform(spec).triedSites).toMatchObject({ tried: '100000' });
+});
+
 test('a damaged table is an error that names the file', () => {
   const store = temporary('damaged');
   mkdirSync(join(store, 'sites'), { recursive: true });

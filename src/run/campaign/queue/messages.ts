@@ -136,6 +136,7 @@ const siteVisitSchema = z.object({
     call: text,
     target: text.optional(),
     callers: z.array(text).readonly().optional(),
+    origin: z.object({ line: text, isDependency: z.boolean() }).optional(),
   }),
   trials: z.array(z.int().min(0)).readonly(),
 });

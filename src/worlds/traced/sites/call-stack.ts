@@ -35,6 +35,8 @@ export interface Frame {
   /** The offset of the instruction in that file. */
   readonly offset: number;
   readonly function: string | null;
+  /** See `CodeInfo`. */
+  readonly isDependency: boolean;
 }
 
 interface Mapping {
@@ -109,7 +111,13 @@ function unwind(thread: Caller, from: Position, depth: number, lookUp: 'at' | 's
     mapping.file ??= CodeFile.open(mapping.path);
     const place = mapping.file[lookUp](offset);
     const { module } = mapping;
-    frames.push({ module, moduleHash: nameHash(module), offset, function: place.function });
+    frames.push({
+      module,
+      moduleHash: nameHash(module),
+      offset,
+      function: place.function,
+      isDependency: place.isDependency,
+    });
     const rule: FrameRule | 'unknown' = (IS_X86 ? place.rule : null) ?? BY_FRAME_POINTER;
     if (rule === 'unknown') break;
     const base: number | null = rule.base === 'rsp' ? sp : fp;

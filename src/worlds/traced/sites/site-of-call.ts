@@ -1,6 +1,12 @@
 import { readlinkSync } from 'node:fs';
 import { mix, nameHash } from '../../../core/coverage/feature-hash.ts';
-import { describeAction, filePattern, newSite, type Site } from '../../../core/world/sites.ts';
+import {
+  describeAction,
+  filePattern,
+  newSite,
+  type Site,
+  type SiteOrigin,
+} from '../../../core/world/sites.ts';
 import { CHANGES_FILE, readControlBlock } from '../calls/aio/control-block.ts';
 import { POLLIN } from '../descriptors/description.ts';
 import { AF_UNIX } from '../descriptors/socket-address.ts';
@@ -74,7 +80,26 @@ export function siteOfCall(thread: Caller, call: number): Site | null {
       hash = mix(hash, previousOperation.get(thread.process) ?? 0);
     previousOperation.set(thread.process, actionHash);
   }
-  return newSite({ ...action, callers: callersIn(frames) }, hash, { isFile: file !== null, isTraced: true });
+  const origin = originOf(frames, actionHash);
+  return newSite({ ...action, callers: callersIn(frames) }, hash, {
+    isFile: file !== null,
+    isTraced: true,
+    origin,
+  });
+}
+
+function isWrapper(frame: Frame): boolean {
+  return WRAPPER_MODULE.test(frame.module) || WRAPPER_FUNCTION.test(frame.function ?? '');
+}
+
+/** A complete stack of wrappers belongs to a standard library. A short stack may have ended at the program's generated code. */
+function originOf(frames: readonly Frame[], actionHash: number): SiteOrigin {
+  const frame = frames.find((candidate) => !isWrapper(candidate));
+  const hash = frame === undefined ? actionHash : mix(mix(actionHash, frame.moduleHash), frame.offset);
+  return {
+    line: `line-${(hash >>> 0).toString(36)}`,
+    isDependency: frame?.isDependency ?? frames.length >= MIN_FRAMES,
+  };
 }
 
 function transferOf(thread: Caller, call: number): string | null {
@@ -120,10 +145,7 @@ export function fileOf(thread: Caller, call: number): string | null {
 /** Names up to two functions, since the innermost is often a helper such as `Fsync`. Go's names lose their import paths. */
 function callersIn(frames: readonly Frame[]): string[] {
   return frames
-    .filter((frame) => !WRAPPER_MODULE.test(frame.module))
-    .flatMap((frame) =>
-      frame.function === null || WRAPPER_FUNCTION.test(frame.function) ? [] : frame.function,
-    )
+    .flatMap((frame) => (frame.function === null || isWrapper(frame) ? [] : frame.function))
     .slice(0, 2)
     .map((name) => demangle(name.slice(name.lastIndexOf('/') + 1)));
 }

@@ -22,11 +22,13 @@ export interface CodeInfo {
    * names stay mangled.
    */
   readonly function: string | null;
+  /** Whether a Go function is outside the project of `main.main`. Always false for other languages. */
+  readonly isDependency: boolean;
   /** See `FrameTable.ruleAt`. */
   readonly rule: FrameRule | 'unknown' | null;
 }
 
-const UNKNOWN: CodeInfo = { function: null, rule: 'unknown' };
+const UNKNOWN: CodeInfo = { function: null, isDependency: false, rule: 'unknown' };
 
 const cache = new Map<string, CodeFile>();
 
@@ -73,7 +75,8 @@ export class CodeFile {
     const address = fileOffset - segment.at + segment.address;
     const symbol = tables.go?.at(address) ?? tables.symbols.at(address);
     const rule = tables.frames.ruleAt(address) ?? (searches ? tables.frames.searchRule(address) : null);
-    return { function: symbol?.name ?? null, rule };
+    const isDependency = unlessDamaged(false, () => tables.go?.isDependency(address) ?? false);
+    return { function: symbol?.name ?? null, isDependency, rule };
   }
 }
 

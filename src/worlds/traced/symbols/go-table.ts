@@ -43,6 +43,8 @@ export class GoTable {
   private readonly names: number;
   private readonly index: number;
   private readonly frames = new Map<number, SizedFrame | null>();
+  /** The project of `main.main`, or null if there is no such function. */
+  private mainProject: string | null | undefined;
 
   /** Null if the file is not a Go program. */
   static of(elf: ElfTables): GoTable | null {
@@ -86,6 +88,24 @@ export class GoTable {
     let frame = this.frames.get(address);
     if (frame === undefined) this.frames.set(address, (frame = this.decodeFrame(address)));
     return frame;
+  }
+
+  /** Whether the function that contains an address is outside the project of `main.main`. */
+  isDependency(address: number): boolean {
+    const i = this.indexOf(address);
+    if (i === null) return false;
+    if (this.mainProject === undefined) {
+      // The linker places the main package last.
+      let main = this.count - 1;
+      while (main >= 0 && this.nameOf(main) !== 'main.main') main--;
+      this.mainProject = main < 0 ? null : this.projectAt(main);
+    }
+    return this.mainProject !== null && this.projectAt(i) !== this.mainProject;
+  }
+
+  /** Uses the function's entry, because other instructions may belong to inlined callees. */
+  private projectAt(i: number): string {
+    return goProjectOf(this.frameAt(this.startOf(i))?.file ?? '');
   }
 
   private decodeFrame(address: number): SizedFrame | null {
@@ -154,6 +174,16 @@ export class GoTable {
   private fieldsOf(i: number): number {
     return (this.layout >= 16 ? this.index : 0) + this.indexWord(2 * i + 1) + (this.layout >= 18 ? 4 : 8);
   }
+}
+
+/**
+ * The project of a Go source file: the repository in its path, such as `go.etcd.io/etcd`, or else its first directory. Module paths would
+ * split a project that has several modules.
+ */
+export function goProjectOf(file: string): string {
+  const path = file.replace(/^.*\/(?:vendor|pkg\/mod)\//, '');
+  const repository = /(?:^|\/)((?:git(?:hub|lab)\.com\/[^/]+|[\w.-]+\.[a-z]+)\/[^/@]+)[/@]/.exec(path)?.[1];
+  return repository ?? /[^/]+/.exec(path)?.[0] ?? '';
 }
 
 /** The Go release whose layout a table has, or 0 if the bytes are not a table. */
