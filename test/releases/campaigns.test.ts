@@ -11,7 +11,7 @@ import { registry } from '../../src/run/registry.ts';
 import { inShell } from '../cli/in-shell.ts';
 import { copyOf } from './copy-of.ts';
 
-describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'])('release %s', (release) => {
+describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'])('release %s', (release) => {
   test.each([
     ['small', '1098e4cf'],
     ['written', 'f77d8576'],

@@ -22,6 +22,11 @@ for (const id of ['raft-1', 'eventual-kv-1']) describeReplay('0.7.0', id, nightl
 for (const seed of [1, 2, 3, 4, 5, 6])
   describeReplay('0.7.0', `gossip-${seed}`, { like: 'files', ...nightlyUnless(IS_GATE || seed === 4) });
 
+// The nightly tier replays the same runs of 0.8.0.
+for (const id of ['raft-1', 'eventual-kv-1']) describeReplay('0.8.0', id, { tags: ['nightly'] });
+for (const seed of [1, 2, 3, 4, 5, 6])
+  describeReplay('0.8.0', `gossip-${seed}`, { like: 'files', tags: ['nightly'] });
+
 test('the saved regressions of a server still fail', () => {
   const lines = momusIn(copyOf(RELEASE), ['regress', 'clusters', '--known', '--json', '--threads', '1'])
     .trim()

@@ -22,6 +22,8 @@ interface ReplayOptions {
   readonly loaderCachePages?: number;
   /** Whether the run traces Node.js, whose exact version then matters. */
   readonly tracesNode?: boolean;
+  /** The directory of the run's store, in the files of the release. */
+  readonly store?: string;
   readonly canRun?: boolean;
   readonly tags?: string[];
 }
@@ -30,10 +32,17 @@ interface ReplayOptions {
 export function describeReplay(
   release: string,
   id: string,
-  { like, loaderCachePages, tracesNode = false, canRun = true, tags = [] }: ReplayOptions = {},
+  {
+    like,
+    loaderCachePages,
+    tracesNode = false,
+    store = 'store',
+    canRun = true,
+    tags = [],
+  }: ReplayOptions = {},
 ): void {
   const stored = join(import.meta.dirname, 'stores', release);
-  const { valid, anomalies, record } = openRun(join(stored, 'store/runs', id));
+  const { valid, anomalies, record } = openRun(join(stored, store, 'runs', id));
   const { platform, files = {} } = record!;
   const isNative = platform?.cpuid === 'native';
   const canPinAddresses = () => PID_NAMESPACES.isMet() && (isNative || platform?.cpuid === visibleCpu());
@@ -53,25 +62,29 @@ export function describeReplay(
     };
   }
 
-  describe.runIf(canRun)(`the run ${id} of ${release}`, { timeout: 600_000, tags }, () => {
-    let output: string | undefined;
-    function replay() {
-      output ??= momusIn(
-        copyOf(release),
-        ['replay', id, '--runs', '0', '--json', '--store', 'store'],
-        launch(),
-      );
-      return JSON.parse(output);
-    }
+  describe.runIf(canRun)(
+    `the run ${id} of ${release}${store === 'store' ? '' : ` in ${store}`}`,
+    { timeout: 600_000, tags },
+    () => {
+      let output: string | undefined;
+      function replay() {
+        output ??= momusIn(
+          copyOf(release),
+          ['replay', id, '--runs', '0', '--json', '--store', store],
+          launch(),
+        );
+        return JSON.parse(output);
+      }
 
-    test('replays with its verdict', () => {
-      expect(replay()).toMatchObject({ valid, repeats: true });
-      expect(anomalyKinds(replay())).toEqual(anomalies);
-    });
+      test('replays with its verdict', () => {
+        expect(replay()).toMatchObject({ valid, repeats: true });
+        expect(anomalyKinds(replay())).toEqual(anomalies);
+      });
 
-    test('replays with its fingerprint', otherMachineUnless(!isForeign), () => {
-      const { same, difference, fingerprint } = replay();
-      expect({ same, difference, fingerprint }).toEqual({ same: true, fingerprint: record!.fingerprint });
-    });
-  });
+      test('replays with its fingerprint', otherMachineUnless(!isForeign), () => {
+        const { same, difference, fingerprint } = replay();
+        expect({ same, difference, fingerprint }).toEqual({ same: true, fingerprint: record!.fingerprint });
+      });
+    },
+  );
 }

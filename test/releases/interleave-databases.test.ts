@@ -12,3 +12,4 @@ describeTrials('0.6.0', { ...postgres, onCommit: 'wallet.test-postgres-1' });
 describeTrials('0.6.0', redis);
 describeTrials('0.7.0', postgres);
 describeTrials('0.7.0', redis);
+describeTrials('0.8.0', postgres);

@@ -23,6 +23,10 @@ describeReplay(RELEASE, 'primary-6', {
   tracesNode: true,
 });
 
+// 0.8.0 has the same runs, under its stricter recovery check. CI replays the outage after a clock jump.
+for (const seed of [1, 2, 3, 4, 5])
+  describeReplay('0.8.0', `primary-${seed}`, { like: 'files', ...nightlyUnless(seed === 4) });
+
 test('the saved regressions still fail', () => {
   const output = momusIn(copyOf(RELEASE), ['regress', 'primary', '--known', '--json', '--threads', '1']);
   const found = output

@@ -5,7 +5,7 @@
 // FOLDER is outside of this repository, with RELEASE as `momus` in its node_modules, and holds the `written.test.mjs` of the release.
 // For traced runs it also holds `traced.test.mjs` and `append.c`; these need gcc and etcd. For trials and the workload `compare` it holds
 // `wallet*.mjs` and `counters*.mjs`; these need PostgreSQL, Redis, and the packages pg and ioredis. For the runs of clusters it holds
-// `gossip*.mjs` and `primary*.mjs`.
+// `gossip*.mjs`, `primary*.mjs`, `shards*.mjs` and the directory `previous`.
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
@@ -63,7 +63,8 @@ run('campaign', 'campaign', 'small.campaign.yaml', ...STORE, '--json');
 
 const failed = 'raft-stale-leader-read-3';
 run('replay', 'replay', failed, ...STORE, '--json');
-run(undefined, 'save', failed, 'saved', ...STORE);
+// Without `--runs`, `save` searches for a recipe for up to five minutes.
+run(undefined, 'save', failed, 'saved', '--runs', '10', ...STORE);
 run(undefined, 'shrink', failed, '--to', 'saved/shrunk.yaml', ...STORE);
 for (const name of ['exported.jsonl.gz', 'exported.edn'])
   run(undefined, 'convert', `store/runs/${failed}/history.jsonl`, name);
@@ -73,7 +74,7 @@ run('check', 'check', 'exported.edn', '--json');
 if (existsSync(join(folder, 'written.test.mjs'))) {
   run(undefined, 'test', './written.test.mjs', '--param', 'lines=3', '--seed', '1', ...STORE);
   const written = 'written.test-no_line_is_lost_with_the_power-1';
-  run(undefined, 'save', written, 'saved', ...STORE);
+  run(undefined, 'save', written, 'saved', '--runs', '10', ...STORE);
   run(undefined, 'shrink', written, '--to', 'saved/written-shrunk.yaml', ...STORE);
 }
 
@@ -201,9 +202,39 @@ seeds: 1
   rmSync(join(folder, 'scratch'), { recursive: true });
 }
 
+// Roles, upgrades, procedures and measured regressions came with 0.8.0.
+if (existsSync(join(folder, 'shards.mjs'))) {
+  const pace = 'interval=300ms,duration=200ms';
+  const upgrade = ['--upgrade-from', 'previous', '--nemesis', `maintenance:kinds=upgrade,${pace}`];
+  const procedure = ['--nemesis', `maintenance:kinds=procedure,procedures=move,${pace}`];
+  // Odd seeds pass, and even seeds fail.
+  const cells = [
+    ['--nemesis', `partition:between=router/shard,${pace}`, '--nemesis', `kill:hosts=shard,${pace}`],
+    ['--param', 'bug=no-sync', '--nemesis', `disk:hosts=shard,kinds=lose-unsynced,${pace}`],
+    upgrade,
+    ['--param', 'bug=no-migration', ...upgrade],
+    procedure,
+    ['--param', 'bug=no-restore', ...procedure],
+  ];
+  for (const [i, cell] of cells.entries())
+    run(undefined, 'test', './shards.mjs', ...cell, '--seed', `${i + 1}`, ...STORE);
+  run(undefined, 'save', 'shards-2', 'measured', '--budget', '3m', ...STORE);
+  for (const id of ['shards-4', 'shards-6'])
+    run(undefined, 'save', id, 'operations', '--runs', '0', ...STORE);
+
+  // The general campaign has a store of its own, so that the index lists only its runs.
+  const general = ['--param', 'bug=no-restore', '--seeds', '4', '--budget', '4m', '--store', 'general'];
+  run('general', 'campaign', './shards.mjs', ...general, '--update-known', 'shards-known.yaml', '--json');
+}
+
+const runDirectories = ['store/runs', 'general/runs']
+  .map((path) => join(folder, path))
+  .filter((path) => existsSync(path))
+  .flatMap((path) => readdirSync(path).map((id) => join(path, id)));
+
 // A manifest names the programs of its run by their absolute paths.
-for (const id of readdirSync(join(folder, 'store/runs'))) {
-  const manifest = join(folder, 'store/runs', id, 'run.json');
+for (const directory of runDirectories) {
+  const manifest = join(directory, 'run.json');
   const text = readFileSync(manifest, 'utf8').replaceAll(folder, '/project');
   writeFileSync(manifest, text.replaceAll(resolve(momus, '../../../..'), '/project/node_modules/momus'));
 }
@@ -216,9 +247,9 @@ const history = readFileSync(join(folder, 'store/runs/abd-1/history.jsonl'), 'ut
 writeFileSync(join(cut, 'history.jsonl'), history.slice(0, 2_000));
 
 // Of a page only the run that it holds is of interest; all else is the program that shows it.
-for (const id of readdirSync(join(folder, 'store/runs'))) {
-  rmSync(join(folder, 'store/runs', id, 'findings.html'), { force: true });
-  const page = join(folder, 'store/runs', id, 'report.html');
+for (const directory of runDirectories) {
+  rmSync(join(directory, 'findings.html'), { force: true });
+  const page = join(directory, 'report.html');
   if (!existsSync(page)) continue;
   const [packed] = /<script [^>]*class="packed">[^<]*<\/script>/.exec(readFileSync(page, 'utf8')) ?? [];
   // The page of a trial is static HTML.

@@ -10,6 +10,7 @@ import * as fifth from './programs/0.4.0.ts';
 import * as sixth from './programs/0.5.0.ts';
 import * as seventh from './programs/0.6.0.ts';
 import * as eighth from './programs/0.7.0.ts';
+import * as ninth from './programs/0.8.0.ts';
 
 // Each release has a program that uses its functions with their arguments, and a list of its exports. The type check compiles both.
 
@@ -102,7 +103,12 @@ test('a program for 0.7.0 runs Raft under churn with the same outcome as then', 
   expect(await eighth.ownSpec()).toEqual({ valid: true, fingerprint: 'd18ae48f35b86200' });
 });
 
-describe.each(['0.1.0', '0.2.0', '0.2.0-7107256', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'])(
+test('a program for 0.8.0 declares roles, and changes the quorums of Raft with the same outcome as then', async () => {
+  expect(ninth.hasRoles()).toBe(true);
+  expect(await ninth.ownSpec()).toEqual({ valid: true, fingerprint: '43ced586b5248b77' });
+});
+
+describe.each(['0.1.0', '0.2.0', '0.2.0-7107256', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'])(
   'what %s offered',
   (release) => {
     test('is still exported', async () => {

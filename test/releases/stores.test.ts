@@ -22,6 +22,7 @@ import { momus, momusWithPages } from '../cli/momus.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
 import { IS_GATE, nightlyUnless } from '../suite/tags.ts';
+import { shapeOf } from './shape-of.ts';
 
 const STORES = fileURLToPath(new URL('stores/', import.meta.url));
 const FAILED = 'raft-stale-leader-read-3';
@@ -44,13 +45,6 @@ function firstFingerprint(history: History): string {
     .update(lines.map((line) => `${line}\n`).join(''))
     .digest('hex')
     .slice(0, 16);
-}
-
-/** Every place in JSON data where something stands, with its type: `verdicts[].checker string`. */
-function shapeOf(data: unknown, path = ''): string[] {
-  if (Array.isArray(data)) return data.flatMap((one) => shapeOf(one, `${path}[]`));
-  if (typeof data !== 'object' || data === null) return data === null ? [] : [`${path} ${typeof data}`];
-  return Object.entries(data).flatMap(([name, value]) => shapeOf(value, `${path}.${name}`));
 }
 
 /** The shape of a campaign's JSON output, by the text of the campaign file. Releases with the same file share one campaign. */

@@ -19,6 +19,7 @@ const RELEASES = [
   { release: '0.5.0', semantics: 7 },
   { release: '0.6.0', semantics: 8 },
   { release: '0.7.0', semantics: 9 },
+  { release: '0.8.0', semantics: 10 },
 ];
 
 const RUNS = [

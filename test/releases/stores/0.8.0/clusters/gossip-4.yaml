@@ -1,0 +1,47 @@
+# formatVersion: 1
+# An update must not be lost. Process 1's write("x14", 9) at n2 (1.1 s to 1.102 s) was acknowledged,
+# but 123.103 s later the final read, process 0's read("x14") = 2 at n1 (124.202 s to 124.205 s),
+# returned an older value. That value is older because process 1 wrote 2 and then wrote 9 at n2.
+anomalies:
+  - lost-update
+  - missing
+  - unconverged
+system: ./gossip.mjs
+bugs: []
+systemParameters:
+  repair: false
+workload: register
+workloadParameters:
+  keys: 12
+  reads: 2
+  writes: 1
+  cas: 1
+  deletes: 0.25
+nemeses:
+  - { name: partition, parameters: { kinds: [ halves, random-halves, one, leader, bridge, ring, one-way, flapping ], interval: 300ms, duration: 1s, spread: 1, mode: drop, flap: 300ms } }
+nodes: 3
+concurrency: 3
+rate: 30
+timeLimit: 2s
+recovery: 1s
+settle: 1s
+timeout: 5s
+seed: 4
+model:
+  network: fair-loss
+  nodes: crash-recovery
+  timing: asynchronous
+beyondModel: false
+failFast: false
+world: sim
+semantics: 10
+recorded:
+  failed: 2
+  runs: 2
+  cost: 1.7s
+  recipe: {}
+  served: 58
+  faults:
+    - { at: 0.458165727s, kind: network/cut, grudge: { n1: [ n2, n3 ], n2: [ n1 ], n3: [ n1 ] }, mode: drop }
+    - { at: 1.371329707s, kind: network/heal, grudge: { n1: [ n2, n3 ], n2: [ n1 ], n3: [ n1 ] } }
+    - { at: 1.77070988s, kind: network/cut, grudge: { n2: [ n1, n3 ], n1: [ n2 ], n3: [ n2 ] }, mode: drop }

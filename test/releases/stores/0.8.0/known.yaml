@@ -1,0 +1,69 @@
+# Findings that do not fail a test or a campaign with `--known`. Give each a reason or a link, and delete it once it is fixed.
+findings:
+  - id: 1098e4cf
+    subject: raft with stale-leader-read
+    finding: stale-read in raft with stale-leader-read; a read returned a value that had been overwritten before the read began; needs partition
+    reason: not triaged yet
+    kinds: [stale-read]
+  - id: f77d8576
+    subject: written.test.mjs "no line is lost with the power"
+    finding: 'every line is there in written.test.mjs "no line is lost with the power"; "every line is there" did not hold at 4.063 s on host test (written.test.mjs:21:3): { read: 0, written: 5 }; needs power loss, unsynced lines'
+    reason: not triaged yet
+    kinds: [every line is there]
+    tests: [written.test.mjs]
+  - id: d3bd2636
+    subject: wallet.test.mjs "files"
+    finding: race in wallet.test.mjs "files"; two concurrent operations gave a result that neither serial order gives (GET /wallet and POST /purchases); needs no fault
+    reason: not triaged yet
+    kinds: [race]
+    differences:
+      - GET /wallet.body.items
+    tests: [wallet.test.mjs]
+  - id: c1635ce3
+    subject: wallet.test.mjs "files"
+    finding: race in wallet.test.mjs "files"; two concurrent operations gave a result that neither serial order gives (POST /purchases twice); needs no fault
+    reason: not triaged yet
+    kinds: [race]
+    differences:
+      - GET /wallet.body.items
+      - GET /wallet.body.spent
+      - api.files/items[].content
+      - api.files/spent[].content
+    tests: [wallet.test.mjs]
+  - id: 408301f2
+    subject: wallet.test.mjs "files"
+    finding: half-done in wallet.test.mjs "files"; an interrupted operation left a state in which it is neither done nor undone (POST /purchases); after disk error (not reduced)
+    reason: not triaged yet
+    kinds: [half-done]
+    differences:
+      - GET /wallet.body.spent
+      - api.files/spent[].content
+    tests: [wallet.test.mjs]
+  - id: d62b91fe
+    subject: wallet.test.mjs "postgres"
+    finding: race in wallet.test.mjs "postgres"; two concurrent operations gave a result that neither serial order gives (GET /wallet and POST /purchases); needs no fault
+    reason: not triaged yet
+    kinds: [race]
+    differences:
+      - GET /wallet.body.items
+    tests: [wallet.test.mjs]
+  - id: 52a65574
+    subject: wallet.test.mjs "postgres"
+    finding: race in wallet.test.mjs "postgres"; two concurrent operations gave a result that neither serial order gives (POST /purchases twice); needs no fault
+    reason: not triaged yet
+    kinds: [race]
+    differences:
+      - GET /wallet.body.items
+      - GET /wallet.body.spent
+      - db.items[].value
+      - db.spent[].value
+    tests: [wallet.test.mjs]
+  - id: 3891565f
+    subject: wallet.test.mjs "postgres"
+    finding: half-done in wallet.test.mjs "postgres"; an interrupted operation left a state in which it is neither done nor undone (POST /purchases, after changing db.spent); needs an interrupted call
+    reason: not triaged yet
+    kinds: [half-done]
+    differences:
+      - GET /wallet.body.items
+      - db.items[].value
+    tests: [wallet.test.mjs]
