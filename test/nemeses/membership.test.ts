@@ -5,21 +5,31 @@ import { type MemberRules, memberRulesOf } from '../../src/core/world/member-rul
 import { readParameters } from '../../src/core/world/parameters.ts';
 import { randomOf } from '../../src/core/world/random.ts';
 import { BENIGN } from '../../src/core/world/system-model.ts';
-import { drawMembership } from '../../src/run/campaign/general/draw-membership.ts';
+import { memberChanges } from '../../src/run/campaign/general/draw-membership.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
+
+function drawMembership(
+  style: Parameters<typeof memberChanges>[0],
+  setting: { random: unknown; nodes: number; changes: MemberRules },
+) {
+  const deployment = { members: setting.changes };
+  return memberChanges(style)({
+    ...setting,
+    deployment,
+    cell: {},
+    model: { ...BENIGN, network: 'fair-loss' },
+    avoided: new Map(),
+    failover: 1e9,
+  } as never);
+}
 
 /** Returns the removals of each of 100 drawn episodes, in which n1 leads. */
 function drawnRemovals(changes: MemberRules, guarantee = 'linearizable') {
   return Array.from({ length: 100 }, (_, seed) => {
     const random = randomOf(seed);
-    const [spec] = drawMembership({
-      random,
-      nodes: 5,
-      failover: 1e9,
-      changes,
-      style: (['routine', 'splits', 'quorums'] as const)[seed % 3]!,
-    });
+    const style = (['routine', 'splits', 'quorums'] as const)[seed % 3]!;
+    const [spec] = drawMembership(style, { random, nodes: 5, changes });
     const episodes = membership.episodes({
       nodes,
       mayFail: nodes,
@@ -70,15 +80,9 @@ test('the leader stays if the system requires that', () => {
 });
 
 test('a cluster without a spare node gets no membership changes', () => {
-  expect(
-    drawMembership({
-      random: randomOf(1),
-      nodes: 3,
-      failover: 1e9,
-      changes: { minMembers: 3 },
-      style: 'routine',
-    }),
-  ).toEqual([]);
+  expect(drawMembership('routine', { random: randomOf(1), nodes: 3, changes: { minMembers: 3 } })).toEqual(
+    [],
+  );
 });
 
 test('a split separates a majority of the old members from a majority of the new, and writes on both sides', () => {

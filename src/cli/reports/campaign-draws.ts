@@ -3,7 +3,7 @@ import { counted } from '../../core/text/counts.ts';
 import { printable } from '../../core/text/in-quotes.ts';
 import type { Tally } from '../../run/campaign/tally.ts';
 
-const MAX_PAIRS = 12;
+const MAX_UNTESTED = 12;
 const MAX_AVOIDED = 8;
 
 interface Avoided {
@@ -25,21 +25,27 @@ export function drawLines(tally: Tally, cells: readonly Cell[]): string[] {
   })
     .filter(([, time]) => time > 0)
     .map(([name, time]) => `${Math.round((100 * time) / runs)}% ${name}`);
-  const { possible, neverMet } = draws.pairsIn(cells);
+  const untested = draws.untestedIn(cells);
   const more =
-    neverMet.length > MAX_PAIRS ? [`and ${neverMet.length - MAX_PAIRS} more, which --json lists`] : [];
-  const missing =
-    neverMet.length === 0 ? '' : `; never met: ${[...neverMet.slice(0, MAX_PAIRS), ...more].join(', ')}`;
+    untested.length > MAX_UNTESTED ? [`and ${untested.length - MAX_UNTESTED} more, which --json lists`] : [];
   return [
     ...(shares.length > 0 ? [`time of the runs: ${shares.join(', ')}`] : []),
-    `families of faults: ${possible - neverMet.length} of ${counted(possible, 'pair')} met${missing}`,
+    untested.length === 0
+      ? 'every kind of fault was tested'
+      : `not tested: ${printable([...untested.slice(0, MAX_UNTESTED), ...more].join(', '))}`,
     ...avoidedLines(avoidedIn(tally)),
   ];
 }
 
 /** The fields of `--json` for a general campaign. They describe the whole campaign. */
 export function drawFields(tally: Tally, cells: readonly Cell[]): Record<string, unknown> {
-  return { time: tally.draws.time, pairs: tally.draws.pairsIn(cells), avoided: avoidedIn(tally) };
+  const { draws } = tally;
+  return {
+    time: draws.time,
+    untested: draws.untestedIn(cells),
+    pairs: draws.pairsIn(cells),
+    avoided: avoidedIn(tally),
+  };
 }
 
 /** The most often avoided ingredient comes first. */

@@ -40,12 +40,14 @@ export class CampaignResults {
   /** The entries of the known-findings file; undefined if there is none. */
   readonly known: readonly KnownFinding[] | undefined;
   readonly sites: SiteTables;
+  /** The time limit in ms; infinite if there is none. */
+  protected readonly limit: number;
   protected readonly scheduler: Scheduler;
   protected readonly reductions: ReductionQueue;
   protected readonly folder: CampaignFolder;
   private readonly failedTrials: RunSummary[] = [];
   private readonly build: string;
-  private readonly store: Store;
+  protected readonly store: Store;
   private readonly began = performance.now();
   /** The real time that earlier processes spent on the resumed runs, in ms. */
   private earlierElapsed = 0;
@@ -64,10 +66,11 @@ export class CampaignResults {
     // Only the runs that begin in the previous release have this counter.
     for (const { focuses, resolved } of campaign.cells)
       if (focuses?.has(UPGRADES)) this.tally.coverage.add(resolved.spec, { struck: { versionChanges: 0 } });
-    const total = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
+    this.limit = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
     this.reductions = new ReductionQueue(this.tally.findings, store, {
-      total,
-      left: () => total - this.elapsed,
+      limit: this.limit,
+      elapsed: () => this.elapsed,
+      runTime: () => this.scheduler.runTime,
     });
     this.sites = new SiteTables(store.folder);
     // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
@@ -145,16 +148,15 @@ export class CampaignResults {
     return performance.now() - this.began;
   }
 
-  /** Guides the next draw of a general campaign. With a fixed set of runs, each run must depend on its seed alone. */
-  protected nextGuidance(active: Iterable<Chunk>): Guidance | undefined {
+  /** Guides the next draw of a general campaign, beside these active runs. With a fixed set of runs, each run must depend on its seed alone. */
+  protected guidanceBeside(active: readonly RunParts[], avoided?: Guidance['avoided']): Guidance | undefined {
     if (!this.isGeneral || !this.isOpenEnded) return undefined;
-    const { met } = this.tally.draws;
-    const focused = new Map(this.tally.draws.focused);
-    for (const { cell, seeds } of active) {
-      const focus = this.cells.get(cell)!.focusOf!(seeds[0]!);
-      focused.set(focus, (focused.get(focus) ?? 0) + 1);
-    }
-    return { met, focused, avoided: this.tally.avoidance.draw() };
+    const { draws, avoidance } = this.tally;
+    const focused = new Map(draws.focused);
+    for (const { focus } of active) focused.set(focus, (focused.get(focus) ?? 0) + 1);
+    const held = active.flatMap(({ cards = [] }) => cards);
+    const undealt = new Set(draws.undealtIn(this.campaign.cells).filter((card) => !held.includes(card)));
+    return { focused, undealt, avoided: avoided ?? avoidance.draw() };
   }
 
   /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */
@@ -230,7 +232,7 @@ export class CampaignResults {
     return {
       ...line,
       parts: isNative
-        ? { ...drawn, families: [], ingredients: [], avoided: undefined }
+        ? { ...drawn, families: [], cards: [], ingredients: [], avoided: undefined }
         : { ...drawn, ...(line.native && { group: 'other' }) },
       took: Math.round(Math.max(report.took, cpuTime + shrinkTime)),
       ...(this.tally.findings.haveOldSymptoms(this.tally.causesOf(line)) && { isRepeat: true }),

@@ -23,6 +23,7 @@ export class CellRuns {
   readonly focuses: ReadonlyMap<string, Share>;
   readonly focusOf: (seed: Seed) => string;
   readonly id: string;
+  readonly cards: Cell['cards'];
   private readonly cell: Cell;
   private readonly inform: (spec: TestSpec) => TestSpec;
   private readonly count: number;
@@ -40,6 +41,7 @@ export class CellRuns {
     const { resolved, seeds, explored } = cell;
     this.id = id;
     this.cell = cell;
+    this.cards = cell.cards;
     this.inform = inform;
     this.count = seedCount(seeds);
     this.focusOf = cell.focusOf ?? (() => '');
@@ -79,7 +81,8 @@ export class CellRuns {
   /** Whether the next run of a focus can do without the avoided ingredients. */
   suits(focus: string, guidance: Guidance): boolean {
     const { draw, seeds } = this.cell;
-    return focus === NATIVE || draw!(seedAt(seeds, this.nextPosition(focus))!, guidance).isSuitable;
+    if (focus === NATIVE || Object.values(guidance.avoided).every(({ size }) => size === 0)) return true;
+    return draw!(seedAt(seeds, this.nextPosition(focus))!, guidance).isSuitable;
   }
 
   /** Begins at most `maxRuns` runs of a focus. In a general campaign, the caller draws the chunk's spec. */

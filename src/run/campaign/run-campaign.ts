@@ -1,8 +1,8 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
-import type { DrawnTest, Guidance } from '../../core/spec/campaign/campaign.ts';
+import type { DrawnTest, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
 import { counted } from '../../core/text/counts.ts';
 import { LONG_STALL } from '../../core/watchdog/hang.ts';
-import { MILLISECOND } from '../../core/world/nanos.ts';
+import { FailoverFile } from '../../store/failover-file.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { nodesToUpgrade } from '../judging/versions.ts';
 import { isPast, type StoppedRun } from '../pool/run-task.ts';
@@ -10,6 +10,7 @@ import { CampaignResults } from './campaign-results.ts';
 import type { Chunk, Executor, RunSummary } from './chunk.ts';
 import { Announcer } from './findings/announcer.ts';
 import type { Finding } from './findings/findings.ts';
+import { probeKey } from './general/probe-key.ts';
 import { FIRST_RUN_STALL, StoppedRuns } from './stopped-runs.ts';
 
 /** How often the time limit is checked between run completions, in ms. */
@@ -20,6 +21,12 @@ const GRACE = { share: 0.1, least: 30_000 };
 
 /** The real time for one run of a general campaign: a share of the campaign's time limit, within a range of ms. */
 const RUN_TIME = { share: 0.1, least: 10_000, most: 60_000 };
+
+/** The share of the time limit within which a survey should give every cell a run. */
+const CELLS_SHARE = 0.4;
+
+/** Reductions wait for the end of the survey, but not for longer than this share of the time limit. */
+const SURVEY_SHARE = 0.75;
 
 /** The real time for a run that upgrades all nodes, until one such upgrade is complete. */
 const UPGRADE_TIME = { share: 0.5, most: 300_000 };
@@ -36,7 +43,8 @@ export interface CampaignListener {
 export class CampaignRun extends CampaignResults {
   readonly stopped = new StoppedRuns();
   private readonly announcer = new Announcer(this.tally.findings);
-  private readonly activeChunks = new Set<Chunk>();
+  /** Each with its choices, once they are drawn. */
+  private readonly activeChunks = new Map<Chunk, RunParts | undefined>();
   /** Whether the time limit applies although no run has finished: a run hangs, or a search has made a trial. */
   private mayStopFirstRun = false;
   private isStopped = false;
@@ -50,8 +58,7 @@ export class CampaignRun extends CampaignResults {
    */
   async perform(executor: Executor, listener: CampaignListener = {}): Promise<Ending> {
     let timer: NodeJS.Timeout | undefined;
-    const { time = Number.POSITIVE_INFINITY } = this.campaign.stop;
-    if (executor.driver) executor.driver.deadline = performance.now() + time / MILLISECOND - this.elapsed;
+    if (executor.driver) executor.driver.deadline = performance.now() + this.limit - this.elapsed;
     try {
       await new Promise<void>((resolve, reject) => {
         let active = 0;
@@ -125,21 +132,19 @@ export class CampaignRun extends CampaignResults {
 
   /** Whether the time limit has passed. The first run may exceed it unless it hangs, since a campaign without a run would pass. */
   private get isOverdue(): boolean {
-    const { time = Number.POSITIVE_INFINITY } = this.campaign.stop;
-    return this.elapsed * MILLISECOND >= time && (this.tally.total.runs > 0 || this.mayStopFirstRun);
+    return this.elapsed >= this.limit && (this.tally.total.runs > 0 || this.mayStopFirstRun);
   }
 
   /** Whether the campaign may go on after its time limit, because only a reduction can decide whether a failure is known. */
   private get isInGracePeriod(): boolean {
-    const limit = (this.campaign.stop.time ?? 0) / MILLISECOND;
-    const end = limit + Math.max(GRACE.share * limit, GRACE.least);
+    const end = this.limit + Math.max(GRACE.share * this.limit, GRACE.least);
     return this.known !== undefined && this.reductions.hasProvisionalIds && this.elapsed < end;
   }
 
   /** Whether active runs may still make their final reads after the time limit. They have ended their workloads by then. */
   private get hasRunsToFinish(): boolean {
-    const { maxTime } = this.timeLimits;
-    const overtime = this.elapsed - (this.campaign.stop.time ?? 0) / MILLISECOND;
+    const { maxTime } = this.timeLimits(false);
+    const overtime = this.elapsed - this.limit;
     return maxTime !== undefined && this.activeChunks.size > 0 && overtime < maxTime / 2;
   }
 
@@ -156,23 +161,32 @@ export class CampaignRun extends CampaignResults {
       return executor.driver?.finishEarly() ?? executor.stop();
     }
     const { runs } = this.tally.total;
+    const guidance = this.guidance();
+    const isSurveying = guidance !== undefined && this.scheduler.isSurveying(guidance.undealt);
+    const waitsForSurvey = isSurveying && this.elapsed < SURVEY_SHARE * this.limit;
     // With a fixed set of runs, reductions wait until the end, so that they do not depend on the order in which runs finish.
-    if (this.isOpenEnded && this.reductions.isDue(runs, this.isOverdue))
-      return this.reduce(executor, listener);
-    const guidance = this.nextGuidance(this.activeChunks);
-    const chunk = this.nextChunk(executor, guidance);
-    if (chunk !== undefined) return this.performChunk(chunk, guidance, executor, listener);
+    if (this.isOpenEnded && !waitsForSurvey && this.reductions.isDue(runs, this.isOverdue))
+      return this.reduce(executor, listener, this.isOverdue);
+    const chunk = this.nextChunk(executor, guidance, isSurveying);
+    if (chunk !== undefined) return this.performChunk(chunk, guidance?.avoided, executor, listener);
     return this.activeChunks.size === 0 && this.reductions.isDue(runs, true)
-      ? this.reduce(executor, listener)
+      ? this.reduce(executor, listener, true)
       : undefined;
   }
 
-  private async reduce(executor: Executor, listener: CampaignListener): Promise<void> {
-    const reduced = await this.reductions.perform(
-      executor,
-      () => this.isStopped,
-      (line, whole) => this.announce(this.storeFailedTrial(line, whole), listener),
+  private guidance(avoided?: Guidance['avoided']): Guidance | undefined {
+    return this.guidanceBeside(
+      [...this.activeChunks.values()].filter((parts) => parts !== undefined),
+      avoided,
     );
+  }
+
+  private async reduce(executor: Executor, listener: CampaignListener, isFinal: boolean): Promise<void> {
+    const reduced = await this.reductions.perform(executor, {
+      isFinal,
+      isStopped: () => this.isStopped,
+      onOtherFailure: (line, whole) => this.announce(this.storeFailedTrial(line, whole), listener),
+    });
     if (reduced === undefined) return;
     this.storeReduction(...reduced);
     const finding = this.tally.findings.of(reduced[0]);
@@ -186,7 +200,11 @@ export class CampaignRun extends CampaignResults {
     }
   }
 
-  private nextChunk(executor: Executor, guidance?: Guidance): Chunk | undefined {
+  private nextChunk(
+    executor: Executor,
+    guidance: Guidance | undefined,
+    isSurveying: boolean,
+  ): Chunk | undefined {
     const capacity = executor.capacity();
     // A run that waited for a local thread would be drawn without the latest results.
     const usual = this.isGeneral && executor.driver ? Math.ceil(capacity / 2) : capacity;
@@ -195,23 +213,24 @@ export class CampaignRun extends CampaignResults {
     if (this.ending !== undefined || this.activeChunks.size >= slots) return undefined;
     let maxRuns = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
     maxRuns -= this.tally.total.runs;
-    for (const { seeds } of this.activeChunks) maxRuns -= seeds.length;
+    for (const { seeds } of this.activeChunks.keys()) maxRuns -= seeds.length;
     const next = maxRuns > 0 ? this.scheduler.next(maxRuns, capacity, guidance) : undefined;
     if (next === undefined) return undefined;
     const chunk = {
       ...next,
-      ...this.timeLimits,
+      ...this.timeLimits(isSurveying),
       ...(next.native && { native: { ...next.native, seen: this.tally.native.seen } }),
     };
-    this.activeChunks.add(chunk);
+    this.activeChunks.set(chunk, undefined);
     return chunk;
   }
 
   /** Limits the runs of a general campaign with a time limit. Without that limit, each run must depend on its seed alone. */
-  private get timeLimits(): Pick<Chunk, 'maxTime' | 'deadline'> {
+  private timeLimits(isSurveying: boolean): Pick<Chunk, 'maxTime' | 'deadline'> {
     if (!this.isGeneral || this.campaign.stop.time === undefined) return {};
-    const limit = this.campaign.stop.time / MILLISECOND;
-    const maxTime = Math.min(RUN_TIME.most, Math.max(RUN_TIME.least, RUN_TIME.share * limit));
+    const { limit } = this;
+    const share = Math.min(RUN_TIME.share, isSurveying ? CELLS_SHARE / this.cells.size : 1);
+    const maxTime = Math.min(RUN_TIME.most, Math.max(RUN_TIME.least, share * limit));
     // The first run may exceed the campaign's limit.
     return { maxTime, ...(this.tally.total.runs > 0 && { deadline: Date.now() + limit - this.elapsed }) };
   }
@@ -221,28 +240,29 @@ export class CampaignRun extends CampaignResults {
     if (maxTime === undefined || test.spec.upgradeFrom === undefined || this.tally.hasCompleteUpgrade)
       return {};
     if (test.kind !== 'system' || nodesToUpgrade(test).length === 0) return {};
-    const limit = this.campaign.stop.time! / MILLISECOND;
+    const { limit } = this;
     const extended = Math.min(UPGRADE_TIME.most, UPGRADE_TIME.share * limit, limit - this.elapsed);
     return { maxTime: Math.max(maxTime, extended) };
   }
 
   private async performChunk(
     planned: Chunk,
-    guidance: Guidance | undefined,
+    avoided: Guidance['avoided'] | undefined,
     executor: Executor,
     listener: CampaignListener,
   ) {
     try {
-      const draw = () => this.cells.get(planned.cell)!.draw?.(planned.seeds[0]!, guidance);
+      const draw = () => this.cells.get(planned.cell)!.draw?.(planned.seeds[0]!, this.guidance(avoided));
       if (draw()?.spec.failover !== undefined && planned.native === undefined)
         await this.measureFailover(planned, executor, listener);
       if (this.isStopped) return;
       const drawn = draw();
+      this.activeChunks.set(planned, drawn?.parts);
       const chunk = drawn
         ? {
             ...planned,
             ...this.upgradeTimeFor(drawn, planned),
-            spec: guidance ? this.sites.inform(drawn.spec) : drawn.spec,
+            spec: this.isOpenEnded ? this.sites.inform(drawn.spec) : drawn.spec,
           }
         : planned;
       const stopped: StoppedRun[] = [];
@@ -271,7 +291,14 @@ export class CampaignRun extends CampaignResults {
 
   /** The runs of the measurement are checked too, but `unknown` is no finding: they have too few operations to decide every check. */
   private async measureFailover({ cell, maxTime }: Chunk, executor: Executor, listener: CampaignListener) {
-    await this.cells.get(cell)!.failover?.measure(async (spec) => {
+    const { failover, resolved } = this.cells.get(cell)!;
+    await failover?.measure(async (spec) => {
+      // With a fixed set of runs, the results must not depend on earlier campaigns.
+      const file = this.isOpenEnded
+        ? new FailoverFile(this.store.folder, probeKey(resolved, spec))
+        : undefined;
+      const known = file?.read();
+      if (known !== undefined) return known;
       const chunk = { cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true, maxTime };
       const [report] = this.isStopped ? [] : await executor.perform(chunk);
       if (report?.line.valid === false || report?.line.valid === 'crashed')
@@ -279,6 +306,8 @@ export class CampaignRun extends CampaignResults {
           this.storeExtraFailures([{ ...report, line: { ...report.line, isProbe: true } }], chunk),
           listener,
         );
+      // A probe that has failed runs again in the next campaign, and so does one that the time limit may have cut short.
+      else if (report && report.line.nanos >= spec.timeLimit) file?.write({ failover: report.line.failover });
       return report?.line.valid === 'crashed' ? undefined : report?.line;
     });
   }

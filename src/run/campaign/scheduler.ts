@@ -2,34 +2,38 @@ import type { Cell, Group, Guidance } from '../../core/spec/campaign/campaign.ts
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { CellRuns } from './cell-runs.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
+import { nextInSurvey, type Slot } from './general/survey.ts';
 
 /** A run of a campaign file that only repeats findings costs this many runs. Its test continues, because a test with one bug often has more. */
 const REPEAT_COST = 4;
 
-/** The share of a cluster's runs, by time, that focus on its replication protocol. That is half of a campaign that also reduces failures. */
+/** The share of a cluster's runs, by time, that focus on its replication protocol. */
 const REPLICATION_SHARE = 0.7;
 
 /** The share of the remaining time that goes to native runs. */
 const NATIVE_SHARE = 1 / 3;
 
 /** The work of one focus in one cell. A cell of a campaign file has a single account. */
-interface Account {
+interface Account extends Slot {
   readonly cell: CellRuns;
-  readonly focus: string;
-  readonly weight: number;
+  runs: number;
   group: Group;
   /** In ms for a general campaign, and in runs for a campaign file. */
   cost: number;
+  /** The part of `cost` that the survey has used. Its mixed runs have the faults of every group, so the groups' shares ignore it. */
+  surveyCost: number;
   /** The runs that are in progress or have no known time. Each counts as an average run. */
   estimated: number;
 }
 
-/** Chooses the next run of a campaign: the group, then the focus, and then the cell that is furthest behind its share. */
+/** Chooses the next run of a campaign. After the survey, that is the group, then the focus, and then the cell that is furthest behind its share. */
 export class Scheduler {
   /** By cell ID. */
   private readonly cells = new Map<string, CellRuns>();
   private readonly accounts: Account[] = [];
   private readonly shares: Readonly<Record<Group, number>>;
+  /** The time that all recorded runs took on their threads, in ms. */
+  runTime = 0;
   private readonly timed = { runs: 0, took: 0 };
 
   /** `withTriedSites` adds the trials of earlier runs at sites to the spec of a chunk. */
@@ -43,7 +47,9 @@ export class Scheduler {
           focus,
           group,
           weight: weight * (declared.weight ?? 1),
+          runs: 0,
           cost: 0,
+          surveyCost: 0,
           estimated: 0,
         });
     }
@@ -52,21 +58,31 @@ export class Scheduler {
 
   /** Returns a chunk of at most `maxRuns` seeds, or undefined if no run can begin now. In a general campaign, a chunk is a single run. */
   next(maxRuns: number, threads: number, guidance?: Guidance): Chunk | undefined {
-    const ready = this.ranked().filter(({ cell, focus }) => cell.mayBegin(focus));
+    const ready = this.ready();
+    const inSurvey = guidance && nextInSurvey(ready, guidance.undealt);
+    if (inSurvey) for (const account of this.accounts) account.surveyCost = account.cost;
     const best =
-      ready.find(({ cell, focus }) => !guidance?.avoided.size || cell.suits(focus, guidance)) ?? ready[0];
+      inSurvey ?? (guidance && ready.find(({ cell, focus }) => cell.suits(focus, guidance))) ?? ready[0];
     if (best === undefined) return undefined;
     // Towards the end, chunks get smaller, so that each thread still gets several.
     const chunk = best.cell.take(best.focus, Math.min(maxRuns, Math.ceil(this.left / (2 * threads))));
     best.estimated += chunk.seeds.length;
+    best.runs += chunk.seeds.length;
     return chunk;
+  }
+
+  /** Whether a run of the survey has yet to begin. */
+  isSurveying(undealt: ReadonlySet<string>): boolean {
+    return nextInSurvey(this.ready(), undealt) !== undefined;
   }
 
   /** Removes the provisional charge of a chunk that has finished or failed. Any of its runs that was not recorded is handed out again. */
   release(chunk: Chunk): void {
     const cell = this.cells.get(chunk.cell)!;
     cell.release(chunk);
-    this.accountOf(cell, chunk.seeds[0]!).estimated -= chunk.seeds.length;
+    const account = this.accountOf(cell, chunk.seeds[0]!);
+    account.estimated -= chunk.seeds.length;
+    account.runs -= chunk.seeds.length;
   }
 
   /**
@@ -78,6 +94,8 @@ export class Scheduler {
     const stored = cell?.record(summary, took);
     if (cell === undefined || stored === undefined) return undefined;
     const account = this.accountOf(cell, summary.seed);
+    account.runs++;
+    this.runTime += took ?? 0;
     if (summary.native?.unavailable !== undefined) account.group = 'other';
     if (!cell.isGeneral) account.cost += (summary.trials ?? 1) * (isRepeat ? REPEAT_COST : 1);
     else if (!took) account.estimated++;
@@ -104,8 +122,8 @@ export class Scheduler {
     return [...this.cells.values()].some(({ mayEndEarly }) => mayEndEarly);
   }
 
-  /** The accounts, most deserving first. Ties go to the earlier account. */
-  private ranked(): Account[] {
+  /** The accounts that can begin a run, most deserving first. Ties go to the earlier account. */
+  private ready(): Account[] {
     const { accounts, shares, timed } = this;
     const average = timed.runs === 0 ? 1 : timed.took / timed.runs;
     const costOf = ({ cost, estimated }: Account) => cost + estimated * average;
@@ -113,12 +131,13 @@ export class Scheduler {
     const usageBy = (
       keyOf: (account: Account) => unknown,
       weightOf?: (account: Account) => number,
+      chargeOf = costOf,
     ): number[] => {
       const sums = new Map<unknown, { cost: number; weight: number }>();
       const sumOfEach = accounts.map((account) => {
         // Half of the coming run counts too, so that a short campaign begins with the highest weights.
         const sum = sums.get(keyOf(account)) ?? { cost: average / 2, weight: 0 };
-        sum.cost += costOf(account);
+        sum.cost += chargeOf(account);
         sum.weight = weightOf?.(account) ?? sum.weight + account.weight;
         sums.set(keyOf(account), sum);
         return sum;
@@ -128,6 +147,7 @@ export class Scheduler {
     const groups = usageBy(
       ({ group }) => group,
       ({ group }) => shares[group],
+      (account) => costOf(account) - account.surveyCost,
     );
     const focuses = usageBy(({ focus }) => focus);
     // A short campaign has fewer runs than accounts, so a cell's other runs in the group count too.
@@ -135,7 +155,8 @@ export class Scheduler {
     const own = accounts.map((account, i) => costOf(account) / account.weight + cells[i]!);
     return [...accounts.keys()]
       .sort((a, b) => groups[a]! - groups[b]! || focuses[a]! - focuses[b]! || own[a]! - own[b]!)
-      .map((i) => accounts[i]!);
+      .map((i) => accounts[i]!)
+      .filter(({ cell, focus }) => cell.mayBegin(focus));
   }
 
   private accountOf(cell: CellRuns, seed: RunSummary['seed']): Account {

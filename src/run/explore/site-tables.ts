@@ -134,7 +134,7 @@ export class SiteTables {
       reached: reached.length,
       crashed: reached.length - untried.length,
       trials: reached.flatMap(({ trials }) => trials).reduce((sum, count) => sum + count, 0),
-      untried: untried,
+      untried,
       lastNew: table.lastNew,
       file: table.file?.path,
     };

@@ -40,6 +40,11 @@ export const PROCEDURE = 'procedure:';
 /** The prefix of the counter for the faults that hit the nodes or the links of one role. */
 const ROLE = 'role:';
 
+/** The name of the counter for the faults of one kind that hit a role, such as `role:volume:kills`. */
+export function roleCounter(role: string, counter: string): string {
+  return `${ROLE}${role}:${counter}`;
+}
+
 /** The counters for leader changes, membership changes and maintenance exist only if the system declares these. */
 export type FaultCounts = Readonly<Record<string, number>>;
 
@@ -74,7 +79,10 @@ export class FaultCounter {
     const names = [
       ...COUNTERS,
       ...operations.map((name) => MAINTENANCE + name),
-      ...rolesIn(topology).map((role) => ROLE + role),
+      ...rolesIn(topology).flatMap((role) => [
+        ROLE + role,
+        ...COUNTERS.map((name) => roleCounter(role, name)),
+      ]),
     ];
     const counts = Object.fromEntries(names.map((name) => [name, 0]));
     for (const span of faultsOf(history).spans) {
@@ -84,7 +92,7 @@ export class FaultCounter {
       if (rolesIn(topology).length > 0 && name !== undefined && hadEffect(span, history)) {
         const nodes = nodesNamedBy(faultOfOp(kind, history.value(from)));
         for (const role of rolesIn(nodes.flatMap((node) => groupOf(topology, node) ?? [])))
-          counts[ROLE + role]!++;
+          for (const key of [ROLE + role, roleCounter(role, name)]) counts[key]!++;
       }
       if (kind !== 'maintenance/run') continue;
       const key = MAINTENANCE + (history.value(from) as { readonly operation: string }).operation;
@@ -136,6 +144,8 @@ export function describeFaultCounts(counts: FaultCounts): string {
 /** Formats the faults per role as `router 3, shard 12`. Empty for a system without roles. */
 export function describeRoleCounts(counts: FaultCounts): string {
   return Object.entries(counts)
-    .flatMap(([name, count]) => (name.startsWith(ROLE) ? `${name.slice(ROLE.length)} ${count}` : []))
+    .flatMap(([name, count]) =>
+      name.startsWith(ROLE) && !name.includes(':', ROLE.length) ? `${name.slice(ROLE.length)} ${count}` : [],
+    )
     .join(', ');
 }

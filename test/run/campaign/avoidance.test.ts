@@ -25,13 +25,11 @@ const campaign = {
 };
 
 /** Performs a campaign whose runs fail if their spec has a property. */
-async function campaignWith(fails: (spec: TestSpec) => boolean) {
+async function campaignWith(fails: (spec: TestSpec) => boolean, kind = 'livelock') {
   const store = new Store(temporary(`store-${++stores}`));
   store.prepare();
   const run = new CampaignRun(campaign, store, true);
-  const executor = fakeExecutor((seed, { spec }) =>
-    seed !== 'failover' && fails(spec) ? 'livelock' : undefined,
-  );
+  const executor = fakeExecutor((seed, { spec }) => (seed !== 'failover' && fails(spec) ? kind : undefined));
   await run.perform({ ...executor, capacity: () => 1 });
   return run.tally;
 }
@@ -39,37 +37,51 @@ async function campaignWith(fails: (spec: TestSpec) => boolean) {
 const has = (pattern: RegExp) => (spec: TestSpec) => pattern.test(JSON.stringify(spec));
 
 test.each([
-  ['fault power loss', has(/lose-unsynced|power-loss/)],
-  ['fault any restart', has(/"restart":true|"restart"]|lose-unsynced|power-loss|kill-leader|"eio",/)],
-  ['operation compact', has(/"operations":"compact"/)],
-  ['setting snapshot-count=(any)', has(/snapshot-count/)],
-  ['operation compact', has(/snapshot-count|"operations":"compact"/)],
-  ['workload append', has(/"workload":"append"/)],
-])('a failure that needs the %s becomes rare, and the summary says so', async (name, fails) => {
-  const tally = await campaignWith(fails);
-  const { runs, repeats } = tally.draws.time;
-  expect(repeats).toBeGreaterThan(0);
-  expect(repeats / runs).toBeLessThan(0.15);
-  const [finding] = tally.findings.all;
-  expect(drawFields(tally, campaign.cells).avoided).toContainEqual(
-    expect.objectContaining({ name, findings: [finding!.id] }),
-  );
-  expect(drawLines(tally, campaign.cells).join('\n')).toContain(`${name}: left out of`);
-});
+  ['operation compact', 0.2, has(/"operations":"compact"/)],
+  ['setting snapshot-count=(any)', 0.2, has(/snapshot-count/)],
+  ['operation compact', 0.3, has(/snapshot-count|"operations":"compact"/)],
+  ['fault power loss', 0.4, has(/lose-unsynced|power-loss/)],
+  ['workload append', 0.4, has(/"workload":"append"/)],
+])(
+  'a failure that needs the %s takes less than %s of the time, and the summary says so',
+  async (name, share, fails) => {
+    const tally = await campaignWith(fails);
+    const { runs, repeats } = tally.draws.time;
+    expect(repeats).toBeGreaterThan(0);
+    expect(repeats / runs).toBeLessThan(share);
+    const [finding] = tally.findings.all;
+    expect(drawFields(tally, campaign.cells).avoided).toContainEqual(
+      expect.objectContaining({ name, findings: [finding!.id] }),
+    );
+    expect(drawLines(tally, campaign.cells).join('\n')).toContain(`${name}: left out of`);
+  },
+);
 
-test('if every run fails, nothing is left out for long', async () => {
+test('if every run fails, no fault is left out for long', async () => {
   const { avoided } = (await campaignWith(() => true)).draws;
-  expect([...avoided].filter(([, { runs }]) => runs > RUNS / 4)).toEqual([]);
+  expect([...avoided].filter(([name, { runs }]) => name.startsWith('fault') && runs > RUNS / 4)).toEqual([]);
 });
 
-/** The share of the draws that avoid each ingredient, after runs in which `x` stands for a failure after a kill. */
-function sharesAfter(results: string, isKnown = false) {
+const [KILL, PAUSE, CUT, SETTING] = ['fault kill', 'fault pause', 'fault partition', 'setting size=1'];
+
+interface Scenario {
+  /** The ingredients of the failing runs, and of the passing runs. */
+  readonly failing?: string[];
+  readonly passing?: string[];
+  readonly kind?: string;
+  readonly isKnown?: boolean;
+}
+
+/** The avoided ingredients of many draws, after runs in which `x` stands for a failure after a kill and a pause. */
+function drawsAfter(
+  results: string,
+  { failing = [KILL, PAUSE, CUT], passing = [PAUSE], kind = 'crashed', isKnown }: Scenario = {},
+) {
   const known = [{ id: 'a', finding: 'crashed in etcd; needs kill' }];
   const tally = new Tally(new Map([['cell', campaign.cells[0]!.resolved.spec]]), true, isKnown ? known : []);
-  const causes = [{ id: 'a', symptom: 'crashed', kind: 'crashed', faults: ['kill', 'pause'] }];
-  const all = ['fault kill', 'fault pause', 'fault partition'];
+  const causes = [{ id: 'a', symptom: kind, kind, faults: ['kill', 'pause'] }];
   for (const [seed, result] of [...results].entries()) {
-    const parts = { group: 'other', families: [], ingredients: result === 'x' ? all : ['fault pause'] };
+    const parts = { group: 'other', families: [], ingredients: result === 'x' ? failing : passing };
     tally.add({
       cell: 'cell',
       seed,
@@ -79,20 +91,49 @@ function sharesAfter(results: string, isKnown = false) {
       ...(result === 'x' && { causes }),
     } as never);
   }
-  const draws = Array.from({ length: 200 }, () => tally.avoidance.draw());
-  return all.map((name) => draws.filter((avoided) => avoided.has(name)).length / draws.length);
+  return Array.from({ length: 4_000 }, () => tally.avoidance.draw());
 }
 
-test('a suspect is mostly avoided, unlike a fault of many passes or a fault after the failure', () => {
-  expect(sharesAfter('x.x........')).toEqual([expect.closeTo(0.85, 1), 0, 0]);
+/** The share of the draws for a size that avoid each ingredient. */
+function shares(
+  draws: ReturnType<typeof drawsAfter>,
+  names = [KILL, PAUSE, CUT],
+  size: 'single' | 'cluster' = 'cluster',
+) {
+  return names.map((name) => draws.filter((avoided) => avoided[size].has(name)).length / draws.length);
+}
+
+test('a kind of fault stays in a third of the runs, and a fault of many passes or after the failure in all', () => {
+  expect(shares(drawsAfter('x.x.x.x.x.x.'))).toEqual([expect.closeTo(2 / 3, 1), expect.closeTo(0), 0]);
 });
 
-test('until a run passes, the faults of all failures are left out', () => {
-  expect(sharesAfter('xx').map(Math.round)).toEqual([1, 1, 0]);
+test('a setting is avoided before a fault that explains the failures equally well', () => {
+  const [setting, kill] = shares(drawsAfter('x.x.x.x.', { failing: [SETTING, KILL] }), [SETTING, KILL]);
+  expect(setting).toBeGreaterThan(3 * kill!);
 });
+
+test('a run keeps one of two faults that only fail together', () => {
+  const draws = drawsAfter('x.x.x.x.', { passing: [CUT] });
+  expect(shares(draws)).toEqual([expect.closeTo(1 / 3, 1), expect.closeTo(1 / 3, 1), 0]);
+  expect(draws.filter(({ cluster }) => cluster.size > 1)).toEqual([]);
+});
+
+test('a failure on one node takes no fault away from clusters', () => {
+  const single = 'option nodes=1';
+  const draws = drawsAfter('x.x.x.x.', { failing: [single, KILL], passing: [single] });
+  expect(shares(draws, [KILL], 'single')[0]).toBeGreaterThan(1 / 2);
+  expect(shares(draws, [KILL], 'cluster')).toEqual([0]);
+});
+
+test.each(['lost', 'stale-read', 'disagreement'])(
+  'wrong data (%s) is never avoided, even if it is known',
+  (kind) => {
+    expect(shares(drawsAfter('x.x.x.x.', { kind, isKnown: true }))).toEqual([0, 0, 0]);
+  },
+);
 
 test('one failure is avoided only if it is known, and a rare failure never', () => {
-  expect(sharesAfter('x.')).toEqual([0, 0, 0]);
-  expect(sharesAfter('x', true)).toEqual([expect.closeTo(0.93, 1), 0, 0]);
-  expect(sharesAfter(`xx${'.'.repeat(80)}`, true)).toEqual([0, 0, 0]);
+  expect(shares(drawsAfter('x.'))).toEqual([0, 0, 0]);
+  expect(shares(drawsAfter('x', { isKnown: true }))[0]).toBeGreaterThan(1 / 2);
+  expect(shares(drawsAfter(`xx${'.'.repeat(80)}`, { isKnown: true }))).toEqual([0, 0, 0]);
 });

@@ -1,8 +1,15 @@
-import type { Campaign } from '../../../src/core/spec/campaign/campaign.ts';
+import type { Campaign, Guidance } from '../../../src/core/spec/campaign/campaign.ts';
 import { readCampaign } from '../../../src/core/spec/campaign/campaign-file.ts';
 import type { Seed } from '../../../src/core/world/random.ts';
 import type { Chunk, Executor, RunReport } from '../../../src/run/campaign/chunk.ts';
 import { registry } from '../../../src/run/registry.ts';
+
+/** The guidance of a campaign whose survey is over, and which avoids nothing. */
+export const UNGUIDED: Guidance = {
+  undealt: new Set(),
+  focused: new Map(),
+  avoided: { single: new Map(), cluster: new Map() },
+};
 
 /** A campaign from its file's text. */
 export function campaignOf(text: string): Campaign {

@@ -14,7 +14,6 @@ import {
   readKnownFindings,
   withKnownFindings,
 } from '../../../src/run/campaign/findings/known-findings.ts';
-import { ReductionQueue } from '../../../src/run/campaign/findings/reduction-queue.ts';
 import { causesFromSummary } from '../../../src/run/campaign/findings/summary-causes.ts';
 import { normalized } from '../../../src/run/campaign/findings/symptoms.ts';
 import { topFrame } from '../../../src/run/campaign/findings/top-frame.ts';
@@ -495,18 +494,6 @@ describe('a known-findings file', () => {
   ])('%j is rejected', (text, message) => {
     expect(() => readKnownFindings(fileWith(text))).toThrow(message);
   });
-});
-
-test('the reduction of a traced run waits until the campaign has made enough runs to pay for it, or nears its end', () => {
-  const resolved = resolveSpec({ system: 'etcd', world: 'virtual', seed: 1 }, registry);
-  const found = causes([KILL], ['lost'], resolved);
-  let left = 600;
-  const queue = new ReductionQueue(findingsOf([found]), undefined as never, { total: 600, left: () => left });
-  queue.offer({ cell: 'c', run: 'r', events: 1, causes: found } as never, { resolved } as never);
-  expect([1, 23, 24].map((runs) => queue.isDue(runs, false))).toEqual([false, false, true]);
-  expect(queue.isDue(1, true)).toBe(true);
-  left = 150;
-  expect(queue.isDue(1, false)).toBe(true);
 });
 
 test('a crash without a message is one finding, and stays known under the ID of any of its last lines', () => {

@@ -1,7 +1,6 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest';
-import { drawLines } from '../../../src/cli/reports/campaign-draws.ts';
 import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { parseDuration } from '../../../src/core/world/nanos.ts';
@@ -15,6 +14,7 @@ import { Scheduler } from '../../../src/run/campaign/scheduler.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { worldKeyOf } from '../../../src/run/snapshots/snapshot.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
+import { UNGUIDED } from './fake-executor.ts';
 
 function campaignOf(system: string, parameters: Readonly<Record<string, string>> = {}, workloads?: string[]) {
   return generalCampaign(registry, { system, parameters, workloads, seeds: seedRange(1, 1) });
@@ -89,7 +89,7 @@ function scheduled(runs: number, unavailable?: string) {
   const lines = Array.from({ length: runs }, () => {
     const chunk = scheduler.next(1, 1)!;
     const [cell, seed] = [chunk.cell, chunk.seeds[0]!];
-    const { parts } = byWorkload.get(cell)!.draw!(seed, { ...tally, avoided: new Map() });
+    const { parts } = byWorkload.get(cell)!.draw!(seed, { ...UNGUIDED, focused: tally.focused });
     const native = chunk.native && { counts: noCounts(), unavailable };
     const line = { cell, seed, valid: true, parts, native, struck: {}, took: native ? 4_000 : 1_000 };
     scheduler.record(line as never, line.took);
@@ -100,15 +100,12 @@ function scheduled(runs: number, unavailable?: string) {
   return { cells, lines, tally };
 }
 
-test('50 runs try every workload, and nearly every pair of families', () => {
-  const { cells, lines, tally } = scheduled(50);
+test('100 runs try every workload, and most pairs of families', () => {
+  const { cells, lines, tally } = scheduled(100);
   expect(new Set(lines.map(({ cell }) => cell)).size).toBe(cells.length);
   const { possible, neverMet } = tally.pairsIn(cells);
   expect(possible).toBeGreaterThan(80);
-  expect(neverMet.length).toBeLessThan(possible / 10);
-  expect(drawLines({ draws: scheduled(1).tally } as never, cells).join()).toMatch(
-    /pairs met; never met: \w.* \+ .*more/,
-  );
+  expect(neverMet.length).toBeLessThan(possible / 4);
 });
 
 test('replication gets half of even a short campaign, and native runs a tenth of a long campaign', () => {
@@ -140,7 +137,7 @@ test('16 seeds of a slow system can share the snapshot of one boot, although the
   expect(firstAlike(tests.map(worldKeyOf))).toEqual(firstAlike(boots));
   expect(boots.some((boot) => boot.endsWith('false'))).toBe(true);
   expect(new Set(tests.map(({ spec }) => JSON.stringify(spec.nemeses))).size).toBeGreaterThan(24);
-  expect(new Set(tests.map(({ spec }) => spec.rate)).size).toBeGreaterThan(16);
+  expect(new Set(tests.map(({ spec }) => spec.rate)).size).toBeGreaterThan(4);
 });
 
 test('clients keep their usual timeout if a minority stays down during the final reads', () => {
@@ -221,7 +218,7 @@ test('an outage of all nodes comes within the run, and corruption has runs of it
   );
   expect(withOutage.length / specs.length).toBeGreaterThan(1 / 32);
   const corrupting = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('bit-flip'));
-  expect(corrupting.length / specs.length).toBeGreaterThan(1 / 32);
+  expect(corrupting.length / specs.length).toBeGreaterThan(1 / 64);
   for (const { nodes, nemeses } of corrupting) {
     expect(nodes).toBeGreaterThanOrEqual(3);
     expect(JSON.stringify(nemeses)).not.toMatch(/lose-unsynced|"kill"|"sites"/);

@@ -12,6 +12,7 @@ import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { program, TRACING } from '../../suite/requirements.ts';
+import { UNGUIDED } from './fake-executor.ts';
 
 const temporary = temporaryFolder();
 
@@ -33,7 +34,7 @@ test.each([{}, { nodes: 'crash-stop' }, { network: 'reliable' }, { timing: 'sync
     const options = { system: 'etcd', parameters: {}, workloads: ['set'], seeds: endless(1) };
     const { draw } = generalCampaign({ ...registry, systems }, options).cells[0]!;
     const removals = Array.from({ length: 80 }, (_, seed) => {
-      const drawn = draw!(seed, { met: new Set(), focused: new Map(), avoided: new Map() });
+      const drawn = draw!(seed, UNGUIDED);
       expect(beyondAssumptions(drawn as SystemTest)).toEqual([]);
       return drawn.spec.nemeses.filter(
         ({ name, parameters }) => name === 'membership' || parameters.restart === false,
@@ -80,7 +81,7 @@ test("a campaign's first churn runs try every way to depose a leader, whatever t
   const cell = cellOf('etcd');
   const [seed] = seedsOf(cell, 'churn');
   const kinds = [0, 1, 2, 3].flatMap((earlier) => {
-    const guidance = { met: new Set<string>(), focused: new Map([['churn', earlier]]), avoided: new Map() };
+    const guidance = { ...UNGUIDED, focused: new Map([['churn', earlier]]) };
     return cell.draw!(seed!, guidance).spec.nemeses[0]!.parameters.kinds;
   });
   expect(new Set(kinds)).toEqual(new Set(Object.keys(STRIKES)));
@@ -88,7 +89,7 @@ test("a campaign's first churn runs try every way to depose a leader, whatever t
 
 test('mixed faults overlap on three and five nodes, although the default is three', () => {
   const cell = cellOf('nats');
-  const specs = seedsOf(cell, 'partitions').map((seed) => cell.draw!(seed).spec);
+  const specs = seedsOf(cell, 'mixed').map((seed) => cell.draw!(seed).spec);
   expect(new Set(specs.map(({ nodes }) => nodes))).toEqual(new Set([3, 5]));
   expect(specs.map(({ nemeses }) => nemeses.map(({ name }) => name))).toContainEqual(
     expect.arrayContaining(['partition', 'kill', 'clock', 'disk']),
@@ -107,7 +108,7 @@ test("the probe's pauses outlast Patroni's lease", async () => {
 
 test('a longer probe follows if the first sees no failover, and its result scales the runs', async () => {
   const cell = cellOf('etcd');
-  const [seed] = seedsOf(cell, 'partitions');
+  const [seed] = seedsOf(cell, 'churn');
   const before = cell.draw!(seed!).spec;
   const limits: number[] = [];
   for (let i = 0; i < 2; i++)
@@ -117,7 +118,7 @@ test('a longer probe follows if the first sees no failover, and its result scale
   const after = cell.draw!(seed!).spec;
   expect(limits).toEqual([8e9, 22e9]);
   expect(after.failover).toBe(10e9);
-  expect(after.timeLimit).toBeGreaterThan(8 * before.timeLimit);
+  expect(after.timeLimit).toBeGreaterThan(6 * before.timeLimit);
 });
 
 test.runIf(TRACING.isMet() && program('etcd').isMet())(

@@ -182,7 +182,7 @@ test('the general campaign hits processes that share a node, and only supervised
         supervises: name === 'proxy',
       })),
   });
-  const drawn = Array.from({ length: 100 }, (_, i) => cell.draw!(i).spec.nemeses)
+  const drawn = Array.from({ length: 200 }, (_, i) => cell.draw!(i).spec.nemeses)
     .flat()
     .flatMap(({ name, parameters: { hosts, process } }) => (process ? `${name} ${hosts} ${process}` : []));
   expect(new Set(drawn)).toEqual(

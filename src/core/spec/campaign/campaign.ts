@@ -25,6 +25,8 @@ export interface Cell {
   readonly focusOf?: ((seed: Seed) => string) | undefined;
   /** The pairs of families that can share a run, such as `churn + kills`. */
   readonly pairs?: readonly string[] | undefined;
+  /** The basic faults that a survey deals, the most dangerous first, such as `power losses on volume`. */
+  readonly cards?: readonly string[] | undefined;
   /** In a general campaign, the failover time by which the tests of clusters are scaled. */
   readonly failover?: Failover | undefined;
   /** The cell's relative share of the campaign's work. Default: 1. */
@@ -46,13 +48,16 @@ export interface Share {
 
 /** The lessons of earlier runs for the next draw. Without them, a draw depends only on its seed and the failover time. */
 export interface Guidance {
-  /** The pairs of families that have shared a run. */
-  readonly met: ReadonlySet<string>;
+  /** The cards that the survey has yet to deal. */
+  readonly undealt: ReadonlySet<string>;
   /** The number of finished and active runs with each focus. */
   readonly focused: ReadonlyMap<string, number>;
-  /** The ingredients to leave out, each with the ID of a failure's cause that needs it. */
-  readonly avoided: ReadonlyMap<string, string>;
+  /** The ingredients to leave out of runs on one node, and of runs on clusters. */
+  readonly avoided: Readonly<Record<'single' | 'cluster', Avoided>>;
 }
+
+/** Ingredients to leave out, each with the ID of a failure's cause that needs it. */
+export type Avoided = ReadonlyMap<string, string>;
 
 /** The choices behind a run of a general campaign. Plain JSON data. */
 export interface RunParts {
@@ -60,6 +65,8 @@ export interface RunParts {
   readonly group: Group;
   /** The families that have nemeses in the run. */
   readonly families: readonly string[];
+  /** The families with their roles, such as `kills on filer`. Absent in the runs of releases up to 0.8.0. */
+  readonly cards?: readonly string[] | undefined;
   /** The parts that a later draw could leave out, such as `fault kill`. */
   readonly ingredients: readonly string[];
   /** The entries of `Guidance.avoided` that the run has left out. */

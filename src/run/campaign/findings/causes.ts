@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import { commonestErrorIn } from '../../../../checkers/any-run/common-errors.ts';
 import type { Anomaly } from '../../../../checkers/checker.ts';
+import { propertyOf } from '../../../../checkers/glossary/anomalies.ts';
 import { hadEffect } from '../../../../checkers/history/fault-spans.ts';
 import { SERIAL_CHECKER } from '../../../../checkers/serial/serial.ts';
 import { triggerIn } from '../../../../checkers/serial/trigger.ts';
@@ -196,6 +197,11 @@ export function mayExplain(reduced: Cause, cause: Cause): boolean {
     needed.every((name) => present.includes(name)) &&
     (reduced.files ?? []).every((file) => cause.files?.includes(file))
   );
+}
+
+/** Whether the cause of an invalid run violates safety, unlike a crash or an outage. */
+export function isWrongData({ kind }: Pick<Cause, 'kind'>): boolean {
+  return kind !== 'crashed' && propertyOf(kind) === 'safety';
 }
 
 /** Hashes the parts to eight hexadecimal digits. Users commit these IDs, so the result must not change between releases. */

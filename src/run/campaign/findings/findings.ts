@@ -12,6 +12,10 @@ import { type Sighting, type Traits, traitsOf, untriaged, type Variant } from '.
 export interface Reduction {
   /** The number of runs that the reduction took. */
   readonly trials?: number | undefined;
+  /** The time that its runs took, with those of the shrinker, in ms. */
+  readonly took?: number | undefined;
+  /** Set if its time ran out, so that the symptom may not need all of the remaining faults. */
+  readonly isUnfinished?: true | undefined;
   /** Whether the reduced run was also shrunk, as the first run of a new finding is. */
   readonly isShrunk?: true | undefined;
   /** The system or test file whose run was reduced. */
@@ -51,7 +55,7 @@ export interface Finding {
   readonly resembles?: string | undefined;
   /**
    * The faults, lost files and settings that the finding needs. Unless `isReduced`, these are all that preceded it in the
-   * fastest run.
+   * smallest run.
    */
   readonly needs: readonly string[];
   readonly isReduced: boolean;
@@ -291,6 +295,7 @@ export class Findings {
       .map(({ reduction, variant }) => ({ ...reduction!, cause: reduction!.cause!, variant }))
       .sort(
         (a, b) =>
+          Number(a.isUnfinished ?? false) - Number(b.isUnfinished ?? false) ||
           Number(!a.isShrunk) - Number(!b.isShrunk) ||
           a.cause.faults.length - b.cause.faults.length ||
           a.events! - b.events!,
@@ -321,7 +326,7 @@ export class Findings {
         ...files.map(unsynced),
         ...(smallest?.settings ?? []),
       ],
-      isReduced: smallest !== undefined || observed.trigger !== undefined,
+      isReduced: (smallest !== undefined && !smallest.isUnfinished) || observed.trigger !== undefined,
       count: runs || 1,
       ...(runs === 0 && { isProbeOnly: true }),
       fastest,

@@ -9,39 +9,38 @@ import { declaredCrashLimit } from '../../crash-points/search.ts';
 import { keepRecipe, keepSymptom } from '../../stored-runs/recipe-spec.ts';
 import { resolveStoredSpec } from '../../stored-runs/resolve-stored-spec.ts';
 import { type Executor, isSmaller, type RunReport, type RunSummary, type WholeRun } from '../chunk.ts';
-import type { Cause } from './causes.ts';
+import { type Cause, isWrongData } from './causes.ts';
 import type { Findings, Reduction } from './findings.ts';
-import { type Failing, isSlow, type Reduced, reduce, type Trials } from './reduce.ts';
+import { type Failing, isSlow, reduce } from './reduce.ts';
 import { shrinkFinding } from './shrink-finding.ts';
 
-/** A reduction may start only while the campaign has made this many runs per trial, so trials take about a quarter of the time. */
-const RUNS_PER_TRIAL = 3;
+/** The share of a campaign's time on its threads that goes to reductions. */
+const SHARE = 0.15;
 
-/**
- * The ratio for a cause that may reduce to a known finding. Its reduction is more urgent, because the cause fails
- * the campaign until it does.
- */
-const RUNS_PER_DECISIVE_TRIAL = 1;
+/** The share for a cause that may reduce to a known finding. It fails the campaign until it does, so its reduction is also never cut short. */
+const DECISIVE_SHARE = 0.5;
 
-/**
- * The usual number of trials in the reduction of a traced run. The campaign must have earned them beforehand, because they would
- * otherwise take the whole budget of a slow server.
- */
-const TRACED_TRIALS = 8;
+/** Even a short campaign may finish reductions and shrink runs for this long in all, in ms. */
+const MIN_TIME = 20_000;
 
-/** Further trials that a campaign without a time limit may make after its last run. */
-const FINAL_TRIALS = { simulated: 400, traced: 30 };
+/** After its last run, a campaign may make this many trials per run, and these further trials. */
+const FINAL_TRIALS = { perRun: 1 / 3, simulated: 400, traced: 30 };
 
-/** In this last share of a time limit, a symptom without any reduced run no longer waits for its trials to be earned. */
-const LATE_SHARE = 1 / 3;
-
-/** The share of a time limit for shrinking. Each finding may use half of what is left of it. */
-const SHRINK_SHARE = 1 / 3;
-
-/** A campaign's time limit and its remaining time, in ms. Both are infinite without a limit. */
+/** The times of a campaign, in ms. */
 export interface TimeBudget {
-  readonly total: number;
-  left(): number;
+  /** The time limit; infinite if there is none. */
+  readonly limit: number;
+  elapsed(): number;
+  /** The time that its runs have taken on their threads. */
+  runTime(): number;
+}
+
+export interface ReductionOptions {
+  /** Whether the campaign will make no more runs. */
+  readonly isFinal: boolean;
+  isStopped(): boolean;
+  /** Receives each stored trial that has shown something which no run of the campaign has. */
+  onOtherFailure(line: RunSummary, whole: WholeRun): void;
 }
 
 /** The most failing runs that wait in memory. */
@@ -60,8 +59,6 @@ export class ReductionQueue {
   private readonly waiting = new Map<string, Waiting>();
   private current: Cause | undefined;
   private readonly budget: TimeBudget;
-  /** The real time spent on shrinking, in ms. */
-  private shrinkTime = 0;
 
   constructor(findings: Findings, store: Store, budget: TimeBudget) {
     this.budget = budget;
@@ -103,42 +100,44 @@ export class ReductionQueue {
   isDue(runs: number, isFinal: boolean): boolean {
     const next = this.next();
     if (next === undefined || this.isBusy) return false;
+    const isDecisive = this.isDecisive(next.cause);
+    const spent = this.sumOf('took');
+    if (!isFinal) return spent <= (isDecisive ? DECISIVE_SHARE : SHARE) * (this.budget.runTime() + spent);
     const isTraced = next.whole === undefined ? next.test.spec.world === 'virtual' : isSlow(next.whole);
-    const trials = [...this.findings.reductions.values()].reduce(
-      (sum, reduction) => sum + (reduction.trials ?? 0),
-      0,
-    );
-    const extra = isTraced ? FINAL_TRIALS.traced : FINAL_TRIALS.simulated;
-    const isDecisive = !next.cause.documented && this.findings.mayBeKnown(next.cause);
-    const allowed = runs / (isDecisive ? RUNS_PER_DECISIVE_TRIAL : RUNS_PER_TRIAL);
-    const isLate = this.budget.left() < LATE_SHARE * this.budget.total;
-    const isUrgent = isLate && !next.cause.documented && !this.findings.hasExplanation(next.cause);
-    if (isFinal || isUrgent) return trials <= allowed + extra;
-    return trials + (isTraced && !isDecisive ? TRACED_TRIALS : 0) <= allowed;
+    const earned = runs * (isDecisive ? 1 : FINAL_TRIALS.perRun);
+    return this.sumOf('trials') <= earned + FINAL_TRIALS[isTraced ? 'traced' : 'simulated'];
   }
 
   /**
-   * Reduces the next run, one trial at a time, and shrinks it if it is a new finding. Resolves to its cause's ID and the result, or to
-   * undefined if `isStopped` ended the reduction.
-   * `onOtherFailure` receives each stored trial that has shown something which no run of the campaign has.
+   * Reduces the next run, one trial at a time, until that is done or has used up the share of the whole campaign. A new finding is then
+   * shrunk with what is left of the share so far. Resolves to its cause's ID and the result, or to undefined if the campaign has stopped.
    */
   async perform(
     executor: Executor,
-    isStopped: () => boolean,
-    onOtherFailure: (line: RunSummary, whole: WholeRun) => void,
+    { isFinal, isStopped, onOtherFailure }: ReductionOptions,
   ): Promise<[string, Reduction] | undefined> {
     const { test, cause, line, whole: inMemory } = this.next()!;
     this.waiting.delete(cause.id);
     this.current = cause;
+    const { limit, elapsed, runTime } = this.budget;
+    const before = this.sumOf('took');
+    let took = 0;
+    /** Whether reductions have used their share of this multiple of the time so far. */
+    const exceeds = (multiple: number) =>
+      !isFinal && before + took > Math.max(MIN_TIME, SHARE * (runTime() + before + took) * multiple);
+    let isUnfinished = false;
     let latest: RunReport | undefined;
     const perform = async (spec: TestSpec | undefined) => {
       if (spec === undefined || isStopped()) return undefined;
       const chunk = { cell: line.cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
       [latest] = await executor.perform(chunk);
+      took += Math.round(latest?.took ?? 0);
       return latest?.line.valid === false ? latest.whole : undefined;
     };
     let trials = 0;
-    const trial = (spec: TestSpec) => {
+    const trial = async (spec: TestSpec) => {
+      isUnfinished ||= !this.isDecisive(cause) && exceeds(limit / elapsed());
+      if (isUnfinished) return undefined;
       trials++;
       return perform(spec);
     };
@@ -160,35 +159,35 @@ export class ReductionQueue {
         : undefined;
       // Discard an interrupted reduction, because its skipped trials look like passes.
       if (isStopped()) return undefined;
-      if (reduced === undefined) return [cause.id, { trials }];
-      const small = this.findings.isNew(reduced.cause)
-        ? await this.shrink({ test, cause, whole: whole! }, reduced, perform, isStopped)
-        : reduced;
+      if (reduced === undefined) return [cause.id, { trials, took }];
+      const isOver = () => isStopped() || exceeds(1) || elapsed() >= limit;
+      const small =
+        this.findings.isNew(reduced.cause) && !isUnfinished
+          ? await shrinkFinding({ test, cause, whole: whole! }, reduced, perform, isOver)
+          : reduced;
       const { outcome, history, logs } = small.whole;
       const run = this.store.keep(outcome, history, { logs, suffix: 'reduced' });
       keepRecipe(this.store, line.run!, run);
       keepSymptom(this.store, run, small.cause.symptom);
       const { system } = test.spec;
       const events = outcome.counts.events ?? 0;
-      const reduction = { trials, system, cause: small.cause, settings: small.settings, run, events };
+      const reduction = { trials, took, system, cause: small.cause, settings: small.settings, run, events };
+      if (isUnfinished) return [cause.id, { ...reduction, isUnfinished: true }];
       return [cause.id, small === reduced ? reduction : { ...reduction, isShrunk: true }];
     } finally {
       this.current = undefined;
     }
   }
 
-  private async shrink(
-    failing: Failing,
-    reduced: Reduced,
-    perform: Trials['perform'],
-    isStopped: () => boolean,
-  ): Promise<Reduced> {
-    const began = performance.now();
-    const time = Math.min(this.budget.left(), (SHRINK_SHARE * this.budget.total - this.shrinkTime) / 2);
-    const isOver = () => isStopped() || performance.now() - began >= time;
-    const small = await shrinkFinding(failing, reduced, perform, isOver);
-    this.shrinkTime += performance.now() - began;
-    return small;
+  private isDecisive(cause: Cause): boolean {
+    return !cause.documented && this.findings.mayBeKnown(cause);
+  }
+
+  private sumOf(field: 'trials' | 'took'): number {
+    return [...this.findings.reductions.values()].reduce(
+      (sum, reduction) => sum + (reduction[field] ?? 0),
+      0,
+    );
   }
 
   /** The spec of a stored run; undefined if the user has deleted it. */
@@ -197,10 +196,12 @@ export class ReductionQueue {
     return isFile(file) ? (await resolveStoredSpec(file)).spec : undefined;
   }
 
-  /** Causes without a likely explanation come first, then cheap runs. Documented weaknesses come last. */
+  /** Causes without a likely explanation come first, among those wrong data, and then cheap runs. Documented weaknesses come last. */
   private next(): Waiting | undefined {
     const rank = ({ cause }: Waiting) =>
-      (cause.documented ? 2 : 0) + Number(this.findings.hasExplanation(cause));
+      (cause.documented ? 4 : 0) +
+      (this.findings.hasExplanation(cause) ? 2 : 0) +
+      (isWrongData(cause) ? 0 : 1);
     return [...this.waiting.values()].sort(
       (a, b) => rank(a) - rank(b) || a.line.events - b.line.events || (a.cause.id < b.cause.id ? -1 : 1),
     )[0];

@@ -10,11 +10,11 @@ import type { Subject } from './cluster.ts';
 const INVASIVE = ['disk', 'sites', 'churn', 'lag', 'clock'];
 
 export interface Pace {
-  /** The roles that the run may aim at, if its faults are too short for a failover of the other roles. */
+  /** The roles that a nemesis may aim at: that of its card, or those that fail over within its faults. Default: all. */
   readonly pacedRoles?: readonly string[] | undefined;
 }
 
-export function isPacedFor({ role }: NodeGroup, { pacedRoles }: Pace): boolean {
+export function isPacedFor({ role }: Pick<NodeGroup, 'role'>, { pacedRoles }: Pace): boolean {
   return pacedRoles?.includes(role!) ?? true;
 }
 

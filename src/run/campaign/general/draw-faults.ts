@@ -7,10 +7,10 @@ import {
   type FaultSetting,
   failovers,
   inTurn,
+  intervalIn,
   milliseconds,
   type NemesisDraw,
   permitted,
-  seldom,
   time,
   varied,
 } from './fault-setting.ts';
@@ -24,22 +24,26 @@ const OUTAGE = { kinds: POWER_LOSS, targets: ['all'], on: ['response'] };
 export const kills: NemesisDraw = (setting) =>
   varied('kill', setting, { ...briefly(setting), restart: true });
 
-export const frequentKills: NemesisDraw = (setting) =>
-  varied('kill', setting, { ...often(setting), restart: true });
-
 export const powerLosses: NemesisDraw = (setting) =>
   varied('disk', setting, {
     ...briefly(setting),
     kinds: POWER_LOSS,
-    ...(setting.random.chance(1 / 2) && OUTAGE),
+    ...(setting.isBroad
+      ? { targets: ['all', 'leader'], on: ['response'] }
+      : setting.random.chance(1 / 2) && OUTAGE),
   });
 
-export const outages: NemesisDraw = (setting) => varied('disk', setting, { ...often(setting), ...OUTAGE });
+export const outages: NemesisDraw = (setting) =>
+  varied('disk', setting, {
+    duration: time(setting, 'instant', 'recovery'),
+    interval: time(setting, 'recovery'),
+    ...OUTAGE,
+  });
 
 export const pauses: NemesisDraw = (setting) =>
   varied('pause', setting, {
     duration: failovers(setting, 1, 2.5),
-    interval: seldom(setting),
+    interval: intervalIn(setting),
     targets: ['leader', 'one', 'minority'],
   });
 
@@ -52,7 +56,7 @@ export const diskErrors: NemesisDraw = (setting) => {
     eio: share(),
     share: share(),
     duration: failovers(setting, 1 / 2, 2),
-    interval: seldom(setting),
+    interval: intervalIn(setting),
   });
 };
 
@@ -61,7 +65,7 @@ export const slowDisks: NemesisDraw = (setting) =>
     kinds: ['slow'],
     slow: time(setting, 'instant', 'pause'),
     duration: time(setting, 'pause', 'long'),
-    interval: seldom(setting),
+    interval: intervalIn(setting),
   });
 
 /** The leader's syncs hang, while it still responds to requests that need no sync. Threads stall at their sites too. */
@@ -113,11 +117,14 @@ const slowLinks: NemesisDraw = (setting) =>
   });
 
 export const linkFaults: NemesisDraw = inTurn(
-  (setting) => (setting.nodes > 1 ? slowLinks(setting) : []),
+  (setting) => (setting.nodes > 1 && !setting.isBroad ? slowLinks(setting) : []),
   ...['packet', 'reconnect'].map(
     (name): NemesisDraw =>
       (setting) =>
-        varied(name, setting, { duration: time(setting, 'brief', 'recovery'), interval: seldom(setting) }),
+        varied(name, setting, {
+          duration: time(setting, 'brief', 'recovery'),
+          interval: intervalIn(setting),
+        }),
   ),
 );
 
@@ -153,7 +160,7 @@ export const maintenance: NemesisDraw = (setting) => {
   const names = random.shuffle(operationsIn(setting));
   const limit = random.pick([1, 4, 16]);
   return names
-    .filter((_, i) => i === 0 || random.chance(limit / (limit + names.length)))
+    .filter((_, i) => i === 0 || setting.isBroad || random.chance(limit / (limit + names.length)))
     .flatMap((operations) =>
       permitted('maintenance', setting, {
         kinds: ['operation'],
@@ -173,7 +180,10 @@ export const retries: NemesisDraw = (setting) => {
 };
 
 export const restarts: NemesisDraw = (setting) =>
-  permitted('maintenance', setting, { kinds: ['restart'], interval: time(setting, 'pause', 'recovery') });
+  permitted('maintenance', setting, {
+    kinds: ['restart'],
+    interval: setting.interval ? intervalIn(setting) : time(setting, 'pause', 'recovery'),
+  });
 
 /** The maintenance operations that a run may use. */
 function operationsIn({ cell: { operations = [] }, deployment, nodes, avoided }: FaultSetting): string[] {
@@ -183,9 +193,5 @@ function operationsIn({ cell: { operations = [] }, deployment, nodes, avoided }:
 }
 
 function briefly(setting: FaultSetting): PlainParameters {
-  return { duration: failovers(setting, 1 / 16, 1), interval: seldom(setting) };
-}
-
-function often(setting: FaultSetting): PlainParameters {
-  return { duration: time(setting, 'instant', 'recovery'), interval: time(setting, 'recovery') };
+  return { duration: failovers(setting, 1 / 16, 1), interval: intervalIn(setting) };
 }

@@ -1,4 +1,4 @@
-import type { Guidance } from '../../../core/spec/campaign/campaign.ts';
+import type { Avoided } from '../../../core/spec/campaign/campaign.ts';
 import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
@@ -10,7 +10,7 @@ export interface TunableOptions {
   readonly given: readonly string[];
   /** Whether a setting of the server may also keep its default. */
   readonly keepsDefaults: boolean;
-  readonly avoided?: Guidance['avoided'];
+  readonly avoided?: Avoided;
 }
 
 /** The parameters of the cell, with values for the tunables that they do not set yet. */

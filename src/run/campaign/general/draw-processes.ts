@@ -9,8 +9,8 @@ import {
   type FaultSetting,
   failovers,
   inTurn,
+  intervalIn,
   type NemesisDraw,
-  seldom,
   withinModel,
 } from './fault-setting.ts';
 
@@ -24,8 +24,10 @@ export const singleProcesses: NemesisDraw = strikes(['kill', 'pause'], (setting)
 /** Replaces half of the faults of whole nodes with faults of one process, if the system has such targets. */
 export function orOneProcess(name: Strike, wholeNodes: NemesisDraw): NemesisDraw {
   return (setting) => {
-    const single = strikes([name], seldom)(setting);
-    return single.length > 0 && setting.random.chance(1 / 2) ? single : wholeNodes(setting);
+    const single = strikes([name], intervalIn)(setting);
+    return single.length > 0 && !setting.isBroad && setting.random.chance(1 / 2)
+      ? single
+      : wholeNodes(setting);
   };
 }
 

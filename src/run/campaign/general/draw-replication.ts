@@ -5,16 +5,15 @@ import type { PlainParameters } from '../../../core/spec/plain-parameters.ts';
 import { MINUTE } from '../../../core/world/nanos.ts';
 import { rolesIn } from '../../../core/world/topology.ts';
 import { isPacedFor } from './aim-at-roles.ts';
-import { largestGroupOf, mayAcceptConflicts } from './cluster.ts';
-import { drawMembership, type MembershipDraw } from './draw-membership.ts';
+import { mayAcceptConflicts } from './cluster.ts';
 import {
   type FaultSetting,
   failovers,
   inTurn,
+  intervalIn,
   milliseconds,
   type NemesisDraw,
   permitted,
-  seldom,
   time,
   varied,
   withinModel,
@@ -45,8 +44,8 @@ export const churn: NemesisDraw = inTurn(
 );
 
 export const partitions: NemesisDraw = (setting) => {
-  const interval = seldom(setting);
-  const isBetweenRoles = setting.cell.topology.length > 1 && setting.random.chance(1 / 2);
+  const interval = intervalIn(setting);
+  const isBetweenRoles = setting.cell.topology.length > 1 && !setting.isBroad && setting.random.chance(1 / 2);
   return isBetweenRoles ? cutsBetweenRoles(setting, interval) : cuts({ interval })(setting);
 };
 
@@ -93,12 +92,11 @@ function cutsBetweenRoles(setting: FaultSetting, interval: string): NemesisSpec[
 
 /** Without a leader, both sides accept conflicting writes, and partial partitions let an update overtake its dependencies. */
 export const frequentPartitions: NemesisDraw = (setting) => {
-  const anyShape = cuts({ interval: failovers(setting, 3 / 4, 2) });
-  if (!mayAcceptConflicts(setting)) return anyShape(setting);
+  if (!mayAcceptConflicts(setting)) return [];
   const shapes = [['bridge', 'ring'], ['random-halves', 'one'], ['bridge']];
   return inTurn(
     ...shapes.map((kinds) => cuts({ kinds, interval: failovers(setting, 1 / 4, 1) })),
-    anyShape,
+    cuts({ interval: failovers(setting, 3 / 4, 2) }),
   )(setting);
 };
 
@@ -109,17 +107,6 @@ function cuts(changes: PlainParameters): NemesisDraw {
       flap: failovers(setting, 1 / 8, 1),
       ...changes,
     });
-}
-
-/** Routine membership changes, or changes with partitions at their steps. */
-export function memberChanges(style: MembershipDraw['style']): NemesisDraw {
-  return (setting) =>
-    drawMembership({
-      ...setting,
-      nodes: largestGroupOf(setting.deployment, setting.nodes, (group) => group.mayChangeMembers),
-      changes: setting.deployment.members!,
-      style,
-    }).flatMap(({ name, parameters }) => permitted(name, setting, parameters));
 }
 
 /** A node falls behind, and then catches up. */

@@ -4,10 +4,10 @@ import { MINUTE, SECOND } from '../../../core/world/nanos.ts';
 import { randomOf, type Seed } from '../../../core/world/random.ts';
 import { COMPARE } from '../../../core/world/server-api.ts';
 import { isWeaklyConsistent, largeSizeOf, type Subject, showsLosses } from './cluster.ts';
-import { nemesesOf, pairsOf } from './draw-mix.ts';
+import { cardsIn, nemesesOf, pairsOf } from './deck.ts';
 import { drawRun, type Source } from './draw-run.ts';
-import { FAMILIES, type Family, shareOf } from './families.ts';
-import type { NemesisDraw } from './fault-setting.ts';
+import { BASIC, FAMILIES, type Family, shareOf } from './families.ts';
+import type { FaultSetting, NemesisDraw } from './fault-setting.ts';
 import { typeOf } from './ingredients.ts';
 
 /** Draws that a system may reject, such as a number of nodes that does not suit its topology, before the error is the user's. */
@@ -16,14 +16,17 @@ const TRIES = 8;
 /** Selects the families that suit a cell, and gives each seed a focus. */
 export function drawnCell(
   source: Source,
-): Required<Pick<Cell, 'focuses' | 'focusOf' | 'pairs' | 'draw' | 'failover'>> {
+): Required<Pick<Cell, 'focuses' | 'focusOf' | 'pairs' | 'cards' | 'draw' | 'failover'>> {
   const { spec } = source.cell;
   // Versions and the user's settings do not change the draw, so that two versions meet the same tests.
   const { version: _, 'reference-version': __, settings: ___, ...variant } = spec.systemParameters;
   const name = `general/${spec.workload}/${JSON.stringify(variant)}`;
+  const largest = largestSettingOf(source);
+  const isPossible = (family: Family, draw: NemesisDraw | undefined) =>
+    nemesesOf(family, draw, largest).length > 0;
   const focuses = FAMILIES.filter((family) =>
     family.focus?.draw
-      ? isPossible(family, family.focus.draw, source)
+      ? isPossible(family, family.focus.draw)
       : family.focus && family.applies?.(source) !== false,
   );
   // Consecutive seeds follow this cycle. Each cell has another order, so that a few seeds cover many focuses.
@@ -44,11 +47,10 @@ export function drawnCell(
       try {
         test = drawRun(source, { ...slot, stream: `${name}/${attempt}` }, guidance);
         // Options are avoided by drawing again.
-        if (!test.parts.ingredients.some((one) => typeOf(one) === 'option' && guidance?.avoided.has(one)))
-          break;
+        const avoided = guidance?.avoided[test.spec.nodes === 1 ? 'single' : 'cluster'];
+        if (!test.parts.ingredients.some((one) => typeOf(one) === 'option' && avoided?.has(one))) break;
       } catch (error) {
-        if (!(error instanceof UsageError) || (attempt === TRIES && !test && !guidance?.avoided.size))
-          throw error;
+        if (!(error instanceof UsageError) || (attempt === TRIES && !test && !guidance)) throw error;
       }
     // The system may reject the settings that are not avoided.
     return test ?? { ...draw(seed), isSuitable: false };
@@ -56,29 +58,28 @@ export function drawnCell(
   return {
     focuses: sharesOf(focuses, source),
     focusOf: (seed) => familyOf(seed).name,
-    pairs: pairsOf(
-      FAMILIES.filter((family) => isPossible(family, family.joins?.[1] ?? family.focus?.draw, source)),
-    ),
+    pairs: pairsOf(FAMILIES.filter((family) => isPossible(family, family.joins?.[1] ?? family.focus?.draw))),
+    cards: cardsIn(largest, BASIC).map(({ name }) => name),
     draw,
     failover: source.probe,
   };
 }
 
-/** Whether a draw yields any fault on the largest cluster. */
-function isPossible(family: Family, draw: NemesisDraw | undefined, subject: Subject): boolean {
-  const setting = {
+/** A long run on the largest cluster. A draw that yields no fault in it is impossible. */
+function largestSettingOf(subject: Subject): FaultSetting {
+  return {
     ...subject,
     nodes: largeSizeOf(subject.deployment),
     model: subject.cell.spec.model,
-    random: randomOf(family.name),
+    random: randomOf('largest'),
     timeLimit: MINUTE,
     failover: SECOND,
+    failoverOf: () => SECOND,
     slowness: 1,
     idle: 0,
     turn: 0,
     avoided: new Map<string, string>(),
   };
-  return nemesesOf(family, draw, setting).length > 0;
 }
 
 function sharesOf(focuses: readonly Family[], subject: Subject): Map<string, Share> {

@@ -52,6 +52,14 @@ export class FailoverProbe implements Failover {
     return this.measured ?? this.estimate;
   }
 
+  /** The time of a role with a leader. Other roles recover by themselves, unless the system depends on them for its own leader. */
+  timeOf(role: string): Nanos {
+    const isSlow = this.subject.cell.topology.some(
+      (group) => group.role === role && (group.mayHaveLeader || group.isDependency),
+    );
+    return this.byRole.get(role) ?? (isSlow ? this.time : this.estimate);
+  }
+
   /** Draws the role whose failover time scales a run. The longest time suits every role, so half of the runs use it. */
   drawPace(random: RandomStream): Pace & { readonly failover: Nanos } {
     const faster = [...this.byRole].filter(([, time]) => time < this.time);
@@ -136,12 +144,12 @@ export class FailoverProbe implements Failover {
   }
 }
 
-function pausesFor({ deployment }: Subject): readonly number[] {
+function pausesFor({ cell, deployment }: Subject): readonly number[] {
   const isBlind = deployment.leads === undefined;
   // The longest pause is too expensive to try on every node.
   const pauses = isBlind ? PAUSES.slice(0, -1) : PAUSES;
   const settle = Math.ceil((deployment.defaults?.settle ?? 0) / SECOND);
   // A server that needs this long to settle may have a lease that outlasts the usual pauses.
   if (!isBlind && settle > 2 * pauses.at(-1)!) return [settle];
-  return slownessOf(deployment) > 1 ? pauses.slice(-1) : pauses;
+  return slownessOf(deployment) > 1 || cell.system.slowStart ? pauses.slice(-1) : pauses;
 }

@@ -5,13 +5,13 @@ import {
   builtInWorkloadOf,
   isCluster,
   isWeaklyConsistent,
-  mayAcceptConflicts,
   mayHaveLeader,
   type Subject,
   showsLosses,
 } from './cluster.ts';
 import * as local from './draw-faults.ts';
 import { type LoadShape, MAX_SECONDS } from './draw-load.ts';
+import { memberChanges } from './draw-membership.ts';
 import * as operations from './draw-operations.ts';
 import { orOneProcess, singleProcesses } from './draw-processes.ts';
 import * as replicated from './draw-replication.ts';
@@ -30,6 +30,7 @@ export interface Family {
   /** The counter of `FaultCounts` that is zero if it had no effect. */
   readonly counter?: string;
   readonly focus?: Focus;
+  /** The probability that it joins a mixed run, and its nemeses in a run with another focus. */
   readonly joins?: readonly [probability: number, draw: NemesisDraw];
 }
 
@@ -41,7 +42,7 @@ export interface Focus extends LoadShape {
   readonly weight: number | ((subject: Subject) => number);
   /** Its weight in the group `other` if the system cannot form a cluster. It would otherwise get all the time for replication. */
   readonly soloWeight?: number;
-  /** Absent if it has no faults of its own. Its threads then always stall, because it can find only races. */
+  /** Absent if it has no faults of its own. */
   readonly draw?: NemesisDraw;
   /** The probabilities of the families that must join more often than usual. */
   readonly favours?: Readonly<Record<string, number>>;
@@ -69,69 +70,52 @@ export function shareOf({ group = 'other', weight, soloWeight }: Focus, subject:
 /** The focus whose seeds each stand for a batch of native runs. Its draw applies only if the servers cannot run natively. */
 export const NATIVE = 'native';
 
-const BURSTS = { seconds: 14, operations: [800, 1_600] } as const;
+const BURSTS = { seconds: 14 } as const;
 
 /** An episode at a site takes seconds, and some crashes do harm only if the server has been idle. Most rare sites are in maintenance. */
-const AT_SITES = { seconds: MAX_SECONDS, operations: [200, 1_600], favours: { maintenance: 7 / 8 } } as const;
+const AT_SITES = { seconds: MAX_SECONDS, operations: 800, favours: { maintenance: 7 / 8 } } as const;
 
 /** A run without faults has the most concurrency. A power loss shows what it has left unsynced. */
-const QUIET = { ...BURSTS, seconds: 8, favours: { 'power losses': 1 / 2, maintenance: 2 / 3 } } as const;
+const QUIET = { seconds: 8, favours: { 'power losses': 1 / 2, maintenance: 2 / 3 } } as const;
 
-/** These runs cost mainly their operations, and need only a few for each fault. */
-const SPARSE = {
-  group: 'replication',
-  seconds: 180,
-  failovers: 10,
-  operations: [80, 160],
-  unmixedRuns: 1,
-} as const;
+/** Long runs share the cost of the boot and of the recovery check among many faults. */
+const PROTOCOL = { group: 'replication', seconds: 180, failovers: 20, unmixedRuns: 1 } as const;
 
 const removesNodes = (family: string): boolean => family === 'membership' || family === 'lost minority';
+
+/** The focus whose runs have only cards. */
+export const MIXED = 'mixed';
 
 /** The family whose runs start in the previous release. */
 export const UPGRADES = 'upgrades';
 
-export const FAMILIES: readonly Family[] = [
+/** The families of the survey's deck, the most dangerous first. */
+export const BASIC: readonly Family[] = [
   {
-    name: 'churn',
-    needsCluster: true,
-    applies: mayHaveLeader,
-    // The nemesis requests most operations itself.
+    name: 'power losses',
+    counter: 'powerLosses',
     focus: {
-      ...SPARSE,
-      weight: 10,
-      draw: replicated.churn,
-      unmixedRuns: 4,
-      failovers: 16,
-      operations: [10, 20],
-      clientFactor: 1.5,
+      ...AT_SITES,
+      weight: (subject) => (showsLosses(subject) ? 3 : 1 / 2),
+      draw: inTurn(local.outages, local.trials('pause', ['power-loss'])),
     },
-    joins: [1 / 8, replicated.churn],
+    joins: [1 / 3, local.powerLosses],
   },
   {
     name: 'partitions',
     needsCluster: true,
     counter: 'partitions',
     focus: {
-      ...SPARSE,
-      weight: (subject) => (mayAcceptConflicts(subject) ? 10 : 3),
+      ...PROTOCOL,
+      weight: 10,
       draw: replicated.frequentPartitions,
       favours: { kills: 1 / 2, 'clock skew': 2 / 3 },
+      failovers: 10,
       largeShare: 1 / 3,
     },
-    joins: [1 / 4, replicated.partitions],
+    joins: [3 / 4, replicated.partitions],
   },
-  {
-    // These cuts join other runs as part of the family `partitions`.
-    name: 'partitions between roles',
-    counter: 'partitions',
-    focus: { ...SPARSE, weight: 8, draw: replicated.rolePartitions, favours: { kills: 1 / 2 } },
-  },
-  {
-    // These faults join other runs as part of the families `kills` and `pauses`.
-    name: 'single processes',
-    focus: { ...SPARSE, weight: 5, draw: singleProcesses },
-  },
+  { name: 'kills', counter: 'kills', joins: [1 / 2, orOneProcess('kill', local.kills)] },
   {
     // Reconfiguration is usually the least tested part of a protocol. Three nodes can spare only one.
     name: 'membership',
@@ -139,36 +123,38 @@ export const FAMILIES: readonly Family[] = [
     applies: ({ cell }) => cell.memberRules !== undefined && builtInWorkloadOf(cell) !== COMPARE,
     counter: 'membershipChanges',
     focus: {
-      ...SPARSE,
-      weight: 8,
-      draw: inTurn(
-        replicated.memberChanges('quorums'),
-        replicated.memberChanges('routine'),
-        replicated.memberChanges('splits'),
-      ),
-      favours: { maintenance: 1 / 2 },
+      ...PROTOCOL,
+      weight: 20,
+      draw: inTurn(...(['quorums', 'routine', 'splits'] as const).map(memberChanges)),
+      favours: { maintenance: 1 / 2, churn: 1 / 3 },
       failovers: 24,
-      operations: [40, 160],
       largeShare: 1 / 2,
     },
-    joins: [1 / 4, replicated.memberChanges('routine')],
+    joins: [2 / 3, memberChanges('routine')],
   },
+  { name: 'maintenance', joins: [1 / 2, local.maintenance] },
   {
-    // Only a node that has fallen behind reaches the code for catching up.
-    name: 'lag',
-    needsCluster: true,
-    focus: {
-      ...BURSTS,
-      group: 'replication',
-      weight: ({ cell }) => (isWeaklyConsistent(cell) ? 2 : 4),
-      draw: inTurn(
-        replicated.lag('interrupted'),
-        replicated.lag('interrupted'),
-        replicated.lag('uninterrupted'),
-      ),
-      favours: { sites: 1 / 3, maintenance: 1 / 2 },
-    },
-    joins: [1 / 8, replicated.lag('uninterrupted')],
+    // A later write to a lost page would repair it, so a whole retry must fit between two bursts.
+    name: 'disk errors',
+    counter: 'diskFaults',
+    focus: { weight: 1, draw: local.retries, seconds: MAX_SECONDS, operations: 400, burstPeriod: 4 },
+    joins: [1 / 3, local.diskErrors],
+  },
+  { name: 'pauses', counter: 'pauses', joins: [1 / 3, orOneProcess('pause', local.pauses)] },
+  { name: 'restarts', joins: [1 / 3, local.restarts] },
+  {
+    name: 'slow disks',
+    counter: 'diskFaults',
+    focus: { ...AT_SITES, weight: 1, draw: local.hangs },
+    joins: [1 / 4, local.slowDisks],
+  },
+  { name: 'clock skew', counter: 'clockFaults', joins: [1 / 4, local.clockSkew] },
+  { name: 'link faults', joins: [1 / 3, local.linkFaults] },
+  {
+    // The built-in clients never repeat a request.
+    name: 'lost responses',
+    applies: ({ cell }) => isPath(cell.spec.system) && builtInWorkloadOf(cell) !== COMPARE,
+    joins: [1 / 3, local.lostResponses],
   },
   {
     // This is the only family that kills for good. A minority of the nodes could be a majority of the remaining members.
@@ -180,8 +166,50 @@ export const FAMILIES: readonly Family[] = [
       cell.liveness.some(({ property }) => property === 'majority-progress'),
     excludes: (other) => other === 'membership',
     counter: 'kills',
-    focus: { ...SPARSE, weight: 2, draw: replicated.lostMinority, largeShare: 1 / 3 },
-    joins: [1 / 16, replicated.lostMinority],
+    joins: [1 / 6, replicated.lostMinority],
+  },
+];
+
+export const FAMILIES: readonly Family[] = [
+  ...BASIC,
+  {
+    name: MIXED,
+    focus: { ...PROTOCOL, weight: 24, soloWeight: 2, failovers: 30, prefersCluster: true, largeShare: 1 / 3 },
+  },
+  {
+    name: 'churn',
+    needsCluster: true,
+    applies: mayHaveLeader,
+    focus: {
+      ...PROTOCOL,
+      weight: 10,
+      draw: replicated.churn,
+      unmixedRuns: 4,
+      operations: 24,
+      requestsLoad: true,
+    },
+    joins: [1 / 8, replicated.churn],
+  },
+  {
+    // These cuts join other runs as part of the family `partitions`.
+    name: 'partitions between roles',
+    counter: 'partitions',
+    focus: { ...PROTOCOL, weight: 8, draw: replicated.rolePartitions, favours: { kills: 1 / 2 } },
+  },
+  // These faults join other runs as part of the families `kills` and `pauses`.
+  { name: 'single processes', focus: { ...PROTOCOL, weight: 5, draw: singleProcesses } },
+  {
+    // Only a node that has fallen behind reaches the code for catching up.
+    name: 'lag',
+    needsCluster: true,
+    focus: {
+      ...BURSTS,
+      group: 'replication',
+      weight: ({ cell }) => (isWeaklyConsistent(cell) ? 2 : 4),
+      draw: inTurn(...(['interrupted', 'interrupted', 'uninterrupted'] as const).map(replicated.lag)),
+      favours: { sites: 1 / 3, maintenance: 1 / 2 },
+    },
+    joins: [1 / 8, replicated.lag('uninterrupted')],
   },
   {
     // Idle minutes are expensive with heartbeats, and more so with other faults. Expiry matters most without a leader.
@@ -189,11 +217,10 @@ export const FAMILIES: readonly Family[] = [
     needsCluster: true,
     excludes: () => true,
     focus: {
-      ...SPARSE,
-      weight: ({ cell }) => (isWeaklyConsistent(cell) ? 3 : 1 / 4),
+      ...PROTOCOL,
+      weight: ({ cell }) => (isWeaklyConsistent(cell) ? 6 : 1 / 4),
       draw: replicated.longAbsence,
       failovers: 8,
-      operations: [400, 600],
       largeShare: 0,
       idleSeconds: [70, 280],
     },
@@ -204,12 +231,11 @@ export const FAMILIES: readonly Family[] = [
     applies: ({ cell, upgradeFrom }) => upgradeFrom !== undefined && builtInWorkloadOf(cell) !== COMPARE,
     excludes: (other) => other === 'membership',
     focus: {
-      ...SPARSE,
-      weight: 24,
+      ...PROTOCOL,
+      weight: 40,
       draw: operations.upgrades,
       favours: { maintenance: 1 / 2 },
       unmixedRuns: 4,
-      failovers: 20,
       prefersCluster: true,
     },
   },
@@ -217,52 +243,30 @@ export const FAMILIES: readonly Family[] = [
     name: 'replaced disks',
     needsCluster: true,
     excludes: removesNodes,
-    focus: { ...SPARSE, weight: 8, draw: operations.wipes, failovers: 16, favours: { maintenance: 1 / 2 } },
+    focus: { ...PROTOCOL, weight: 8, draw: operations.wipes, favours: { maintenance: 1 / 2 } },
   },
   {
     name: 'procedures',
     excludes: removesNodes,
-    focus: { ...SPARSE, weight: 6, soloWeight: 2, draw: operations.procedures, prefersCluster: true },
+    focus: { ...PROTOCOL, weight: 6, soloWeight: 2, draw: operations.procedures, prefersCluster: true },
   },
   {
     // Few workloads permit a restore, so it would seldom get its turn among the other procedures.
     name: 'restores',
     excludes: removesNodes,
-    focus: { ...SPARSE, weight: 10, soloWeight: 2, draw: operations.restores, prefersCluster: true },
+    focus: {
+      ...PROTOCOL,
+      weight: 10,
+      soloWeight: 2,
+      draw: operations.restores,
+      failovers: 10,
+      prefersCluster: true,
+    },
   },
   {
     name: 'sites',
     focus: { ...AT_SITES, weight: 3, draw: local.trials('pause') },
     joins: [1 / 16, local.trials('long')],
-  },
-  {
-    name: 'power losses',
-    counter: 'powerLosses',
-    focus: {
-      ...AT_SITES,
-      weight: (subject) => (showsLosses(subject) ? 3 : 1 / 2),
-      draw: inTurn(local.outages, local.trials('pause', ['power-loss'])),
-    },
-    joins: [1 / 6, local.powerLosses],
-  },
-  {
-    name: 'kills',
-    counter: 'kills',
-    focus: { ...BURSTS, weight: 1 / 2, draw: local.frequentKills },
-    joins: [1 / 4, orOneProcess('kill', local.kills)],
-  },
-  {
-    // A later write to a lost page would repair it, so a whole retry must fit between two bursts.
-    name: 'disk errors',
-    counter: 'diskFaults',
-    focus: { weight: 1, draw: local.retries, seconds: MAX_SECONDS, operations: [270, 540], burstPeriod: 4 },
-    joins: [1 / 4, local.diskErrors],
-  },
-  {
-    name: 'slow disks',
-    counter: 'diskFaults',
-    focus: { ...AT_SITES, weight: 1, draw: local.hangs },
-    joins: [1 / 8, local.slowDisks],
   },
   {
     // The intact majority must have every write, so no other fault may hold a node back. A server repairs corrupt data from its log,
@@ -279,17 +283,6 @@ export const FAMILIES: readonly Family[] = [
       favours: { restarts: 1, maintenance: 2 / 3 },
       beyondModel: true,
     },
-  },
-  { name: 'maintenance', joins: [1 / 3, local.maintenance] },
-  { name: 'restarts', joins: [1 / 6, local.restarts] },
-  { name: 'pauses', counter: 'pauses', joins: [1 / 6, orOneProcess('pause', local.pauses)] },
-  { name: 'clock skew', counter: 'clockFaults', joins: [1 / 6, local.clockSkew] },
-  { name: 'link faults', joins: [1 / 4, local.linkFaults] },
-  {
-    // The built-in clients never repeat a request.
-    name: 'lost responses',
-    applies: ({ cell }) => isPath(cell.spec.system) && builtInWorkloadOf(cell) !== COMPARE,
-    joins: [1 / 4, local.lostResponses],
   },
   { name: 'load', focus: { ...QUIET, weight: 3 } },
   {

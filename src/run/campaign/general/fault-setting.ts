@@ -1,6 +1,6 @@
 import { nemeses } from '../../../../nemeses/registry.ts';
 import { drawSwarm } from '../../../../nemeses/swarm-draw.ts';
-import type { Guidance } from '../../../core/spec/campaign/campaign.ts';
+import type { Avoided } from '../../../core/spec/campaign/campaign.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
 import {
   type PlainParameters,
@@ -25,11 +25,17 @@ export interface FaultSetting extends Subject, Pace {
   /** The factor by which this system's faults must last longer than usual. */
   readonly slowness: number;
   readonly failover: Nanos;
+  /** The failover time by which the faults of a role are scaled. */
+  failoverOf(role: string | undefined): Nanos;
+  /** The time between two episodes. Default: see `intervalIn`. */
+  readonly interval?: Nanos;
+  /** Whether a nemesis should use all its kinds and targets, as in a survey, instead of a random subset. */
+  readonly isBroad?: boolean;
   /** How long the clients may be idle, in addition to `timeLimit`. */
   readonly idle: Nanos;
   /** Counts the seeds that have the run's focus. */
   readonly turn: number;
-  readonly avoided: Guidance['avoided'];
+  readonly avoided: Avoided;
 }
 
 /** Draws some of the nemeses of a run. Returns none if the setting rules them out. */
@@ -82,9 +88,13 @@ export function varied(name: string, setting: FaultSetting, changes: PlainParame
     clients: true,
     model,
   };
-  return drawSwarm([name], swarm).members.flatMap(({ nemesis, parameters }) =>
-    permitted(name, setting, { ...plainParameters(nemesis.parameters, parameters), ...changes }),
-  );
+  return drawSwarm([name], swarm).members.flatMap(({ nemesis, parameters }) => {
+    const lists = Object.entries(nemesis.parameters).flatMap(([key, declared]) =>
+      setting.isBroad && declared.type === 'choices' ? [[key, declared.default]] : [],
+    );
+    const drawn = plainParameters(nemesis.parameters, { ...parameters, ...Object.fromEntries(lists) });
+    return permitted(name, setting, { ...drawn, ...changes });
+  });
 }
 
 /** Successive runs take turns among the draws that are possible, so that a short campaign tries all of them. */
@@ -105,9 +115,9 @@ export function failovers({ random, failover }: FaultSetting, from: number, to =
   return milliseconds(logScale(random, from * failover, to * failover));
 }
 
-/** An interval that gives a run only a few episodes, so that the system still works for most of the time. */
-export function seldom({ random, timeLimit }: FaultSetting): string {
-  return milliseconds(logScale(random, timeLimit / 4, timeLimit / 2));
+/** The interval of a card. In an aimed run it has only a few episodes, so that the system still works for most of the time. */
+export function intervalIn({ random, timeLimit, interval }: FaultSetting): string {
+  return milliseconds(interval ?? logScale(random, timeLimit / 4, timeLimit / 2));
 }
 
 export function milliseconds(duration: Nanos): string {

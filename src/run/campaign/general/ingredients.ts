@@ -25,6 +25,11 @@ export function typeOf(name: string): IngredientType {
   return name.split(' ', 1)[0] as IngredientType;
 }
 
+/** Whether a run can do without an ingredient and still have all its kinds of faults. */
+export function isNarrow(name: string): boolean {
+  return ['setting', 'option', 'operation'].includes(typeOf(name));
+}
+
 /** The ingredients of a test that was drawn from `cell`. */
 export function ingredientsOf(test: SystemTest, cell: SystemTest, families: readonly string[]): string[] {
   const { spec, system, workload, nemeses, operations } = test;

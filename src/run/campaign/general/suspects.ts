@@ -8,7 +8,7 @@ export interface Sample {
 const MAX_TRIGGERS = 3;
 
 /** The prior odds that any run can fail. */
-const NO_TRIGGER = 3;
+const NO_TRIGGER = 1;
 
 /** The prior odds of each further trigger. */
 const FURTHER_TRIGGER = 1 / 30;
@@ -16,14 +16,14 @@ const FURTHER_TRIGGER = 1 / 30;
 /** If more runs than this have all had one of several triggers, these are probably unavoidable, such as all values of a setting. */
 const PATIENCE = 10;
 
-/**
- * Returns the probability that each ingredient triggers a failure. A hypothesis is a set of triggers: runs with any of them fail at an
- * unknown rate, and no other run fails.
- */
-export function suspectsIn(
-  samples: readonly Sample[],
-  priorOf: (ingredient: string) => number,
-): [ingredient: string, probability: number][] {
+/** A hypothesis about a failure: runs with any of these ingredients fail at an unknown rate, and no other run fails. */
+export interface Suspect {
+  readonly triggers: readonly string[];
+  readonly probability: number;
+}
+
+/** Returns the hypotheses that explain all failures. The remaining probability is that any run can fail. */
+export function suspectsIn(samples: readonly Sample[], priorOf: (ingredient: string) => number): Suspect[] {
   const failures = samples.filter(({ hasFailed }) => hasFailed);
   const passes = samples.filter(({ hasFailed }) => !hasFailed);
   // By the number of passes that had a trigger, under a uniform prior of the rate, and up to a constant factor.
@@ -31,7 +31,7 @@ export function suspectsIn(
   for (let n = 1; n <= passes.length; n++)
     likelihoods.push((likelihoods[n - 1]! * n) / (failures.length + n + 1));
   const doubt = Math.min(1, 2 ** (PATIENCE - samples.length));
-  const odds = new Map<string, number>();
+  const odds: [triggers: string[], weight: number][] = [];
   let total = NO_TRIGGER * likelihoods[passes.length]!;
   for (const triggers of hittingSets(failures, MAX_TRIGGERS, [])) {
     const exposed = passes.filter(({ ingredients }) => triggers.some((name) => ingredients.has(name)));
@@ -42,9 +42,9 @@ export function suspectsIn(
     const isInEveryRun = triggers.length > 1 && exposed.length === passes.length;
     const weight = prior * likelihoods[exposed.length]! * (isInEveryRun ? doubt : 1);
     total += weight;
-    for (const name of triggers) odds.set(name, (odds.get(name) ?? 0) + weight);
+    odds.push([triggers, weight]);
   }
-  return [...odds].map(([name, weight]) => [name, weight / total]);
+  return odds.map(([triggers, weight]) => ({ triggers, probability: weight / total }));
 }
 
 /** Yields sets of at most `size` ingredients such that every failure has one. Each minimal set is yielded once. */
