@@ -220,6 +220,8 @@ export interface Semantics {
   readonly unpausedBusyLoops: boolean;
   /** The `sites` nemesis ignores the source lines of sites, and whether they are in dependencies. */
   readonly ignoresSiteOrigins: boolean;
+  /** A node with an unconfirmed removal has crashed if it exits with an error such as "has left the cluster". */
+  readonly missesDepartures: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -319,6 +321,7 @@ export const NEWEST: Semantics = {
   lacksFreeBind: false,
   unpausedBusyLoops: false,
   ignoresSiteOrigins: false,
+  missesDepartures: false,
   wording: [],
 };
 
@@ -448,7 +451,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     lacksFreeBind: true,
   }),
   // Version 10: release 0.8.0.
-  () => ({ unpausedBusyLoops: true, ignoresSiteOrigins: true }),
+  () => ({ unpausedBusyLoops: true, ignoresSiteOrigins: true, missesDepartures: true }),
 ];
 
 /** The version assumed for stored specs that record no version. */

@@ -24,6 +24,8 @@ const MAX_DELAY_MS = 16_000;
 
 const NAMES_REMOVAL =
   /removed|decommission|evicted|expelled|(?:not|no longer) (?:an? )?(?:member|voter|part of)/i;
+const NAMES_DEPARTURE =
+  /\b(?:left|not belongs? to|no longer belongs to|(?:not|no longer) in) (?:\w+ )?(?:cluster|group|configuration)\b/i;
 
 export interface SupervisorOptions {
   readonly cluster: Pick<ServerCluster, 'start' | 'reportStart' | 'departures' | 'lateRemovals'>;
@@ -35,6 +37,8 @@ export interface SupervisorOptions {
   readonly hasFixedDelay?: boolean;
   /** Whether a removed node must exit with code 0, and is then reported as restarted (`Semantics.sequentialMembers`). */
   readonly needsCleanDeparture?: boolean;
+  /** See `Semantics.missesDepartures`. */
+  readonly missesDepartures?: boolean;
 }
 
 /** Reports servers that exit on their own, and restarts them. */
@@ -119,12 +123,14 @@ export class Supervisor {
 
   /** Whether a server has stopped because it learned that it is no longer a member. */
   private followsRemoval(node: NodeId, exit: UnexpectedExit): boolean {
-    const { cluster, needsCleanDeparture } = this.options;
+    const { cluster, needsCleanDeparture, missesDepartures } = this.options;
     const departure = cluster.departures.get(node);
     const isDeparting = departure === 'leaving' || departure === 'left';
     if (!isDeparting && !cluster.lateRemovals.has(node)) return false;
     if (exit.code === 0 || needsCleanDeparture) return exit.code === 0;
-    return isDeliberate(exit) && (departure === 'left' || NAMES_REMOVAL.test(exit.error));
+    const namesRemoval =
+      NAMES_REMOVAL.test(exit.error) || (!missesDepartures && NAMES_DEPARTURE.test(exit.error));
+    return isDeliberate(exit) && (departure === 'left' || namesRemoval);
   }
 
   /** Returns the restart delay. `isFirst` means that no other process of the node has exited since its start. */

@@ -111,6 +111,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./member-server.mjs --world sim ${SHORT} --nemesis membership:targets=leader,interval=200ms --seed 1`,
     fences: ['sequentialMembers'],
   },
+  'leaving-server': {
+    command: `./leaving-server.mjs --world sim ${SHORT} --time-limit 10s --rate 2 --nemesis membership:targets=leader,interval=200ms,duration=10s --seed 1`,
+    fences: ['missesDepartures'],
+  },
   'hanging-server': {
     command: `./hanging-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['missesHangs'],

@@ -199,7 +199,12 @@ test('a removed node may stop with an error, but must not panic', async () => {
     ['n1', 'no peers', true],
     ['n1', 'panic: removed', false],
     ['n2', 'this node was removed', true],
+    ['n2', 'record 7 indicates server has left the cluster', true],
+    ['n2', 'server does not belong to cluster', true],
+    ['n2', 'this node is not in the configuration', true],
+    ['n2', 'no space left on device', false],
     ['n2', 'bad checksum', false],
+    ['n3', 'server does not belong to cluster', false],
     ['n3', 'this node was removed', false],
   ] as const) {
     cluster.node(node).exit = null;

@@ -58,6 +58,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     }),
     hasFixedDelay: task.semantics.endlessCrashLoops,
     needsCleanDeparture: task.semantics.sequentialMembers,
+    missesDepartures: task.semantics.missesDepartures,
     report,
   });
   const { members: membership } = deployment;
