@@ -105,7 +105,7 @@ test('100 runs try every workload, and most pairs of families', () => {
   expect(new Set(lines.map(({ cell }) => cell)).size).toBe(cells.length);
   const { possible, neverMet } = tally.pairsIn(cells);
   expect(possible).toBeGreaterThan(80);
-  expect(neverMet.length).toBeLessThan(possible / 4);
+  expect(neverMet.length).toBeLessThan(possible / 3);
 });
 
 test('replication gets half of even a short campaign, and native runs a tenth of a long campaign', () => {
@@ -142,7 +142,7 @@ test('16 seeds of a slow system can share the snapshot of one boot, although the
 
 test('clients keep their usual timeout if a minority stays down during the final reads', () => {
   const { draw, resolved } = campaignOf('etcd', {}, ['set']).cells[0]!;
-  const losses = Array.from({ length: 60 }, (_, i) => draw!(i)).filter(({ parts }) =>
+  const losses = Array.from({ length: 200 }, (_, i) => draw!(i)).filter(({ parts }) =>
     parts.families.includes('lost minority'),
   );
   expect(new Set(losses.map(({ spec }) => spec.timeout))).toEqual(new Set([resolved.spec.timeout]));

@@ -174,7 +174,7 @@ export const FAMILIES: readonly Family[] = [
   ...BASIC,
   {
     name: MIXED,
-    focus: { ...PROTOCOL, weight: 24, soloWeight: 2, failovers: 30, prefersCluster: true, largeShare: 1 / 3 },
+    focus: { ...PROTOCOL, weight: 20, soloWeight: 2, failovers: 30, prefersCluster: true, largeShare: 1 / 3 },
   },
   {
     name: 'churn',
@@ -182,7 +182,7 @@ export const FAMILIES: readonly Family[] = [
     applies: mayHaveLeader,
     focus: {
       ...PROTOCOL,
-      weight: 10,
+      weight: 24,
       draw: replicated.churn,
       unmixedRuns: 4,
       operations: 24,
@@ -194,10 +194,10 @@ export const FAMILIES: readonly Family[] = [
     // These cuts join other runs as part of the family `partitions`.
     name: 'partitions between roles',
     counter: 'partitions',
-    focus: { ...PROTOCOL, weight: 8, draw: replicated.rolePartitions, favours: { kills: 1 / 2 } },
+    focus: { ...PROTOCOL, weight: 16, draw: replicated.rolePartitions, favours: { kills: 1 / 2 } },
   },
   // These faults join other runs as part of the families `kills` and `pauses`.
-  { name: 'single processes', focus: { ...PROTOCOL, weight: 5, draw: singleProcesses } },
+  { name: 'single processes', focus: { ...PROTOCOL, weight: 8, draw: singleProcesses } },
   {
     // Only a node that has fallen behind reaches the code for catching up.
     name: 'lag',
@@ -232,7 +232,7 @@ export const FAMILIES: readonly Family[] = [
     excludes: (other) => other === 'membership',
     focus: {
       ...PROTOCOL,
-      weight: 40,
+      weight: 56,
       draw: operations.upgrades,
       favours: { maintenance: 1 / 2 },
       unmixedRuns: 4,
@@ -243,12 +243,12 @@ export const FAMILIES: readonly Family[] = [
     name: 'replaced disks',
     needsCluster: true,
     excludes: removesNodes,
-    focus: { ...PROTOCOL, weight: 8, draw: operations.wipes, favours: { maintenance: 1 / 2 } },
+    focus: { ...PROTOCOL, weight: 12, draw: operations.wipes, favours: { maintenance: 1 / 2 } },
   },
   {
     name: 'procedures',
     excludes: removesNodes,
-    focus: { ...PROTOCOL, weight: 6, soloWeight: 2, draw: operations.procedures, prefersCluster: true },
+    focus: { ...PROTOCOL, weight: 10, soloWeight: 2, draw: operations.procedures, prefersCluster: true },
   },
   {
     // Few workloads permit a restore, so it would seldom get its turn among the other procedures.
