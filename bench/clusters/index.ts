@@ -1,9 +1,9 @@
 // Runs the general campaign on mutants of replicated systems; see "Clusters" in bench/README.md.
 //   npm run bench -- clusters [SET|MUTANT ...] [--seed 1] [--budget 2m] [--jobs 1] [--beside DIR] [--checkout DIR]
-//                             [--trials N] [--prepare | --directed]
+//                             [--trials N] [--reuse] [--prepare | --directed]
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { parseDuration, SECOND } from '../../src/core/world/nanos.ts';
@@ -11,8 +11,8 @@ import { ROOT } from '../as-user.ts';
 import { commandIn } from '../known-bugs/search.ts';
 import { runDirected } from './directed.ts';
 import type { Measurement } from './measure.ts';
-import { prepare, upgradeArguments } from './prepare.ts';
-import { type Row, selectRows, TUNED } from './sets.ts';
+import { CACHE, prepare, upgradeArguments } from './prepare.ts';
+import { type Row, selectRows, trialsOf } from './sets.ts';
 import { describeJudgement, describeResult, type Result, summarize } from './summary.ts';
 
 const JOB = fileURLToPath(new URL('./job.js', import.meta.url));
@@ -30,6 +30,7 @@ async function main(): Promise<void> {
       jobs: { type: 'string', default: '1' },
       checkout: { type: 'string', default: ROOT },
       beside: { type: 'string' },
+      reuse: { type: 'boolean' },
       directed: { type: 'boolean' },
       prepare: { type: 'boolean' },
     },
@@ -63,13 +64,13 @@ async function main(): Promise<void> {
   if (values.directed) return verify(jobs);
   const trials = jobs
     .flatMap((job) =>
-      Array.from({ length: Number(values.trials ?? (TUNED.includes(job.row.set) ? 3 : 1)) }, (_, i) => ({
+      Array.from({ length: Number(values.trials ?? trialsOf(job.row)) }, (_, i) => ({
         ...job,
         seed: job.seed + i * SEED_STEP,
       })),
     )
     .sort((a, b) => a.seed - b.seed);
-  const results = await runJobs(trials, cores.slice(-Number(values.jobs)));
+  const results = await runJobs(trials, cores.slice(-Number(values.jobs)), values.reuse === true);
   console.log(`\n${summarize(results, checkouts)}`);
   if (results.length < trials.length)
     throw new Error(
@@ -108,7 +109,7 @@ function verify(jobs: readonly Job[]): void {
 }
 
 /** Runs one job at a time on each core. Returns the results in the order of the jobs. */
-async function runJobs(jobs: readonly Job[], cores: readonly number[]): Promise<Result[]> {
+async function runJobs(jobs: readonly Job[], cores: readonly number[], reuses: boolean): Promise<Result[]> {
   const results = new Map<Job, Result>();
   const queue = jobs.values();
   const work = async (core: number): Promise<void> => {
@@ -116,8 +117,10 @@ async function runJobs(jobs: readonly Job[], cores: readonly number[]): Promise<
       const { row, checkout, seed, label } = job;
       const args = ['-c', core, process.execPath, JOB, row.name, checkout, seed, row.budget].map(String);
       try {
-        const { stdout } = await promisify(execFile)('taskset', args);
-        const result = { ...(JSON.parse(stdout) as Measurement), row, checkout };
+        const file = measurementFile(job);
+        if (!reuses || !existsSync(file))
+          writeFileSync(file, (await promisify(execFile)('taskset', args)).stdout);
+        const result = { ...(JSON.parse(readFileSync(file, 'utf8')) as Measurement), row, checkout, seed };
         results.set(job, result);
         console.log(`${label}: ${describeResult(result)}`);
       } catch (error) {
@@ -127,6 +130,14 @@ async function runJobs(jobs: readonly Job[], cores: readonly number[]): Promise<
   };
   await Promise.all(cores.map(work));
   return jobs.flatMap((job) => results.get(job) ?? []);
+}
+
+/** The file that keeps a job's measurement for `--reuse`. Each build of a checkout has its own files. */
+function measurementFile({ row, checkout, seed }: Job): string {
+  const built = statSync(join(checkout, 'dist/.built')).mtimeMs;
+  const directory = join(CACHE, 'measurements', `${basename(checkout)}-${Math.round(built)}`);
+  mkdirSync(directory, { recursive: true });
+  return join(directory, `${row.name}-${row.budget}-${seed}.json`);
 }
 
 function allowedCores(): number[] {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import { memoryOfDescendants } from '../as-user.ts';
-import type { Search } from '../known-bugs/outcome.ts';
+import type { Failure, Search } from '../known-bugs/outcome.ts';
 import { commandIn, linesIn, search } from '../known-bugs/search.ts';
 import { type Judgement, judge, withoutLibraryBug } from './judge.ts';
 import { CACHE, prepare, upgradeArguments } from './prepare.ts';
@@ -27,6 +27,8 @@ export interface Measurement {
   /** The CPU time of the runs that repeated a crash, s. */
   readonly repeatSeconds?: number;
   readonly find?: (Judgement & { readonly spec: string }) | undefined;
+  /** For the set `real`: all failing runs, including the trials of reductions that the campaign has stored. */
+  readonly failures?: readonly Failure[];
   /** The failures that are not finds. */
   readonly others: readonly Judgement[];
 }

@@ -59,7 +59,7 @@ export function upgradeArguments(checkout: string, subject: Subject): string[] {
 
 function filesIn(from: string, to: string): [path: string, text: string][] {
   return readdirSync(from)
-    .filter((name) => /(?<!_test)\.(go|py|mjs)$/.test(name))
+    .filter((name) => /(?<!_test)\.(go|py|mjs|c|schema)$/.test(name))
     .map((name) => [join(to, name), readFileSync(join(from, name), 'utf8')]);
 }
 
@@ -73,6 +73,7 @@ function build(files: ReadonlyMap<string, string>, cwd: string): void {
     const main = readdirSync(cwd).filter((name) => name.endsWith('.go'));
     execFileSync('go', ['build', '-ldflags=-w', '-o', 'kv', ...main], { cwd, env });
   }
+  if (files.has('lr.c')) execFileSync('cc', ['-O1', 'lr.c', '-o', 'lr', '-lraft', '-luv'], { cwd });
   // Otherwise each start of a node would compile the library, which the installed copy does not need to do.
   if (files.has('kv.py'))
     execFileSync('/usr/bin/python3', ['-m', 'compileall', '-q', '--invalidation-mode=unchecked-hash', '.'], {

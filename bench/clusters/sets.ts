@@ -3,6 +3,7 @@ import { GOSSIP_MUTANTS } from './gossip-mutants.ts';
 import { HELD_OUT_MUTANTS } from './held-out/mutants.ts';
 import { OPERATIONS_MUTANTS } from './operations/mutants.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
+import { REAL_SYSTEMS } from './real/systems.ts';
 import { RECOVERY_MUTANTS } from './recovery-mutants.ts';
 import { ROLE_MUTANTS } from './role-mutants.ts';
 import {
@@ -19,6 +20,7 @@ import {
 } from './subjects.ts';
 
 export type SetName =
+  | 'real'
   | 'cost'
   | 'repeats'
   | 'raft'
@@ -41,6 +43,8 @@ export interface Row {
   readonly budget: number;
   readonly subject: Subject;
   readonly mutant?: Mutant;
+  /** The arguments of a `momus test` that runs instead of the campaign. */
+  readonly plain?: readonly string[];
 }
 
 function rowsOf(set: SetName, budget: number, mutants: readonly Mutant[]): Row[] {
@@ -48,6 +52,10 @@ function rowsOf(set: SetName, budget: number, mutants: readonly Mutant[]): Row[]
 }
 
 export const ROWS: readonly Row[] = [
+  ...REAL_SYSTEMS.flatMap(({ subject, plain }): Row[] => [
+    { set: 'real', name: `real-${subject.name}`, budget: 300, subject },
+    { set: 'real', name: `plain-${subject.name}`, budget: 300, subject, plain },
+  ]),
   ...[HASHICORP_RAFT, EXAMPLE].map(
     (subject): Row => ({ set: 'cost', name: `cost-${subject.name}`, budget: 0, subject }),
   ),
@@ -68,6 +76,12 @@ export const ROWS: readonly Row[] = [
     }),
   ),
 ];
+
+/** The default number of starting seeds. */
+export function trialsOf({ set, plain }: Row): number {
+  if (set === 'real') return plain ? 1 : 2;
+  return TUNED.includes(set) ? 3 : 1;
+}
 
 /** Selects rows by their names or the names of their sets. No names select all rows. */
 export function selectRows(names: readonly string[]): Row[] {

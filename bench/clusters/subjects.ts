@@ -73,6 +73,18 @@ export const PYSYNCOBJ: Subject = {
   },
 };
 
+export const LIBRAFT: Subject = { name: 'libraft', sources: ['servers/libraft'], module: 'lr.mjs' };
+export const OPEN_VSWITCH: Subject = {
+  name: 'openvswitch',
+  sources: ['servers/openvswitch'],
+  module: 'ovs.mjs',
+};
+export const SEAWEEDFS: Subject = {
+  name: 'seaweedfs',
+  sources: ['servers/seaweedfs'],
+  module: 'seaweed.mjs',
+};
+
 export const GOSSIP: Subject = { name: 'gossip', sources: ['servers/gossip'], module: 'gossip.mjs' };
 export const CAUSAL_GOSSIP: Subject = { ...GOSSIP, name: 'causal-gossip', module: 'causal.mjs' };
 

@@ -1,12 +1,14 @@
 import { table } from '../../src/report/layout.ts';
 import type { Judgement } from './judge.ts';
 import type { Measurement } from './measure.ts';
+import { bugsIn, bugTable, untriagedIn } from './real/results.ts';
 import { type Row, type SetName, TUNED } from './sets.ts';
 import { EXAMPLE, HASHICORP_RAFT } from './subjects.ts';
 
 export interface Result extends Measurement {
   readonly row: Row;
   readonly checkout: string;
+  readonly seed: number;
 }
 
 interface Figure {
@@ -23,7 +25,22 @@ const inSet =
 const score = (results: readonly Result[]): string =>
   `${results.filter(({ find }) => find).length} of ${results.length}`;
 
+const bugCount = (results: readonly Result[]): string =>
+  String(results.reduce((count, result) => count + bugsIn(result).size, 0));
+
 const FIGURES: readonly Figure[] = [
+  {
+    title: 'real bugs in campaigns, summed over the seeds',
+    aim: '1.5 times 0.8.0',
+    includes: ({ set, plain }) => set === 'real' && !plain,
+    format: bugCount,
+  },
+  {
+    title: 'real bugs in plain tests',
+    aim: 'campaigns show 4 of 5',
+    includes: ({ plain }) => plain !== undefined,
+    format: bugCount,
+  },
   {
     title: 'fixed specs on HashiCorp Raft',
     aim: 'half of 0.7.0, in under 1 GB',
@@ -83,6 +100,7 @@ function repeatShare(results: readonly Result[]): string {
 function outcomeOf(result: Result): string {
   const { row, find, runs, undecided } = result;
   if (row.set === 'cost') return cost([result]);
+  if (row.set === 'real') return `distinct bugs: ${bugsIn(result).size}`;
   if (row.set === 'repeats') return `${repeatShare([result])} repeats`;
   if (row.mutant === undefined) return `runs per CPU minute: ${throughput(result)}`;
   if (find !== undefined) return `found ${find.kind}`;
@@ -104,6 +122,9 @@ export function describeResult(result: Result): string {
     `${outcomeOf(result)}; ${Math.round(seconds)} CPU s, ${runs} runs${undecided > 0 ? ` (${undecided} without a verdict)` : ''}`,
     ...(find ? [`${find.run}: ${find.spec}`] : []),
     ...others.map(describeJudgement),
+    ...untriagedIn(result).map(
+      ({ run, anomalies }) => `${run}: not triaged: ${anomalies[0]?.text.slice(0, 200)}`,
+    ),
     ...(store ? [`store: ${store}`] : []),
   ].join('\n    ');
 }
@@ -119,5 +140,7 @@ export function summarize(results: readonly Result[], checkouts: readonly string
     const cells = checkouts.map((name) => included.filter(({ checkout }) => checkout === name));
     return [[title, budgets, ...cells.map((cell) => (cell.length > 0 ? format(cell) : 'error')), aim]];
   });
-  return table([['measure', 'CPU s each', ...checkouts, 'aim'], ...rows]);
+  const real = results.filter(({ row }) => row.set === 'real');
+  const figures = table([['measure', 'CPU s each', ...checkouts, 'aim'], ...rows]);
+  return real.length === 0 ? figures : `${bugTable(real)}\n\n${figures}`;
 }

@@ -195,7 +195,7 @@ function asFault(op: Op): Op[] {
 }
 
 /** CPU time of all descendants of this process, whether they have ended or not, s. */
-function usedSeconds(): number {
+export function usedSeconds(): number {
   const TICKS = 100;
   const stats = new Map<string, string[]>();
   for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { applyEdit } from '../../bench/clusters/edit.ts';
 import { judge } from '../../bench/clusters/judge.ts';
 import { sourcesOf } from '../../bench/clusters/prepare.ts';
+import { bugsIn, untriagedIn } from '../../bench/clusters/real/results.ts';
 import { selectRows } from '../../bench/clusters/sets.ts';
 import { NONLINEARIZABLE } from '../../bench/clusters/subjects.ts';
 
@@ -47,4 +48,26 @@ test.each(selectRows(['operations']))('the edits of $name apply', ({ subject, mu
 test('rows are selected by set or by name', () => {
   expect(selectRows(['gossip', 'no-barrier'])).toHaveLength(7);
   expect(() => selectRows(['rafts'])).toThrow('unknown set or mutant "rafts"');
+});
+
+test('a real bug counts once, at its first failure within the budget, and other failures need triage', () => {
+  const failure = (run: string, seconds: number, text: string, faults: string[] = []) => ({
+    run,
+    seconds,
+    workload: 'set',
+    nodes: 3,
+    anomalies: [{ text, faults }],
+  });
+  const diverged = 'disagreement: n1 and n2 disagree on "log entry" 5';
+  const failures = [
+    failure('first', 10, diverged, ['disk/eio']),
+    failure('again', 20, diverged, ['disk/enospc']),
+    failure('new', 30, 'crashed: an unknown assertion'),
+    failure('late', 301, diverged, ['network/cut']),
+  ];
+  const result = { row: selectRows(['real-libraft'])[0]!, failures };
+  expect([...bugsIn(result)].map(([{ name }, seconds]) => [name, seconds])).toEqual([
+    ['logs diverge after a disk error', 10],
+  ]);
+  expect(untriagedIn(result).map(({ run }) => run)).toEqual(['new']);
 });

@@ -1,0 +1,72 @@
+// The distinct bugs behind the failures of the set `real`. A language model triaged them, by symptom and by the faults before it.
+import { POWER_LOSS, type Signature } from '../../known-bugs/rows.ts';
+
+export interface RealBug {
+  /** The name of the subject. */
+  readonly system: string;
+  /** Begins with the upstream issue or fix, if the bug is published. */
+  readonly name: string;
+  readonly signature: Signature;
+}
+
+const DISK_ERROR = /^disk\/(eio|enospc)$/;
+const MEMBERSHIP = /^members\//;
+
+const of = (system: string, signatures: Readonly<Record<string, Signature>>): RealBug[] =>
+  Object.entries(signatures).map(([name, signature]) => ({ system, name, signature }));
+
+/** Offsets are those of the amd64 packages of Debian 12. */
+export const REAL_BUGS: readonly RealBug[] = [
+  ...of('libraft', {
+    '524f735: entries of old terms are committed': {
+      anomaly: /^(disagreement: .*"log entry"|lost|stale)/,
+      without: DISK_ERROR,
+    },
+    'logs diverge after a disk error': { anomaly: /^disagreement: .*"log entry"/, faults: [DISK_ERROR] },
+    'a term has two leaders after the cluster had a sole voter': {
+      anomaly: /both claimed "leader of term"/,
+      faults: [MEMBERSHIP],
+    },
+    'segfault at 0x92d7': { anomaly: /SIGSEGV in libraft\S+0x92d7/ },
+    'segfault at 0x7d25': { anomaly: /SIGSEGV in libraft\S+0x7d25/ },
+    'segfault at 0x7904': { anomaly: /SIGSEGV in libraft\S+0x7904/ },
+    'segfault at 0x1d705': { anomaly: /SIGSEGV in libraft\S+0x1d705/ },
+    'segfault at 0x1d36a': { anomaly: /SIGSEGV in libraft\S+0x1d36a/ },
+    'heap corruption': { anomaly: /SIGABRT: (free|malloc|double free|corrupted)/ },
+    'no restart: unexpected closed segment': { anomaly: /unexpected closed segment/ },
+    'no restart: invalid metadata file': { anomaly: /decode content of metadata/ },
+  }),
+  ...of('openvswitch', {
+    '9d15da43b: no leader again, because leaving servers start no election': {
+      anomaly:
+        /^membership-stuck: .*never left.*(still a member|not completed joining|closed after a timeout)/,
+      unless: /^crashed/,
+    },
+    'no leader again after the leader of two servers is kicked': {
+      anomaly: /^membership-stuck: .*failed to send removal request/,
+      unless: /^crashed/,
+    },
+    'segfault when a joining server compacts': { anomaly: /SIGSEGV in .*ovsdb-server\+0x2a299/ },
+    'no restart: the commit index is past the log after a disk error': {
+      anomaly: /advances commit index to \d+ but last log index/,
+    },
+  }),
+  ...of('seaweedfs', {
+    'acknowledged files are lost in a power loss': {
+      anomaly: /^(lost|never-recovered: .*read chunk)/,
+      faults: [POWER_LOSS],
+    },
+  }),
+  ...of('hashicorp-raft', {
+    '#697: a follower installs the same snapshot endlessly': { anomaly: /^livelock/ },
+    'no request succeeds again': { anomaly: /^never-recovered/ },
+  }),
+  ...of('pysyncobj', {
+    'no restart: the journal is empty after a power loss': { anomaly: /cannot mmap an empty file/ },
+    'no restart: the journal is torn': { anomaly: /struct\.error: unpack requires/ },
+    'assertion: an applied index is used again': { anomaly: /assert idx > self\.__raftLastApplied/ },
+    'acknowledged writes are lost in a power loss': { anomaly: /^(lost|stale)/, faults: [POWER_LOSS] },
+    'acknowledged writes are lost without a power loss': { anomaly: /^(lost|stale)/, without: POWER_LOSS },
+    'no request succeeds again': { anomaly: /^never-recovered/ },
+  }),
+];

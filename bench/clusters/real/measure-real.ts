@@ -1,0 +1,58 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { adoptOrphans } from '../../../src/worlds/traced/trace/subreaper.ts';
+import { commandIn, failureOf, linesIn, usedSeconds } from '../../known-bugs/search.ts';
+import { type Measurement, newStore } from '../measure.ts';
+import { prepare } from '../prepare.ts';
+import type { Row } from '../sets.ts';
+
+/** Time between samples, ms. */
+const POLL = 1_000;
+
+/** The exit codes of a command that has finished its runs: valid, invalid and unknown. */
+const VERDICTS = [0, 1, 2];
+
+/**
+ * Runs a campaign or a plain test with the row's budget, as a user would, and notes the CPU time at which each run appears in the store.
+ * It counts all descendants of this process, so a process measures only one row.
+ */
+export async function measureReal(
+  { name, subject, budget, plain }: Row,
+  checkout: string,
+  seed: number,
+): Promise<Measurement> {
+  const cwd = prepare(checkout, subject);
+  const store = newStore(name);
+  const [runs, log] = [join(store, 'runs'), join(store, 'output.txt')];
+  const args = [
+    ...[plain ? 'test' : 'campaign', `./${subject.module}`, ...(plain ?? [])],
+    ...['--seed', String(seed), '--budget', `${budget}s`, '--store', store, '--threads', '1', '--no-report'],
+  ];
+  adoptOrphans();
+  const before = usedSeconds();
+  const output = openSync(log, 'w');
+  const momus = spawn(process.execPath, [commandIn(checkout), ...args], {
+    cwd,
+    stdio: ['ignore', output, output],
+  });
+  const exited = once(momus, 'exit');
+  const stored: Record<string, number> = {};
+  let seconds = 0;
+  while (momus.exitCode === null && momus.signalCode === null) {
+    await Promise.race([exited, sleep(POLL)]);
+    seconds = usedSeconds() - before;
+    for (const run of existsSync(runs) ? readdirSync(runs) : []) stored[run] ??= seconds;
+  }
+  const text = readFileSync(log, 'utf8');
+  if (!VERDICTS.includes(momus.exitCode!) && linesIn(store).length === 0) throw new Error(text);
+  const count = /^(?:stopped after )?([\d,]+)(?: of [\d,]+)? runs?:/m.exec(text)?.[1] ?? '0';
+  const undecided = linesIn(store).filter(({ valid }) => typeof valid !== 'boolean').length;
+  const failures = Object.entries(stored)
+    .filter(([run]) => existsSync(join(runs, run, 'verdict.json')))
+    .map(([run, at]) => failureOf(store, run, at))
+    .filter(({ anomalies }) => anomalies.length > 0);
+  return { store, seconds, runs: Number(count.replaceAll(',', '')), undecided, failures, others: [] };
+}
