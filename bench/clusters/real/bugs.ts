@@ -22,7 +22,10 @@ export const REAL_BUGS: readonly RealBug[] = [
       anomaly: /^(disagreement: .*"log entry"|lost|stale)/,
       without: DISK_ERROR,
     },
-    'logs diverge after a disk error': { anomaly: /^disagreement: .*"log entry"/, faults: [DISK_ERROR] },
+    'logs diverge after a disk error': {
+      anomaly: /^(disagreement: .*"log entry"|lost-update|failed-write-read)/,
+      faults: [DISK_ERROR],
+    },
     'a term has two leaders after the cluster had a sole voter': {
       anomaly: /both claimed "leader of term"/,
       faults: [MEMBERSHIP],
