@@ -7,12 +7,13 @@ import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import type { BlindSpotName } from '../glossary/blind-spots.ts';
 import { type FaultSpan, type Faults, faultsOf } from '../history/fault-spans.ts';
 import { unjudgedLosses } from './missing-keys.ts';
+import { hasEffectiveUpdate, NO_UPDATES } from './no-updates.ts';
 import { setUpNotes } from './setup.ts';
 import { type Unverified, unverifiedWrites } from './unverified-writes.ts';
 
 /**
  * Lists in `vacuous` the reasons why a pass may mean little, most important first. Always valid.
- * - No client performed an operation, or some function never succeeded.
+ * - No client performed an operation, some function never succeeded, or no update took effect.
  * - Reads succeeded, but all returned null or were empty.
  * - A kind of fault was always rejected, or never overlapped an operation.
  * - Nothing was sent over the cut links, or written to the disks that lost power (if the world reports this).
@@ -38,7 +39,9 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
   const faults = faultsOf(history);
   const unverified = unverifiedWrites(history, hasCheckers);
   const unfinished = unfinishedChanges(history);
+  const hasUpdate = hasCheckers ? hasEffectiveUpdate(history) : undefined;
   const spots = [
+    ...(hasUpdate === false ? [blindSpot(NO_UPDATES, 'no update ever succeeded')] : []),
     ...unsuccessful(history, hasCheckers),
     ...(hasCheckers ? [...emptyReads(history), ...unexercisedFaults(history, faults)] : []),
     ...neverInjected(faults),
@@ -71,7 +74,10 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
     anomalies: [],
     counts,
     ...blindSpotVerdictFields(spots),
-    possibleGaps: possibleGaps(history, faults, unverified[0]).filter((name) => name !== unfinished[0]?.name),
+    possibleGaps: [
+      ...possibleGaps(history, faults, unverified[0]).filter((name) => name !== unfinished[0]?.name),
+      ...(hasUpdate === undefined ? [] : [NO_UPDATES]),
+    ],
     ...(notes.length > 0 && { notes }),
     ...(unverified[0] && {
       details: { unverified: { keys: unverified[0].keys, failed: unverified[0].failed } },

@@ -14,6 +14,7 @@ export const BLIND_SPOT_KINDS = {
   'client-exit': { subject: null },
   'failed-operations': { subject: null },
   'never-succeeded': { subject: 'operation' },
+  'no-updates': { subject: null },
   'empty-reads': { subject: null },
   'missing-result': { subject: 'operation' },
   'incomparable-values': { subject: 'class' },

@@ -1,4 +1,10 @@
-import { BlindSpots, evidenceOf, strictVerdicts, withDeferredGaps } from '../core/spec/blind-spots.ts';
+import {
+  BlindSpots,
+  evidenceOf,
+  rejectingVerdicts,
+  type Strictness,
+  withDeferredGaps,
+} from '../core/spec/blind-spots.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
 import type { Seed } from '../core/world/random.ts';
 import { BLIND_SPOTS, blindSpotLine, remarkLines } from './blind-spots.ts';
@@ -9,7 +15,8 @@ export class SeedsOfTest {
   private readonly name: string;
   private spots = new BlindSpots<Seed>();
   private remainingSeeds: number;
-  private hasDeferredGaps = false;
+  /** The settings of the test, once a seed has passed only because its gaps were deferred. */
+  private deferred: Strictness | undefined;
 
   constructor(name: string, seeds: number) {
     this.name = name;
@@ -17,30 +24,30 @@ export class SeedsOfTest {
   }
 
   /**
-   * Adds the outcome of a seed, and prints the blind spots after the last seed. Returns the outcome to report: in strict mode,
-   * the last seed fails for the goals that no seed reached and the gaps that no seed closed.
+   * Adds the outcome of a seed, and prints the blind spots after the last seed. Returns the outcome to report: the last seed
+   * fails for the goals that no seed reached and the gaps that no seed closed, unless the test tolerates them.
    */
   add(seed: Seed, judged: Outcome): Outcome {
     const outcome = withDeferredGaps(judged);
-    this.hasDeferredGaps ||= outcome !== judged;
+    if (outcome !== judged) this.deferred = outcome.spec;
     this.spots.add(evidenceOf(outcome.verdicts), seed);
     if (--this.remainingSeeds > 0) return outcome;
-    const { uncovered } = this.spots;
-    const { strict, accept } = outcome.spec;
+    const rejections = rejectingVerdicts(this.spots.uncovered, outcome.spec);
     this.print();
-    if (!strict || outcome.valid !== true || uncovered.length === 0) return outcome;
+    if (outcome.valid !== true || rejections.length === 0) return outcome;
     return {
       ...outcome,
       valid: 'unknown',
-      verdicts: [...outcome.verdicts, ...strictVerdicts(uncovered, accept)],
+      verdicts: [...outcome.verdicts, ...rejections],
     };
   }
 
-  /** Call it after all tests, because a test filter may skip some seeds. In strict mode, it throws if the other seeds have left a gap. */
+  /** Call it after all tests, because a test filter may skip some seeds. It throws if the other seeds have left a deferred gap. */
   readonly finish = (): void => {
-    const [rejection] = strictVerdicts(this.spots.all.filter(({ isGap }) => isGap));
+    const gaps = this.spots.all.filter(({ isGap }) => isGap);
+    const [rejection] = this.deferred ? rejectingVerdicts(gaps, this.deferred) : [];
     this.print();
-    if (this.hasDeferredGaps && rejection) throw new Error(`${this.name}: ${rejection.reason}`);
+    if (rejection) throw new Error(`${this.name}: ${rejection.reason}`);
   };
 
   /** Prints the blind spots that have not been printed yet. */

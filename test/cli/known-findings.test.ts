@@ -106,7 +106,7 @@ test('waits', async ({ sometimes, sleep }) => {
   expect(code).toBe(2);
   expect(readFileSync(join(directory, 'out.xml'), 'utf8')).toContain('tests="1" failures="0" errors="1"');
   const { results } = JSON.parse(readFileSync(join(directory, 'out.sarif'), 'utf8')).runs[0];
-  expect(results).toMatchObject([{ message: { text: expect.stringContaining('unknown in strict mode') } }]);
+  expect(results).toMatchObject([{ message: { text: expect.stringContaining('with blind spots') } }]);
 });
 
 test('mistakes are reported before any run', async () => {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { intolerable } from '../../core/spec/blind-spots.ts';
 import type { Campaign, Guidance } from '../../core/spec/campaign/campaign.ts';
 import { readCampaignFile } from '../../core/spec/campaign/campaign-file.ts';
 import { formatSeeds } from '../../core/spec/campaign/seed-plan.ts';
@@ -121,7 +122,7 @@ export async function campaign(
     const alertFile =
       [file, flags.known, flags.updateKnown].find((path) => path !== undefined && isFile(path)) ?? file!;
     const seconds = run.elapsed / 1e3;
-    const unreached = unreachedInStrictMode(run);
+    const unreached = uncoveredTests(run);
     writeReports(
       findingSuite(report, {
         name: planned.name,
@@ -248,9 +249,10 @@ function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Terminal
     );
   }
   const neverRan = [...run.tally.cells.values()].filter(({ runs }) => runs === 0).length;
-  const strict = unreachedInStrictMode(run);
-  if (strict > 0)
-    lines.push(`  ${paint.yellow(`? unknown in strict mode: ${counted(strict, 'test')} with blind spots`)}`);
+  const uncovered = uncoveredTests(run);
+  const mode = [...run.cells.values()].some(({ resolved }) => resolved.spec.strict) ? ' in strict mode' : '';
+  if (uncovered > 0)
+    lines.push(`  ${paint.yellow(`? unknown${mode}: ${counted(uncovered, 'test')} with blind spots`)}`);
   if (neverRan > 0)
     lines.push(
       `  ${paint.yellow(`${untestedIn(run) > 0 && ending !== 'interrupted' ? '? unknown in strict mode: ' : ''}${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`,
@@ -358,7 +360,7 @@ function exitCode(
   return failing.length > 0 ||
     tally.total.runs === 0 ||
     untestedIn({ cells, tally }) > 0 ||
-    unreachedInStrictMode({ cells, tally }) > 0
+    uncoveredTests({ cells, tally }) > 0
     ? EXIT.unknown
     : EXIT.valid;
 }
@@ -371,11 +373,11 @@ function untestedIn({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): num
   ).length;
 }
 
-/** Counts the strict tests that have a goal, gap, guarantee or capability which no run covered. */
-function unreachedInStrictMode({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
+/** Counts the tests that are `unknown` because no run covered a goal, gap, guarantee or capability. */
+function uncoveredTests({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
   return [...cells].filter(
     ([id, { resolved }]) =>
-      (resolved.spec.strict && tally.cells.get(id)!.blindSpots.uncovered.length > 0) ||
+      intolerable(tally.cells.get(id)!.blindSpots.uncovered, resolved.spec).length > 0 ||
       tally.coverage.failsStrictMode(resolved.spec),
   ).length;
 }

@@ -1,4 +1,5 @@
 import type { ExcusedExit } from '../../core/spec/blind-spots.ts';
+import { intolerable, type Strictness } from '../../core/spec/blind-spots.ts';
 import type { Campaign, Cell } from '../../core/spec/campaign/campaign.ts';
 import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
@@ -37,12 +38,12 @@ export interface CampaignResult {
 
 /** Whether a test's results match the campaign's expectation. */
 export function asExpected(
-  { bugs, strict }: Pick<TestSpec, 'bugs' | 'strict'>,
+  spec: Pick<TestSpec, 'bugs'> & Strictness,
   counts: CellCounts,
   { expect }: Pick<Campaign, 'expect'>,
 ): boolean {
-  if (expect === 'bugs-found' && bugs.length > 0) return counts.invalid > 0;
-  if (strict && counts.blindSpots.uncovered.length > 0) return false;
+  if (expect === 'bugs-found' && spec.bugs.length > 0) return counts.invalid > 0;
+  if (intolerable(counts.blindSpots.uncovered, spec).length > 0) return false;
   return counts.runs > 0 && !hasFailure(counts);
 }
 

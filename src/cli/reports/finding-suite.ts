@@ -19,7 +19,7 @@ export interface ReportedCampaign {
   readonly file: string;
   readonly seconds: number;
   readonly isInterrupted: boolean;
-  /** The number of strict tests that have an invariant or goal which no run reached. */
+  /** The number of tests that are `unknown` because of a goal or gap that no run covered. */
   readonly unreached: number;
   /** The number of strict tests of a campaign file that have no run. */
   readonly untested?: number;
@@ -43,7 +43,7 @@ export function findingSuite(
           found:
             untested > 0
               ? `${counted(untested, 'test')} never ran`
-              : `unknown in strict mode: ${counted(unreached, 'test')} with blind spots`,
+              : `unknown: ${counted(unreached, 'test')} with blind spots`,
           kind: 'unknown',
         };
   const caseOf = (finding: Finding): SuiteCase => {

@@ -1,3 +1,4 @@
+import { NO_UPDATES } from '../../../checkers/any-run/no-updates.ts';
 import type { UnverifiedKeys } from '../../../checkers/any-run/unverified-writes.ts';
 import { blindSpotsIn, blindSpotVerdictFields, nameIn, unreachedIn } from '../../../checkers/blind-spot.ts';
 import type { AcceptedBlindSpot, BlindSpot, Validity, Verdict } from '../../../checkers/checker.ts';
@@ -5,6 +6,7 @@ import { printable } from '../../../histories/text/printable.ts';
 import { own } from '../world/own.ts';
 import { type Accept, misspellingOf, reasonFor } from './accept.ts';
 import { type Gaps, gapsOf } from './gaps.ts';
+import type { TestSpec } from './test-spec.ts';
 
 /** Whether a run reached each goal (`sometimes`). The key is the sentence that reports the goal as unreached. */
 export type Reached = Readonly<Record<string, boolean>>;
@@ -196,10 +198,12 @@ function maskNumbers(text: string): string {
 }
 
 const STRICT = 'strict';
+const UPDATES = 'updates';
 const UNVERIFIED = 'unverified-writes';
 
 /** The settings that determine how a blind spot affects a verdict. */
-export interface Strictness {
+export interface Strictness
+  extends Partial<Pick<TestSpec, 'fewSuccesses' | 'script' | 'steering' | 'crash'>> {
   readonly strict?: boolean | undefined;
   readonly accept?: Accept | undefined;
 }
@@ -221,32 +225,49 @@ export function strictVerdicts(spots: readonly BlindSpot[], accept: Accept = {})
   return [{ checker: STRICT, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
 }
 
-/**
- * Marks the blind spots that a test accepts, and adds the verdict of strict mode if it is enabled. Unreached
- * goals are left to `acrossRuns`.
- */
-export function withStrictVerdict(
-  original: readonly Verdict[],
-  { strict, accept }: Strictness,
-): readonly Verdict[] {
+/** Returns the blind spots that make a pass `unknown`: all in strict mode, and otherwise only `no-updates`. */
+export function intolerable<Spot extends BlindSpot>(
+  spots: readonly Spot[],
+  { strict, fewSuccesses, script, steering, crash }: Strictness,
+): readonly Spot[] {
+  if (strict) return spots;
+  // A shrunk run, a steered run or a crash point may leave no room for an update.
+  const needsUpdates = !fewSuccesses && (script?.operations ?? steering ?? crash) === undefined;
+  return spots.filter(({ name }) => needsUpdates && name === NO_UPDATES);
+}
+
+/** Returns the `unknown` verdict for a pass with these blind spots. The list is empty if the test tolerates them. */
+export function rejectingVerdicts(spots: readonly BlindSpot[], strictness: Strictness): Verdict[] {
+  if (strictness.strict) return strictVerdicts(spots, strictness.accept);
+  if (intolerable(spots, strictness).length === 0) return [];
+  const reason = 'no update ever succeeded, so the reads prove nothing';
+  return [
+    { checker: UPDATES, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code: NO_UPDATES },
+  ];
+}
+
+/** Marks the blind spots that a test accepts, and adds the `rejectingVerdicts`. Unreached goals are left to `acrossRuns`. */
+export function withStrictVerdict(original: readonly Verdict[], strictness: Strictness): readonly Verdict[] {
+  const { accept } = strictness;
   const verdicts =
     accept === undefined
       ? original
       : original.map((verdict) => withAccepted(verdict, accept, namesIn(original)));
   const isPass = verdicts.every(({ valid }) => valid === true);
-  return strict && isPass ? [...verdicts, ...strictVerdicts(runBlindSpots(verdicts), accept)] : verdicts;
+  return isPass ? [...verdicts, ...rejectingVerdicts(runBlindSpots(verdicts), strictness)] : verdicts;
 }
 
 /**
- * Restores the pass of a run that strict mode has rejected only for its gaps. The caller must then judge
+ * Restores the pass of a run that was rejected only for its gaps. The caller must then judge
  * `BlindSpots.uncovered` over all runs of the test.
  */
 export function withDeferredGaps<
   Run extends { readonly valid: Validity; readonly verdicts: readonly Verdict[] },
 >(run: Run): Run {
   if (run.valid !== 'unknown') return run;
-  const verdicts = run.verdicts.filter(({ checker }) => checker !== STRICT);
-  const [gaps, spots] = [gapsOf(verdicts), runBlindSpots(verdicts)];
+  const verdicts = run.verdicts.filter(({ checker, code }) => checker !== STRICT && code !== NO_UPDATES);
+  const strict = run.verdicts.some(({ checker }) => checker === STRICT);
+  const [gaps, spots] = [gapsOf(verdicts), intolerable(runBlindSpots(verdicts), { strict })];
   const hasOnlyGaps = spots.length > 0 && spots.every(({ name }) => gaps[name] === false);
   return hasOnlyGaps && verdicts.every(({ valid }) => valid === true)
     ? { ...run, valid: true, verdicts }
@@ -256,7 +277,11 @@ export function withDeferredGaps<
 /** Moves the accepted blind spots of a verdict from `vacuous` and `reached` to `accepted`. */
 function withAccepted(verdict: Verdict, accept: Accept, names: Verdict['names']): Verdict {
   const accepted = [...blindSpotsIn(verdict), ...unreachedIn({ ...verdict, names })].flatMap((spot) => {
-    const reason = spot.name === UNVERIFIED ? reasonForKeys(verdict, accept) : reasonFor(spot.name, accept);
+    const reason =
+      spot.name === UNVERIFIED
+        ? reasonForKeys(verdict, accept)
+        : (reasonFor(spot.name, accept) ??
+          (spot.name === NO_UPDATES ? reasonForFailures(verdict, accept) : undefined));
     return reason === undefined ? [] : [{ ...spot, reason: printable(reason) }];
   });
   if (accepted.length === 0) return verdict;
@@ -282,6 +307,14 @@ function reasonForKeys({ details }: Verdict, accept: Accept): string | undefined
   const isUnnamed = (key: string) => reasonOf(key) === undefined;
   if (keys.length > 0 && !keys.some(isUnnamed)) return [...new Set(keys.map(reasonOf))].join('; ');
   return failed.filter(isUnnamed).length > 1 ? undefined : own(accept, UNVERIFIED);
+}
+
+/** A test that accepts each operation that never succeeded has also accepted `no-updates`. */
+function reasonForFailures(verdict: Verdict, accept: Accept): string | undefined {
+  const reasons = blindSpotsIn(verdict)
+    .filter(({ name }) => name.startsWith('never-succeeded:'))
+    .map(({ name }) => reasonFor(name, accept));
+  return reasons.includes(undefined) ? undefined : reasons[0];
 }
 
 /** Wraps blind spots in a passing verdict. The list is empty if there are no blind spots. */

@@ -1,4 +1,10 @@
-import { BlindSpots, evidenceOf, strictVerdicts, withDeferredGaps } from '../../core/spec/blind-spots.ts';
+import {
+  BlindSpots,
+  evidenceOf,
+  intolerable,
+  strictVerdicts,
+  withDeferredGaps,
+} from '../../core/spec/blind-spots.ts';
 import { blindSpotFields, summarizeFindings } from '../../report/record/judged.ts';
 import type { RunResult } from '../pool/run-task.ts';
 
@@ -16,7 +22,10 @@ export function acrossRuns(results: readonly RunResult[]): RunResult[] {
     if (result.state !== 'judged' || result.outcome.valid === false) return result;
     const { judged } = result;
     const remaining = blindSpots.remainingIn(result.outcome.verdicts);
-    const outcome = remaining.length === 0 ? withDeferredGaps(result.outcome) : result.outcome;
+    const outcome =
+      intolerable(remaining, result.outcome.spec).length === 0
+        ? withDeferredGaps(result.outcome)
+        : result.outcome;
     const fields = blindSpotFields([...remaining, ...unreached]);
     const strict =
       outcome.spec.strict && outcome.valid === true ? strictVerdicts(unreached, outcome.spec.accept) : [];

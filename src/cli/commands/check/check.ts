@@ -2,7 +2,7 @@ import { DEFAULT_BUDGET } from '../../../../checkers/checker.ts';
 import { HISTORY_FORMATS } from '../../../../histories/format.ts';
 import { printable } from '../../../../histories/text/printable.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { blindSpotsOf, strictVerdicts } from '../../../core/spec/blind-spots.ts';
+import { blindSpotsOf, rejectingVerdicts } from '../../../core/spec/blind-spots.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { formatJudgement } from '../../../report/judgement.ts';
 import { summarizeFindings } from '../../../report/record/judged.ts';
@@ -50,7 +50,8 @@ async function checkFile(task: Omit<CheckTask, 'from'>, terminal: Terminal): Pro
     run === undefined
       ? await judgeFile(task)
       : await (await import('./judge-stored-run.ts')).judgeStoredRun(run, task.budget);
-  const judged = flags.strict ? inStrictMode(lenient) : lenient;
+  // A stored run was judged with the settings of its test.
+  const judged = run === undefined || flags.strict ? withRejections(lenient, flags.strict) : lenient;
   if (judged.state === 'unread') {
     if (flags.json) terminal.out(jsonOutput({ file, valid: 'unknown', verdicts: [], reason: judged.reason }));
     else terminal.err(terminal.paintErr.yellow(`? unknown: ${judged.reason}`));
@@ -69,10 +70,12 @@ async function checkFile(task: Omit<CheckTask, 'from'>, terminal: Terminal): Pro
   return exitCode(result.valid);
 }
 
-/** Makes a pass with a blind spot `unknown`. */
-function inStrictMode(file: JudgedFile): JudgedFile {
+/** Makes a pass with an intolerable blind spot `unknown`. */
+function withRejections(file: JudgedFile, strict: boolean | undefined): JudgedFile {
   if (file.state === 'unread' || file.judged.valid !== true) return file;
+  const rejections = rejectingVerdicts(blindSpotsOf(file.verdicts), { strict });
+  if (rejections.length === 0) return file;
   const { findings, crashes, output, injected } = file.judged;
-  const verdicts = [...file.verdicts, ...strictVerdicts(blindSpotsOf(file.verdicts))];
+  const verdicts = [...file.verdicts, ...rejections];
   return { ...file, verdicts, judged: summarizeFindings(verdicts, findings, { crashes, output, injected }) };
 }
