@@ -102,6 +102,7 @@ function checkCrashes(history: History, stop: string | undefined): Verdict {
     }),
     ...(damaged.length > 0 && { details: { damagedFiles: damaged.map(({ file }) => file) } }),
     notes: [
+      ...earlierCrash(withCause('mistake')),
       ...new Set(
         damaged.map(
           ({ node, file }) =>
@@ -341,6 +342,14 @@ function anomalyOf({
     ...(at && { at }),
     stack,
   };
+}
+
+/** A report shows the most frequent crash, which may only be a failed restart after another crash. */
+function earlierCrash(crashes: readonly Ends[]): string[] {
+  const [earliest] = crashes.toSorted((a, b) => a.first - b.first);
+  return earliest === undefined || earliest === crashes[0]
+    ? []
+    : [`another crash came first: ${describeCounts(earliest.nodes, 'crashed')}: ${earliest.description}`];
 }
 
 /** Formats the terminations per node: `n1 crashed 3 times, n2 once`. */

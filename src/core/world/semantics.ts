@@ -222,6 +222,8 @@ export interface Semantics {
   readonly ignoresSiteOrigins: boolean;
   /** A node with an unconfirmed removal has crashed if it exits with an error such as "has left the cluster". */
   readonly missesDepartures: boolean;
+  /** A traced process lives on while its crash handler hangs or recurses. */
+  readonly awaitsCrashHandlers: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -322,6 +324,7 @@ export const NEWEST: Semantics = {
   unpausedBusyLoops: false,
   ignoresSiteOrigins: false,
   missesDepartures: false,
+  awaitsCrashHandlers: false,
   wording: [],
 };
 
@@ -451,7 +454,12 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     lacksFreeBind: true,
   }),
   // Version 10: release 0.8.0.
-  () => ({ unpausedBusyLoops: true, ignoresSiteOrigins: true, missesDepartures: true }),
+  () => ({
+    unpausedBusyLoops: true,
+    ignoresSiteOrigins: true,
+    missesDepartures: true,
+    awaitsCrashHandlers: true,
+  }),
 ];
 
 /** The version assumed for stored specs that record no version. */

@@ -7,7 +7,17 @@ export interface Scenario {
   /** The scenario's run with the oldest semantics must not replay if any one of these fields is flipped. */
   readonly fences: readonly (keyof Semantics)[];
   /** `image`: a container image with the program built from `probe.c`. Otherwise the program to build from `NAME.c`. */
-  readonly needs?: 'probe' | 'image' | 'ticks' | 'chown' | 'self' | 'tracing' | 'lock' | 'loader' | 'polls';
+  readonly needs?:
+    | 'probe'
+    | 'image'
+    | 'ticks'
+    | 'chown'
+    | 'self'
+    | 'tracing'
+    | 'lock'
+    | 'loader'
+    | 'polls'
+    | 'handler';
   /** The name of a shared library to build from the same source. */
   readonly library?: string;
   /** Environment variables of Momus. */
@@ -78,6 +88,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   braces: { command: './braces.test.mjs --seed 1', fences: ['looseCompose'], needs: 'image' },
   ticks: { command: './ticks.test.mjs --seed 1', fences: ['unbrokenCounterLoops'], needs: 'ticks' },
   polls: { command: './polls.test.mjs --seed 1', fences: ['unpausedBusyLoops'], needs: 'polls' },
+  handler: { command: './handler.test.mjs --seed 1', fences: ['awaitsCrashHandlers'], needs: 'handler' },
   template: {
     command: './template.test.mjs --seed 1 --semantics 2',
     fences: ['overlappingCommands', 'plainContainerRoot'],

@@ -52,18 +52,26 @@ export class CrashSite {
       caught !== null &&
       (caught.signal === signal || (bitOf(caught.signal) & blockedBy(thread.tracee)) !== 0n);
     const site = isInHandler && origin === 'self' ? caught : { origin, at: positionOf(thread) };
-    if (site.origin === 'other') return [];
-    const frames = outside(() => stackAt(thread, site.at, MAX_DEPTH));
-    const isOverflow = frames.length === MAX_DEPTH && thread.read(site.at.sp - 256, 1).length === 0;
-    // A stack can overflow in any function that the recursion calls, so name the recursion itself.
-    if (isOverflow)
-      return namesOf(frames.slice(MAX_DEPTH / 2))
-        .sort()
-        .slice(0, TOP_FRAMES);
-    const hidesAbort = site.origin === 'self' && frames[0]?.function === null && !isRuntime(frames[0]);
-    if (hidesAbort && frames.length <= ABORT_FRAMES) return [];
-    return namesOf(frames).slice(0, TOP_FRAMES + (hidesAbort ? ABORT_FRAMES : 0));
+    return framesAt(thread, site);
   }
+}
+
+/** The top frames that name a crash at a position. Empty if the thread has not caused the signal. */
+export function framesAt(
+  thread: Caller,
+  site: { readonly origin: SignalOrigin; readonly at: Position },
+): string[] {
+  if (site.origin === 'other') return [];
+  const frames = outside(() => stackAt(thread, site.at, MAX_DEPTH));
+  const isOverflow = frames.length === MAX_DEPTH && thread.read(site.at.sp - 256, 1).length === 0;
+  // A stack can overflow in any function that the recursion calls, so name the recursion itself.
+  if (isOverflow)
+    return namesOf(frames.slice(MAX_DEPTH / 2))
+      .sort()
+      .slice(0, TOP_FRAMES);
+  const hidesAbort = site.origin === 'self' && frames[0]?.function === null && !isRuntime(frames[0]);
+  if (hidesAbort && frames.length <= ABORT_FRAMES) return [];
+  return namesOf(frames).slice(0, TOP_FRAMES + (hidesAbort ? ABORT_FRAMES : 0));
 }
 
 /** The distinct names of the program's own frames, innermost first. */

@@ -122,6 +122,8 @@ export class Output extends Description {
   readonly ready = POLLOUT;
   /** Whether other programs consume the output, so that it is more than a log. */
   readonly isRead: boolean;
+  /** The text of the latest write. */
+  latest = '';
   private readonly onText: (text: string, exact?: string) => void;
   private readonly decoder: Utf8Decoder | null;
 
@@ -148,7 +150,8 @@ export class Output extends Description {
   }
 
   private print(exact: string): void {
-    this.onText(replaceInvalidBytes(exact), exact);
+    this.latest = replaceInvalidBytes(exact);
+    this.onText(this.latest, exact);
   }
 }
 

@@ -251,6 +251,8 @@ export interface Process {
   releaseLocks(): void;
   /** Cleans up a process that the real kernel is already terminating. */
   end(code: number): void;
+  /** Ends the process as if an unhandled signal had killed it. */
+  dieOf(signal: number): void;
 }
 
 /** The signal state of a process. */

@@ -344,7 +344,14 @@ export class LinuxProcess implements Process {
     if (this.threads.size === 0) this.end(code);
   }
 
-  end(code: number): void {
+  dieOf(signal: number): void {
+    this.releaseLocks();
+    sendSignal(this.realId, SIGKILL);
+    this.end(128 + signal, signal);
+  }
+
+  /** `signal` replaces the signal that has really killed the process. */
+  end(code: number, signal?: number): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
     const { machine, leader, parent } = this;
@@ -354,6 +361,7 @@ export class LinuxProcess implements Process {
       thread.hasEnded = true;
     }
     leader.tracee.waitForEnd();
+    if (signal !== undefined) leader.tracee.status = signal;
     machine.runState.afterEnd?.(this, leader.tracee.status);
     this.threads.clear();
     this.watchCpu(false);

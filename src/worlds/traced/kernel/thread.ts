@@ -4,7 +4,8 @@ import { invariant } from '../../../core/faults/invariant.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { MAX_FREE_CALLS } from '../../sim/free-calls.ts';
-import { CrashSite, type SignalOrigin } from '../debug/crash-site.ts';
+import { CrashSite, framesAt, type SignalOrigin } from '../debug/crash-site.ts';
+import { Output } from '../descriptors/small.ts';
 import { StreamDescription } from '../descriptors/stream.ts';
 import { Registers } from '../processors/registers.ts';
 import { describePlace, isInLoader } from '../sites/call-stack.ts';
@@ -16,6 +17,7 @@ import { blockedBy, changeMask } from '../trace/signal-mask.ts';
 import { followLoop, QUICK_STEP_LIMIT, ROUNDS, stepLimitAfter } from '../trace/spin-loop.ts';
 import { endStepping, step } from '../trace/stepping.ts';
 import { SIGXCPU, type Stop } from '../trace/tracee.ts';
+import { CrashHandlerWatch, type Failure } from './crash-handler-watch.ts';
 import { ERRNO } from './errno.ts';
 import { HANDLED, type Outcome, type Thread, WAITS } from './kernel.ts';
 import { bitOf, FAULTS, type Signal, senderOf } from './signals.ts';
@@ -73,6 +75,13 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** The number of clock reads in the latest time slice. */
   private clockReads = 0;
   private readonly crashSite = new CrashSite();
+  private readonly handlerWatch: CrashHandlerWatch | null = this.process.machine.semantics.awaitsCrashHandlers
+    ? null
+    : new CrashHandlerWatch(this, {
+        later: (delay, action) =>
+          this.process.machine.at(this.process.machine.now + delay, this.stepOf(action).run),
+        crash: (failure) => outside(() => this.crash(failure)),
+      });
   private readonly place = (): string => describePlace(this);
 
   /** Schedules the start of a new thread. */
@@ -91,6 +100,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.call = this.callInRegisters;
     const outcome = process.machine.answer(this);
     this.busy.count(this.call, outcome);
+    this.noteOutput(outcome);
     if (typeof outcome === 'number' && outcome > 0 && this.isSendingOverTcp)
       process.machine.runState.countWrite(process, outcome, this.clockReads);
     const pause = this.busyLoop?.afterCall(outcome) ?? 0;
@@ -207,9 +217,16 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.freeCalls = outcome === null ? 0 : this.freeCalls + 1;
     if (outcome === null) return false;
     if (this.call === CALL.write || this.call === CALL.writev) this.process.page.forgetTimestamp();
+    this.noteOutput(outcome);
     this.answer(outcome);
     this.done = 0;
     return true;
+  }
+
+  private noteOutput(outcome: Outcome): void {
+    if (typeof outcome !== 'number' || outcome <= 0 || !WRITE_CALLS.has(this.call)) return;
+    const { description } = this;
+    if (description instanceof Output) this.handlerWatch?.onOutput(description.latest);
   }
 
   /** Handles ptrace stops until the thread makes a system call, is preempted or exits. `began` is the monotonic time at which it resumed. */
@@ -219,6 +236,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     /** Consecutive pause instructions with identical registers. */
     let rounds = 0;
     for (let stop = stopped; ; ) {
+      if (stop === 'call') this.handlerWatch?.onCall();
       if (stop === 'call' && this.handleFreeCall()) {
         stop = tracee.run();
         continue;
@@ -232,6 +250,7 @@ export class LinuxThread extends WaitingThread implements Thread {
           this.crashSite.onHandlerReturn();
           stop = tracee.resume('syscall');
           if (stop !== 'syscall') continue;
+          this.handlerWatch?.onHandlerReturn(this.activeHandlers);
           this.loopPreemptions = 0;
           const mayLoop = this.wasInLoop && this.activeHandlers === 0 && !this.isInterrupted;
           const found = mayLoop ? this.parkIfSpinning(began) : 'computes';
@@ -354,6 +373,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   private survives(signal: number, origin: SignalOrigin, isCatchable = true): boolean {
     const { process, tracee } = this;
     if (isCatchable && process.signals.actions.effectOf(signal) === 'handler') {
+      if (this.handlerWatch?.onHandler(signal, origin, this.activeHandlers) === false) return false;
       process.signals.actions.handled(signal);
       this.activeHandlers++;
       this.crashSite.onHandler(this, signal, origin);
@@ -367,6 +387,14 @@ export class LinuxThread extends WaitingThread implements Thread {
     tracee.resumeWithoutWaiting('call', signal);
     process.end(128 + signal);
     return false;
+  }
+
+  /** Ends the process with the failure that its crash handler has not finished with. */
+  private crash({ signal, origin, at }: Failure): void {
+    const { process } = this;
+    process.job.lastCrash = { signal, frames: at === undefined ? [] : framesAt(this, { origin, at }) };
+    process.machine.runState.beforeDeath?.(this, { signal });
+    process.dieOf(signal);
   }
 
   /** Preempts a thread that makes no system calls, since it may be waiting for another thread. The preemption point is not reproducible. */

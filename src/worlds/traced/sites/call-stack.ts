@@ -91,13 +91,42 @@ export function stackAt(thread: Caller, { pc, sp, fp }: Position, depth: number)
   });
 }
 
+/** The code that calls rt_sigreturn(2), to which every signal handler returns. */
+const SIGNAL_RETURN = IS_X86 ? /^(48c7c0|b8)0f0000000f05/ : /^681180d2010000d4/;
+const MAX_HANDLER_FRAMES = 256;
+
+/** Whether the stack of a stopped thread leads back to the delivery of a signal. False if it cannot be unwound that far. */
+export function isInSignalHandler(thread: Caller): boolean {
+  const { pc, ...position } = positionOf(thread);
+  let isFound = false;
+  const onReturn = (address: number): void => {
+    isFound ||= SIGNAL_RETURN.test(thread.read(address, 9).toString('hex'));
+  };
+  withFreshMappings(thread, () =>
+    unwind(
+      thread,
+      { ...position, pc: originalCounter(thread, pc) + 1 },
+      MAX_HANDLER_FRAMES,
+      'search',
+      onReturn,
+    ),
+  );
+  return isFound;
+}
+
 /** Whether a stopped thread is in glibc's dynamic loader. */
 export function isInLoader(thread: Caller): boolean {
   const pc = originalCounter(thread, positionOf(thread).pc);
   return /^ld-(linux|\d)/.test(mappingAt(thread, pc, 0)?.module ?? '');
 }
 
-function unwind(thread: Caller, from: Position, depth: number, lookUp: 'at' | 'search'): Frame[] {
+function unwind(
+  thread: Caller,
+  from: Position,
+  depth: number,
+  lookUp: 'at' | 'search',
+  onReturn?: (address: number) => void,
+): Frame[] {
   const word = stackReader(thread);
   const frames: Frame[] = [];
   let pc: number | null = from.pc;
@@ -125,6 +154,7 @@ function unwind(thread: Caller, from: Position, depth: number, lookUp: 'at' | 's
     sp = base + rule.offset;
     if (rule.savedRbp !== null) fp = word(sp + rule.savedRbp);
     pc = word(sp - 8);
+    if (pc !== null) onReturn?.(pc);
   }
   return frames;
 }
