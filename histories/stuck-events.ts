@@ -57,7 +57,10 @@ export interface Unrecovered {
   readonly lines: readonly string[];
 }
 
-/** The event for a membership change or a procedure that did not finish after all faults had healed. Its value is a `StuckChange`. */
+/** The `step` of a node that never passed `caughtUp` at the end of a run. */
+export const CATCH_UP = 'catch up';
+
+/** The event for a membership change, a procedure or a catch-up that did not finish after all faults had healed. Its value is a `StuckChange`. */
 export const STUCK_CHANGE = 'members/stuck';
 
 export interface StuckChange extends Pick<Unrecovered, 'waited' | 'load' | 'lines'> {

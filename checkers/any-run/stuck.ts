@@ -1,6 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import {
+  CATCH_UP,
   LIVELOCK,
   type Livelock,
   STUCK,
@@ -25,7 +26,7 @@ const MAX_KEYS = 8;
 
 /**
  * Reports the programs that the world found stuck: *deadlock*, *unresponsive*, *livelock*, *never-recovered*,
- * *membership-stuck* and *procedure-stuck*. Returns no verdict if there is none.
+ * *never-caught-up*, *membership-stuck* and *procedure-stuck*. Returns no verdict if there is none.
  */
 export function stuckPrograms(history: History): Verdict[] {
   const anomalies: Anomaly[] = [];
@@ -68,6 +69,11 @@ const PROCEDURE_RESULTS: ReadonlyMap<string, string> = new Map([
 
 function stuckChange(history: History, index: number): Anomaly {
   const { procedure, step, response, waited, load, lines } = history.value(index) as StuckChange;
+  if (procedure === undefined && step === CATCH_UP) {
+    const failure = response === 'false' ? 'returned false' : `failed with "${response}"`;
+    const message = `${history.node(index)} never caught up: ${formatTime(waited)} after the last operation, and without any fault, caughtUp still ${failure}.`;
+    return { kind: 'never-caught-up', message, ops: [index], stack: lines };
+  }
   const result = (procedure && PROCEDURE_RESULTS.get(response)) || `Its last response was "${response}".`;
   const part = ['prepare', 'run'].includes(step) ? `its function ${step}` : `the step "${step}"`;
   const last = step === 'ready' && !procedure ? '' : ` ${result}`;

@@ -95,6 +95,7 @@ test('every kind of anomaly has an example', () => {
     'livelock',
     'never-recovered',
     'never-delivered',
+    'never-caught-up',
     'procedure-stuck',
     'membership-stuck',
   ]);

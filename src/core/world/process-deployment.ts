@@ -73,7 +73,10 @@ export interface ProcessDeployment extends StopRules {
   readonly procedures?: Readonly<Record<string, Procedure>>;
   /** Whether one node at a time may return with an empty data directory; with `roles`, the names of such roles. Needs `caughtUp`. */
   readonly toleratesWipes?: boolean | readonly string[];
-  /** Whether the node durably has all writes that were acknowledged before its data was erased. A rejection counts as false. */
+  /**
+   * Whether the node durably has all acknowledged writes. A rejection counts as false. A wiped node must pass before the next wipe, and
+   * every node must pass after healing.
+   */
   caughtUp?(
     node: NodeLocation,
     step: Pick<MaintenanceStep, 'nodes' | 'cluster' | 'signal'>,

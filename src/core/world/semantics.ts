@@ -224,6 +224,8 @@ export interface Semantics {
   readonly missesDepartures: boolean;
   /** A traced process lives on while its crash handler hangs or recurses. */
   readonly awaitsCrashHandlers: boolean;
+  /** Only procedures wait for `caughtUp`, and NATS is the only built-in server that has it. */
+  readonly skipsCatchUp: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -325,6 +327,7 @@ export const NEWEST: Semantics = {
   ignoresSiteOrigins: false,
   missesDepartures: false,
   awaitsCrashHandlers: false,
+  skipsCatchUp: false,
   wording: [],
 };
 
@@ -458,6 +461,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     unpausedBusyLoops: true,
     ignoresSiteOrigins: true,
     missesDepartures: true,
+    skipsCatchUp: true,
     awaitsCrashHandlers: true,
   }),
 ];

@@ -142,6 +142,8 @@ export interface DeployOptions {
   readonly terseClients?: boolean | undefined;
   /** Set when replaying a stored run in which PostgreSQL had its default limit of open files. */
   readonly defaultFileLimit?: boolean | undefined;
+  /** Set when a stored run of release 0.8.0 or earlier is replayed. Most built-in servers then have no `caughtUp`. */
+  readonly skipsCatchUp?: boolean | undefined;
   /** Container images pinned by an earlier run, by name. */
   readonly images?: Readonly<Record<string, string>> | undefined;
 }

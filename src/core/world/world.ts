@@ -97,6 +97,8 @@ export interface ServerHealth {
    * because a restart may repair a stuck node. Returns whether it has restarted nodes, which must then become ready.
    */
   retestShutdowns?(): Promise<boolean>;
+  /** Runs the deployment's `caughtUp` once on each member, and returns those that fail. Absent if the deployment has none. */
+  laggards?(): Promise<Laggard[]>;
   /** Runs the procedure that has waited for the final reads, because it may lose writes. Returns whether it has finished. */
   runDeferred?(): Promise<boolean>;
   /** The files of the real machine that a node has read or executed, in the order of their first use. Absent in real time. */
@@ -105,6 +107,12 @@ export interface ServerHealth {
   isStopping?(node: NodeId): boolean;
   /** During healing, `keepsWaiting` is polled with an unfinished membership change. The change is abandoned when it returns false. */
   watchChanges(keepsWaiting: (change: PendingChange) => boolean): void;
+}
+
+/** A node that has failed `caughtUp`. `response` is its error, or `false`. */
+export interface Laggard {
+  readonly node: NodeId;
+  readonly response: string;
 }
 
 /** The environment in which nodes run. Nemeses choose faults; the world injects them. */

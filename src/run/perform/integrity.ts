@@ -8,17 +8,23 @@ import type { Monitor } from './monitor.ts';
 
 /**
  * Runs the integrity checks of a world's servers after the final reads, and collects the corruption that maintenance operations report.
- * The results of the final checks are not part of the history.
+ * The results of the final checks are not part of the history. `retry` repeats them if a check could not be completed, for example
+ * because a replica was still catching up.
  */
 export function integrityOf(
   { checkIntegrity }: World,
   spec: TestSpec,
-): Required<Pick<Monitor, 'afterFinale' | 'onEvent'>> & { verdicts(): Verdict[] } {
+): Required<Pick<Monitor, 'afterFinale' | 'onEvent'>> & { retry(): Promise<void>; verdicts(): Verdict[] } {
   let results: readonly IntegrityResult[] | undefined;
   const corruptions: Op[] = [];
   return {
     async afterFinale() {
       if (!semanticsOf(spec).skipsIntegrity) results = await checkIntegrity?.();
+    },
+    async retry() {
+      if (!results?.some(({ error }) => error !== undefined)) return;
+      const later = await checkIntegrity!();
+      results = results.map((result, i) => (result.error === undefined ? result : later[i]!));
     },
     onEvent(event) {
       if (event.f === CORRUPTION) corruptions.push(event);

@@ -129,13 +129,14 @@ async function performHere(
   const { world: bare, random, coverage, boot } = await worldFor(resolved, listeners, ledger, resumable);
   const { world: sabotaged, saboteur } = sabotagedWorld(bare, sabotageOf(spec));
 
-  const liveness = livenessOf(resolved, bare, variation);
+  const integrity = integrityOf(bare, spec);
+  const liveness = livenessOf(resolved, bare, variation, integrity.retry);
   const { state } = liveness;
   const clients = new ClientProblems();
   const monitors: Monitor[] = [
     state,
     ledger,
-    integrityOf(bare, spec),
+    integrity,
     clients,
     ...liveness.monitors,
     upgradeWatch(resolved, bare),

@@ -13,6 +13,7 @@ import { replaceWithShell } from './data-commands.ts';
 import { every } from './every.ts';
 import { checkIntegrity } from './integrity.ts';
 import { watchLag } from './lag.ts';
+import { findLaggards } from './laggards.ts';
 import { watchLeaders } from './leaders.ts';
 import { Maintainer } from './maintainer.ts';
 import { Operator, type OperatorOptions } from './operator.ts';
@@ -41,6 +42,7 @@ export interface ClusterRunOptions<Processes> {
       | 'permitsRollback'
       | 'procedures'
       | 'caughtUp'
+      | 'toleratesWipes'
       | 'integrity'
     >;
   readonly locations: readonly NodeLocation[];
@@ -128,6 +130,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
       watchChanges(listener) {
         watcher = listener;
       },
+      ...(deployment.caughtUp && { laggards: () => findLaggards(deployment, cluster) }),
       retestShutdowns: () => this.maintainer.retestShutdowns(),
       runDeferred: () => this.maintainer.procedures.runDeferred(),
     };

@@ -51,7 +51,7 @@ export function comparingDeployment(
 ): ProcessDeployment {
   // A membership change would send its requests through any node, including the reference node.
   const { members: _, ...subject } = deployment;
-  const { api, files, leads, logs, recover, maintenance = {}, integrity = {} } = subject;
+  const { api, files, leads, logs, recover, caughtUp, maintenance = {}, integrity = {} } = subject;
   if (options.workload !== COMPARE || api === undefined) return deployment;
   const reference = referenceDeployment(system, options, api);
   const deploymentOf = ({ id }: NodeLocation) => (id === REFERENCE ? reference! : subject);
@@ -71,6 +71,11 @@ export function comparingDeployment(
     }),
     ...(logs && { logs: (node) => deploymentOf(node).logs?.(locationOf(node)) ?? [] }),
     ...(leads && { leads: async (node) => node.id !== REFERENCE && leads(node) }),
+    ...(caughtUp &&
+      !options.skipsCatchUp && {
+        caughtUp: async (node, step) =>
+          node.id === REFERENCE || caughtUp(node, { ...step, nodes: subjectsIn(step.nodes) }),
+      }),
     ...(recover && { recover: (whole) => recover(restricted(whole, subjectsIn(whole.nodes))) }),
     processes: (node, nodes, start) =>
       deploymentOf(node).processes(locationOf(node), peersOf(node, nodes), start),

@@ -7,12 +7,12 @@ import type { RandomStream } from '../../core/world/random.ts';
 import { CURRENT, PREVIOUS } from '../../core/world/versions.ts';
 import type { Observation } from '../../core/world/world.ts';
 import type { ReplaceDirectory } from './data-commands.ts';
+import { CATCH_UP_TIMEOUT_MS } from './laggards.ts';
 import type { ServerCluster } from './server-cluster.ts';
 import type { Shutdowns } from './shutdowns.ts';
 import { within } from './within.ts';
 
 const ATTEMPT_TIMEOUT_MS = 30_000;
-const CHECK_TIMEOUT_MS = 5_000;
 
 /** The pause between attempts doubles within this range. */
 const FIRST_PAUSE_MS = 100;
@@ -143,9 +143,9 @@ export class ProcedureRun {
       caughtUp: async (node) => {
         if (deployment.caughtUp === undefined) throw misuse('the deployment has no caughtUp');
         await this.step(node, 'catch up', () =>
-          within(CHECK_TIMEOUT_MS, (signal) => deployment.caughtUp!(node, { nodes, cluster, signal })).then(
-            Boolean,
-          ),
+          within(CATCH_UP_TIMEOUT_MS, (signal) =>
+            deployment.caughtUp!(node, { nodes, cluster, signal }),
+          ).then(Boolean),
         );
         this.behind.delete(node);
       },

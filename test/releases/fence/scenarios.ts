@@ -126,6 +126,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./leaving-server.mjs --world sim ${SHORT} --time-limit 10s --rate 2 --nemesis membership:targets=leader,interval=200ms,duration=10s --seed 1`,
     fences: ['missesDepartures'],
   },
+  'lagging-server': {
+    command: `./lagging-server.mjs --world sim ${QUIET} --seed 1`,
+    fences: ['skipsCatchUp'],
+  },
   'hanging-server': {
     command: `./hanging-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['missesHangs'],

@@ -31,7 +31,7 @@ test('a wipe does not excuse lost writes', async () => {
 
 test('a node that never catches up fails the run, and no other node is wiped meanwhile', async () => {
   const script = { faults: [wipe('n1', 1e9), wipe('n2', 3e9)] };
-  const { anomalies, events } = await runStore('', { nodes: 2, script }, 'lagging');
+  const { anomalies, events } = await runStore('', { nodes: 2, script }, 'behind');
   expect(anomalies).toMatchObject([{ kind: 'procedure-stuck', subtype: 'wipe: catch up' }]);
   expect(events('step').map(({ node }) => node)).not.toContain('n2');
 });

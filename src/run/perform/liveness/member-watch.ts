@@ -7,7 +7,7 @@ import type { Liveness } from './liveness.ts';
 import type { Reading } from './work-meter.ts';
 
 /** The errors of a step that show a bug in the module instead of the servers. */
-const MODULE_ERROR =
+export const MODULE_ERROR =
   /^ReferenceError|^TypeError: .*(?:is not (?:a function|iterable)|Cannot read properties)|the step must resolve|invalid step: /;
 
 /** Demands that membership changes and procedures finish once all faults have healed. */

@@ -3,6 +3,7 @@ import type { Variation } from '../../../core/spec/variation.ts';
 import { semanticsOf } from '../../../core/world/semantics.ts';
 import { isSimulated, type World } from '../../../core/world/world.ts';
 import type { Monitor } from '../monitor.ts';
+import { catchUpWatch } from './catch-up-watch.ts';
 import { Doubts } from './doubts.ts';
 import { rulesFor } from './legacy-rules.ts';
 import type { Liveness } from './liveness.ts';
@@ -17,6 +18,7 @@ export function livenessOf(
   test: SystemTest,
   world: World,
   variation: Variation,
+  onCaughtUp: () => Promise<void>,
 ): Liveness & { readonly monitors: readonly Monitor[] } {
   const semantics = semanticsOf(test.spec);
   const rules = rulesFor(semantics);
@@ -36,6 +38,9 @@ export function livenessOf(
     health && rules.MemberWatch && new rules.MemberWatch(liveness, health),
     stuckWatch,
     test.mustRecover ? new rules.RecoveryCheck(liveness) : undefined,
+    health?.laggards && !semantics.skipsCatchUp
+      ? catchUpWatch(liveness, health.laggards, onCaughtUp)
+      : undefined,
     health && new ShutdownWatch(liveness, health, stuckWatch),
     health && ProcedureWatch.isNeeded(test) ? new ProcedureWatch(liveness, health) : undefined,
     windsDown(test) ? new WindDown(state) : undefined,

@@ -4,7 +4,7 @@ import { type DeployOptions, ownSettings, type ProcessDeployment, SECOND } from 
 import { ask, type Status, urlOf } from './api.ts';
 import { EtcdClient } from './client.ts';
 import { etcdComparison } from './comparison.ts';
-import { INTEGRITY } from './integrity.ts';
+import { hasCaughtUp, INTEGRITY } from './integrity.ts';
 import { leaseClientFor, watchClientFor } from './legacy-clients.ts';
 import { MAINTENANCE } from './maintenance.ts';
 import { etcdMembers } from './members.ts';
@@ -25,6 +25,7 @@ export function etcdDeployment({
   workload,
   legacyClients,
   isNative,
+  skipsCatchUp,
 }: DeployOptions): ProcessDeployment {
   const pollOptions = legacyClients ? {} : { agent: new HttpPool() };
   const settings = parameters as Settings;
@@ -56,6 +57,8 @@ export function etcdDeployment({
     procedures: PROCEDURES,
     // The upgrade guides permit a return to the old binary while any member still runs it.
     permitsRollback: true,
+    // The workload `compare` may enable authentication.
+    ...(!skipsCatchUp && !isCompared && { caughtUp: (node, { signal }) => hasCaughtUp(node, signal) }),
     integrity: INTEGRITY,
     // Without syncs, a member may forget its vote. A forced new cluster counts its own terms.
     assertions:

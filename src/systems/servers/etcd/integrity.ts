@@ -2,6 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { IntegrityCheck, NodeLocation } from '../toolkit.ts';
 import { ask, base64, type RangeAnswer, type Status, unbase64 } from './api.ts';
 
+/** A member serves a linearizable read only after it has applied everything that the leader has committed. */
+export async function hasCaughtUp(node: NodeLocation, signal: AbortSignal): Promise<boolean> {
+  await ask(node, 'kv/range', { key: base64('\0'), count_only: true }, { signal });
+  return true;
+}
+
 export const INTEGRITY: Readonly<Record<string, IntegrityCheck>> = {
   'equal-replicas': {
     about: 'all members have the same keys, values and revisions',

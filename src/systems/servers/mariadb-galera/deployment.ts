@@ -24,7 +24,7 @@ import { dataDirOf, markSafeToBootstrap } from './data-directory.ts';
 import { TABLES } from './operations.ts';
 import type { Settings } from './parameters.ts';
 import { NEW_CLUSTER, PROCEDURES } from './procedures.ts';
-import { galeraDriver, openCaughtUp, openSession } from './sql.ts';
+import { galeraDriver, hasCaughtUp, openCaughtUp, openSession } from './sql.ts';
 
 const GALERA_DIR = '/usr/lib/galera';
 
@@ -92,6 +92,7 @@ export function galeraDeployment(options: DeployOptions, recipe: Recipe = RECIPE
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     maintenance: maintenanceOf(openSession),
     procedures: PROCEDURES,
+    ...(!options.skipsCatchUp && { caughtUp: hasCaughtUp }),
     integrity: {
       'check-table': checkTables(
         openSession,

@@ -2,7 +2,7 @@ import { ERRORS } from '../shared/mysql/errors.ts';
 import { sessionOn, setIsolation } from '../shared/mysql/session.ts';
 import type { SqlDriver } from '../shared/sql/client.ts';
 import { MYSQL_DIALECT } from '../shared/sql/dialects.ts';
-import type { SqlSession } from '../shared/sql/session.ts';
+import { type SqlSession, withSession } from '../shared/sql/session.ts';
 import type { NodeLocation, ServerClientContext } from '../toolkit.ts';
 import { commit } from './commit.ts';
 import { connect, DATABASE } from './connection.ts';
@@ -19,6 +19,11 @@ export async function openSession(node: NodeLocation, setup: readonly string[] =
 /** Opens a session whose reads are never stale. */
 export function openCaughtUp(node: NodeLocation): Promise<SqlSession> {
   return openSession(node, [SYNC_WAIT]);
+}
+
+/** A server answers such a session only after it has applied all transactions of the cluster. */
+export function hasCaughtUp(node: NodeLocation): Promise<boolean> {
+  return withSession(openCaughtUp(node), (session) => session.query('SHOW TABLES').then(() => true));
 }
 
 /** The driver for the `sql` workload. Every server accepts reads and writes, so each client connects to its own node. */

@@ -11,7 +11,7 @@ import {
 import { bootstrap, isServing, START_TIMEOUT } from './bootstrap.ts';
 import { MongoClient } from './client.ts';
 import { hello } from './commands.ts';
-import { integrityOf } from './integrity.ts';
+import { hasCaughtUp, integrityOf } from './integrity.ts';
 import { maintenanceOf, SHARDING_OPERATIONS } from './maintenance.ts';
 import type { Settings } from './parameters.ts';
 import { PROCEDURES } from './procedures.ts';
@@ -61,7 +61,7 @@ const WITH_ROLES = {
   },
 } satisfies Partial<ProcessDeployment>;
 
-export function mongodbDeployment({ workload, parameters }: DeployOptions): ProcessDeployment {
+export function mongodbDeployment({ workload, parameters, skipsCatchUp }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   const { topology, roles } = settings;
   if (roles && topology !== 'sharded') throw new UsageError('mongodb: roles needs --param topology=sharded');
@@ -91,6 +91,7 @@ export function mongodbDeployment({ workload, parameters }: DeployOptions): Proc
     },
     maintenance: maintenanceOf(topology),
     ...(topology === 'replica-set' && { procedures: PROCEDURES }),
+    ...(!skipsCatchUp && { caughtUp: (node, { nodes }) => hasCaughtUp(topology, node, nodes) }),
     integrity: integrityOf(topology),
     // Each shard counts its own terms, and the line does not name its shard. Without a journal, a member may forget its vote.
     assertions:

@@ -3,7 +3,7 @@ import type { IntegrityCheck, NodeLocation } from '../toolkit.ts';
 import type { Document, Timestamp } from './bson.ts';
 import { COLLECTIONS, DATABASE } from './collections.ts';
 import { onServer } from './commands.ts';
-import { dataSets, memberOn, nodesOf, type ReplicaSet } from './topology.ts';
+import { dataSets, memberOn, nodesOf, type ReplicaSet, replicaSets, setsOn } from './topology.ts';
 
 /** How many times the replicas are hashed while waiting for them to settle, and the pause between rounds in ms. */
 const MAX_ROUNDS = 20;
@@ -31,6 +31,23 @@ export function integrityOf(topology: string): Readonly<Record<string, Integrity
       check: (nodes) => violationsOf(sets.map((set) => compareReplicas(set, nodesOf(set, nodes)))),
     },
   };
+}
+
+/** Whether each member on a node has applied every oplog entry that any of its peers had applied just before. */
+export async function hasCaughtUp(
+  topology: string,
+  node: NodeLocation,
+  nodes: readonly NodeLocation[],
+): Promise<boolean> {
+  for (const set of setsOn(node, replicaSets(topology))) {
+    const appliedBy = async (member: NodeLocation): Promise<bigint> =>
+      lastApplied(await request(set, member, 'admin', { replSetGetStatus: 1 }));
+    // A peer that does not respond fails its own check.
+    const peers = await Promise.all(nodesOf(set, nodes).map((peer) => appliedBy(peer).catch(() => 0n)));
+    const applied = await appliedBy(node);
+    if (peers.some((entry) => entry > applied)) return false;
+  }
+  return true;
 }
 
 /** Compares hashes. They are comparable only if all members stayed at the same oplog entry while they were hashed. */

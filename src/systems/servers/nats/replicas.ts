@@ -60,7 +60,7 @@ interface StreamInfo {
   };
 }
 
-/** Whether a wiped server is healthy, is in step with the stream's leader, and has every message that any replica had. */
+/** Whether a server is healthy, is in step with the stream's leader, and has every message that any replica had. */
 export async function hasCaughtUp(
   node: NodeLocation,
   nodes: readonly NodeLocation[],
@@ -68,6 +68,7 @@ export async function hasCaughtUp(
 ): Promise<boolean> {
   const health = await ask(`http://${node.address}:${MONITOR_PORT}/healthz`);
   if (!health.ok) throw new Error(health.text);
+  if (nodes.length === 1) return true;
   const { cluster: { leader, replicas = [] } = {} } = await request<StreamInfo>(
     node,
     `STREAM.INFO.${stream}`,

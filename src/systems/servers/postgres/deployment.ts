@@ -50,7 +50,7 @@ export function postgresDeployment(deployOptions: DeployOptions): ProcessDeploym
   const deployment = options.failsOver
     ? (separatesEtcd ? patroniWithRoles : patroniDeployment)(options, replication === 'sync')
     : replication === 'streaming'
-      ? streamingDeployment(options)
+      ? streamingDeployment(options, deployOptions.skipsCatchUp)
       : { ...singleDeployment(options), ...(deployOptions.legacyClients && { leads: acceptsQueries }) };
   const primary = options.failsOver ? patroniPrimary : firstNode;
   const served = workload === 'compare' ? forComparison(deployment, options) : deployment;

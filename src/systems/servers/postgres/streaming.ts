@@ -47,7 +47,7 @@ const REBUILD_STANDBY: Procedure = {
 };
 
 /** Deploys a primary on the first node, and a hot standby on every other node. There is no failover. */
-export function streamingDeployment(options: ClusterOptions): ProcessDeployment {
+export function streamingDeployment(options: ClusterOptions, skipsCatchUp = false): ProcessDeployment {
   const settings = { hot_standby_feedback: 'on', wal_retrieve_retry_interval: '1s', ...options.settings };
   const single = singleDeployment({ ...options, settings });
   return {
@@ -60,6 +60,7 @@ export function streamingDeployment(options: ClusterOptions): ProcessDeployment 
     procedures: { 'rebuild-standby': REBUILD_STANDBY },
     // Replication works only within a major version, whose minor releases are compatible in both directions.
     permitsRollback: true,
+    ...(!skipsCatchUp && { caughtUp: (node, { nodes }) => hasCaughtUp(node, nodes[0]!) }),
     integrity: { ...single.integrity, replicas: equalReplicas({ open: openCaughtUp, tables: tablesOf }) },
   };
 }
@@ -101,14 +102,17 @@ function baseBackup(primary: NodeLocation, standby: NodeLocation): [string, ...s
 export async function openCaughtUp(node: NodeLocation, nodes: readonly NodeLocation[]): Promise<SqlSession> {
   const primary = nodes[0]!;
   if (node.id === primary.id) return openSession(node.address);
-  for (let poll = 0; poll < MAX_POLLS; poll++) {
-    // Read the flush position again for each poll: it may be in the middle of a record, and replay never stops there.
-    const flushed = await valueAt(primary.address, 'pg_current_wal_flush_lsn()');
-    await sleep(POLL_INTERVAL);
-    const hasReplayed = await valueAt(node.address, `pg_last_wal_replay_lsn() >= '${flushed}'::pg_lsn`);
-    if (hasReplayed === 'true') return openSession(node.address);
-  }
+  for (let poll = 0; poll < MAX_POLLS; poll++)
+    if (await hasCaughtUp(node, primary)) return openSession(node.address);
   throw new Error(`${node.id} did not catch up with the primary`);
+}
+
+/** Each call reads the flush position again: it may be in the middle of a record, and replay never stops there. */
+async function hasCaughtUp(node: NodeLocation, primary: NodeLocation): Promise<boolean> {
+  if (node.id === primary.id) return true;
+  const flushed = await valueAt(primary.address, 'pg_current_wal_flush_lsn()');
+  await sleep(POLL_INTERVAL);
+  return (await valueAt(node.address, `pg_last_wal_replay_lsn() >= '${flushed}'::pg_lsn`)) === 'true';
 }
 
 /** The value of an expression on one server, as text. */

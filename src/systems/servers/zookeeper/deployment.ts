@@ -16,7 +16,7 @@ import {
   memberLine,
   staticConfiguration,
 } from './configuration.ts';
-import { INTEGRITY } from './integrity.ts';
+import { hasCaughtUp, INTEGRITY } from './integrity.ts';
 import { MAINTENANCE } from './maintenance.ts';
 import { zookeeperMembersWith } from './members.ts';
 import type { Settings } from './parameters.ts';
@@ -56,6 +56,7 @@ export function zookeeperDeployment({
   parameters,
   workload,
   changesMembers,
+  skipsCatchUp,
 }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   const userSettings = Object.fromEntries(ownSettings(parameters).filter(([name]) => !isJvmOption(name)));
@@ -95,6 +96,7 @@ export function zookeeperDeployment({
     members: zookeeperMembersWith(userSettings),
     ...(settings.reconfig && { maintenance: MAINTENANCE }),
     procedures: proceduresOf(userSettings, isDynamic),
+    ...(!skipsCatchUp && !isCompared && { caughtUp: (node, { signal }) => hasCaughtUp(node, signal) }),
     integrity: INTEGRITY,
     // A node that is erased, or that does not sync, may forget the epoch that it has accepted.
     assertions:

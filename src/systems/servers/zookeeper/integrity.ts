@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { IntegrityCheck, NodeLocation } from '../toolkit.ts';
+import { SESSION_TIMEOUT, ZooKeeperConnection } from './connection.ts';
 import { statusOf } from './status.ts';
 
 /** The maximum number of comparisons. A mismatch is retried because expiring sessions may still change the tree. */
@@ -7,6 +8,13 @@ const MAX_TRIES = 10;
 
 /** The pause between comparisons, in ms. */
 const RETRY_DELAY = 500;
+
+/** A server acknowledges a write only after it has applied all earlier transactions. */
+export async function hasCaughtUp({ address }: NodeLocation, signal: AbortSignal): Promise<boolean> {
+  const connection = await ZooKeeperConnection.open(address, SESSION_TIMEOUT, signal);
+  await connection.catchUp().finally(() => connection.endSession());
+  return true;
+}
 
 export const INTEGRITY: Readonly<Record<string, IntegrityCheck>> = {
   'equal-replicas': {

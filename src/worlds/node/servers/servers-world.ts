@@ -21,7 +21,13 @@ import type { Semantics } from '../../../core/world/semantics.ts';
 import { STOP_SIGNALS } from '../../../core/world/stop-rules.ts';
 import { placementOf } from '../../../core/world/topology.ts';
 import type { Version } from '../../../core/world/versions.ts';
-import type { IntegrityResult, ServerHealth, ServerListener, World } from '../../../core/world/world.ts';
+import type {
+  IntegrityResult,
+  Laggard,
+  ServerHealth,
+  ServerListener,
+  World,
+} from '../../../core/world/world.ts';
 import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
 import { launchedIn } from '../../servers/node-versions.ts';
@@ -242,7 +248,7 @@ class ServersRun {
   }
 
   private health(): ServerHealth {
-    const { startsWithin, recover } = this.options.deployment;
+    const { startsWithin, recover, caughtUp } = this.options.deployment;
     const machine = (node: NodeId) => this.machines.get(node)!;
     const { killsSlowShutdowns } = this.sim.semantics;
     const isStopping = (node: NodeId) => machine(node).isStopping && !killsSlowShutdowns;
@@ -264,6 +270,9 @@ class ServersRun {
       },
       isStopping,
       openedFiles: (node) => [...(inputsOf(this.sim).openedBy.get(node) ?? [])],
+      ...(caughtUp && {
+        laggards: () => this.control.ask((remote, done) => remote.laggards(done)) as Promise<Laggard[]>,
+      }),
       runDeferred: async () => (await this.control.ask((remote, done) => remote.runDeferred(done))) === true,
       retestShutdowns: async () =>
         !killsSlowShutdowns &&

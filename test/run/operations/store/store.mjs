@@ -59,7 +59,7 @@ export const system = {
     defaults: { rate: 3, concurrency: 3, timeLimit: 6e9, settle: 0 },
     toleratesWipes: variant === 'roles' ? ['back'] : variant !== 'intolerant',
     caughtUp: async (_, { nodes }) =>
-      variant === 'fragile' ? call(nodes[1], { f: 'isHealthy' }) : variant !== 'lagging',
+      variant === 'fragile' ? call(nodes[1], { f: 'isHealthy' }) : variant !== 'behind',
     assertions: [
       { increases: 'starts', pattern: /^start (?<value>\d+)/, acrossRestarts: true, optional: true },
     ],

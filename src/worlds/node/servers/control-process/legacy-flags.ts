@@ -4,8 +4,8 @@ import type { ControlTask } from './protocol.ts';
 
 /** Returns the flags by which built-in servers select an older deployment. They use only the public API, so they do not see `Semantics`. */
 export function deployFlagsOf(task: ControlTask): Partial<DeployOptions> {
-  const { defaultFileLimit, terseClients } = task.semantics;
-  return { legacyClients: legacyClientsOf(task), defaultFileLimit, terseClients };
+  const { defaultFileLimit, terseClients, skipsCatchUp } = task.semantics;
+  return { legacyClients: legacyClientsOf(task), defaultFileLimit, terseClients, skipsCatchUp };
 }
 
 /** Returns the flags by which built-in servers select older clients. */

@@ -7,6 +7,7 @@ import type { Observation } from '../../../../core/world/world.ts';
 import { replaceWithNode, replaceWithShell } from '../../../servers/data-commands.ts';
 import { every } from '../../../servers/every.ts';
 import { checkIntegrity } from '../../../servers/integrity.ts';
+import { findLaggards } from '../../../servers/laggards.ts';
 import { operatorFor } from '../../../servers/legacy-operator.ts';
 import { Maintainer } from '../../../servers/maintainer.ts';
 import { changeMembers } from '../../../servers/process-faults.ts';
@@ -116,6 +117,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     retestShutdowns: (done) => respond(done, () => maintainer.retestShutdowns()),
     runDeferred: (done) => respond(done, () => maintainer.procedures.runDeferred()),
     leads: (node, done) => respond(done, async () => (await cluster.leaders(node)).length > 0),
+    laggards: (done) => respond(done, () => findLaggards(deployment, cluster)),
     checkIntegrity: (done) => respond(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
     killed: (node) => cluster.noteKill(node),
     exited(node, end) {

@@ -135,6 +135,8 @@ export interface ControlCalls {
   runDeferred(done: Done): void;
   /** The result is whether the node believes that it is the leader. */
   leads(node: NodeId, done: Done): void;
+  /** See `ServerHealth.laggards`. */
+  laggards(done: Done): void;
   /** The result is a list of `IntegrityResult`. */
   checkIntegrity(done: Done): void;
   /** The result is whether the node has left the cluster, in which case it must not be started. */

@@ -1,0 +1,44 @@
+// A store that lives in the process of its clients. Its servers only idle.
+export const system = {
+  name: 'store',
+  about: 'registers or a set, with a choice of defects',
+  assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+  guarantees: { safety: ['eventual'], liveness: [] },
+  serves: { register: ['read', 'write'], set: ['add', 'read'] },
+  worlds: ['sim'],
+  parameters: { variant: { type: 'text', default: '', about: 'the defect' } },
+  deploy({ workload, parameters: { variant } }) {
+    const isLagging = ({ number }) => number === 2 && (variant !== 'slow' || performance.now() < 30_000);
+    const catchUp = {
+      caughtUp: async (node) => (variant === 'mistyped' ? node.status.lag === 0 : !isLagging(node)),
+      integrity: {
+        replicas: {
+          about: 'compares the replicas',
+          check: async (nodes) => (nodes.some(isLagging) ? Promise.reject(new Error('n2 lags')) : null),
+        },
+      },
+    };
+    const log = [];
+    const visible = () => log.filter((_, i) => !(variant === 'late' && i === log.length - 1));
+    return {
+      nodes: { default: 2, min: 1, max: 2 },
+      startsWithin: 5e9,
+      defaults: { rate: 10, concurrency: 1, timeLimit: 1e9, settle: 0 },
+      processes: () => [{ name: 'idle', command: ['node', '-e', 'setInterval(() => {}, 1e9)'] }],
+      ready: async () => true,
+      ...(['stuck', 'slow', 'mistyped'].includes(variant) && catchUp),
+      newClient: () => ({
+        async open() {},
+        async invoke({ f, key, value }) {
+          if (f !== 'read') {
+            if (variant !== 'lossy' || log.length < 1) log.push({ key, value });
+            return { type: 'ok' };
+          }
+          const values = visible().flatMap((entry) => (entry.key === key ? entry.value : []));
+          return { type: 'ok', value: workload === 'set' ? [...new Set(values)] : (values.at(-1) ?? null) };
+        },
+        async close() {},
+      }),
+    };
+  },
+};
