@@ -8,6 +8,7 @@ import { formatValue, list } from './history/describe.ts';
 import type { Part } from './history/phrase.ts';
 import { judgedWithoutRequests } from './history/without-requests.ts';
 import { checkDespiteMalformedResults } from './malformed-results.ts';
+import { withInvisibleWrites } from './replicated/invisible-writes.ts';
 import { transactionModelsOf } from './suited/transaction-models.ts';
 
 /**
@@ -29,7 +30,7 @@ export function together(validities: Iterable<Validity>): Validity {
  */
 export function runChecker(checker: Checker, history: History, options: CheckOptions): Verdict {
   const verdict = judgedWithoutRequests(history, (recorded) => verdictOf(checker, recorded, options));
-  return escapeVerdict(withoutUnsupportedEffects(verdict, history));
+  return escapeVerdict(withoutUnsupportedEffects(withInvisibleWrites(verdict, history), history));
 }
 
 function verdictOf(checker: Checker, history: History, options: CheckOptions): Verdict {

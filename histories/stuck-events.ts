@@ -82,3 +82,13 @@ export interface PendingChange extends Pick<StuckChange, 'procedure' | 'step' | 
   /** Why a correct system may be unable to complete it. */
   readonly excuse?: string | undefined;
 }
+
+/** The event for a write that no final read had returned, and that a later read on this node did. Its value is a `LateWrite`. */
+export const LATE_WRITE = 'cluster/late-write';
+
+export interface LateWrite {
+  readonly key?: unknown;
+  readonly value: unknown;
+  /** The event index of each node's last final read of the key. */
+  readonly finalReads: readonly number[];
+}

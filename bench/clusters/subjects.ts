@@ -90,9 +90,10 @@ export const CAUSAL_GOSSIP: Subject = { ...GOSSIP, name: 'causal-gossip', module
 
 /** Excludes crashes and liveness violations, which the unmutated libraries have too. */
 export const NONLINEARIZABLE =
-  /^(nonlinearizable|(stale|future|thin-air|failed-write)-read|cas-cycle|false-mismatch|lost|stale|unexpected|duplicated|divergence):/;
-export const STALE_READ = /^(nonlinearizable|stale-read|stale|lost):/;
-export const NOT_CONVERGENT = /^(divergence|unconverged|lost|lost-update|missing|resurrected|arbitration):/;
+  /^(nonlinearizable|(stale|future|thin-air|failed-write)-read|cas-cycle|false-mismatch|lost|missing|invisible-write|stale|unexpected|duplicated|divergence):/;
+export const STALE_READ = /^(nonlinearizable|stale-read|stale|lost|missing|invisible-write):/;
+export const NOT_CONVERGENT =
+  /^(divergence|unconverged|lost|lost-update|missing|invisible-write|resurrected|arbitration):/;
 export const NOT_CAUSAL =
   /^(Cyclic\w+|Write\w+Read|NoView|read-your-writes|monotonic-(reads|writes)|writes-follow-reads):/;
 

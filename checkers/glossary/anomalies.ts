@@ -181,6 +181,7 @@ const NON_TRANSACTIONAL = {
   unconverged: 'replicas did not converge in time after updates and faults had ended',
   'lost-update': 'an acknowledged update is in no replica, though nothing replaced it',
   missing: 'an acknowledged update did not reach a replica',
+  'invisible-write': 'an acknowledged write was in no final read, but appeared later',
   undelivered: 'an update never reached a replica',
   'thin-air': 'a replica holds a value that was never written',
   resurrected: 'a value reappeared after a causally later update had removed or replaced it',

@@ -183,6 +183,7 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   // Replicas.
   divergence: 'Strong convergence is violated: replicas with the same updates must have the same state.',
   unconverged: 'Replicas must converge once updates and faults have ended.',
+  'invisible-write': 'An acknowledged write must become visible.',
   missing: 'An acknowledged update must reach every replica.',
   undelivered: 'Every update must eventually reach every replica.',
   'thin-air': ONLY_WRITTEN,

@@ -33,7 +33,7 @@ import { checkUpdates, reportWithUpdates, type Subject } from './lost-updates.ts
  * `heal`) and the last update. *unconverged*: the nodes' last reads differ. *thin-air*: a read returned a value that was never
  * written. *missing*: a node lacks an acknowledged element, or has no value although a write was
  * acknowledged; *lost* if no node has it. *lost-update*: the winning write causally precedes an acknowledged
- * update. The verdict also gives the time from the heal until all reads agreed.
+ * update on every node; if only on some, that is *missing*. The verdict also gives the time from the heal until all reads agreed.
  */
 export function convergence(deadline: Deadline = ZERO_DEADLINE, initial: InitialValues = {}): Checker {
   return {

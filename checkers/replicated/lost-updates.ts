@@ -38,9 +38,9 @@ export function checkUpdates(subject: Subject): void {
   else reportElements(subject);
 }
 
-/** Reports an anomaly whose counterexample has the `proof` and the updates that matter for it. */
+/** Reports an anomaly whose counterexample has the `proof` and the updates that matter for it. If replicas differ, it has each node's final read. */
 export function reportWithUpdates(
-  { history, findings, key, type, ops }: Subject,
+  { history, findings, key, type, ops, finals }: Subject,
   kind: AnomalyName,
   proof: readonly Operation[],
   explain: () => Words,
@@ -56,7 +56,8 @@ export function reportWithUpdates(
         results.every((other) => other.has(identity(written(op))) === (other === result)),
       ) ?? [],
   );
-  const shown = [...proof, ...winners, ...(type === 'set' ? [] : updates.slice(-MAX_UPDATES))];
+  const reads = kind === 'missing' || kind === 'unconverged' ? finals.byNode.values() : [];
+  const shown = [...proof, ...reads, ...winners, ...(type === 'set' ? [] : updates.slice(-MAX_UPDATES))];
   findings.add(
     kind,
     shown.sort((a, b) => a.begin - b.begin).map(({ event }) => event),
@@ -137,7 +138,13 @@ function reportElements({ history, findings, key, type, ops, finals, isComplete 
       phrase`${describeAccess(history, add)} was acknowledged, but ${element()} is missing from the final read
         on ${list(without.map(nodeOfOperation))}: see ${describeAccess(history, without[0]!)}.`;
     const isLost = isComplete && without.length === held.size;
-    findings.add(isLost ? 'lost' : 'missing', [add.event, without[0]!.event], explain, key);
+    const others = isLost ? [] : reads.filter((read) => read !== without[0]);
+    findings.add(
+      isLost ? 'lost' : 'missing',
+      [add, ...others, without[0]!].map(({ event }) => event),
+      explain,
+      key,
+    );
   }
 }
 
@@ -146,6 +153,9 @@ function reportRegister(subject: Subject): void {
   const writes = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail');
   const byValue = groupBy(writes, (op) => identity(written(op)));
   const acknowledged = writes.findLast((op) => op.outcome === 'ok');
+  const overwritten: [read: Operation, chain: readonly CausalStep[]][] = [];
+  /** The final reads whose value may be the latest. */
+  const current: Operation[] = [];
   for (const [id, reads] of groupBy(finals.byNode.values(), ({ result }) => identity(result))) {
     const read = reads.at(-1)!;
     const winners = byValue.get(id) ?? [];
@@ -156,20 +166,28 @@ function reportRegister(subject: Subject): void {
       const isLost = isComplete && reads.length === finals.byNode.size;
       reportWithUpdates(subject, isLost ? 'lost' : 'missing', [acknowledged, read], explain);
     }
+    if (winners.length === 0) continue;
     // Several deletions write the same value. An update is lost only if each of them was overwritten.
     if (
       winners.length > MAX_WINNERS ||
       winners.some((winner) => overwrittenBy(winner, ops, replicas) === undefined)
     )
-      continue;
-    if (winners.length > 0) reportLostUpdate(subject, read, overwrittenBy(winners.at(-1)!, ops, replicas)!);
+      current.push(...reads);
+    else overwritten.push([read, overwrittenBy(winners.at(-1)!, ops, replicas)!]);
   }
+  for (const [read, chain] of overwritten) reportLostUpdate(subject, read, chain, current);
 }
 
 /** Each possible winner costs a pass over the key's operations. */
 const MAX_WINNERS = 100;
 
-function reportLostUpdate(subject: Subject, read: Operation, chain: readonly CausalStep[]): void {
+/** The update is only *missing* from a replica if other replicas have `current` values. */
+function reportLostUpdate(
+  subject: Subject,
+  read: Operation,
+  chain: readonly CausalStep[],
+  current: readonly Operation[],
+): void {
   const { history } = subject;
   const lost = chain.at(-1)!.to;
   const did = (op: Operation) =>
@@ -179,12 +197,16 @@ function reportLostUpdate(subject: Subject, read: Operation, chain: readonly Cau
       const first = via === from ? did(from) : `read ${formatValue(written(from))}`;
       return `process ${to.process} ${first} and then ${did(to)}${to.node === undefined ? '' : ` at ${to.node}`}`;
     });
+    const others =
+      current.length === 0
+        ? ''
+        : ` The update is not lost: the final read on ${list(current.map(nodeOfOperation))} is up to date.`;
     return phrase`${describeAccess(history, lost)} was acknowledged, but ${formatTime(read.endTime - lost.endTime)} later the final
-      read, ${describeAccess(history, read)}, returned an older value. That value is older because ${list(steps)}.`;
+      read, ${describeAccess(history, read)}, returned an older value. That value is older because ${list(steps)}.${others}`;
   };
   reportWithUpdates(
     subject,
-    'lost-update',
+    current.length === 0 ? 'lost-update' : 'missing',
     [...chain.flatMap(({ from, via, to }) => [from, via, to]), read],
     explain,
   );

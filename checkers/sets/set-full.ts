@@ -9,6 +9,7 @@ import { type Operation, operationsByKey } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 import { quantiles } from '../structures/quantiles.ts';
 import { divergenceOf } from './diverged-reads.ts';
+import { type LagReporter, lagReporter } from './lagging-replicas.ts';
 import { ADDS, type Element, elementStatus, followElements, knownBy, staleLatency } from './set-elements.ts';
 
 /** Options of `setFull`. */
@@ -31,8 +32,9 @@ export interface SetFullOptions {
  * key: which set, if there are several) and `read` (completion value: the array of all elements).
  *
  * An element is known once its add was acknowledged or a read that saw it has completed. If a read that
- * begins after that misses the element, it is *stale* if a later or concurrent read sees it again, and *lost*
- * otherwise. Staleness is a violation only with `linearizable`. *never-read*: no read shows whether it is
+ * begins after that misses the element, it is *stale* if a later or concurrent read sees it again, *missing* if only
+ * the final read of another node has it, and *lost* otherwise.
+ * Staleness is a violation only with `linearizable`. *never-read*: no read shows whether it is
  * present. *duplicated*: it appears twice in one read. *unexpected*: it was read although it was never added,
  * its add failed, or its add had not begun. *unconverged*: reads that the history marks as final differ. If the nodes'
  * last reads differ without such marks, that is a blind spot.
@@ -71,6 +73,7 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
       else if (op.f === 'remove') continue;
       else if (op.outcome === 'ok') counts.reads++;
     }
+    const reportLag = lagReporter(history, findings, key, ops);
     for (const element of followElements(history, ops)) {
       if (element.ack !== undefined) counts.acknowledged++;
       reportInvalidReads(history, findings, key, element);
@@ -80,7 +83,7 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
         continue;
       }
       const fate = elementStatus(element, lastCallDecides);
-      if (fate === 'lost') reportLost(history, findings, key, element);
+      if (fate === 'lost') reportLost(history, findings, key, element, reportLag);
       else if (fate === 'never-read') counts.neverRead++;
       else counts.stable++;
       const latency = staleLatency(element);
@@ -156,8 +159,15 @@ function reportInvalidReads(
   }
 }
 
-function reportLost(history: History, findings: Findings, key: Key | undefined, element: Element): void {
+function reportLost(
+  history: History,
+  findings: Findings,
+  key: Key | undefined,
+  element: Element,
+  reportLag: LagReporter,
+): void {
   const missed = element.lastMissed!;
+  if (reportLag(element.value, element.adds.slice(0, 1), missed)) return;
   const known = howKnown(history, element);
   const explain = () =>
     phrase`${known.sentence()}, but ${describeOp(history, missed.event)}, which began after that,

@@ -7,6 +7,7 @@ import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { type LagReporter, lagReporter } from './lagging-replicas.ts';
 import { ADDS } from './set-elements.ts';
 
 /**
@@ -54,7 +55,7 @@ function checkSet(history: History): Verdict {
     const kept = adds.filter(
       (add) => !removals.get(identity(add.argument))?.some((removal) => removal.end > add.begin),
     );
-    reportLost(read, kept);
+    reportLost(read, kept, lagReporter(history, findings, key, ops));
     reportResurrected(read, adds, removals);
     const fate = reportUnexpected(read, adds);
     counts.ok += fate.ok;
@@ -79,9 +80,14 @@ function elementsOf(history: History, read: Operation): Map<unknown, unknown> {
   return new Map(value.map((element: unknown) => [identity(element), element]));
 }
 
-function reportLost({ history, findings, key, last, held }: LastRead, adds: readonly Operation[]): void {
+function reportLost(
+  { history, findings, key, last, held }: LastRead,
+  adds: readonly Operation[],
+  reportLag: LagReporter,
+): void {
   for (const add of adds) {
     if (add.outcome !== 'ok' || add.end > last.begin || held.has(identity(add.argument))) continue;
+    if (reportLag(add.argument, [add], last)) continue;
     const explain = () =>
       phrase`${describeOp(history, add.event)} was acknowledged, but the last read, ${describeOp(history, last.event)},
         does not contain ${formatValue(add.argument)}.`;

@@ -302,8 +302,8 @@ export const PLANTED: Readonly<Record<string, Planted>> = {
         })),
       ),
     blamed: (i) => [
-      `missing: ${10 * i} write, 1002 read`,
-      `unconverged: ${10 * i} write, 1001 read, 1002 read`,
+      `missing: ${10 * i} write, 1001 read, 1002 read, 1003 read`,
+      `unconverged: ${10 * i} write, 1001 read, 1002 read, 1003 read`,
     ],
     says: (i) => `x${i}`,
   },

@@ -85,6 +85,7 @@ test('every kind of anomaly has an example', () => {
     'disagreement',
     'decrease',
     'forbidden-line',
+    'invisible-write',
     'race',
     'half-done',
     'unhandled-conflict',

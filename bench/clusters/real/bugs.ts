@@ -19,7 +19,7 @@ const of = (system: string, signatures: Readonly<Record<string, Signature>>): Re
 export const REAL_BUGS: readonly RealBug[] = [
   ...of('libraft', {
     '524f735: entries of old terms are committed': {
-      anomaly: /^(disagreement: .*"log entry"|lost|stale)/,
+      anomaly: /^(disagreement: .*"log entry"|lost|missing|invisible-write|stale)/,
       without: DISK_ERROR,
     },
     'logs diverge after a disk error': {
@@ -56,7 +56,7 @@ export const REAL_BUGS: readonly RealBug[] = [
   }),
   ...of('seaweedfs', {
     'acknowledged files are lost in a power loss': {
-      anomaly: /^(lost|never-recovered: .*read chunk)/,
+      anomaly: /^(lost|missing|invisible-write|never-recovered: .*read chunk)/,
       faults: [POWER_LOSS],
     },
   }),
@@ -68,8 +68,14 @@ export const REAL_BUGS: readonly RealBug[] = [
     'no restart: the journal is empty after a power loss': { anomaly: /cannot mmap an empty file/ },
     'no restart: the journal is torn': { anomaly: /struct\.error: unpack requires/ },
     'assertion: an applied index is used again': { anomaly: /assert idx > self\.__raftLastApplied/ },
-    'acknowledged writes are lost in a power loss': { anomaly: /^(lost|stale)/, faults: [POWER_LOSS] },
-    'acknowledged writes are lost without a power loss': { anomaly: /^(lost|stale)/, without: POWER_LOSS },
+    'acknowledged writes are lost in a power loss': {
+      anomaly: /^(lost|missing|invisible-write|stale)/,
+      faults: [POWER_LOSS],
+    },
+    'acknowledged writes are lost without a power loss': {
+      anomaly: /^(lost|missing|invisible-write|stale)/,
+      without: POWER_LOSS,
+    },
     'no request succeeds again': { anomaly: /^never-recovered/ },
   }),
 ];

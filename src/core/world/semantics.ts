@@ -226,6 +226,8 @@ export interface Semantics {
   readonly awaitsCrashHandlers: boolean;
   /** Only procedures wait for `caughtUp`, and NATS is the only built-in server that has it. */
   readonly skipsCatchUp: boolean;
+  /** A write that the final reads lack is not read again, so its later appearance has no event. */
+  readonly trustsLosses: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -328,6 +330,7 @@ export const NEWEST: Semantics = {
   missesDepartures: false,
   awaitsCrashHandlers: false,
   skipsCatchUp: false,
+  trustsLosses: false,
   wording: [],
 };
 
@@ -461,6 +464,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     unpausedBusyLoops: true,
     ignoresSiteOrigins: true,
     missesDepartures: true,
+    trustsLosses: true,
     skipsCatchUp: true,
     awaitsCrashHandlers: true,
   }),

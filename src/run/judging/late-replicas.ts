@@ -16,6 +16,7 @@ const LAG_ANOMALIES: readonly string[] = [
   'missing',
   'lost',
   'lost-update',
+  'invisible-write',
   'wrong-sum',
   'undelivered',
   'delivery',

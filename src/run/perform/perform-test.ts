@@ -33,6 +33,7 @@ import { withRun } from './failed-assertion.ts';
 import { mayLosePower } from './fault-kinds.ts';
 import { groupRecorder } from './group-recorder.ts';
 import { integrityOf } from './integrity.ts';
+import { LateWrites } from './late-writes.ts';
 import { livenessOf } from './liveness/monitors.ts';
 import { withAnswers } from './liveness/repetitions.ts';
 import { windsDown } from './liveness/wind-down.ts';
@@ -138,6 +139,7 @@ async function performHere(
     ledger,
     integrity,
     clients,
+    resolved.servers && !state.semantics.trustsLosses ? new LateWrites(state) : {},
     ...liveness.monitors,
     upgradeWatch(resolved, bare),
     groupRecorder(resolved.topology, (observation) => state.report(observation)),

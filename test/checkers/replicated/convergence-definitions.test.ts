@@ -113,6 +113,12 @@ test('finds in small histories of a register what the definitions say, and no mo
       const last = [...new Set(finals.map(({ result }) => result))];
       const mayHave = updates.filter(({ outcome }) => outcome !== 'fail');
       const shown = [...new Set(reads.map(({ result }) => result))];
+      const writersOf = (value: unknown) => mayHave.filter((op) => puts(op) === value);
+      const written = last.filter((value) => writersOf(value).length > 0);
+      const outdated = written.filter((value) =>
+        writersOf(value).every((writer) => isOutlived(facts, writer)),
+      ).length;
+      const isLost = outdated === written.length;
       const right = {
         unconverged: last.length > 1 ? 1 : 0,
         'thin-air': shown.filter(
@@ -124,15 +130,10 @@ test('finds in small histories of a register what the definitions say, and no mo
             ),
         ).length,
         missing:
-          last.includes(null) &&
-          mayHave.some(({ outcome }) => outcome === 'ok') &&
-          !mayHave.some((op) => puts(op) === null)
-            ? 1
-            : 0,
-        'lost-update': last.filter((value) => {
-          const writers = mayHave.filter((op) => puts(op) === value);
-          return writers.length > 0 && writers.every((writer) => isOutlived(facts, writer));
-        }).length,
+          Number(
+            last.includes(null) && mayHave.some(({ outcome }) => outcome === 'ok') && !written.includes(null),
+          ) + (isLost ? 0 : outdated),
+        'lost-update': isLost ? outdated : 0,
       };
       const verdict = check(convergence(), history);
       for (const kind of ['unconverged', 'thin-air', 'missing', 'lost-update'] as const) {

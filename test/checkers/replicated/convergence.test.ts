@@ -183,7 +183,10 @@ test('sets agree as sets and hold every acknowledged element', () => {
   expect(check(convergence(), good)).toMatchObject({ valid: true, vacuous: [] });
   const bad = historyWith(add('n1', 0, 1), add('n2', 1, 2), look('n1', 0, [1, 2]), look('n2', 1, [2]));
   const verdict = check(convergence(), bad);
-  expect(blamed(bad, verdict)).toEqual(['missing: 0 add, 1 read', 'unconverged: 0 add, 0 read, 1 read']);
+  expect(blamed(bad, verdict)).toEqual([
+    'missing: 0 add, 0 read, 1 read',
+    'unconverged: 0 add, 0 read, 1 read',
+  ]);
   const air = historyWith(add('n1', 0, 1), look('n1', 0, [1, 9]), look('n2', 1, [1, 9]));
   expect(blamed(air, check(convergence(), air))).toEqual(['thin-air: 0 read']);
 });

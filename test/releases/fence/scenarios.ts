@@ -130,6 +130,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./lagging-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['skipsCatchUp'],
   },
+  'late-server': {
+    command: `./late-server.mjs --world sim ${QUIET} --workload set --seed 1`,
+    fences: ['trustsLosses'],
+  },
   'hanging-server': {
     command: `./hanging-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['missesHangs'],

@@ -37,6 +37,7 @@ const LOSS_KINDS: ReadonlySet<string> = new Set([
   'lost-commit',
   'lost-update',
   'missing',
+  'invisible-write',
   'incompatible-order',
   'divergence',
   'version-divergence',

@@ -32,6 +32,12 @@ export interface Sighting {
   readonly traits: { readonly [Name in Trait]?: string | undefined };
 }
 
+/** The names that releases up to 0.8.0 could give these anomalies. They are more severe, so their entries cover the new names. */
+const FORMER_KINDS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['missing', ['lost', 'lost-update']],
+  ['invisible-write', ['lost', 'lost-update']],
+]);
+
 /** The distinct values of each trait. Traits without a value are omitted. */
 export function traitsOf(sightings: readonly Sighting[]): Traits {
   const lists = TRAITS.map((name) => [name, valuesOf(name, sightings)] as const);
@@ -48,7 +54,8 @@ export function untriaged<Seen extends Sighting>(
   sightings: readonly Seen[],
 ): Seen[] {
   const isCovered = (name: Trait, value: string, { symptom, traits }: Sighting): boolean => {
-    if (entry[name] !== undefined) return entry[name].includes(value);
+    const names = [value, ...((name === 'kinds' && FORMER_KINDS.get(value)) || [])];
+    if (entry[name] !== undefined) return entry[name].some((listed) => names.includes(listed));
     if (name === 'differences' || name === 'requests') return true;
     // Earlier releases recorded errors only for unknown verdicts.
     if (name === 'errors' && traits.kinds !== undefined) return true;

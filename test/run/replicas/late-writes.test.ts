@@ -1,0 +1,36 @@
+// @module-tag node-internals
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { symptomsOf } from '../../../src/run/campaign/findings/symptoms.ts';
+import { untriaged } from '../../../src/run/campaign/findings/traits.ts';
+import { hasBug } from '../../../src/run/regress/same-bug.ts';
+import { runStore } from '../operations/run-store.ts';
+
+const run = (workload: string, variant: string) =>
+  runStore('', { system: join(import.meta.dirname, 'store.mjs'), workload }, variant);
+
+test.each(['register', 'set'])(
+  'a %s write that appears after the next write is not lost',
+  async (workload) => {
+    const { anomalies, outcome } = await run(workload, 'late');
+    const kinds = anomalies.map(({ kind }) => kind);
+    expect(kinds).toContain('invisible-write');
+    expect(kinds).not.toContain('lost');
+    expect(symptomsOf(outcome).map(({ key }) => key)).toContain('lost data');
+    expect(hasBug(outcome, { anomalies: ['lost'] })).toBe(true);
+  },
+);
+
+test('a write that stays away is lost', async () => {
+  const { anomalies } = await run('set', 'lossy');
+  const kinds = anomalies.map(({ kind }) => kind);
+  expect(kinds).toContain('lost');
+  expect(kinds).not.toContain('invisible-write');
+});
+
+test('a known loss covers the milder names, but not the reverse', () => {
+  const isKnown = (listed: string, kinds: string) =>
+    untriaged({ kinds: [listed] }, [{ symptom: 'lost data', traits: { kinds } }]).length === 0;
+  expect([isKnown('lost', 'invisible-write'), isKnown('lost-update', 'missing')]).toEqual([true, true]);
+  expect(isKnown('missing', 'lost')).toBe(false);
+});
