@@ -6,7 +6,8 @@ import { blindSpot } from '../blind-spot.ts';
 import type { BlindSpot } from '../checker.ts';
 import { formatValue } from '../history/describe.ts';
 
-const MISSING_KEY = /not.?found|no.?such|no.?key|missing|n[o']t.?exist|\b404\b/i;
+/** The words by which an error says that a key has no value. */
+export const MISSING_KEY = /not.?found|no.?such|no.?key|missing|n[o']t.?exist|\b404\b/i;
 
 export const RETURN_NULL = 'a read of a missing key must return null';
 

@@ -14,12 +14,12 @@ import {
 import type { Anomaly, Verdict } from '../checker.ts';
 import { count, formatTime, formatValue, list } from '../history/describe.ts';
 import { faultsOf } from '../history/fault-spans.ts';
-import { FULL, mayMeanFull } from './progress.ts';
 import { withoutUnsupportedEffects } from './unsupported.ts';
 
 const MORE_TIME = 'If they only need more time, declare a bound for progress.';
 
-const DECLARE_CAPACITY = `If the workload has filled the system, let your client report the error "${FULL}".`;
+export const MARK_REJECTIONS =
+  'If the system is right to reject them, let your client report the error "mismatch", "insufficient", "empty", "held" or "full".';
 
 /** The number of stuck keys that a message names. */
 const MAX_KEYS = 8;
@@ -96,20 +96,8 @@ function livelock(history: History, index: number): Anomaly {
 }
 
 function unrecovered(history: History, index: number): Anomaly {
-  const {
-    operations,
-    nodes,
-    keys,
-    values,
-    lag,
-    gone = [],
-    attempts,
-    waited,
-    error,
-    lastSuccess,
-    load,
-    lines,
-  } = history.value(index) as Unrecovered;
+  const event = history.value(index) as Unrecovered;
+  const { operations, nodes, keys, values, lag, gone = [], waited, lastSuccess, load, lines } = event;
   const evidence = { ops: lastSuccess === undefined ? [index] : [lastSuccess, index], stack: lines };
   const healed = faultsOf(history).spans.length > 0 ? 'After all faults had healed' : 'At the end of the run';
   const state = gone.length === 0 ? healed : `With only a minority down (${list(gone)})`;
@@ -121,7 +109,7 @@ function unrecovered(history: History, index: number): Anomaly {
         : `The replicas no longer converge. ${state}, Momus sent further updates, and a ${subject} still differed between nodes ${time} later.`;
     return { kind: lag === 'delivery' ? 'never-delivered' : 'unconverged', message, ...evidence };
   }
-  const failures = `${state}, every ${list(operations)}${keys ? scopeOf('key', keys) : scopeOf('value', values)} failed${nodes ? ' there' : ''} for ${formatTime(waited)} (${count(attempts, 'attempt')}); most often the error was "${error}".`;
+  const failures = `${state}, ${describeFailures(event, ' there')}`;
   if (load !== undefined) {
     const message = `The servers are in a livelock: they do ${load} times as much work as under load, but do not recover${nodes ? ` on ${list(nodes)}` : ''}. ${failures} ${MORE_TIME}`;
     return { kind: 'livelock', message, ...evidence };
@@ -136,8 +124,17 @@ function unrecovered(history: History, index: number): Anomaly {
     : gone.length > 0
       ? 'with a majority'
       : `for some ${(keys ?? values) ? 'keys' : 'operations'}`;
-  const hint = error !== FULL && mayMeanFull(error) ? ` ${DECLARE_CAPACITY}` : '';
-  return { kind: 'never-recovered', subtype, message: `${subject}. ${failures}${last}${hint}`, ...evidence };
+  const message = `${subject}. ${failures}${last} ${MARK_REJECTIONS}`;
+  return { kind: 'never-recovered', subtype, message, ...evidence };
+}
+
+/** Says which operations failed, for how long, and with which error. `place` follows the verb if only some nodes failed them. */
+export function describeFailures(
+  { operations, nodes, keys, values, attempts, waited, error }: Unrecovered,
+  place = ` on ${list(nodes ?? [])}`,
+): string {
+  const scope = keys ? scopeOf('key', keys) : scopeOf('value', values);
+  return `every ${list(operations)}${scope} failed${nodes ? place : ''} for ${formatTime(waited)} (${count(attempts, 'attempt')}); most often the error was "${error}".`;
 }
 
 /** Formats the stuck keys or values as ` with the keys "a" and "b"`. */

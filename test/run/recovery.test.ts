@@ -216,11 +216,10 @@ function runRestarted(
   return runServers(system, '', { rate: 20, timeLimit: 1.5e9, script: { faults: [...faults, kill] } });
 }
 
-test('a store that is full only after a fault never recovered', async () => {
+test('a store that is full only after a fault is a blind spot', async () => {
   const { outcome } = await runRestarted('wasRestarted', 'full', []);
-  expect(outcome.verdicts.flatMap(({ anomalies }) => anomalies)).toMatchObject([
-    { kind: 'never-recovered', message: expect.stringContaining('did not become full') },
-  ]);
+  expect(outcome.valid).toBe(true);
+  expect(evidenceOf(outcome.verdicts).doubts).toContainEqual(expect.stringContaining('the system is full'));
 });
 
 test('a disk error does not waive a declared bound that is also missed without it', async () => {

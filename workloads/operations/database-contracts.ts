@@ -40,9 +40,8 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   cap: { operations: { read: READ, write: WRITE } },
   set: {
     operations: {
-      add: { produces: (element) => element, takes: 'number', about: 'Adds a unique element.' },
+      add: { takes: 'number', about: 'Adds a unique element.' },
       read: {
-        delivers: elementsOf,
         readOnly: true,
         returns: 'number[]',
         about: 'Returns all elements, in any order.',
@@ -98,17 +97,13 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   },
   queue: {
     operations: {
-      enqueue: { produces: (element) => element, takes: 'number', about: 'Adds a unique element.' },
+      enqueue: { takes: 'number', about: 'Adds a unique element.' },
       dequeue: {
-        delivers: elementsOf,
-        removes: 1,
         returns: 'number | null',
         fails: ['empty'],
         about: 'Removes and returns the first element.',
       },
       drain: {
-        delivers: elementsOf,
-        removes: Number.POSITIVE_INFINITY,
         returns: 'number[]',
         about: 'Removes and returns all elements. Optional.',
       },
@@ -124,12 +119,10 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
         about: 'Sets the logs that the client polls from now on.',
       },
       send: {
-        produces: (steps) => (steps as unknown[][])[0]![2],
         ...KAFKA_STEPS,
         about: 'Performs one send.',
       },
       poll: {
-        delivers: polledValues,
         needsSession: true,
         readOnly: true,
         ...KAFKA_STEPS,
@@ -169,7 +162,7 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
     operations: {
       acquire: {
         needsSession: true,
-        holds(_, result) {
+        holds(result) {
           const { token, lease } = (result ?? {}) as { token?: number; lease?: number };
           return { lease, release: { f: 'release', value: token } };
         },
@@ -201,23 +194,17 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   lease: {
     operations: {
       grant: {
-        holds: (argument) => ({
-          lease: (argument as { ttl?: number } | null)?.ttl,
-          release: { f: 'revoke', value: null },
-        }),
         hidesLosses: true,
         key: 'lease number',
         takes: '{ ttl: number }',
         about: 'Creates a lease of `ttl` ns, and a key that is attached to it.',
       },
       renew: {
-        needsSession: true,
         key: 'lease number',
         fails: ['lease-over'],
         about: "Restarts the lease's time to live.",
       },
       revoke: {
-        needsSession: true,
         key: 'lease number',
         fails: ['lease-over'],
         about: 'Ends the lease, and deletes its key.',
@@ -314,7 +301,6 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
   compare: {
     operations: {
       request: {
-        isUnrepeatable: true,
         takes: '{ command: string }',
         returns: 'any',
         isResultOptional: true,
@@ -324,13 +310,3 @@ export const DATABASE_CONTRACTS: Readonly<Record<string, Contract>> = {
     },
   },
 };
-
-/** The values in the result of a poll. A client may return a malformed result, which the checkers report. */
-function polledValues(steps: unknown): unknown[] {
-  const logs: unknown[] = Object.values((steps as object[][] | null)?.[0]?.[1] ?? {});
-  return logs.flat().map((entry) => (entry as unknown[] | null)?.[1]);
-}
-
-function elementsOf(result: unknown): unknown[] {
-  return typeof result === 'object' ? Array.from((result ?? []) as Iterable<unknown>) : [result];
-}

@@ -1,4 +1,4 @@
-/** The properties of an operation by which nemeses and campaigns choose faults, and the recovery check chooses its probes. */
+/** The properties of an operation by which nemeses and campaigns choose faults, and the recovery check repeats it. */
 export interface Traits {
   /** It never changes the system's data. Nemeses wait for the other operations, so changing this changes what seeds do. */
   readonly readOnly?: boolean;
@@ -8,21 +8,13 @@ export interface Traits {
   readonly isTransaction?: boolean;
   /** A healthy node often rejects it because of concurrent operations. Transactions need not declare this. */
   readonly mayConflict?: boolean;
-  /** It succeeds only in a sequence with other operations of its client, such as those on a lock, a lease or a subscription. */
+  /** It depends on earlier operations of its client, such as those on a lock or a subscription, so a new client cannot repeat it. */
   readonly needsSession?: boolean;
-  /** Momus must not send it outside the history. */
-  readonly isUnrepeatable?: boolean;
-  /** Returns what a success holds against other clients. `result` is undefined if the outcome is indeterminate. */
-  readonly holds?: (argument: unknown, result: unknown) => Hold;
-  /** Returns the unique message that it adds to a queue, a log or a set. */
-  readonly produces?: (argument: unknown) => unknown;
-  /** Returns the messages that a success has received. */
-  readonly delivers?: (result: unknown) => readonly unknown[];
-  /** The most messages that it removes from a queue. */
-  readonly removes?: number;
+  /** Returns the lock that a success holds against other clients. `result` is undefined if the outcome is indeterminate. */
+  readonly holds?: (result: unknown) => Hold;
 }
 
-/** A lock or a lease on the key of an operation. */
+/** A lock on the key of an operation. */
 export interface Hold {
   /** When it expires, in ns from its invocation. Undefined if it has no known expiry. */
   readonly lease: number | undefined;

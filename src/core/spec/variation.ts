@@ -8,24 +8,20 @@ export interface Refusal {
   readonly node: NodeId;
   readonly error: string;
   /** Whether no node has ever served this kind of operation. */
-  readonly isNeverServed?: boolean;
-  /** Whether every other node has failed this operation too. */
-  readonly isRefusedByAll?: boolean;
-  /** Whether every node has served this kind before the first fault. */
-  readonly hasNoFollowers?: boolean;
+  readonly isNeverServed: boolean;
 }
 
 /** A question about a run's recovery that only another run can answer. */
 export type OpenQuestion =
   /** Is the system also stuck without the faults that explain this symptom? */
   | { readonly excuse: Symptom }
-  /** Does the system also become full without any fault? */
-  | { readonly isFull: true }
   /** Does the system also refuse these operations without any fault? If so, `ifNormal` replaces the verdict on recovery. */
   | { readonly refusals: readonly Refusal[]; readonly ifNormal: readonly Verdict[] };
 
-/** For each kind of operation, the nodes that serve it without faults. */
-export type Duties = Readonly<Record<string, 'every node' | 'some node'>>;
+/** Who serves a kind of operation without faults: some node, every node at times, or the very node that each operation is sent to. */
+export type Duty = 'some node' | 'every node' | 'every operation';
+
+export type Duties = Readonly<Record<string, Duty>>;
 
 /** How the repetition of a run differs from the run. */
 export interface Variation {
@@ -33,6 +29,6 @@ export interface Variation {
   readonly without?: readonly Symptom[];
   /** The recovery check demands these operations, whatever the run has shown before its first fault. */
   readonly duties?: Duties;
-  /** The system had room for more data in a run without faults, so it must not be full. */
-  readonly hasRoom?: true;
+  /** The run only shows how the system behaves without faults, so it has no recovery check. */
+  readonly isControl?: true;
 }

@@ -183,10 +183,7 @@ export interface Semantics {
    * A burst records only a failure with a 5xx status, and a survey includes the operations inside a suite's own transaction.
    */
   readonly coarseTrials: boolean;
-  /**
-   * A clock jump, a disk error or an unfinished membership change excuses any outage, and the recovery check tries one key per kind of
-   * operation (`legacy-rules.ts`).
-   */
+  /** A clock jump, a disk error or an unfinished membership change excuses any outage (`legacy-rules.ts`). */
   readonly untestedExcuses: boolean;
   /** A disk error excuses any failed assertion or panic, and a refused system call explains the exit of a program that had survived it. */
   readonly broadExitExcuses: boolean;
@@ -475,6 +472,11 @@ export const FIRST_SEMANTICS = 1;
 
 /** The version of new runs. */
 export const NEWEST_SEMANTICS = OLDER.length + 1;
+
+/** Whether a spec was stored by release 0.8.0 or earlier. Its recovery check is not kept, so the events after its final reads may differ. */
+export function hadOtherRecoveryCheck({ semantics = NEWEST_SEMANTICS }: VersionedSpec): boolean {
+  return semantics <= 10;
+}
 
 /** Returns the behaviour of the version that a spec names. */
 export function semanticsOf(spec: VersionedSpec): Semantics {

@@ -8,13 +8,10 @@ export class ReplicaReads {
     { readonly op: Invocation; readonly results: Map<unknown, unknown> }
   >();
 
-  /** The reads that several nodes have served, with one result. */
-  get agreeing(): Invocation[] {
-    return this.where((results) => results.length > 1 && new Set(results).size === 1);
-  }
-
   get diverging(): Invocation[] {
-    return this.where((results) => new Set(results).size > 1);
+    return [...this.reads.values()].flatMap(({ op, results }) =>
+      new Set([...results.values()].map(normalized)).size > 1 ? op : [],
+    );
   }
 
   note({ f, key, value }: Invocation, node: string | undefined, result: unknown): void {
@@ -22,18 +19,6 @@ export class ReplicaReads {
     const read = this.reads.get(request) ?? { op: { f, key, value }, results: new Map() };
     this.reads.set(request, read);
     read.results.set(node, result);
-  }
-
-  /** Whether a node has served a read or, if the read is new, every other read. */
-  isReplica(node: string, op: Invocation): boolean {
-    const read = this.reads.get(idOf(op));
-    return (read ? [read] : [...this.reads.values()]).every(({ results }) => results.has(node));
-  }
-
-  private where(test: (results: readonly unknown[]) => boolean): Invocation[] {
-    return [...this.reads.values()].flatMap(({ op, results }) =>
-      test([...results.values()].map(normalized)) ? op : [],
-    );
   }
 }
 

@@ -120,7 +120,7 @@ test.each([
 
 test('after a restore, every node that served before must serve again', async () => {
   const { anomalies } = await runStore('procedure,procedures=restore', { ...SINGLE, nodes: 2 }, 'read-only');
-  expect(anomalies).toMatchObject([{ message: expect.stringMatching(/every add on n\d failed/) }]);
+  expect(anomalies).toMatchObject([{ message: expect.stringMatching(/every add failed on n\d/) }]);
 });
 
 test('a restore that leaves no data is a blind spot', async () => {

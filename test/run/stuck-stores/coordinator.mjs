@@ -72,13 +72,14 @@ export const system = {
     period: {
       type: 'integer',
       default: 2,
-      about: 'every nth flaky request fails, for 20 s after it gets stuck',
+      about: 'every nth flaky request fails',
     },
+    flakyFrom: { type: 'number', default: 2.5, about: 'when requests become flaky, in s' },
+    flakyFor: { type: 'number', default: 20, about: 'for how long, in s' },
     lease: { type: 'number', default: 1, about: 'how long a lock lasts, in s' },
     limit: { type: 'integer', default: 1e9, about: 'requests per window' },
     window: { type: 'number', default: 1, about: 'the window of the limit, in s' },
     leader: { type: 'text', default: 'n', about: 'a pattern for the nodes that serve requests' },
-    live: { type: 'boolean', default: false, about: 'whether only requests for live leases get stuck' },
   },
   deploy({
     parameters: {
@@ -90,11 +91,12 @@ export const system = {
       only,
       flaky,
       period,
+      flakyFrom,
+      flakyFor,
       lease,
       limit,
       window,
       leader,
-      live,
     },
   }) {
     let began;
@@ -123,17 +125,20 @@ export const system = {
           if (!this.node.match(leader)) return fail('not the leader');
           if (admitted.at(-limit) > time - window) return fail('come back later');
           admitted.push(time);
-          if (time > from && time < from + 20 && new RegExp(flaky).test(request) && ++flakes % period === 0)
+          if (
+            time > flakyFrom &&
+            time < flakyFrom + flakyFor &&
+            new RegExp(flaky).test(request) &&
+            ++flakes % period === 0
+          )
             return { type: f === 'poll' || f === 'read' ? 'fail' : 'info', error: 'reset' };
           const isStuck =
             time > from &&
             time < until &&
             new RegExp(stuck).test(request) &&
-            (!live || operations.exists(key).value) &&
             ++matches % except !== 0 &&
             matches % only === 0;
           if (isStuck && error === 'withheld' && f === 'poll') return ok([['poll', {}]]);
-          if (isStuck && error === 'withheld' && f === 'dequeue') return fail('empty');
           if (isStuck && error === 'withheld') withheld.add([value].flat(2).at(-1));
           if (!isStuck || error === 'withheld') return operations[f](key, value);
           return error === 'timeout' ? new Promise(() => {}) : fail(error);

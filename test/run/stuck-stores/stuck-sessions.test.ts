@@ -65,8 +65,7 @@ test('a single lease whose renewal failed in the run, and still fails, is stuck'
 });
 
 test.each([
-  ['kafka', 'send .*log2', 'a further send with the key "log2" was acknowledged'],
-  ['kafka', 'poll .* n2', 'no client of n2 received it'],
+  ['kafka', 'send .*log2', 'a further send was acknowledged'],
   ['set', 'add .*[37]$', 'a further add was acknowledged'],
   ['queue', 'enqueue .*[37]$', 'a further enqueue was acknowledged'],
 ])(
@@ -79,9 +78,7 @@ test.each([
 );
 
 test.each([
-  ['queue', 'enqueue', 'dequeue', 2],
   ['queue', 'enqueue .*[37]$', 'enqueue', 3],
-  ['kafka', 'poll .* n2', 'poll .* n2', 2],
   ['kafka', 'send', 'send', 1],
   ['set', 'add .* n2', 'add .* n2', 2],
 ])(
@@ -93,19 +90,14 @@ test.each([
   },
 );
 
-test('a node that keeps reporting an empty queue is a blind spot', async () => {
-  const way = { stuck: 'dequeue .* n2', error: 'withheld', from: 2.5 };
-  expect(await run('queue', 1, way)).toEqual({ ...RECOVERED, isChecked: false });
-  expect(await run('queue', 1, { ...way, until: 100 })).toEqual(RECOVERED);
-});
-
-test('a node that reports an empty queue is a blind spot although some of its dequeues fail', async () => {
-  const way = { stuck: 'dequeue .* n2', flaky: 'dequeue .* n2', error: 'withheld', from: 2.5 };
-  expect((await run('queue', 1, way)).isChecked).toBe(false);
-});
-
-test.each(['^$', 'dequeue'])('a queue that withholds few messages fails (flaky: %s)', async (flaky) => {
-  const way = { stuck: 'enqueue', only: 13, flaky, period: 9, error: 'withheld', from: 2.5 };
+test.each([
+  ['few messages', { stuck: 'enqueue', only: 13, from: 2.5 }],
+  [
+    'fewer messages than the run had indeterminate dequeues',
+    { stuck: 'enqueue .*[37]$', from: 2.5, flaky: 'dequeue', flakyFrom: 0, flakyFor: 2 },
+  ],
+])('a queue that withholds %s fails', async (_, settings) => {
+  const way = { ...settings, error: 'withheld' };
   expect((await run('queue', 1, way)).message).toContain('New data no longer arrives');
   expect(await run('queue', 1, { ...way, until: 100 })).toEqual(RECOVERED);
 });
@@ -132,7 +124,6 @@ test.each([
   ['set', 3, 1, 'add .*[37]$'],
   ['queue', 10, 20, 'enqueue .* n2'],
   ['kafka', 1, 3, 'poll .*log2'],
-  ['lease', 1, 3, 'revoke [0-9]*[147] '],
   ['lease', 10, 5, 'revoke [0-9]*[147] '],
 ])(
   'a %s service with %i requests per second and a limit of %i fails only if it is stuck',
@@ -142,36 +133,9 @@ test.each([
   },
 );
 
-test.each([
-  ['lock', 'release'],
-  ['lease', 'grant'],
-])('a %s service is undecided if its rate limit masks a stuck %s', async (workload, stuck) => {
-  expect((await runLimited(workload, 3, 1)).valid).toBe(true);
-  expect((await runLimited(workload, 3, 1, stuck)).valid).toBe('unknown');
-});
-
-test('a rate limit does not make every refusal of a node normal', async () => {
-  expect((await runLimited('queue', 3, 1, 'enqueue .* n2')).isChecked).toBe(false);
-  expect(await runLimited('queue', 3, 1)).toEqual(RECOVERED);
-  expect((await runLimited('queue', 10, 5, 'enqueue .* n2')).isChecked).toBe(false);
-});
-
-test('a rate limit with a long window does not mask the error of one node', async () => {
-  const script = { faults: [{ at: 99e9, kind: 'process/pause', node: 'n1' }] };
-  const runWith = (stuck: string) =>
-    run('set', 1, { stuck, limit: 1, window: 4, from: 99.5 }, { rate: 1, timeLimit: 100e9, script });
-  expect(await runWith('^$')).toEqual(RECOVERED);
-  expect((await runWith('add .* n2 ')).isChecked).toBe(false);
-});
-
-test('a recovery during the pause that tests for a rate limit is still too late', async () => {
+test('a recovery after the bound is too late', async () => {
   const { message } = await run('set', 1, { stuck: 'add', until: 200 });
-  expect(message).toMatch(/never recovered.* failed for 1[23]\d\.\d+ s/);
-});
-
-test('leases that expire between slow probes do not hide a stuck shard', async () => {
-  const way = { stuck: 'revoke [0-9]*[147] ', live: 'true', from: 2.5 };
-  expect((await run('lease', 1, way)).message).toContain('never recovered');
+  expect(message).toMatch(/never recovered.* failed for 1[23]\d\.\d+ s.*"unavailable".*"mismatch"/);
 });
 
 test.each(['n1', 'n2', 'n3'])('the final reads find the leader %s, which recovers late', async (leader) => {

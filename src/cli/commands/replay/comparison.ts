@@ -25,6 +25,8 @@ export function comparisonText(
   const { repeats } = replay;
   if (compared.same && compared.events === 0)
     return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares the full trace`;
+  if (compared.same && compared.untilFinalReads)
+    return `  ${paint.green('✓')} the same run up to its final reads (${grouped(compared.events)} events), with the same verdict; the release that stored it checked recovery in another way`;
   if (compared.same) {
     const cutShortText = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
     const hash = compared.fingerprint === undefined ? '' : `, fingerprint ${compared.fingerprint}`;

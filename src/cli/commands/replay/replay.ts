@@ -79,7 +79,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   log?.end();
   await inspected?.end();
   const judged = summarizeVerdicts(fresh.verdicts, history);
-  const compared = recorded && (await compareRuns(recorded, history, fresh.fingerprint));
+  const compared = recorded && (await compareRuns(recorded, history, fresh.fingerprint, fresh));
   // An identical replay keeps the fingerprint under which the run was stored.
   const outcome = compared?.same
     ? { ...fresh, fingerprint: compared.fingerprint ?? fresh.fingerprint }
@@ -152,6 +152,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
       same: compared?.same ?? null,
       // If the run was cut short, only its recorded prefix was compared.
       ...(isPrefixOnly && { cutShort: true, events: compared.events }),
+      ...(compared?.same === true && compared.untilFinalReads && { untilFinalReads: true }),
       repeats,
       ...(compared?.same === false && compared),
       ...(changes && { changes: [...changes.software, ...changes.machine] }),

@@ -1,4 +1,4 @@
-import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
+import { type Checker, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { runChecker } from '../../../../checkers/compose.ts';
 import { MAY_HAVE_DIVERGED } from '../../../../checkers/sets/set-full.ts';
 import type { History } from '../../../../histories/history.ts';
@@ -41,21 +41,26 @@ export function convergenceBound(
 
 /** Returns a test for whether a history has a violation that later reads may refute. Undefined if no checker requires convergence. */
 export function divergenceTest(test: SystemTest): ((history: History) => boolean) | undefined {
+  const checkers = convergenceCheckers(test);
+  if (checkers.length === 0) return undefined;
+  return (history) =>
+    checkers.some((checker) => mayShowLag(runChecker(checker, history, { budget: DEFAULT_BUDGET })));
+}
+
+/** The checkers of a test that require updates to reach every replica. */
+export function convergenceCheckers(test: SystemTest): Checker[] {
   const { workload, workloadOptions } = test;
   // A user's checker need not say what it checks.
   const usesOwnCheckers =
     isPath(workload.name) &&
     (claimsConvergence(workloadOptions) ||
       test.liveness.some(({ property }) => PROPERTIES.includes(property)));
-  const checkers = [...workload.checkers(workloadOptions), ...test.checkers].filter(
+  return [...workload.checkers(workloadOptions), ...test.checkers].filter(
     ({ name, guarantees = workload.checks }) =>
       usesOwnCheckers ||
       CHECKERS.includes(name) ||
       guarantees?.some((guarantee) => PROPERTIES.includes(guarantee)),
   );
-  if (checkers.length === 0) return undefined;
-  return (history) =>
-    checkers.some((checker) => mayShowLag(runChecker(checker, history, { budget: DEFAULT_BUDGET })));
 }
 
 function mayShowLag({ valid, anomalies, vacuous }: Verdict): boolean {

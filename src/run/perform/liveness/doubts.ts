@@ -20,7 +20,9 @@ export const RECOVERY = 'recovery';
 export class Doubts implements Monitor {
   /** Whether the recovery check has reached a result. */
   isChecked = false;
-  /** Whether it has excused an outage because the system may be full. */
+  /** The number of operations that it has required, if it has passed. */
+  operations = 0;
+  /** Whether it has found the system full. */
   isFull = false;
   /** The failures that are right only if the system has the same failures without faults. */
   readonly refusals: Refusal[] = [];
@@ -85,7 +87,6 @@ export class Doubts implements Monitor {
     const questions: OpenQuestion[] = [];
     if (this.refusals.length > 0)
       questions.push({ refusals: this.refusals, ifNormal: this.verdictWith([...this.blindSpots]) });
-    if (this.isFull) questions.push({ isFull: true });
     if (this.dependsOnClocks || excuse === 'late-timers' || mayConvergeLater(test.spec, history))
       questions.push({ excuse: 'late-timers' });
     // A restart also ends an outage that has nothing to do with the disk.
@@ -95,7 +96,7 @@ export class Doubts implements Monitor {
   }
 
   private verdictWith(doubts: readonly string[]): Verdict[] {
-    const { reason, isChecked } = this;
+    const { reason, isChecked, operations } = this;
     const { property, declared, restarts } = this.bound;
     const hasDoubts = doubts.length > 0 || reason !== undefined;
     if (!isChecked && !hasDoubts && restarts.nodes.size === 0) return [];
@@ -111,6 +112,7 @@ export class Doubts implements Monitor {
         ...(reason !== undefined && { reason: printable(reason) }),
         anomalies: [],
         counts: {},
+        ...(operations > 0 && { compared: { count: operations, unit: 'operation' } }),
         ...blindSpotVerdictFields(spots),
         ...(restarts.nodes.size > 0 && { notes: [note] }),
         ...(declared && (isChecked || hasDoubts) && { guarantees: { [property]: !hasDoubts } }),

@@ -75,9 +75,7 @@ export function withFinalRetries(
       return status === 'pending' ? sleep(Math.max(MAX_OUTAGE, bound.pauseIn({ began }, 0))) : null;
     });
     const conclude = (): Generator => {
-      state.hasBacklog = backlog!.any;
-      if (status === 'undecided' && state.hasBacklog)
-        doubts.addClockExcuse('some messages were not delivered');
+      if (status === 'undecided' && backlog!.any) doubts.addClockExcuse('some messages were not delivered');
       return DONE;
     };
     return phases(...(backlog!.progress === undefined ? [wait, second] : [drainAgain()]), lazily(conclude));
@@ -92,7 +90,7 @@ export function withFinalRetries(
 
   const decide = (): Generator => {
     // Minutes of real time are worth waiting only if they can show a violation.
-    const isFutile = state.baseline.served.length === 0 || state.excuses.reason !== undefined;
+    const isFutile = !state.baseline.hasSuccesses || state.excuses.reason !== undefined;
     if (isFutile && !isSimulated(state.world.kind)) return DONE;
     if (outage.needsRetries)
       return phases(

@@ -8,6 +8,7 @@ import { Doubts } from './doubts.ts';
 import { rulesFor } from './legacy-rules.ts';
 import type { Liveness } from './liveness.ts';
 import { ProcedureWatch } from './procedure-watch.ts';
+import { RecoveryCheck } from './recovery-check.ts';
 import { omittingFaults } from './repetitions.ts';
 import { RunState } from './run-state.ts';
 import { ShutdownWatch } from './shutdown-watch.ts';
@@ -22,13 +23,7 @@ export function livenessOf(
 ): Liveness & { readonly monitors: readonly Monitor[] } {
   const semantics = semanticsOf(test.spec);
   const rules = rulesFor(semantics);
-  const state = new RunState(
-    test,
-    world,
-    variation,
-    new rules.OutageExcuses(),
-    new rules.OperationKinds(test),
-  );
+  const state = new RunState(test, world, variation, new rules.OutageExcuses());
   const bound = new rules.RecoveryBound(state);
   const liveness = { state, bound, doubts: new Doubts(state, bound) };
   const health = isSimulated(world.kind) || test.mustRecover ? world.health : undefined;
@@ -37,8 +32,8 @@ export function livenessOf(
     bound,
     health && rules.MemberWatch && new rules.MemberWatch(liveness, health),
     stuckWatch,
-    test.mustRecover ? new rules.RecoveryCheck(liveness) : undefined,
-    health?.laggards && !semantics.skipsCatchUp
+    test.mustRecover && !variation.isControl ? new RecoveryCheck(liveness) : undefined,
+    health?.laggards && !semantics.skipsCatchUp && !variation.isControl
       ? catchUpWatch(liveness, health.laggards, onCaughtUp)
       : undefined,
     health && new ShutdownWatch(liveness, health, stuckWatch),

@@ -16,8 +16,8 @@ import { SECOND } from '../../../core/world/nanos.ts';
 import type { IntegrityResult, ServerHealth } from '../../../core/world/world.ts';
 import { integrityVerdict } from '../integrity.ts';
 import type { Monitor } from '../monitor.ts';
+import { AfterRestore } from './after-restore.ts';
 import type { Liveness } from './liveness.ts';
-import { RestoreCheck } from './restore-check.ts';
 import { WrittenValues } from './written-values.ts';
 
 /** Reports unfinished procedures. After all other checks, it runs the procedure that may lose writes, and checks the system again. */
@@ -26,7 +26,7 @@ export class ProcedureWatch implements Monitor {
   private readonly health: ServerHealth;
   private readonly invocations = new Map<Op['process'], Op>();
   private readonly written = new WrittenValues();
-  private check: RestoreCheck | undefined;
+  private check: AfterRestore | undefined;
   private integrity: readonly IntegrityResult[] = [];
   private unfinished: string | undefined;
   private deferred: string | undefined;
@@ -42,7 +42,7 @@ export class ProcedureWatch implements Monitor {
   constructor(liveness: Liveness, health: ServerHealth) {
     this.liveness = liveness;
     this.health = health;
-    liveness.state.onProbe = (op, completion) => this.written.note(op, completion);
+    liveness.state.onAttempt = (invocation, completion) => this.written.note(invocation, completion);
   }
 
   /** A user's nemesis may ignore the module's declarations. */
@@ -56,7 +56,7 @@ export class ProcedureWatch implements Monitor {
     const { process, type, f, value, index } = event;
     if (process !== 'nemesis') {
       if (type === 'invoke') this.invocations.set(process, event);
-      else this.written.note(this.invocations.get(process)!, { type, value });
+      else this.written.note(this.invocations.get(process)!, event);
     } else if (f === PROCEDURE_STEP || f === PROCEDURE_DEFERRED || f === MAINTENANCE_DONE) {
       const { operation } = value as { readonly operation: string };
       if (f === PROCEDURE_DEFERRED) this.deferred = operation;
@@ -78,8 +78,8 @@ export class ProcedureWatch implements Monitor {
     const { state, doubts } = this.liveness;
     if (this.deferred === undefined || state.isStuck || state.isDown || state.hasFailed) return;
     if (doubts.isUndecided || doubts.isFull || state.excuses.reason !== undefined) return;
-    this.check = new RestoreCheck(this.liveness, this.written, this.deferred);
-    await this.check.measure();
+    this.check = new AfterRestore(this.liveness, this.written, this.deferred);
+    await this.check.beforeProcedure();
     const hasFinished = await this.health.runDeferred?.();
     // The history receives the last events of the procedure meanwhile.
     await state.sleep(SECOND);
@@ -100,8 +100,7 @@ export class ProcedureWatch implements Monitor {
     const integrity = integrityVerdict(
       this.integrity.map((result) => ({ ...result, name: `${result.name} after ${deferred}` })),
     );
-    const { anomalies: found = [], doubt } = this.check?.duties ?? {};
-    const hasData = this.check?.hasData;
+    const { anomalies: found = [], doubt, hasData } = this.check ?? {};
     const anomalies = [
       ...found.map((anomaly) => ({ ...anomaly, ops: [this.lastEvent] })),
       ...integrity.anomalies,

@@ -1,18 +1,15 @@
 import { crashes } from '../../../../checkers/any-run/crashes.ts';
 import { type Anomaly, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
-import { faultsOf } from '../../../../checkers/history/fault-spans.ts';
 import { LEFT_OUT } from '../../../../histories/fault-events.ts';
 import { INVOKE, NEMESIS } from '../../../../histories/op.ts';
 import { explains, type Symptom } from '../../../core/faults/kinds.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
-import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import type { Duties, Refusal, Variation } from '../../../core/spec/variation.ts';
+import type { Duties, Duty, Refusal, Variation } from '../../../core/spec/variation.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import { judge, type UnjudgedRun } from '../../judging/judge.ts';
 import type { Monitor } from '../monitor.ts';
-import { Baseline, errorOf, patternOf } from './baseline.ts';
+import { Baseline } from './baseline.ts';
 import { RECOVERY } from './doubts.ts';
-import { TEMPORARY } from './new-key-probes.ts';
 import { OperationKinds } from './operation-kinds.ts';
 
 /** Performs a run in virtual time, without storing it. */
@@ -55,14 +52,8 @@ export async function withAnswers(
         verdicts,
         `This happened when Momus repeated the run without its ${faults}.`,
       );
-    } else if ('isFull' in question) {
-      if (faultsOf(run.history).spans.length === 0) continue;
-      const control = await repeat(withoutFaults(test, doubledLoad(test, run)), { duties: {} });
-      if (control.questions?.some((other) => 'isFull' in other)) continue;
-      const origin = 'In a longer run without faults, the system did not become full.';
-      ledger = withFindings(ledger, await vary({ hasRoom: true }), origin);
     } else {
-      const control = await repeat(withoutFaults(test, CONTROL), { duties: {} });
+      const control = await repeat(withoutFaults(test), { isControl: true });
       const crashed = crashes().check(control.history, { budget: DEFAULT_BUDGET });
       ledger = withFindings(ledger, [crashed], 'This happened in a further run without faults.');
       const duties = dutiesIn(test, control, question.refusals);
@@ -114,16 +105,10 @@ function withFindings(
   return [...ledger, { ...undecided, checker: RECOVERY, reason: `${undecided.reason}. ${origin}` }];
 }
 
-/** A test of the same system and workload without faults, and with other settings. */
-function withoutFaults(test: SystemTest, settings: Partial<TestSpec>): SystemTest {
+/** A test of the same system and workload without faults. */
+function withoutFaults(test: SystemTest): SystemTest {
   const { script, steering, branch, crash, burst, triedSites, ...spec } = test.spec;
-  return { ...test, nemeses: [], spec: { ...spec, ...settings, nemeses: [] } };
-}
-
-/** The settings for at least twice as many operations as a run had. */
-function doubledLoad({ spec }: SystemTest, { history }: UnjudgedRun): Partial<TestSpec> {
-  const needed = Math.ceil((history.length / spec.rate) * SECOND);
-  return { timeLimit: Math.max(needed, 2 * spec.timeLimit), failFast: false };
+  return { ...test, nemeses: [], spec: { ...spec, ...CONTROL, nemeses: [] } };
 }
 
 /** Returns the duties that the refusals violate. Returns undefined if the control run has shown too little. */
@@ -133,31 +118,22 @@ function dutiesIn(
   refusals: readonly Refusal[],
 ): Duties | undefined {
   const baseline = new Baseline(new OperationKinds(test));
-  const errors = new Set<string>();
   let began: number | undefined;
   for (let i = 0; i < history.length; i++) {
     if (history.type[i] !== INVOKE || history.process[i] === NEMESIS || history.pair[i]! < 0) continue;
     const [invocation, completion] = [history.op(i), history.op(history.pair[i]!)];
-    errors.add(patternOf(errorOf(completion)));
     baseline.noteInvocation(invocation, 'before');
     began ??= invocation.time;
     if (completion.type === 'ok' || invocation.time >= began + WARM_UP)
       baseline.noteCompletion(invocation, completion, 'before');
   }
-  const duties: Record<string, Duties[string]> = {};
-  const served = new Map(baseline.served);
-  // A shard may get stuck in the control run too. But a timeout is normal for an operation that waits for a lock.
-  const isFinalAnswer = ({ kind, error }: Refusal): boolean =>
-    baseline.isNormalError(kind, error) &&
-    (baseline.kinds.isUserWorkload || error === 'timeout' || !TEMPORARY.test(error));
-  for (const refusal of refusals) {
-    if (!served.has(refusal.kind)) continue;
-    if (baseline.isUnexpected(refusal)) duties[refusal.kind] = 'every node';
-    else if (refusal.isNeverServed || (refusal.isRefusedByAll && !isFinalAnswer(refusal)))
-      duties[refusal.kind] ??= 'some node';
+  const duties: Record<string, Duty> = {};
+  let isExplained = true;
+  for (const { kind, error, isNeverServed } of refusals) {
+    const duty = baseline.hasWorked(kind) ? baseline.dutyOf(kind) : undefined;
+    if (isNeverServed && baseline.hasWorked(kind)) duties[kind] = duty ?? 'some node';
+    else if (duty === undefined) isExplained = false;
+    else if (duty !== 'some node' && !baseline.isNormalError(kind, error)) duties[kind] = duty;
   }
-  // Under a rate limit, any node seems free to refuse. That does not explain an error that the control run never had.
-  const isExplained = ({ kind, error, hasNoFollowers }: Refusal): boolean =>
-    served.has(kind) && (errors.has(patternOf(error)) || !(hasNoFollowers || baseline.hasNoFollowers(kind)));
-  return Object.keys(duties).length > 0 || refusals.every(isExplained) ? duties : undefined;
+  return isExplained || Object.keys(duties).length > 0 ? duties : undefined;
 }

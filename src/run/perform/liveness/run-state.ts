@@ -1,7 +1,6 @@
 import { crashes } from '../../../../checkers/any-run/crashes.ts';
 import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
 import type { OutageExcuses } from '../../../../checkers/any-run/outage-excuses.ts';
-import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
 import { RESTART } from '../../../../histories/fault-events.ts';
 import { PROCEDURE_STEP } from '../../../../histories/maintenance-events.ts';
 import { MEMBER_LEFT, MEMBER_UNCONFIRMED } from '../../../../histories/member-events.ts';
@@ -10,22 +9,20 @@ import { HEAL } from '../../../core/controller/interpreter.ts';
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { destroys, explains, findFaultDeclaration, type Symptom } from '../../../core/faults/kinds.ts';
 import { REPAIRS } from '../../../core/faults/repair.ts';
+import type { Generator } from '../../../core/generator/generator.ts';
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import type { Variation } from '../../../core/spec/variation.ts';
-import type { Completion, Invocation } from '../../../core/world/client.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
+import { type RandomStream, randomOf } from '../../../core/world/random.ts';
 import { type Semantics, semanticsOf } from '../../../core/world/semantics.ts';
 import { hasRoles, toleratesLoss } from '../../../core/world/topology.ts';
 import type { Observation, World } from '../../../core/world/world.ts';
-import { ReplicaReads } from '../../judging/replica-reads.ts';
 import type { Monitor } from '../monitor.ts';
 import { Baseline, type Phase } from './baseline.ts';
-import { Deliveries } from './deliveries.ts';
-import type { Draws } from './draws.ts';
 import { Holds } from './holds.ts';
 import { LockSuspects } from './lock-suspects.ts';
-import type { OperationKinds } from './operation-kinds.ts';
+import { OperationKinds } from './operation-kinds.ts';
 
 /** The events after which nodes may need time to recover, although no fault was injected. */
 const DISRUPTIONS: ReadonlySet<string> = new Set(['process/exit', 'process/crash', RESTART, PROCEDURE_STEP]);
@@ -59,10 +56,10 @@ export class RunState implements Monitor {
   readonly nodes = new Map<NodeId, NodeState>();
   readonly baseline: Baseline;
   readonly holds: Holds;
-  readonly deliveries: Deliveries;
-  readonly finalReads = new ReplicaReads();
-  /** Continues the workload after the run. The plan sets it. */
-  continueWorkload!: () => Draws;
+  /** The nodes that have served one of the final reads. */
+  readonly finalReaders = new Set<NodeId>();
+  /** Returns the generator that continues the workload after the run. The plan sets it. */
+  continueWorkload!: () => Generator;
   readonly lockSuspects: LockSuspects | undefined;
   /** Whether a server has exited without an excuse. */
   hasCrashed = false;
@@ -74,12 +71,11 @@ export class RunState implements Monitor {
   isStuck = false;
   /** Whether the final reads have failed for the whole bound. */
   isDown = false;
-  /** Whether acknowledged messages were still missing after the bound, which the checkers report. */
-  hasBacklog = false;
   /** Adds an event to the history. */
   report: (observation: Observation) => void = () => {};
-  /** Receives the operations of probes, which stay out of the history. */
-  onProbe: ((op: Invocation, completion: Completion) => void) | undefined;
+  /** Receives the operations of the recovery check, which stay out of the history. */
+  onAttempt: ((invocation: Op, completion: Op) => void) | undefined;
+  private random: RandomStream | undefined;
   private finalReadsFrom: Nanos = Number.POSITIVE_INFINITY;
   private openFaults: Fault[] = [];
   /** When the last fault ended, and the fault-free time before then. */
@@ -87,25 +83,24 @@ export class RunState implements Monitor {
   private readonly invocations = new Map<Op['process'], Op>();
   private readonly crashes = crashes().online!();
 
-  constructor(
-    test: SystemTest,
-    world: World,
-    variation: Variation,
-    excuses: OutageExcuses,
-    kinds: OperationKinds,
-  ) {
+  constructor(test: SystemTest, world: World, variation: Variation, excuses: OutageExcuses) {
+    const kinds = new OperationKinds(test);
     this.test = test;
     this.world = world;
     this.variation = variation;
     this.excuses = excuses;
     this.semantics = semanticsOf(test.spec);
     this.baseline = new Baseline(kinds, variation.duties);
-    this.deliveries = new Deliveries(this.baseline);
-    this.holds = new Holds(kinds, () => world.now());
+    this.holds = new Holds(kinds);
     if (world.health && !this.semantics.erasesDeadlocks)
       this.lockSuspects = new LockSuspects(world.health, () => world.now());
     for (const node of world.nodes)
       this.nodes.set(node, { answeredAt: 0, hasWorked: false, waitingSince: null });
+  }
+
+  /** The random numbers of the recovery check. */
+  get recoveryRandom(): RandomStream {
+    return (this.random ??= randomOf(this.test.spec.seed).fork('recovery'));
   }
 
   /** The total time since the first event during which no fault was in effect. */
@@ -225,12 +220,8 @@ export class RunState implements Monitor {
     const invocation = this.invocations.get(process)!;
     this.invocations.delete(process);
     this.baseline.noteCompletion(invocation, event, this.phase);
-    this.holds.note(process as number, invocation, event);
-    for (const log of this.baseline.kinds.logsDeliveredBy(invocation.f, event))
-      this.deliveries.note(node, log, this.phase);
-    if (type === 'info') this.deliveries.noteIndeterminate(invocation.f);
-    if (type === 'ok' && invocation.time >= this.finalReadsFrom && isReadOnly(invocation))
-      this.finalReads.note(invocation, node, event.value);
+    this.holds.note(invocation, event);
+    if (type === 'ok' && invocation.time >= this.finalReadsFrom) this.finalReaders.add(invocation.node!);
     if (state === undefined) return;
     const isRejected = type !== 'ok' && error !== 'timeout' && error !== 'no-connection';
     state.rejectedAfter = isRejected ? time - invocation.time : undefined;

@@ -1,26 +1,16 @@
 // Registers in the clients' memory. A restore damages the first key as the variant says. Harmless traits follow it, each after a plus sign.
 import { system as store } from './store.mjs';
 
-/** The number of requests, and the window in milliseconds. */
-const LIMITS = { throttled: [1, 1000], rationed: [1, 50_000], minute: [12, 60_000], bucket: [1, 5000] };
-
-const STATUS = { 'quota exceeded': 429, 'not a replica': 503, 'no key': 404 };
-
 const numberOf = (name) => Number(name.replace(/\D/g, ''));
 
-/** Returns whether a request is admitted. The limit begins with the end of the workload. */
+/** Returns whether a request is admitted: 20 per second, from the end of the workload on. */
 function limiter(traits) {
-  const [count, window] = traits.map((trait) => LIMITS[trait]).find(Boolean) ?? [];
-  const logs = new Map();
+  const log = [];
   let began;
-  return (node, f) => {
+  return () => {
     began ??= Date.now();
-    if (!count || Date.now() < began + 3000 || (traits.includes('updates') && f === 'read')) return true;
-    const id = traits.includes('per-node') && node;
-    const log = logs.get(id) ?? logs.set(id, []).get(id);
-    const isAdmitted = !(log.at(-count) > Date.now() - window);
-    if (isAdmitted || traits.includes('punishing')) log.push(Date.now());
-    return isAdmitted;
+    if (!traits.includes('throttled') || Date.now() < began + 3000) return true;
+    return !(log.at(-20) > Date.now() - 1000) && log.push(Date.now()) > 0;
   };
 }
 
@@ -35,14 +25,12 @@ export const system = {
     let damaged;
     let isOverwritten = false;
     let restoredAt;
-    let restored = new Set();
     let hasUpdates = false;
     const check = async () => (variant === 'corrupt' && damaged && !isOverwritten ? 'bad checksum' : null);
     const run = async () => {
       [damaged] = [...values].find(([, value]) => value !== null);
-      [restoredAt, restored] = [Date.now(), new Set(values.values())];
+      restoredAt = Date.now();
       if (variant === 'dropped') values.delete(damaged);
-      if (variant === 'vanishing') setTimeout(() => values.delete(damaged), 10_000);
       if (variant === 'decaying') setTimeout(() => values.set(damaged, -7), 10_000);
     };
     const move = async (node, { stop, erase }) => {
@@ -57,10 +45,7 @@ export const system = {
       if (traits.includes('rotating')) return numberOf(node) % 2 === Math.floor(Date.now() / 121_000) % 2;
       return node <= 'n2';
     };
-    const fail = (error, detail = '') => ({
-      type: 'fail',
-      error: traits.includes('http') ? `HTTP ${STATUS[error] ?? 500}` : error + detail,
-    });
+    const fail = (error, detail = '') => ({ type: 'fail', error: error + detail });
     const refusesNewKey = (key) =>
       (variant === 'closed' && damaged) ||
       (variant === 'shard' && damaged && numberOf(key) % 5 === 1) ||
@@ -68,13 +53,12 @@ export const system = {
       (traits.includes('fixed') && numberOf(key) > 2);
     const invoke = (node, { f, key: name, value }) => {
       const key = variant === 'keyless' ? 'only' : name;
-      if (traits.includes('gateway') && !admits(node, f)) return fail('quota exceeded');
       if (!serves(node, key) && variant === 'usurping' && damaged && f === 'read')
         return { type: 'ok', value: null };
       if (!serves(node, key) && variant === 'second leader' && damaged && f === 'write')
         return { type: 'ok', value };
       if (!serves(node, key)) return fail('not a replica');
-      if (!traits.includes('gateway') && !admits(node, f)) return fail('quota exceeded');
+      if (!admits()) return fail('quota exceeded');
       const damage = key === damaged && variant;
       if ((damage === 'unreadable' && node === 'n2') || (damage === 'read-only' && f !== 'read'))
         return fail('bad index');
@@ -87,21 +71,16 @@ export const system = {
         return { type: 'ok', value: traits.includes('strings') ? current && String(current) : current };
       if (variant === 'clearing' && damaged && !hasUpdates && f === 'write') values.clear();
       hasUpdates ||= damaged !== undefined && f === 'write';
-      if (variant === 'retyped' && f === 'cas' && restored.has(current))
-        return { type: 'fail', error: 'mismatch' };
       if (variant === 'uncreating' && damaged && f === 'cas' && !values.has(key))
         return { type: 'fail', error: 'mismatch' };
-      const upserts = (variant === 'upserting' && damaged) || traits.includes('upsert');
       if (!values.has(key) && refusesNewKey(key)) return fail('no slot');
       if (traits.includes('strict') && f !== 'write' && current === null) return fail('no key', ` ${key}`);
-      const ignoresExpected = damage === 'matching' || (upserts && !values.has(key));
+      const ignoresExpected = damage === 'matching' || (traits.includes('upsert') && !values.has(key));
       if (f === 'cas' && ((value[0] !== current && !ignoresExpected) || damage === 'mismatching')) {
         if (damage === 'applying') values.set(key, value[1]);
-        if (damage === 'silent') return { type: 'info', error: 'reset' };
         return { type: 'fail', error: 'mismatch' };
       }
-      if (damage === 'lagging') setTimeout(() => values.set(key, f === 'cas' ? value[1] : value), 200);
-      else if (damage !== `discarding ${f} on ${node}`) values.set(key, f === 'cas' ? value[1] : value);
+      if (damage !== `discarding ${f} on ${node}`) values.set(key, f === 'cas' ? value[1] : value);
       if (damage === 'reverting') setTimeout(() => values.delete(key), 10_000);
       if (key === damaged) isOverwritten = true;
       return { type: 'ok', value };
