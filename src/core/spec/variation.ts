@@ -18,7 +18,7 @@ export type OpenQuestion =
   /** Does the system also refuse these operations without any fault? If so, `ifNormal` replaces the verdict on recovery. */
   | { readonly refusals: readonly Refusal[]; readonly ifNormal: readonly Verdict[] };
 
-/** Who serves a kind of operation without faults: some node, every node at times, or the very node that each operation is sent to. */
+/** The nodes that serve a kind of operation without faults: some node, every node at times, or the very node that each operation is sent to. */
 export type Duty = 'some node' | 'every node' | 'every operation';
 
 export type Duties = Readonly<Record<string, Duty>>;

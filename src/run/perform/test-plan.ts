@@ -24,7 +24,7 @@ import { sitesOf } from '../../core/world/sites.ts';
 import { combineModels } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
 import { backlogOf } from './liveness/backlog.ts';
-import { continuedLater } from './liveness/continued-workload.ts';
+import { continuedLater } from './liveness/continued-later.ts';
 import { convergenceBound } from './liveness/convergence-rules.ts';
 import { withConvergingReads } from './liveness/converging-reads.ts';
 import { withFinalRetries } from './liveness/final-retries.ts';

@@ -133,6 +133,18 @@ test.each([
   },
 );
 
+test('a read that is too rare for the sample is repeated on the node that failed it', async () => {
+  const settings = {
+    workloadParameters: { reads: 0.02 },
+    rate: 200,
+    timeLimit: 6e9,
+    script: { faults: [{ at: 5e9, kind: 'process/pause', node: 'n1' }] },
+  };
+  expect((await run('set', 1, { stuck: 'read .* n2', from: 5.5 }, settings)).message).toContain(
+    'n2 never recovered',
+  );
+});
+
 test('a recovery after the bound is too late', async () => {
   const { message } = await run('set', 1, { stuck: 'add', until: 200 });
   expect(message).toMatch(/never recovered.* failed for 1[23]\d\.\d+ s.*"unavailable".*"mismatch"/);

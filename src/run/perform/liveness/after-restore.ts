@@ -55,7 +55,7 @@ export class AfterRestore {
     const [change, used] = [this.onNewKeys(KEYS.trial), new Set(keys)];
     if (change === undefined) return;
     const trial = this.newCheck();
-    await trial.load({ count: OPERATIONS.trial, change });
+    await trial.workload.send({ count: OPERATIONS.trial, change });
     trial.clients.disconnect();
     const { events } = trial.clients;
     this.written.mayAlias = this.judge(events).some(({ valid }) => valid === false);

@@ -99,6 +99,19 @@ export class CheckClients {
     return this.attempts.at(-1)!;
   }
 
+  /** Releases the locks that have not expired, in the name of their holders. */
+  async releaseLocks(): Promise<void> {
+    const { holds, world, liveNodes } = this.liveness.state;
+    for (const { process, node, release, until } of [...holds.held.values()])
+      for (const target of new Set([node, ...liveNodes])) {
+        if (until < world.now() || !liveNodes.includes(target)) continue;
+        const attempt = await this.send({ ...release, thread: 0 }, target, process);
+        if (attempt.error === undefined) break;
+        if (!isRejection(attempt)) return this.disconnect();
+      }
+    this.disconnect();
+  }
+
   /** Adds a read that has found no value to the second history, in place of an attempt whose error says so. */
   recordEmptyRead({ op: { f, key }, node }: Attempt): void {
     const process = ++this.liveness.state.baseline.maxProcess;
@@ -138,4 +151,13 @@ export class CheckClients {
     this.events.push({ ...event, index: this.events.length, time: this.liveness.state.world.now() });
     return this.events.at(-1)!;
   }
+}
+
+export function isSuccess({ completion }: Attempt): boolean {
+  return completion.type === 'ok';
+}
+
+/** Whether a node has responded with a definite error. */
+export function isRejection({ completion: { type, error } }: Attempt): boolean {
+  return type === 'fail' && error !== 'timeout' && error !== 'no-connection';
 }

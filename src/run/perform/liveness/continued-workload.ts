@@ -1,15 +1,103 @@
-import type { Op } from '../../../../histories/op.ts';
 import { Interpreter } from '../../../core/controller/interpreter.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
-import type { Generator, GeneratorContext, Planned } from '../../../core/generator/generator.ts';
+import type { Generator, Planned, Thread } from '../../../core/generator/generator.ts';
+import { timeLimit } from '../../../core/generator/limits.ts';
+import { stagger } from '../../../core/generator/pace.ts';
 import { onClients } from '../../../core/generator/threads.ts';
-import type { SystemTest } from '../../../core/spec/resolve.ts';
+import { map } from '../../../core/generator/transform.ts';
 import type { Client, Completion } from '../../../core/world/client.ts';
-import { MINUTE, type Nanos } from '../../../core/world/nanos.ts';
+import { MINUTE, type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import type { CheckClients } from './check-clients.ts';
+import type { Demand, Demands } from './demands.ts';
 import type { RunState } from './run-state.ts';
+
+/** The workload pauses after this many failures or this much time, so that the failed operations can be repeated. */
+export const BATCH = { failures: 12, time: 30 * SECOND };
 
 /** Each attempt has its own timeout, so an operation needs none. */
 const NO_TIMEOUT: Nanos = 24 * 60 * MINUTE;
+
+/** Makes the generator begin a new session. */
+const ABANDONED: Completion = { type: 'info' };
+
+export interface Load {
+  readonly count: number;
+  /** The demand that these operations are meant to meet. They open no further demands. */
+  readonly demand?: Demand;
+  readonly isPaced?: boolean;
+  /** Redirects each operation to another key. */
+  readonly change?: ((op: Planned) => Planned) | undefined;
+}
+
+/** Sends further operations of a run's workload, and records the ones that fail as demands. */
+export class ContinuedWorkload {
+  private readonly state: RunState;
+  private readonly clients: CheckClients;
+  private readonly demands: Demands;
+  /** The node for each thread's next session, after a node has failed its previous session. */
+  private readonly sessionNodes = new Map<Thread, NodeId>();
+  private readonly startedThreads = new Set<Thread>();
+
+  constructor(state: RunState, clients: CheckClients, demands: Demands) {
+    this.state = state;
+    this.clients = clients;
+    this.demands = demands;
+  }
+
+  /** Sends further operations of the workload at full speed, without waiting for a failed one. Returns their number. */
+  async send({ count, demand, isPaced, change }: Load): Promise<number> {
+    const { state } = this;
+    const workload = state.continueWorkload();
+    const paced = isPaced ? stagger(SECOND / state.test.spec.rate, workload) : workload;
+    const keyed = change ? map(change, paced) : paced;
+    let [sent, failures] = [0, 0];
+    const limited: Generator = {
+      next: (context) =>
+        sent >= count || failures >= BATCH.failures || (demand && this.demands.isMet(demand))
+          ? 'done'
+          : keyed.next(context),
+      observe: workload.observe?.bind(workload),
+    };
+    await playAside(state, timeLimit(BATCH.time, limited), async (op, home) => {
+      const { kinds } = state.baseline;
+      // A user's generator may be in the middle of a sequence that needs the thread's former connection.
+      const isFirst = !this.startedThreads.has(op.thread);
+      this.startedThreads.add(op.thread);
+      if (isFirst && kinds.isUserWorkload) return ABANDONED;
+      sent++;
+      const target = this.targetOf(op, home, demand);
+      const isSession = kinds.needsSession(op.f);
+      const attempts = isSession
+        ? [await this.clients.send(op, target)]
+        : await this.clients.sendToAny(op, target);
+      const { error, completion, node } = attempts.at(-1)!;
+      if (demand ? error !== undefined : this.demands.note(op, target, attempts)) failures++;
+      if (error === undefined) return { node, ...completion };
+      const { liveNodes } = state;
+      if (isSession)
+        this.sessionNodes.set(op.thread, liveNodes[(liveNodes.indexOf(node) + 1) % liveNodes.length]!);
+      return isSession || attempts.some((attempt) => attempt.completion.type === 'info')
+        ? ABANDONED
+        : completion;
+    });
+    return sent;
+  }
+
+  /** The node that gets an operation first. */
+  private targetOf(op: Planned, home: NodeId, demand: Demand | undefined): NodeId {
+    const { clients, state } = this;
+    const { baseline, liveNodes } = state;
+    const kind = baseline.kinds.kindOf(op);
+    const connected = clients.nodeOf(op.thread);
+    const preferred = baseline.kinds.needsSession(op.f)
+      ? [connected, this.sessionNodes.get(op.thread)]
+      : clients.refuses(kind, home) && (baseline.dutyOf(kind) ?? 'some node') === 'some node'
+        ? [clients.serverOf(kind), connected]
+        : [];
+    const nodes = [demand?.isPinned ? demand.target : undefined, op.node, ...preferred, home, liveNodes[0]];
+    return nodes.find((node) => liveNodes.includes(node!))!;
+  }
+}
 
 /** Plays a generator outside the run's history. `perform` receives each operation with the node that it is meant for. */
 export function playAside(
@@ -39,56 +127,4 @@ export function playAside(
     });
     interpreter.play(onClients(generator)).then(resolve, reject);
   });
-}
-
-/**
- * Returns the generator of a run's clients, and lets the recovery check continue it. After a script, the check continues a new
- * generator of the workload that has observed the script's events.
- */
-export function continuedLater(
-  { workload, workloadOptions }: SystemTest,
-  scripted: Generator | undefined,
-  state: RunState | undefined,
-): Generator {
-  const generator = scripted ?? workload.generator(workloadOptions);
-  if (state === undefined) return generator;
-  state.continueWorkload = () => generator;
-  if (scripted === undefined) return generator;
-  const events: [Op, GeneratorContext][] = [];
-  state.continueWorkload = () => {
-    let source = workload.generator(workloadOptions);
-    try {
-      for (const [event, context] of events) source.observe?.(event, context);
-    } catch {
-      // This generator expects only the events of its own operations.
-      source = workload.generator(workloadOptions);
-    }
-    const continued = skipping(2 * state.baseline.invocations + 20, source);
-    state.continueWorkload = () => continued;
-    return continued;
-  };
-  return {
-    next: (context) => scripted.next(context),
-    observe(event, context) {
-      if (state.test.mustRecover) events.push([event, context]);
-      scripted.observe?.(event, context);
-    },
-  };
-}
-
-/** Lets the first `count` operations fail without sending them, since a server may reject the keys and values that a script has used. */
-function skipping(count: number, generator: Generator): Generator {
-  let left = count;
-  return {
-    next(context) {
-      for (; ; left--) {
-        const step = generator.next(context);
-        if (left === 0 || step === 'done' || 'pending' in step) return step;
-        const { thread: process, f, key, value } = step.op;
-        for (const type of ['invoke', 'fail'] as const)
-          generator.observe?.({ index: 0, time: context.time, process, type, f, key, value }, context);
-      }
-    },
-    observe: generator.observe?.bind(generator),
-  };
 }

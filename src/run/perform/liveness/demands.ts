@@ -4,7 +4,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Planned } from '../../../core/generator/generator.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Baseline } from './baseline.ts';
-import type { Attempt } from './check-clients.ts';
+import { type Attempt, isRejection, isSuccess } from './check-clients.ts';
 import type { Shortfall } from './outages.ts';
 
 /** A failed operation that must be served within the bound. A success of the same kind with the same subjects will do too. */
@@ -157,18 +157,9 @@ export class Demands {
   }
 }
 
-export function isSuccess({ completion }: Attempt): boolean {
-  return completion.type === 'ok';
-}
-
 /** A mismatch is served too, but does not show that the node could have written. */
 function showsService(attempt: Attempt): boolean {
   return isSuccess(attempt) || attempt.isFull;
-}
-
-/** Whether a node has responded with a definite error. */
-export function isRejection({ completion: { type, error } }: Attempt): boolean {
-  return type === 'fail' && error !== 'timeout' && error !== 'no-connection';
 }
 
 function unique<T>(items: readonly T[]): T[] {

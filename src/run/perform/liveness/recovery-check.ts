@@ -65,7 +65,7 @@ export class RecoveryCheck implements Monitor {
     const { check, liveness } = this;
     const { state, doubts } = liveness;
     const earlier = [...(this.events ?? [])];
-    await check.releaseLocks();
+    await check.clients.releaseLocks();
     const operations = await check.require(sampleSizeOf(state.baseline));
     if (operations === undefined) return;
     // Arrival comes first, because a repeated update could confuse its checkers.
