@@ -21,7 +21,7 @@ test.each([
   ...[
     ...['clearing', 'applying', 'mismatching', 'matching', 'uncreating', 'split'],
     ...['discarding write on n1', 'discarding cas on n2', 'discarding delete on n1'],
-    ...['reverting', 'reverting+not-found', 'second leader+leader'],
+    ...['reverting+not-found', 'second leader+leader'],
   ].map(
     (variant) =>
       [variant, /the workload continued.* (Linearizability is violated|must not be lost)/] as const,
@@ -82,6 +82,10 @@ test('under eventual consistency, a register that a procedure has lost is not ov
 test('a node that begins to serve its own copy after a restore loses writes', async () => {
   const { anomalies } = await restoreRegisters('usurping', 3);
   expect(anomalies).toMatchObject([{ message: expect.stringMatching(/= null at n3/) }]);
+});
+
+test('a write that disappears after a restore is lost', async () => {
+  expect((await restoreRegisters('reverting')).anomalies).toMatchObject([{ kind: 'lost' }]);
 });
 
 test('a restore may drop a key although the client fails reads of missing keys', async () => {

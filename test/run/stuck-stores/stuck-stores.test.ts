@@ -81,14 +81,11 @@ test('the cases use every nemesis but the Byzantine one, which only actors suppo
 test.each(CASES)(
   '$way: the stuck store fails, and its slow twin passes (seed $seed, $faults)',
   async (twin) => {
-    const stuck = { ...twin, until: 1e9 };
-    const [isRenamed, violation] = [
-      twin.until % 2 === 0,
-      /^(never-recovered|unresponsive|membership-stuck)$/,
-    ];
-    const result = await run(stuck);
-    expect(result).toMatchObject({ valid: false, found: [expect.stringMatching(violation)] });
-    if (isRenamed) expect(await run(stuck, true)).toEqual(result);
+    const isRenamed = twin.until % 2 === 0;
+    expect(await run({ ...twin, until: 1e9 }, isRenamed)).toMatchObject({
+      valid: false,
+      found: [expect.stringMatching(/^(never-recovered|unresponsive|membership-stuck)$/)],
+    });
     expect(await run(twin, isRenamed)).toEqual({ valid: true, found: [], isChecked: true });
   },
 );

@@ -26,6 +26,12 @@ const OPERATIONS = { restored: 200, created: 100, late: 40, trial: 24 };
 /** One new register could miss a damaged shard. */
 const KEYS = { created: 16, trial: 3 };
 
+/** Any other anomaly shows that the restored system lacks a write. Saved findings match by these names. */
+const RESTORE_KINDS: ReadonlyMap<string, string> = new Map([
+  ...['unexpected', 'thin-air', 'thin-air-read'].map((kind) => [kind, 'unexpected'] as const),
+  ...['duplicated', 'false-mismatch'].map((kind) => [kind, kind] as const),
+]);
+
 /**
  * Checks a system after a procedure that may lose writes. Its keys must hold values that were written. Then the workload continues as
  * after healing, and all its checkers judge the operations, starting from those values.
@@ -173,7 +179,7 @@ export class AfterRestore {
     const undecided = verdicts.find(({ valid }) => valid === 'unknown');
     if (anomaly !== undefined)
       this.fail(
-        anomaly.kind,
+        RESTORE_KINDS.get(anomaly.kind) ?? 'lost',
         `the workload continued; updates at 0 s stand for the restored values. ${anomaly.message}`,
       );
     else if (undecided !== undefined)
