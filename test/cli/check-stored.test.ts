@@ -14,7 +14,10 @@ import { Store } from '../../src/store/store.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
 import { nightlyUnless } from '../suite/tags.ts';
+import { keepThreads } from './keep-threads.ts';
 import { momus } from './momus.ts';
+
+keepThreads();
 
 const temporary = temporaryFolder();
 let stores = 0;

@@ -6,7 +6,10 @@ import { parse } from 'yaml';
 import type { Verdict } from '../../checkers/checker.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { CRASH_PROJECT } from './crash-project.ts';
+import { keepThreads } from './keep-threads.ts';
 import { momus } from './momus.ts';
+
+keepThreads();
 
 const temporary = temporaryFolder();
 const file = (name: string) => join(temporary('project'), name);

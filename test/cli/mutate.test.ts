@@ -3,8 +3,11 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { keepThreads } from './keep-threads.ts';
 import { momus } from './momus.ts';
 import { DATABASE, FRAGILE_DATABASE, SYSTEM, TESTS } from './mutate-project.ts';
+
+keepThreads();
 
 const temporary = temporaryFolder();
 const file = (name: string) => join(temporary('project'), name);

@@ -6,9 +6,14 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
 import { compiled } from './compiled.ts';
+import { keepThreads } from './keep-threads.ts';
 import { momus, momusWatched } from './momus.ts';
 
+keepThreads();
+
 const temporary = temporaryFolder();
+
+const STALE_READ = ['--bug', 'stale-leader-read', '--seed', '6', '--time-limit', '8s', '--settle', '2s'];
 
 /** Waits until the process has something on disk. */
 async function until(holds: () => boolean): Promise<void> {
@@ -43,8 +48,7 @@ test('Ctrl-C leaves no copy of a history from standard input', async () => {
 });
 
 test('a failed run has its exit code though nobody reads on', async () => {
-  const flags = ['--seed', '6', '--time-limit', '8s', '--settle', '2s', '--store', temporary('half-read')];
-  const running = compiled('test', 'raft', '--bug', 'stale-leader-read', ...flags);
+  const running = compiled('test', 'raft', ...STALE_READ, '--store', temporary('half-read'));
   running.stdout.destroy();
   expect((await running).exitCode).toBe(1);
 });
@@ -67,9 +71,9 @@ test('Ctrl-C gives no tick to tests of which no run had ended', async () => {
 
 test('Ctrl-C ends shrink with the smallest test so far, from which it can go on', async () => {
   const store = temporary('shrunk');
-  await momus('test', 'raft', '--bug', 'stale-leader-read', '--seed', '1', '--store', store);
+  await momus('test', 'raft', ...STALE_READ, '--store', store);
   const file = temporary('small.yaml');
-  const shrink = ['shrink', 'raft-stale-leader-read-1', '--store', store, '--to', file, '--threads', '1'];
+  const shrink = ['shrink', 'raft-stale-leader-read-6', '--store', store, '--to', file, '--threads', '1'];
   const { code, out } = await momusWatched(shrink, (line) => {
     if (line.startsWith('the counterexample')) process.emit('SIGINT');
   });
@@ -82,9 +86,9 @@ test('Ctrl-C ends shrink with the smallest test so far, from which it can go on'
 
 test('SIGKILL leaves the smallest test that shrink has found so far, and says there how to go on', async () => {
   const store = temporary('shrunk-and-killed');
-  await momus('test', 'raft', '--bug', 'stale-leader-read', '--seed', '1', '--store', store);
+  await momus('test', 'raft', ...STALE_READ, '--store', store);
   const file = temporary('smaller.yaml');
-  const shrinking = compiled('shrink', 'raft-stale-leader-read-1', '--store', store, '--to', file);
+  const shrinking = compiled('shrink', 'raft-stale-leader-read-6', '--store', store, '--to', file);
   await until(() => existsSync(file));
   shrinking.kill('SIGKILL');
   await shrinking;

@@ -11,7 +11,10 @@ import {
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { keepThreads } from './keep-threads.ts';
 import { momus } from './momus.ts';
+
+keepThreads();
 
 const temporary = temporaryFolder();
 const BUG = ['raft', '--bug', 'stale-leader-read'];

@@ -1,7 +1,10 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { keepThreads } from './keep-threads.ts';
 import { momus } from './momus.ts';
+
+keepThreads();
 
 const temporary = temporaryFolder();
 

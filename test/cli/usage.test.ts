@@ -2,7 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { keepThreads } from './keep-threads.ts';
 import { momus } from './momus.ts';
+
+keepThreads();
 
 const temporary = temporaryFolder();
 

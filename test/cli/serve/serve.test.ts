@@ -6,7 +6,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Served, serveStore } from '../../../src/cli/serve/serve-store.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
+import { keepThreads } from '../keep-threads.ts';
 import { momusWithPages } from '../momus.ts';
+
+keepThreads();
 
 const temporary = temporaryFolder();
 const ID = 'raft-stale-leader-read-6';
