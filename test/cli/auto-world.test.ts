@@ -6,8 +6,11 @@ import { readTest } from '../../src/cli/commands/test/test-input.ts';
 import type { TestFlags } from '../../src/cli/flags/test-flags.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
+import { keepProjects } from '../worlds/node/project.ts';
 import { build, canBuild } from '../worlds/traced/behaviours/build.ts';
-import { inShell } from './in-shell.ts';
+import { inProject } from './in-project.ts';
+
+keepProjects();
 
 const canTrace = (await whyNoVirtualTime()) === undefined;
 
@@ -35,12 +38,12 @@ test('home', async ({ host, record }) => {
 
 function project() {
   const folder = projectWith([], { 'it.test.mjs': TESTS });
-  const momus = (...args: string[]) => inShell(folder, {}, ...args);
+  const momus = (...args: string[]) => inProject(folder, ...args);
   return {
     folder,
     momus,
     run: async (name: string, ...flags: string[]) =>
-      JSON.parse((await momus('test', 'it.test.mjs', '-t', name, '--json', ...flags)).text),
+      JSON.parse((await momus('test', 'it.test.mjs', '-t', name, '--json', ...flags)).out),
     specOf: (run: string) => readFileSync(join(folder, '.momus/runs', run, 'spec.yaml'), 'utf8'),
   };
 }
@@ -70,7 +73,7 @@ test('spec files tell auto from sim, and JSON output calls both sim', async () =
   expect(specOf(auto.run)).toContain('world: auto\n');
   expect(specOf(sim.run)).toContain('world: sim\n');
   expect(auto.spec).toEqual(sim.spec);
-  expect(JSON.parse((await momus('replay', auto.run, '--json')).text)).toMatchObject({ same: true });
+  expect(JSON.parse((await momus('replay', auto.run, '--json')).out)).toMatchObject({ same: true });
   expect((await momus('replay', auto.run)).text).toContain('plain · auto world · seed');
 });
 
@@ -79,17 +82,19 @@ test('an error message that enters the history keeps its wording under the older
   expect(JSON.stringify(await run('refused'))).not.toContain('--world virtual');
   const older = await run('refused', '--semantics', '1');
   expect(JSON.stringify(older)).toContain('programs on hosts have it in the virtual world (--world virtual)');
-  expect(JSON.parse((await momus('replay', older.run, '--json')).text)).toMatchObject({ same: true });
+  expect(JSON.parse((await momus('replay', older.run, '--json')).out)).toMatchObject({ same: true });
 });
 
 describe.runIf(canTrace)('with traced programs', () => {
   test('--world auto equals no flag, and save measures with few runs', async () => {
-    const { run, momus, specOf } = project();
+    const { folder, run, momus, specOf } = project();
     const [usual, auto] = [await run('traced'), await run('traced', '--world', 'auto')];
     expect(auto.spec).toMatchObject({ traced: ['env'] });
     expect(auto.fingerprint).toBe(usual.fingerprint);
     expect(specOf(auto.run)).toBe(specOf(usual.run));
-    expect((await momus('save', auto.run, 'saved', '--runs', '5')).text).toContain('it fails in 5 of 5 runs');
+    expect((await momus('save', auto.run, join(folder, '.momus/saved'), '--runs', '5')).text).toContain(
+      'it fails in 5 of 5 runs',
+    );
   });
 
   test.runIf(canBuild)('auto schedules threads as the flags say, and replays that', async () => {
@@ -102,7 +107,7 @@ describe.runIf(canTrace)('with traced programs', () => {
     ];
     expect(new Set(runs.map(({ fingerprint }) => fingerprint)).size).toBe(3);
     for (const { run: id } of runs.slice(1))
-      expect(JSON.parse((await momus('replay', id, '--json')).text)).toMatchObject({ same: true });
+      expect(JSON.parse((await momus('replay', id, '--json')).out)).toMatchObject({ same: true });
   });
 
   test('the virtual world has the hosts of auto, except under the older semantics', async () => {

@@ -8,7 +8,11 @@ import { whyNoLinuxWorld } from '../../src/worlds/local/support.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { inWorld } from '../suite/tags.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
+import { keepProjects } from '../worlds/node/project.ts';
+import { inProject } from './in-project.ts';
 import { inShell, storedRun } from './in-shell.ts';
+
+keepProjects();
 
 const tracing = await whyNoVirtualTime();
 const UNSUPPORTED = { default: tracing, sim: undefined, virtual: tracing, linux: whyNoLinuxWorld() } as const;
@@ -70,9 +74,9 @@ test.for(['sim', 'default'] as const)(
   'in the %s world a command of node_modules/.bin runs',
   async (world, context) => {
     const folder = projectOf("assert.equal((await box.run('momus-tool')).stdout, 'tool\\n');");
-    const { code, text } = await inShell(folder, {}, ...testIn(world, context), '--json');
+    const { code, text, out } = await inProject(folder, ...testIn(world, context), '--json');
     expect(code, text).toBe(0);
-    expect(JSON.parse(text).programs).toContainEqual(expect.objectContaining({ version: '1.2.3' }));
+    expect(JSON.parse(out).programs).toContainEqual(expect.objectContaining({ version: '1.2.3' }));
   },
 );
 
@@ -100,7 +104,7 @@ test('a test that handles a missing program still fails for its own reasons', as
   const folder = projectOf(
     "await assert.rejects(box.run('no-such-program')); assert.fail('a real violation');",
   );
-  expect(await inShell(folder, {}, ...testIn('sim', context))).toMatchObject({
+  expect(await inProject(folder, ...testIn('sim', context))).toMatchObject({
     code: 1,
     text: expect.stringContaining('a real violation'),
   });

@@ -11,12 +11,29 @@ import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
 import { CONTRACTS } from '../../workloads/operations/contracts.ts';
 import { shapesOf } from '../../workloads/operations/operation.ts';
 import { matcherOf } from '../../workloads/operations/shape.ts';
+import { inProject } from '../cli/in-project.ts';
 import { inShell } from '../cli/in-shell.ts';
+import { keepThreads } from '../cli/keep-threads.ts';
 import { ROOT, sourceFiles } from '../source-files.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
+import { keepProjects } from '../worlds/node/project.ts';
+
+keepProjects();
+keepThreads();
 
 const canTrace = (await whyNoVirtualTime()) === undefined;
-const SHORT = ['--nemesis', 'none', '--time-limit', '1s', '--recovery', '0', '--settle', '300ms'];
+const SHORT = [
+  '--nemesis',
+  'none',
+  '--time-limit',
+  '1s',
+  '--recovery',
+  '0',
+  '--settle',
+  '300ms',
+  '--rate',
+  '50',
+];
 
 test('built-in servers import only each other and what momus/servers exports', () => {
   const outside = sourceFiles('src/systems/servers')
@@ -59,7 +76,7 @@ test.runIf(canTrace && existsSync('/usr/bin/python3'))(
     const example = (name: string) => readFileSync(join(ROOT, 'test/systems/primary-copy', name), 'utf8');
     const wrong = example('kv.mjs').replace('value: result', 'value: { result }');
     const folder = projectWith([], { 'kv.py': example('kv.py'), 'kv.mjs': wrong });
-    const { text } = await inShell(folder, {}, 'test', './kv.mjs', '--nodes', '1', ...SHORT);
+    const { text } = await inProject(folder, 'test', './kv.mjs', '--nodes', '1', ...SHORT);
     expect(text).toMatch(
       /read returned the value \{"result":\w+\}, but the workload register expects number \| null/,
     );
@@ -78,11 +95,11 @@ export const system = compatibleServer({
   deploy: () => ({ processes: () => [{ name: 'mine', command: ['redis-server', '--protected-mode', 'no', '--port', 6379] }] }),
 });`;
     const folder = projectWith([], { 'mine.mjs': module });
-    const { text } = await inShell(folder, {}, 'test', './mine.mjs', '--nodes', '2', ...SHORT);
+    const { text } = await inProject(folder, 'test', './mine.mjs', '--nodes', '2', ...SHORT);
     // The two nodes do not replicate.
     expect(text).toContain('✗ stale-read');
     const append = async (nodes: string) =>
-      (await inShell(folder, {}, 'test', './mine.mjs', '--workload', 'append', '--nodes', nodes, ...SHORT))
+      (await inProject(folder, 'test', './mine.mjs', '--workload', 'append', '--nodes', nodes, ...SHORT))
         .text;
     expect(await append('1')).toMatch(/✓ list-append[\s\S]*guarantees checked: linearizable /);
     expect(await append('2')).toContain('incompatible-order');

@@ -4,10 +4,15 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
-import { inShell } from '../../cli/in-shell.ts';
+import { inProject } from '../../cli/in-project.ts';
+import { keepThreads } from '../../cli/keep-threads.ts';
 import { projectWith } from '../hosts/project-with.ts';
+import { keepProjects } from '../node/project.ts';
 import { canBuild } from './behaviours/build.ts';
 import { runProgram } from './run-program.ts';
+
+keepProjects();
+keepThreads();
 
 const canTrace = (await whyNoVirtualTime()) === undefined;
 
@@ -67,10 +72,9 @@ function projectOf(files: Record<string, string> = {}): string {
 }
 
 async function testServer(served: number) {
-  const flags = '--world virtual --nemesis none --rate 20 --time-limit 2s';
+  const flags = '--world virtual --nemesis none --rate 20 --time-limit 2s --settle 1s';
   const folder = projectOf({ 'poller.mjs': systemOf(served) });
-  const { code, text } = await inShell(folder, {}, 'test', 'poller.mjs', ...flags.split(' '));
-  return { code, text: text.replace(/\s+/g, ' ') };
+  return inProject(folder, 'test', 'poller.mjs', ...flags.split(' '));
 }
 
 describe.runIf(canTrace && canBuild)('a program that polls with a timeout of zero', () => {

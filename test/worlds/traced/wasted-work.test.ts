@@ -5,9 +5,15 @@ import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { inProject } from '../../cli/in-project.ts';
 import { inShell } from '../../cli/in-shell.ts';
+import { keepThreads } from '../../cli/keep-threads.ts';
 import { projectWith } from '../hosts/project-with.ts';
+import { keepProjects } from '../node/project.ts';
 import { canBuild } from './behaviours/build.ts';
+
+keepProjects();
+keepThreads();
 
 const canTrace = (await whyNoVirtualTime()) === undefined;
 
@@ -38,19 +44,19 @@ const CRASHES = 'sleep 0.1; echo "panic: bad page $$" >&2; exit 2';
 
 describe.runIf(canTrace)('a run wastes no CPU time', () => {
   test('a server that crashes in the same way at each restart ends the run', async () => {
-    const { code, text } = await inShell(projectOf(CRASHES), {}, 'test', ...FLAGS);
+    const { code, text } = await inProject(projectOf(CRASHES), 'test', ...FLAGS);
     expect(text).toContain('n1 crashed 3 times');
     expect(text).toContain('when the checker "crashes" found a violation');
-    expect(text.replace(/\s+/g, ' ')).toContain('ended the run before its final reads');
+    expect(text).toContain('ended the run before its final reads');
     expect(code).toBe(1);
   });
 
   test('a server whose exits are permitted is restarted less and less often', async () => {
     const folder = projectOf(CRASHES, `mayEnd: [{ says: /panic/, because: 'it may' }],`);
-    const { text } = await inShell(folder, {}, 'test', ...FLAGS, '--settle', '0s', '--json');
+    const { out } = await inProject(folder, 'test', ...FLAGS, '--settle', '0s', '--json');
     // Delays of 1, 1, 1, 2, 4, 8, 16 and 16 s, and a last start when the faults are healed.
-    expect(JSON.parse(text).counts.exits).toBeLessThanOrEqual(10);
-    expect(JSON.parse(text).counts.exits).toBeGreaterThanOrEqual(9);
+    expect(JSON.parse(out).counts.exits).toBeLessThanOrEqual(10);
+    expect(JSON.parse(out).counts.exits).toBeGreaterThanOrEqual(9);
   });
 
   test.each([
@@ -143,6 +149,6 @@ import { test } from 'momus/test';
 test('polls', async ({ host }) => assert.equal((await host('a').run('./monitor')).stdout, '2'));`,
   });
   execFileSync('gcc', ['-w', '-pthread', '-o', 'monitor', 'monitor.c'], { cwd: folder });
-  const { code, text } = await inShell(folder, {}, 'test', 'monitor.test.mjs', '--runs', '1');
+  const { code, text } = await inProject(folder, 'test', 'monitor.test.mjs', '--runs', '1');
   expect(code, text).toBe(0);
 });

@@ -1,26 +1,20 @@
 // @module-tag slow
 // @module-tag traced
 
-import { join } from 'node:path';
-import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { ROOT } from '../../../source-files.ts';
+import { inProject } from '../../../cli/in-project.ts';
 import { GCC, TRACING } from '../../../suite/requirements.ts';
 import { projectWith } from '../../hosts/project-with.ts';
+import { keepProjects } from '../../node/project.ts';
 import { build } from '../behaviours/build.ts';
+
+keepProjects();
 
 /** Runs `momus test` with the program `features` and one more file. Returns the output on one line. */
 async function outputOf(file: string, text: string, ...flags: string[]): Promise<string> {
   const cwd = projectWith([], { [file]: text });
   build('features', cwd, import.meta.dirname);
-  const args = [join(ROOT, 'bin/momus.mjs'), 'test', `./${file}`, '--seed', '1', '--no-report', ...flags];
-  const { all } = await execa(process.execPath, args, {
-    cwd,
-    all: true,
-    reject: false,
-    env: { NO_COLOR: '1' },
-  });
-  return all.replace(/\s+/g, ' ');
+  return (await inProject(cwd, 'test', file, ...flags)).text;
 }
 
 const functionTest = (body: string, ...flags: string[]) =>

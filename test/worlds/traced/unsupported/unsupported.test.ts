@@ -1,13 +1,16 @@
 // @module-tag slow
 // @module-tag traced
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import type { RunRecord } from '../../../../src/report/record/record.ts';
 import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
-import { ROOT } from '../../../source-files.ts';
+import { inProject } from '../../../cli/in-project.ts';
+import { keepThreads } from '../../../cli/keep-threads.ts';
 import { projectWith } from '../../hosts/project-with.ts';
+import { keepProjects } from '../../node/project.ts';
 import { build, canBuild } from '../behaviours/build.ts';
+
+keepProjects();
+keepThreads();
 
 const canRun = (await whyNoVirtualTime()) === undefined && canBuild;
 
@@ -106,7 +109,7 @@ const features = (steps: string) => `[here('features'), ...'${steps}'.split(' ')
 
 describe.runIf(canRun)('features that Momus does not support', () => {
   let folder = '';
-  beforeEach(() => {
+  beforeAll(() => {
     const programs = Object.keys(NODE_PROGRAMS).map((file) => [file, `await host('a').run('./${file}');`]);
     folder = projectWith([], {
       ...NODE_PROGRAMS,
@@ -135,15 +138,13 @@ describe.runIf(canRun)('features that Momus does not support', () => {
   });
 
   /** The records that `momus test --json` prints, and its exit code. */
-  function momusTest(...args: string[]): Promise<{ records: RunRecord[]; code: unknown }> {
-    const command = [join(ROOT, 'bin/momus.mjs'), 'test', ...args, '--seed', '1', '--json', '--no-report'];
-    return new Promise((resolve) => {
-      execFile(process.execPath, command, { cwd: folder }, (error, stdout) => {
-        const lines = stdout.split('\n').filter((line) => line !== '');
-        const records = lines.map((line) => JSON.parse(line)).filter(({ checks }) => checks !== undefined);
-        resolve({ records, code: error?.code ?? 0 });
-      });
-    });
+  async function momusTest(...args: string[]): Promise<{ records: RunRecord[]; code: number }> {
+    const { code, out } = await inProject(folder, 'test', ...args, '--json');
+    const lines = out.split('\n').filter((line) => line !== '');
+    return {
+      records: lines.map((line) => JSON.parse(line)).filter(({ checks }) => checks !== undefined),
+      code,
+    };
   }
   const specTest = (file: string, world = 'virtual') =>
     momusTest(
