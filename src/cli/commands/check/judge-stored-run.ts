@@ -6,7 +6,7 @@ import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { checkersOf, outcomeOf } from '../../../run/judging/judge.ts';
-import { judgeInThread } from '../../../run/judging/judge-in-thread.ts';
+import { judgeSafely } from '../../../run/judging/judge-in-thread.ts';
 import { isUserError } from '../../../run/perform/describe-error.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { isIntactHistory, openRun, type RecordedRun } from '../../../store/recorded-run.ts';
@@ -72,7 +72,7 @@ async function recheckSystem(
     if (resolved.kind !== 'system')
       return { verdicts: [], obstacle: `${spec.system} no longer exports a system` };
     const performed = { history, counts: run.record?.counts ?? {}, endedBy: run.endedBy };
-    if (budget.steps === DEFAULT_BUDGET.steps) return await judgeInThread(resolved, performed);
+    if (budget.steps === DEFAULT_BUDGET.steps) return await judgeSafely(resolved, performed);
     return outcomeOf(resolved, performed, runCheckers(checkersOf(resolved), history, { budget }));
   } catch (error) {
     if (!isUserError(error)) throw error;

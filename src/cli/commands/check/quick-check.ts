@@ -3,10 +3,9 @@
 // startup time.
 
 import { readFileSync } from 'node:fs';
-import { getHeapStatistics } from 'node:v8';
-import type { Budget } from '../../../../checkers/checker.ts';
 import { withoutOptimizer } from '../../../core/runtime/optimizer.ts';
 import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
+import { hasHeapForQuickBudget, isShortSearch, QUICK_BUDGET } from '../../../run/judging/quick-budget.ts';
 import type { CheckMessage, CheckTask } from './check-task.ts';
 
 /** A history of at most this many bytes cannot make a checker run out of memory. */
@@ -14,17 +13,6 @@ const TINY_BYTES = 1_500;
 
 /** A history of at most this many bytes usually takes less time to check than a thread takes to start. */
 const SMALL_BYTES = 500_000;
-
-/** The reduced limits on a checker's search steps and memory in the main thread. */
-const QUICK_BUDGET: Budget = { steps: 300_000, bytes: 2 ** 26 };
-/** The minimum heap limit, in bytes, at which `QUICK_BUDGET` cannot exhaust the heap. */
-const MIN_HEAP_BYTES = 2 ** 30;
-
-/**
- * The most steps that a search may take for its result to be independent of the budget. A search splits its budget
- * into rounds, and a search this short has not reached the limit of any round.
- */
-const MAX_BUDGET_INDEPENDENT_STEPS = 100_000;
 
 const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
 
@@ -36,8 +24,7 @@ export async function quickCheck(task: CheckTask): Promise<CheckMessage[] | unde
   const size = smallFileSize(task.path);
   if (size <= TINY_BYTES) return checkInThisThread(task);
   // `task.from > 0` means that the task resumes a check whose worker died.
-  if (size > SMALL_BYTES || task.from > 0 || getHeapStatistics().heap_size_limit < MIN_HEAP_BYTES)
-    return undefined;
+  if (size > SMALL_BYTES || task.from > 0 || !hasHeapForQuickBudget()) return undefined;
   if (task.budget.steps < QUICK_BUDGET.steps) return undefined;
   const messages = await withoutOptimizer(() => checkInThisThread({ ...task, budget: QUICK_BUDGET }));
   return messages.every(holdsForLargerBudgets) ? messages : undefined;
@@ -58,8 +45,8 @@ function holdsForLargerBudgets(message: CheckMessage): boolean {
   // `news` is the message type. A usage error and a parsed file ('read') do not depend on the budget.
   if (message.news === 'failed') return message.usage;
   if (message.news !== 'judged') return message.news === 'read';
-  const { valid, checker, counts } = message.verdict;
-  if ((counts.steps ?? 0) > MAX_BUDGET_INDEPENDENT_STEPS) return false;
+  const { valid, checker } = message.verdict;
+  if (!isShortSearch(message.verdict)) return false;
   return valid === true || (valid === false && checker === 'linearizable');
 }
 
