@@ -37,10 +37,11 @@ const directory = mkdtempSync(join(tmpdir(), 'momus-recheck-'));
 beforeAll(async () => {
   for (const file of ['package.json', 'package-lock.json'])
     copyFileSync(join(import.meta.dirname, file), join(directory, file));
-  await execa('npm', ['ci', '--omit=optional', '--prefer-offline', '--no-audit', '--no-fund'], {
+  await execa('npm', ['ci', '--prefer-offline', '--no-audit', '--no-fund'], {
     cwd: directory,
   });
-  vi.stubEnv('RECHECK_SYNC_BACKEND', 'pure');
+  // The native build is five times as fast as the one in JavaScript, but Linux on arm64 has none.
+  vi.stubEnv('RECHECK_BACKEND', process.arch === 'x64' ? 'native' : 'pure');
 }, 300_000);
 
 afterAll(() => {
@@ -48,28 +49,30 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-function exponentialAmong(patterns: readonly Pattern[]): string[] {
-  const { checkSync } = createRequire(join(directory, 'package.json'))('recheck');
-  return patterns
-    .filter(({ source }) => REPEATED_GROUP.test(source))
-    .flatMap(({ place, source, flags }) => {
-      const { status, complexity, attack }: Diagnostics = checkSync(source, flags, LIMITS);
-      if (status === 'unknown') return [`${place}: could not be analysed`];
-      return complexity?.type === 'exponential' ? [`${place}: hangs on ${attack?.pattern}`] : [];
-    });
+async function exponentialAmong(patterns: readonly Pattern[]): Promise<string[]> {
+  const { check } = createRequire(join(directory, 'package.json'))('recheck');
+  const problems: string[] = [];
+  for (const { place, source, flags } of patterns.filter(({ source }) => REPEATED_GROUP.test(source))) {
+    const { status, complexity, attack }: Diagnostics = await check(source, flags, LIMITS);
+    if (status === 'unknown') problems.push(`${place}: could not be analysed`);
+    else if (complexity?.type === 'exponential') problems.push(`${place}: hangs on ${attack?.pattern}`);
+  }
+  return problems;
 }
 
 test.each([
   String.raw`/"(?:[^"\\]+|\\.)*"/g`,
   String.raw`/(?<=\s)"(?:[^"$]|\$\w+)*"/`,
   String.raw`new RegExp('^(?:\\s|;.*)*$')`,
-])('the analysis finds that %s is exponential', (text) => {
-  expect(exponentialAmong(patternsIn({ path: 'a.ts', text }))).toEqual([expect.stringContaining('hangs on')]);
+])('the analysis finds that %s is exponential', async (text) => {
+  expect(await exponentialAmong(patternsIn({ path: 'a.ts', text }))).toEqual([
+    expect.stringContaining('hangs on'),
+  ]);
 });
 
-test('no regular expression backtracks exponentially', () => {
+test('no regular expression backtracks exponentially', async () => {
   const files = sourceFiles('bin', 'src', 'checkers', 'histories', 'nemeses', 'workloads');
   const patterns = files.filter(({ text }) => REPEATED_GROUP.test(text)).flatMap(patternsIn);
   expect(patterns.length).toBeGreaterThan(100);
-  expect(exponentialAmong(patterns)).toEqual([]);
+  expect(await exponentialAmong(patterns)).toEqual([]);
 }, 600_000);
