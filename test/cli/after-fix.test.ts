@@ -3,16 +3,14 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
-import { compiled } from './compiled.ts';
 import { writeProject } from './function-test-project.ts';
+import { keepThreads } from './keep-threads.ts';
+import { momus } from './momus.ts';
 import { writeSystem } from './own-system.ts';
 
-const temporary = temporaryFolder();
+keepThreads();
 
-async function momus(...argv: readonly string[]) {
-  const { exitCode: code, stdout: out } = await compiled(...argv);
-  return { code, out };
-}
+const temporary = temporaryFolder();
 
 /** The bug doesn't show with seed 5, but with the three that follow. */
 const HIDDEN_BUG =
@@ -37,9 +35,9 @@ const id = 'counter.test-no_count_is_lost-1';
 /** A run in which a counter forgets its count, and the same test once it doesn't. */
 beforeAll(async () => {
   folder = temporary('counter');
-  store = join(folder, 'store');
+  store = join(folder, '.momus');
   await momus('test', writeProject(folder), '--test', 'no count is lost', '--store', store);
-  await momus('save', id, join(folder, 'saved'), '--runs', '4', '--store', store);
+  await momus('save', id, join(store, 'saved'), '--runs', '4', '--store', store);
   writeFileSync(join(folder, 'server.mjs'), MENDED);
 }, 400_000);
 
@@ -54,7 +52,7 @@ test('a mended program is tried under other seeds, and held against how often th
 });
 
 test('so are saved tests, which know how often they failed', async () => {
-  const saved = join(folder, 'saved');
+  const saved = join(store, 'saved');
   const text = readFileSync(join(saved, `${id}.yaml`), 'utf8');
   expect(text).toMatch(
     /^recorded:\n {2}failed: [1-4]\n {2}runs: 4\n(.*\n)+ {2}faults:\n {4}- \{ at: .* kind: process\/kill/m,

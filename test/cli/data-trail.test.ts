@@ -3,7 +3,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { keepThreads } from './keep-threads.ts';
 import { momus, momusWithPages } from './momus.ts';
+
+keepThreads();
 
 const temporary = temporaryFolder();
 
@@ -48,7 +51,7 @@ test.each([
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'server.mjs'), SERVER);
   writeFileSync(join(folder, 'shop.test.mjs'), TEST);
-  const store = ['--store', join(folder, 'store')];
+  const store = ['--store', join(folder, '.momus')];
   const { out } = await momusWithPages('test', join(folder, 'shop.test.mjs'), '-t', way, ...store);
   expect(out).toContain('receives it from test in "GET /order-1"');
   expect(out.replace(/\s+/g, ' ')).toMatch(conclusion);

@@ -1,21 +1,27 @@
 // @module-tag slow
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { keepProjects, project } from '../worlds/node/project.ts';
 import { writeProject } from './function-test-project.ts';
 import { momus } from './momus.ts';
+
+keepProjects();
 
 const temporary = temporaryFolder();
 
 let file: string;
 let store: string;
 
-beforeEach(() => {
+beforeAll(() => {
   const folder = temporary('counter');
   file = writeProject(folder);
-  store = join(folder, 'store');
+  store = temporary('store');
 });
+
+/** Writes a test file into a new project, because a change in a used project replaces the worker process. */
+const testFile = (source: string) => join(project({ 'a.test.mjs': source }), 'a.test.mjs');
 
 const run = (command: string, ...args: readonly string[]) => momus(command, ...args, '--store', store);
 
@@ -32,9 +38,8 @@ test('each test of a file runs with its own seeds, and gets a result line and an
 test('the output of a test and its programs is shown for a single seed, even if it passes', async () => {
   const many = await run('test', file, '-t', 'it answers', '--runs', '3');
   expect(many.err.match(/^ +\d\.\d{3} +api +listening$/gm)).toHaveLength(1);
-  const chatty = join(store, 'chatty.test.mjs');
   const lines = "for (let i = 1; i <= 25; i++) console.log('line', i);";
-  writeFileSync(chatty, `import { test } from 'momus/test';\ntest.each(2)('talks', () => { ${lines} });\n`);
+  const chatty = testFile(`import { test } from 'momus/test';\ntest.each(2)('talks', () => { ${lines} });\n`);
   const some = await run('test', chatty);
   expect(some.err).toMatch(/ test +line 10\n +and 15 more lines: momus test \S+ -t talks --seed 1$/);
   const all = await run('test', chatty, '--seed', '1');
@@ -91,12 +96,10 @@ test('-t selects a test by a part of its name, and its run is deterministic in a
 });
 
 test('--verify-determinism checks every test of a file', async () => {
-  const two = join(file, '../two.test.mjs');
   const source = `import { test } from 'momus/test';
 test('first', ({ sleep }) => sleep('1 s'));
 test('second', ({ sleep }) => sleep('2 s'));`;
-  writeFileSync(two, source);
-  const { code, out } = await run('test', two, '--verify-determinism');
+  const { code, out } = await run('test', testFile(source), '--verify-determinism');
   expect(out).toMatch(/^first\n✓ deterministic.*^second\n✓ deterministic/ms);
   expect(code).toBe(0);
 });
@@ -126,17 +129,14 @@ ${tests.join('\n')}`;
 }
 
 test('skip, only and todo select the tests, and skipped tests are listed', async () => {
-  const marked = join(file, '../marked.test.mjs');
-  const write = (...marks: readonly string[]) => writeFileSync(marked, readOnce(marks));
-  write('', '.only.each(2)', '.only', '.skip', '.todo');
+  const marked = testFile(readOnce(['', '.only.each(2)', '.only', '.skip', '.todo']));
   const { code, out, err } = await run('test', marked, '--threads', '1');
   expect(out).toMatch(/^✓ 1 +2 seeds.*\n✓ 2 +1 seed /m);
   expect(out).toContain(
     '\n1\nblind spots:\n! 2 runs, for example seed 1: no add succeeded, so the pass proves little',
   );
   expect([code, err.trim()]).toEqual([0, 'skipped: "0", "3", "4"']);
-  write('.skip', '.todo');
-  const none = await run('test', marked);
+  const none = await run('test', testFile(readOnce(['.skip', '.todo'])));
   expect([none.code, none.err]).toEqual([64, expect.stringContaining('all of its tests are skipped')]);
 });
 

@@ -1,32 +1,35 @@
 // @module-tag slow
 // Saved regressions whose crash point, call, site or branch has moved.
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { projectWith } from '../worlds/hosts/project-with.ts';
+import { keepProjects } from '../worlds/node/project.ts';
 import { momus } from './momus.ts';
+
+keepProjects();
 
 const LONG = { timeout: 600_000 };
 
 const SAVE_AND_ENQUEUE = "await post('db', '/orders/7'); await post('queue', '/jobs/7');";
 
 const FILES = {
-  // With `fetch`, every process of every run would load undici.
-  'send.mjs': `import { request } from 'node:http';
-export const send = (method, url) => new Promise((resolve, reject) => {
+  // Every process of every run would otherwise load undici and the loader of ES modules.
+  'send.cjs': `const { request } = require('node:http');
+exports.send = (method, url) => new Promise((resolve, reject) => {
   const read = (response) => resolve(response.toArray().then((chunks) => chunks.join('')));
   request('http://' + url, { method }, read).on('error', reject).end();
 });`,
-  'store.mjs': `import { createServer } from 'node:http';
+  'store.cjs': `const { createServer } = require('node:http');
 const paths = [];
 createServer(({ method, url }, response) => {
   if (method === 'POST') paths.push(url);
   response.end(paths.join());
 }).listen(80);`,
-  'api.mjs': `import * as fs from 'node:fs';
-import { createServer } from 'node:http';
-import { send } from './send.mjs';
+  'api.cjs': `const fs = require('node:fs');
+const { createServer } = require('node:http');
+const { send } = require('./send.cjs');
 const post = (host, path) => send('POST', host + path);
 createServer(async ({ url }, response) => {
   if (url === '/order') { ${SAVE_AND_ENQUEUE} }
@@ -36,11 +39,11 @@ createServer(async ({ url }, response) => {
 }).listen(80);`,
   'a.test.mjs': `import { existsSync } from 'node:fs';
 import { test } from 'momus/test';
-import { send } from './send.mjs';
+import { send } from './send.cjs';
 const get = (url) => send('GET', url).catch(() => '');
 test('orders', { fileSystem: 'ext4' }, async ({ host, faults, always, sleep }) => {
-  for (const name of ['db', 'queue']) await host(name).start('store.mjs');
-  await host('api').start('api.mjs');
+  for (const name of ['db', 'queue']) await host(name).start('store.cjs');
+  await host('api').start('api.cjs');
   await sleep(5000 - (Date.now() % 5000));
   const ended = faults({ for: '2 s', 'kill:interval=10ms,duration=3s': 'api' });
   await sleep('100 ms');
@@ -54,8 +57,13 @@ test('orders', { fileSystem: 'ext4' }, async ({ host, faults, always, sleep }) =
 
 /** A project with one saved regression. */
 class Project {
-  readonly directory = projectWith([], FILES);
-  file = '';
+  private readonly files: Record<string, string> = { ...FILES };
+  private directory = projectWith([], FILES);
+  private savedAs = '';
+
+  get file(): string {
+    return this.path(this.savedAs);
+  }
 
   path(name: string): string {
     return join(this.directory, name);
@@ -68,9 +76,8 @@ class Project {
   }
 
   async save(run: string): Promise<void> {
-    this.file = JSON.parse(
-      (await this.momus('save', run, this.path('saved'), '--runs', '0', '--json')).out,
-    ).file;
+    const { out } = await this.momus('save', run, this.path('.momus/saved'), '--runs', '0', '--json');
+    this.savedAs = relative(this.directory, JSON.parse(out).file);
   }
 
   /** Stores the first failure of `momus test`, and returns its ID. */
@@ -95,8 +102,8 @@ class Project {
       semantics: 7,
       anomalies: ['has job'],
     };
-    writeFileSync(this.path('spec.yaml'), stringify({ ...spec, ...settings }));
-    await this.save(this.path('spec.yaml'));
+    const file = join(projectWith([], { 'spec.yaml': stringify({ ...spec, ...settings }) }), 'spec.yaml');
+    await this.save(file);
   }
 
   get recorded() {
@@ -108,10 +115,19 @@ class Project {
     writeFileSync(this.file, readFileSync(this.file, 'utf8').replace(/^recorded:.*/ms, ''));
   }
 
+  /** Continues in an edited copy of the project, because an edit in place would replace the worker process. */
   edit(name: string, from: string, to: string): void {
-    const text = readFileSync(this.path(name), 'utf8');
-    expect(text).toContain(from);
-    writeFileSync(this.path(name), text.replace(from, to));
+    expect(this.files[name]).toContain(from);
+    this.files[name] = this.files[name]!.replace(from, to);
+    const old = this.directory;
+    this.directory = projectWith([], this.files);
+    if (!existsSync(join(old, '.momus'))) return;
+    cpSync(join(old, '.momus'), this.path('.momus'), { recursive: true });
+    for (const file of readdirSync(this.path('.momus'), { recursive: true, encoding: 'utf8' })) {
+      const path = this.path(join('.momus', file));
+      if (file.endsWith('.yaml'))
+        writeFileSync(path, readFileSync(path, 'utf8').replaceAll(old, this.directory));
+    }
   }
 
   /** Delays the faults, and adds a call before those of the order. */
@@ -121,11 +137,19 @@ class Project {
   }
 
   fix(): void {
-    this.edit('api.mjs', SAVE_AND_ENQUEUE, "await post('db', '/orders/7?with=job');");
+    this.edit('api.cjs', SAVE_AND_ENQUEUE, "await post('db', '/orders/7?with=job');");
   }
 
   async expectRegress(code: number, text: string, ...flags: readonly string[]): Promise<void> {
-    const result = await this.momus('regress', this.path('saved'), '--runs', '0', '--threads', '1', ...flags);
+    const result = await this.momus(
+      'regress',
+      this.path('.momus/saved'),
+      '--runs',
+      '0',
+      '--threads',
+      '1',
+      ...flags,
+    );
     expect(result).toEqual({ code, out: expect.stringContaining(text) });
   }
 }
@@ -189,7 +213,7 @@ test('a fault at an event is tried at the other occurrences of that event', LONG
   const project = new Project();
   project.edit('a.test.mjs', 'api/order', 'api/files');
   await project.saveSpec(killAt({ on: 'write', nth: 1 }));
-  project.edit('api.mjs', "fs.mkdirSync('order');", "fs.mkdirSync('audit'); fs.mkdirSync('order');");
+  project.edit('api.cjs', "fs.mkdirSync('order');", "fs.mkdirSync('audit'); fs.mkdirSync('order');");
   await project.expectRegress(1, 'has job at a new position');
 });
 
@@ -199,7 +223,7 @@ test(
   async () => {
     const project = new Project();
     project.edit(
-      'api.mjs',
+      'api.cjs',
       "await post('queue'",
       "await new Promise((go) => setTimeout(go, 1200)); await post('queue'",
     );
@@ -207,7 +231,7 @@ test(
     expect(project.recorded.missedSites).toEqual(['mkdir order [old]']);
     project.move();
     await project.expectRegress(1, 'has job at a new position');
-    project.edit('api.mjs', '/orders/7', '/orders/7?with=job');
+    project.edit('api.cjs', '/orders/7', '/orders/7?with=job');
     await project.expectRegress(0, '1 passed');
   },
 );

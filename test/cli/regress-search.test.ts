@@ -4,8 +4,13 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { keepProjects, project } from '../worlds/node/project.ts';
+import { keepThreads } from './keep-threads.ts';
 import { momus } from './momus.ts';
 import { writeSystem } from './own-system.ts';
+
+keepProjects();
+keepThreads();
 
 const temporary = temporaryFolder();
 
@@ -69,8 +74,8 @@ test('save shrinks a run once, begins with what fails, and keeps the original re
 test('a function test whose load ends before a slower restart has no confidence', async () => {
   const writeServer = (delay: number, next: string) =>
     writeFileSync(
-      temporary('ids.mjs'),
-      `import { createServer } from 'node:net';
+      temporary('ids.cjs'),
+      `const { createServer } = require('node:net');
        let id = 0;
        setTimeout(() => createServer((socket) => socket.end(String(${next}))).listen(3000), ${delay});`,
     );
@@ -81,8 +86,8 @@ test('a function test whose load ends before a slower restart has no confidence'
      import { connect } from 'node:net';
      import { test } from 'momus/test';
      test('ids', async ({ host, clients, faults, always }) => {
-       await host('ids').start('ids.mjs');
-       await host('other').start('other.mjs');
+       await host('ids').start('ids.cjs');
+       await host('other').start('other.cjs');
        const seen = new Set();
        const load = clients(1, { rate: 10, for: '3 s' }, async () => {
          for (const name of ['ids', 'other']) {
@@ -91,11 +96,11 @@ test('a function test whose load ends before a slower restart has no confidence'
            if (Number(id)) always('IDs are unique', seen.size < seen.add(id).size);
          }
        });
-       await Promise.all([load, faults({ for: '3 s', 'kill:interval=500ms,duration=200ms': ['ids', 'other'] })]);
+       await Promise.all([load, faults({ for: '3 s', 'kill:interval=1s,duration=200ms': ['ids', 'other'] })]);
      });`,
   );
   writeServer(0, 'Math.random()');
-  writeFileSync(temporary('other.mjs'), readFileSync(temporary('ids.mjs')));
+  writeFileSync(temporary('other.cjs'), readFileSync(temporary('ids.cjs')));
   writeServer(0, '++id');
   const found = await run('test', temporary('ids.test.mjs'), '--seed', '1', '--no-report');
   expect(found.out).toContain('IDs are unique');
@@ -158,26 +163,23 @@ test.each([
     ['fixed-load'],
   ],
   ['clients between a setup and final checks', 'await loop(); await load(ask); await loop()', []],
-])('a pass says whether its load was lengthened: %s', async (name, body, spots) => {
-  writeFileSync(
-    temporary('ok.cjs'),
-    `require('node:http').createServer((_, res) => res.end()).listen(3000);`,
-  );
-  writeFileSync(
-    temporary(`${name}.test.mjs`),
-    `import { test } from 'momus/test';
+])('a pass says whether its load was lengthened: %s', async (_, body, spots) => {
+  const source = `import { test } from 'momus/test';
      test('load', async ({ host, clients, always, sleep }) => {
        await host('a').start('ok.cjs');
        const ask = () => always('holds', true);
        const load = (act) => clients(1, { rate: 20, for: '1 s' }, act);
        const loop = async () => { for (let i = 0; i < 20; i++) await sleep(50).then(ask); };
        ${body};
-     });`,
-  );
+     });`;
   const recorded = { failed: 20, runs: 20, cost: '0.1s', recipe: {} };
-  const spec = { system: `${name}.test.mjs`, seed: 1, semantics: 10, anomalies: ['holds'], recorded };
-  writeFileSync(temporary(`${name}.yaml`), stringify(spec));
-  const { out } = await run('regress', temporary(`${name}.yaml`), '--runs', '3', '--json', ...ONE);
+  const spec = { system: 'a.test.mjs', seed: 1, semantics: 10, anomalies: ['holds'], recorded };
+  const directory = project({
+    'ok.cjs': `require('node:http').createServer((_, res) => res.end()).listen(3000);`,
+    'a.test.mjs': source,
+    'a.yaml': stringify(spec),
+  });
+  const { out } = await run('regress', join(directory, 'a.yaml'), '--runs', '3', '--json', ...ONE);
   const { confidence, blindSpotNames = [] } = JSON.parse(out);
   expect(confidence).toBeGreaterThan(0.99);
   expect(blindSpotNames).toEqual(spots);
