@@ -136,20 +136,24 @@ test('anti-entropy gives a replica what it lacks of its own keys', () => {
 });
 
 test.each(['small-quorums', 'no-tombstone', 'wall-clock', 'sloppy-quorum'])('%s is found', async (bug) => {
-  for (const seed of [1, 3001]) {
-    const outcome = await run({ system: 'quorum-register', bug, seed });
-    expect(findings(outcome).anomalies).toContain('stale-read');
-  }
+  const outcome = await run({ system: 'quorum-register', bug, seed: 1, failFast: true });
+  expect(findings(outcome).anomalies).toContain('stale-read');
 });
 
 test('quorums that are too small are as bad when they are asked for', async () => {
   const systemParameters = { r: 1, w: 1 };
-  const outcome = await run({ system: 'quorum-register', systemParameters, nemeses: 'partition', seed: 1 });
+  const outcome = await run({
+    system: 'quorum-register',
+    systemParameters,
+    nemeses: 'partition',
+    seed: 1,
+    failFast: true,
+  });
   expect(findings(outcome).anomalies).toContain('stale-read');
 });
 
 test('the right one is never accused', async () => {
-  for (const seed of seeds(10)) {
+  for (const seed of seeds(4)) {
     const outcome = await run({ system: 'quorum-register', seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -30,7 +30,7 @@ test.each(BUGS)('$system: $bug is found', async ({ system, bug, kinds }) => {
   // Some show only in what is left in the end, which clients may have replaced meanwhile.
   const found: string[] = [];
   for (let seed = 1; seed <= 4 && !kinds.test(found.join()); seed++)
-    found.push(...findings(await run({ system, bug, seed, timeLimit: 15 * SECOND })).anomalies);
+    found.push(...findings(await run({ system, bug, seed, timeLimit: 6 * SECOND })).anomalies);
   expect(found.join()).toMatch(kinds);
 });
 

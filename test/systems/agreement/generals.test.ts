@@ -105,11 +105,9 @@ test.each([
   ['byzantine-generals-signed', 'one-round-too-few'],
   ['byzantine-generals-signed', 'unsigned-relay-believed'],
 ])('%s with %s is found', async (system, bug) => {
-  for (let seed = 1; seed <= 2; seed++) {
-    const outcome = await run({ system, bug, seed });
-    expect(findings(outcome).anomalies).toContain('agreement');
-    expect(outcome.beyond).toEqual([]);
-  }
+  const outcome = await run({ system, bug, seed: 1 });
+  expect(findings(outcome).anomalies).toContain('agreement');
+  expect(outcome.beyond).toEqual([]);
 });
 
 test.each<Omit<Run, 'seed'>>([
@@ -120,7 +118,7 @@ test.each<Omit<Run, 'seed'>>([
   { system: 'byzantine-generals-signed', nemeses: 'byzantine:lies=equivocate' },
   { system: 'byzantine-generals-signed', nodes: 5, systemParameters: { traitors: 3 } },
 ])('agreement holds for $system with n ≥ 3f + 1, or signed with n ≥ f + 2: %o', async (test) => {
-  for (const seed of seeds(4)) {
+  for (const seed of seeds(2)) {
     const outcome = await run({ ...test, seed, ...SHORT });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

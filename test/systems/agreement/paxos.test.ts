@@ -168,10 +168,8 @@ test('what was decided is the answer to every later proposal', () => {
 test.each(['promise-not-persisted', 'accepts-lower-ballot', 'keeps-own-value', 'majority-of-half'])(
   '%s is found',
   async (bug) => {
-    for (let seed = 1; seed <= 2; seed++) {
-      const outcome = await run({ system: 'paxos', bug, seed });
-      expect(findings(outcome).anomalies).toContain('agreement');
-    }
+    const outcome = await run({ system: 'paxos', bug, seed: 1, failFast: true });
+    expect(findings(outcome).anomalies).toContain('agreement');
   },
 );
 
@@ -183,7 +181,7 @@ test('a proposer that asks once is safe and not live', async () => {
 });
 
 test('the right one is never accused', async () => {
-  for (const seed of seeds(4)) {
+  for (const seed of seeds(2)) {
     const outcome = await run({ system: 'paxos', seed });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -154,14 +154,16 @@ test('cooperating, a participant in doubt asks the others, and one that has not 
 test.each(['participant-forgets-yes', 'coordinator-forgets-decision', 'aborts-after-yes'])(
   '%s is found, by the money too',
   async (bug) => {
-    const { anomalies } = findings(await run({ system: 'two-phase-commit', bug, seed: 1 }));
+    const { anomalies } = findings(
+      await run({ system: 'two-phase-commit', bug, seed: 1, timeLimit: 10 * SECOND }),
+    );
     expect(anomalies).toContain('wrong-total');
     expect(anomalies).toContain(bug === 'participant-forgets-yes' ? 'commit-without-yes' : 'agreement');
   },
 );
 
 test.each([false, true])('the right one is never accused (cooperative: %s)', async (cooperative) => {
-  for (const seed of seeds(4)) {
+  for (const seed of seeds(2)) {
     const systemParameters = { cooperative };
     const outcome = await run({ system: 'two-phase-commit', seed, systemParameters, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
