@@ -1,146 +1,146 @@
-# For each seeded bug, a seed that finds it with the default settings.
+# For each seeded bug, a seed that finds it with the default settings, and a shorter time limit if that finds it too.
 abd:
-  acks-counted-twice: 2
-  no-write-back: 5
-  timestamp-without-client: 1
+  acks-counted-twice: { seed: 2 }
+  no-write-back: { seed: 5 }
+  timestamp-without-client: { seed: 1 }
 abd-cas:
-  acknowledged-before-stored: 5
-  cas-without-consensus: 1
-  no-write-back: 1
+  acknowledged-before-stored: { seed: 5 }
+  cas-without-consensus: { seed: 1, timeLimit: 2s }
+  no-write-back: { seed: 1 }
 best-effort-broadcast:
-  no-dedupe: 1
-  no-retry: 1
+  no-dedupe: { seed: 1, timeLimit: 2s }
+  no-retry: { seed: 1, timeLimit: 2s }
 byzantine-generals:
-  n-is-3f: 1
-  one-round-too-few: 1
+  n-is-3f: { seed: 1, timeLimit: 5s }
+  one-round-too-few: { seed: 1, timeLimit: 5s }
 byzantine-generals-signed:
-  one-round-too-few: 1
-  unsigned-relay-believed: 1
+  one-round-too-few: { seed: 1, timeLimit: 5s }
+  unsigned-relay-believed: { seed: 1 }
 cap-ap:
-  waits-for-majority: 1
+  waits-for-majority: { seed: 1, timeLimit: 5s }
 cap-cp:
-  goes-on-alone: 1
+  goes-on-alone: { seed: 1 }
 causal-broadcast:
-  deliveries-left-out: 1
-  strict-comparison: 1
+  deliveries-left-out: { seed: 1, timeLimit: 2s }
+  strict-comparison: { seed: 1, timeLimit: 2s }
 causal-kv:
-  moves-without-vector: 1
-  read-dependencies-dropped: 3
+  moves-without-vector: { seed: 1, timeLimit: 5s }
+  read-dependencies-dropped: { seed: 3 }
 collab-text:
-  insert-ties: 1
-  no-dedupe: 1
+  insert-ties: { seed: 1, timeLimit: 2s }
+  no-dedupe: { seed: 1, timeLimit: 2s }
 eventual-kv:
-  merge-not-commutative: 1
-  no-anti-entropy: 1
-  wall-clock: 1
+  merge-not-commutative: { seed: 1, timeLimit: 2s }
+  no-anti-entropy: { seed: 1, timeLimit: 2s }
+  wall-clock: { seed: 1 }
 fault-tolerant-2pc:
-  aborts-after-yes: 1
-  votes-without-order: 1
-  waits-for-the-dead: 1
+  aborts-after-yes: { seed: 1, timeLimit: 5s }
+  votes-without-order: { seed: 1, timeLimit: 2s }
+  waits-for-the-dead: { seed: 1, timeLimit: 5s }
 fifo-broadcast:
-  no-hold-back: 1
-  sequence-reset: 1
+  no-hold-back: { seed: 1, timeLimit: 2s }
+  sequence-reset: { seed: 1, timeLimit: 5s }
 fifo-total-order-broadcast:
-  delivers-on-receipt: 1
-  no-hold-back: 1
+  delivers-on-receipt: { seed: 1, timeLimit: 5s }
+  no-hold-back: { seed: 1 }
 g-counter:
-  merge-adds: 1
-  one-sum: 1
+  merge-adds: { seed: 1, timeLimit: 2s }
+  one-sum: { seed: 1, timeLimit: 2s }
 g-set:
-  larger-wins: 1
+  larger-wins: { seed: 1, timeLimit: 2s }
 gossip-broadcast:
-  no-anti-entropy: 1
-  no-dedupe: 1
-  no-relay: 1
+  no-anti-entropy: { seed: 1, timeLimit: 2s }
+  no-dedupe: { seed: 1, timeLimit: 2s }
+  no-relay: { seed: 1, timeLimit: 5s }
 idempotent-rpc:
-  dedupe-by-value: 1
-  dedupe-lost-at-crash: 1
-  no-dedupe: 1
-  no-retry: 1
+  dedupe-by-value: { seed: 1, timeLimit: 2s }
+  dedupe-lost-at-crash: { seed: 1, timeLimit: 2s }
+  no-dedupe: { seed: 1, timeLimit: 2s }
+  no-retry: { seed: 1, timeLimit: 2s }
 lamport-clock:
-  missing-max: 1
-  no-increment-on-receive: 1
+  missing-max: { seed: 1, timeLimit: 2s }
+  no-increment-on-receive: { seed: 1, timeLimit: 2s }
 lamport-total-order-broadcast:
-  does-not-wait: 1
-  ties-not-broken: 1
+  does-not-wait: { seed: 1, timeLimit: 2s }
+  ties-not-broken: { seed: 1, timeLimit: 2s }
 lock-service:
-  lease-by-wall-clock: 1
-  no-fencing: 1
-  release-without-token: 1
+  lease-by-wall-clock: { seed: 1 }
+  no-fencing: { seed: 1 }
+  release-without-token: { seed: 1, timeLimit: 2s }
 lww-map:
-  merge-not-commutative: 3
-  no-anti-entropy: 2
-  wall-clock: 1
+  merge-not-commutative: { seed: 3, timeLimit: 2s }
+  no-anti-entropy: { seed: 2, timeLimit: 5s }
+  wall-clock: { seed: 1 }
 lww-register:
-  clock-not-merged: 1
-  ties-unbroken: 1
+  clock-not-merged: { seed: 1, timeLimit: 2s }
+  ties-unbroken: { seed: 1, timeLimit: 2s }
 multi-paxos:
-  commits-other-ballot: 1
-  gap-filled-with-new-value: 1
-  lease-by-wall-clock: 1
+  commits-other-ballot: { seed: 1 }
+  gap-filled-with-new-value: { seed: 1 }
+  lease-by-wall-clock: { seed: 1 }
 ntp-clock:
-  asymmetry-ignored: 1
-  elapsed-by-wall-clock: 1
-  steps-small-offsets: 1
+  asymmetry-ignored: { seed: 1, timeLimit: 5s }
+  elapsed-by-wall-clock: { seed: 1, timeLimit: 2s }
+  steps-small-offsets: { seed: 1, timeLimit: 2s }
 op-map:
-  fifo-only: 1
-  no-retry: 1
-  replaces-all: 1
+  fifo-only: { seed: 1, timeLimit: 5s }
+  no-retry: { seed: 1, timeLimit: 5s }
+  replaces-all: { seed: 1, timeLimit: 5s }
 or-set:
-  remove-wins: 1
-  tags-not-unique: 1
-  tombstones-collected: 1
+  remove-wins: { seed: 1, timeLimit: 2s }
+  tags-not-unique: { seed: 1, timeLimit: 5s }
+  tombstones-collected: { seed: 1, timeLimit: 2s }
 paxos:
-  accepts-lower-ballot: 1
-  asks-once: 1
-  keeps-own-value: 1
-  majority-of-half: 1
-  promise-not-persisted: 1
+  accepts-lower-ballot: { seed: 1, timeLimit: 2s }
+  asks-once: { seed: 1, timeLimit: 2s }
+  keeps-own-value: { seed: 1, timeLimit: 2s }
+  majority-of-half: { seed: 1, timeLimit: 2s }
+  promise-not-persisted: { seed: 1 }
 pn-counter:
-  decrements-in-place: 1
+  decrements-in-place: { seed: 1, timeLimit: 2s }
 primary-backup:
-  acks-before-apply: 1
-  answers-before-backups: 1
-  promoted-behind: 1
+  acks-before-apply: { seed: 1 }
+  answers-before-backups: { seed: 1, timeLimit: 5s }
+  promoted-behind: { seed: 1 }
 quorum-register:
-  no-tombstone: 1
-  sloppy-quorum: 1
-  small-quorums: 1
-  wall-clock: 1
+  no-tombstone: { seed: 1, timeLimit: 5s }
+  sloppy-quorum: { seed: 1, timeLimit: 5s }
+  small-quorums: { seed: 1 }
+  wall-clock: { seed: 1 }
 raft:
-  apply-before-commit: 1
-  commit-earlier-term: 3
-  log-not-fsynced: 2
-  never-resends: 1
-  no-up-to-date-check: 1
-  snapshot-drops-dedupe: 1
-  stale-leader-read: 1
-  truncate-committed: 1
-  two-membership-changes: 2
-  vote-not-persisted: 1
+  apply-before-commit: { seed: 1 }
+  commit-earlier-term: { seed: 3 }
+  log-not-fsynced: { seed: 2 }
+  never-resends: { seed: 1, timeLimit: 2s }
+  no-up-to-date-check: { seed: 1 }
+  snapshot-drops-dedupe: { seed: 1 }
+  stale-leader-read: { seed: 1 }
+  truncate-committed: { seed: 1, timeLimit: 5s }
+  two-membership-changes: { seed: 2, timeLimit: 5s }
+  vote-not-persisted: { seed: 1 }
 reliable-broadcast:
-  no-dedupe: 1
-  no-relay: 3
-  no-retry: 1
+  no-dedupe: { seed: 1, timeLimit: 2s }
+  no-relay: { seed: 3, timeLimit: 2s }
+  no-retry: { seed: 1, timeLimit: 5s }
 rga:
-  ids-not-unique: 1
-  siblings-unordered: 1
-  tombstones-collected: 1
+  ids-not-unique: { seed: 1, timeLimit: 2s }
+  siblings-unordered: { seed: 1, timeLimit: 5s }
+  tombstones-collected: { seed: 1, timeLimit: 5s }
 spanner:
-  epsilon-understated: 1
-  ignores-safe-time: 1
-  locks-not-restored: 1
-  no-commit-wait: 1
+  epsilon-understated: { seed: 1, timeLimit: 2s }
+  ignores-safe-time: { seed: 1, timeLimit: 2s }
+  locks-not-restored: { seed: 1 }
+  no-commit-wait: { seed: 1, timeLimit: 2s }
 state-machine-replication:
-  applies-own-first: 1
-  local-read: 1
-  nondeterministic-apply: 1
+  applies-own-first: { seed: 1, timeLimit: 2s }
+  local-read: { seed: 1, timeLimit: 2s }
+  nondeterministic-apply: { seed: 1, timeLimit: 2s }
 total-order-broadcast:
-  delivers-on-receipt: 1
+  delivers-on-receipt: { seed: 1, timeLimit: 5s }
 two-phase-commit:
-  aborts-after-yes: 1
-  coordinator-forgets-decision: 1
-  participant-forgets-yes: 1
+  aborts-after-yes: { seed: 1, timeLimit: 2s }
+  coordinator-forgets-decision: { seed: 1, timeLimit: 5s }
+  participant-forgets-yes: { seed: 1, timeLimit: 2s }
 vector-clock:
-  merge-overwrites: 1
-  own-entry-not-incremented: 1
+  merge-overwrites: { seed: 1, timeLimit: 2s }
+  own-entry-not-incremented: { seed: 1, timeLimit: 2s }

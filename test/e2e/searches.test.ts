@@ -23,23 +23,6 @@ const QUICK = ['.', 'servers']
     return existsSync(manifest) && JSON.parse(readFileSync(manifest, 'utf8')).quick;
   });
 
-/** The most expensive bugs that a shorter run also shows. The nightly tier runs them with the default time limit. */
-const SHORTENED = new Set([
-  'causal-broadcast-strict-comparison',
-  'collab-text-insert-ties',
-  'collab-text-no-dedupe',
-  'g-set-larger-wins',
-  'gossip-broadcast-no-dedupe',
-  'op-map-no-retry',
-  'or-set-remove-wins',
-  'or-set-tombstones-collected',
-  'reliable-broadcast-no-dedupe',
-  'rga-ids-not-unique',
-  'rga-siblings-unordered',
-  'rga-tombstones-collected',
-  'two-phase-commit-coordinator-forgets-decision',
-]);
-
 test('every seeded bug fails under its recorded seed', async () => {
   const seeds = parse(readFileSync(join(import.meta.dirname, 'failing-seeds.yaml'), 'utf8'));
   const simulated = Object.values(registry.systems).filter((system) => worldsOf(system)[0] === 'sim');
@@ -48,8 +31,9 @@ test('every seeded bug fails under its recorded seed', async () => {
   const project = installed();
   mkdirSync(join(project.directory, 'bugs'));
   for (const [system, bug] of bugs) {
-    const limit = EFFORT === 1 && SHORTENED.has(`${system}-${bug}`) ? { timeLimit: '5s' } : {};
-    const spec = { system, bugs: [bug], seed: seeds[system][bug], failFast: true, ...limit };
+    const { seed, timeLimit } = seeds[system][bug];
+    // The nightly tier uses the default time limit.
+    const spec = { system, bugs: [bug], seed, failFast: true, ...(EFFORT === 1 && { timeLimit }) };
     project.write(`bugs/${system}-${bug}.yaml`, JSON.stringify(spec));
   }
   const lines = (await project.momus('regress bugs --known --json')).split('\n');
