@@ -21,7 +21,7 @@ let project: Project;
 beforeAll(async () => {
   project = installed().subdirectory('packages');
   project.copy('test/e2e/packages', '.');
-  await project.install();
+  await project.install(...(process.env.MOMUS_TEST_MODE === 'nightly' ? [] : ['--omit=dev']));
 });
 
 for (const file of files.filter((file) => file.endsWith('.test.mjs')))
