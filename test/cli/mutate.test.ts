@@ -143,8 +143,8 @@ describe('spec tests', () => {
       '--world',
       'sim',
       '--nemesis',
-      'kill:interval=3s,duration=300ms',
-      ...short,
+      'kill:interval=1s,duration=300ms',
+      ...['--seed', '1', '--rate', '20', '--time-limit', '3s', '--settle', '1s'],
     );
     for (const sabotage of ['old-data:n1', 'empty-data:n1', 'twice:add', 'skip:add'])
       expect(fates[sabotage], sabotage).toMatch(/^noticed/);

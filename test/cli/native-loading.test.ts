@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { projectWith } from '../worlds/hosts/project-with.ts';
+import { keepProjects } from '../worlds/node/project.ts';
 import { momus } from './momus.ts';
+
+keepProjects();
 
 /** It overwrites a file, and then fails in the simulator, which cannot start native programs. */
 const APP = `

@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { projectWith } from '../worlds/hosts/project-with.ts';
+import { keepProjects } from '../worlds/node/project.ts';
 import { momus } from './momus.ts';
+
+keepProjects();
 
 const WIPE = `import { writeFileSync } from 'node:fs'; writeFileSync(new URL('data.txt', import.meta.url), 'wiped');`;
 const BOTH = `import { test } from 'momus/test'; import { describe, it } from 'node:test'; test('passes', () => {});`;

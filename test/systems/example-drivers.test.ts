@@ -12,7 +12,10 @@ import { registryWith } from '../../src/run/user-files/registry-with.ts';
 import { ROOT } from '../source-files.ts';
 import { GO, PYTHON_REDIS, program, REDIS, TRACING } from '../suite/requirements.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
+import { keepProjects } from '../worlds/node/project.ts';
 import { runServers } from '../worlds/node/servers/run-servers.ts';
+
+keepProjects();
 
 const LOST_RESPONSES = 'reconnect:kind=lost-responses,between=clients,interval=300ms';
 const SHORT = { world: 'virtual', timeLimit: 2 * SECOND, rate: 20, concurrency: 3, settle: 0 } as const;

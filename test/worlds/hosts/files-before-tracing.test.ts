@@ -5,8 +5,11 @@ import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { TRACING } from '../../suite/requirements.ts';
+import { keepProjects } from '../node/project.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
+
+keepProjects();
 
 const FILES = [
   'removed/deep/a',

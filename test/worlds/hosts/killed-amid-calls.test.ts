@@ -15,9 +15,9 @@ keepProjects();
 
 const unsupported = await whyNoVirtualTime();
 
-/** Programs that write a file at one go, in place or anew, and read it when they start. */
+/** Programs that write a file at one go, in place or anew, and read it when they start. As CommonJS, they restart faster. */
 const writer = (write: string) => `
-import { appendFileSync, closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+const { appendFileSync, closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
 const sync = (path) => {
   const file = openSync(path, 'r');
   fsyncSync(file);
@@ -30,25 +30,25 @@ setInterval(() => {
 }, 5);`;
 
 const FILES = {
-  'in-place.mjs': writer("writeFileSync('/data/a', text); sync('/data/a'); sync('/data');"),
-  'anew.mjs': writer(
+  'in-place.cjs': writer("writeFileSync('/data/a', text); sync('/data/a'); sync('/data');"),
+  'anew.cjs': writer(
     "writeFileSync('/data/b', text); sync('/data/b'); renameSync('/data/b', '/data/a'); sync('/data');",
   ),
-  'says.mjs': `
-import { appendFileSync } from 'node:fs';
+  'says.cjs': `
+const { appendFileSync } = require('node:fs');
 setInterval(() => {
   appendFileSync('/data/a', '.');
   console.log('.');
   appendFileSync('/data/b', '.');
 }, 5);`,
-  'reader.mjs': `
-import { existsSync, readFileSync } from 'node:fs';
+  'reader.cjs': `
+const { existsSync, readFileSync } = require('node:fs');
 setInterval(() => existsSync('/data/a') && JSON.parse(readFileSync('/data/a', 'utf8')), 3);`,
   'all.test.mjs': `
 import { statSync } from 'node:fs';
 import { test } from 'momus/test';
 
-for (const program of ['in-place.mjs', 'anew.mjs']) {
+for (const program of ['in-place.cjs', 'anew.cjs']) {
   for (const fault of ['kill', 'losePower'])
     test(program + ' ' + fault, async ({ host, sleep, random }) => {
       const pc = host('pc');
@@ -66,21 +66,21 @@ for (const program of ['in-place.mjs', 'anew.mjs']) {
     });
   test(program + ' read', async ({ host, sleep }) => {
     await host('pc').start(program);
-    await host('pc').start('reader.mjs');
+    await host('pc').start('reader.cjs');
     await sleep('1 s');
   });
 }
 
 test('read beside a traced program', async ({ host, sleep }) => {
   await host('other').start('sh', '-c', 'while :; do sleep 1; done');
-  await host('pc').start('in-place.mjs');
-  await host('pc').start('reader.mjs');
+  await host('pc').start('in-place.cjs');
+  await host('pc').start('reader.cjs');
   await sleep('1 s');
 });
 
 test('says', async ({ host, sleep, random, record }) => {
   const pc = host('pc');
-  await pc.start('says.mjs');
+  await pc.start('says.cjs');
   for (let i = 0; i < 30; i++) {
     await sleep(10 + random(10));
     pc.kill();
@@ -108,7 +108,7 @@ const WAYS = ['kill', 'losePower', 'faults kill', 'faults disk', 'read'];
 test.each(WAYS)('a file that is rewritten at one go, in place, is found torn: %s', async (way) => {
   let isTorn = false;
   for (let seed = 1; seed <= 10 && !isTorn; seed++) {
-    const [run] = await runs(`in-place.mjs ${way}`, [seed]);
+    const [run] = await runs(`in-place.cjs ${way}`, [seed]);
     isTorn = JSON.stringify(eventsOf(run!.history)).includes('end of JSON input');
   }
   expect(isTorn).toBe(true);
@@ -128,7 +128,7 @@ test('nor does a traced program on another host keep others from a file that is 
 });
 
 test.each(WAYS)('one that is written anew and renamed never is: %s', async (way) => {
-  for (const { history } of await runs(`anew.mjs ${way}`, seeds(1))) {
+  for (const { history } of await runs(`anew.cjs ${way}`, seeds(1))) {
     expect(failureOf({ history })).toBeUndefined();
     expect(JSON.stringify(eventsOf(history))).not.toMatch(/crash|exit/);
   }

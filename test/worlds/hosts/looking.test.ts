@@ -5,7 +5,10 @@ import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { TestTask } from '../../../src/core/function-test/run/task.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { keepProjects } from '../node/project.ts';
 import { projectWith } from './project-with.ts';
+
+keepProjects();
 
 const unsupported = await whyNoVirtualTime();
 

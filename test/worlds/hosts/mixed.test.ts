@@ -7,9 +7,12 @@ import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-wor
 import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { POSTGRES } from '../../../src/worlds/servers/postgres.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { keepProjects } from '../node/project.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
 import { WALLET } from './wallet.ts';
+
+keepProjects();
 
 const unsupported = await whyNoVirtualTime();
 const hasPostgres = locateBinary(POSTGRES) !== null;

@@ -4,8 +4,11 @@ import { expect, test } from 'vitest';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { keepProjects } from '../node/project.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
+
+keepProjects();
 
 const unsupported = await whyNoVirtualTime();
 

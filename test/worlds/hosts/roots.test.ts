@@ -4,8 +4,11 @@ import { expect, test } from 'vitest';
 import type { TestTask } from '../../../src/core/function-test/run/task.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { keepProjects } from '../node/project.ts';
 import { smallRoot } from '../traced/small-root.ts';
 import { projectWith } from './project-with.ts';
+
+keepProjects();
 
 const unsupported = await whyNoVirtualTime();
 

@@ -6,9 +6,12 @@ import { SERVERS } from '../../../src/worlds/hosts/installed-programs/servers.ts
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { locateBinary } from '../../../src/worlds/local/programs/required.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
+import { keepProjects } from '../node/project.ts';
 import { failureOf } from './failure-of.ts';
 import { projectWith } from './project-with.ts';
 import { WALLET } from './wallet.ts';
+
+keepProjects();
 
 const unsupported = await whyNoVirtualTime();
 

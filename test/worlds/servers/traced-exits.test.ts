@@ -6,9 +6,11 @@ import { blindSpotsIn } from '../../../checkers/blind-spot.ts';
 import type { ScriptedFault } from '../../../src/core/spec/script.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
-import { project } from '../node/project.ts';
+import { keepProjects, project } from '../node/project.ts';
 import { runServers } from '../node/servers/run-servers.ts';
 import { canBuild, compile } from '../traced/behaviours/build.ts';
+
+keepProjects();
 
 const canRun = canBuild && (await whyNoVirtualTime()) === undefined;
 

@@ -16,7 +16,7 @@ function tested(name: string, file: string, ...flags: string[]) {
   const project = temporary(name.replace(' ', '-'));
   mkdirSync(project);
   for (const [path, text] of Object.entries(CRASH_PROJECT)) writeFileSync(join(project, path), text);
-  return momus('test', join(project, file), '-t', name, '--store', join(project, 'store'), ...flags);
+  return momus('test', join(project, file), '-t', name, '--store', join(project, '.momus'), ...flags);
 }
 
 test.runIf(unsupported === undefined)(
@@ -78,7 +78,7 @@ test.runIf(unsupported === undefined)(
       'test',
       join(project, 'log.test.mjs'),
       '--store',
-      join(project, 'store'),
+      join(project, '.momus'),
     );
     expect([code, out.replace(/\s+/g, ' ')]).toEqual([
       1,

@@ -19,7 +19,7 @@ test.runIf(unsupported === undefined).each(['ignore-fsync', 'old-data', 'empty-d
     writeFileSync(join(project, 'db.mjs'), DATABASE.replace("'/data'", "process.env.HOME + '/data'"));
     const file = join(project, 'db.test.mjs');
     writeFileSync(file, TESTS);
-    const flags = ['-t', 'reads last', '--world', 'virtual', '--store', join(project, 'store')];
+    const flags = ['-t', 'reads last', '--world', 'virtual', '--store', join(project, '.momus')];
     const { code, out } = await momus('test', file, ...flags, '--sabotage', `${kind}:db`);
     expect(out).toContain('✗ lost');
     expect(code).toBe(1);

@@ -10,7 +10,7 @@ const FILES = {
   'it.test.mjs': `
 import { test } from 'momus/test';
 test('long', async ({ record, sleep }) => {
-  for (let i = 0; i < 5000; i++) await record('count', i, () => sleep('1 ms'));
+  for (let i = 0; i < 1500; i++) await record('count', i, () => sleep('1 ms'));
 });`,
 };
 

@@ -3,10 +3,12 @@
 import { describe, expect, test } from 'vitest';
 import type { ScriptedFault } from '../../../../src/core/spec/script.ts';
 import { GCC, TRACING } from '../../../suite/requirements.ts';
-import { project } from '../../node/project.ts';
+import { keepProjects, project } from '../../node/project.ts';
 import { keyValueSystem } from '../../node/servers/key-value.ts';
 import { runServers } from '../../node/servers/run-servers.ts';
 import { build } from '../behaviours/build.ts';
+
+keepProjects();
 
 const RESTART: ScriptedFault[] = [
   { at: 1.5e9, kind: 'process/kill', node: 'n1' },

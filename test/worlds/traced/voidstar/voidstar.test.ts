@@ -6,8 +6,10 @@ import { expect, test } from 'vitest';
 import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
 import { momus } from '../../../cli/momus.ts';
 import { GCC } from '../../../suite/requirements.ts';
-import { project } from '../../node/project.ts';
+import { keepProjects, project } from '../../node/project.ts';
 import { compile } from '../behaviours/build.ts';
+
+keepProjects();
 
 const can = GCC.isMet() && (await whyNoVirtualTime()) === undefined;
 const source = (name: string) => join(import.meta.dirname, name);
