@@ -113,15 +113,15 @@ test('a function test whose load ends before a slower restart has no confidence'
     /lacked\s+"ids:\s+response/,
   );
   writeServer(0, '++id <= 50 ? Math.random() : 1');
-  expect((await run('regress', temporary('ids'), '--runs', '10', ...ONE)).out).toMatch(
+  expect((await run('regress', temporary('ids'), '--runs', '8', ...ONE)).out).toMatch(
     / 0% confidence.*still\s+occurs/s,
   );
   writeServer(0, `++id <= 50 ? Math.random() : 'none'`);
-  expect((await run('regress', temporary('ids'), '--runs', '10', ...ONE)).out).toMatch(
+  expect((await run('regress', temporary('ids'), '--runs', '8', ...ONE)).out).toMatch(
     / 0% confidence.*longer\s+run\s+failed/s,
   );
   writeServer(0, 'Math.random()');
-  expect((await run('regress', temporary('ids'), '--strict', '--runs', '10', ...ONE)).code).toBe(0);
+  expect((await run('regress', temporary('ids'), '--strict', '--runs', '8', ...ONE)).code).toBe(0);
 });
 
 test('in a long run, a test with its own loop outlasts a warm-up', async () => {

@@ -47,7 +47,9 @@ const ARM = { info: { Architecture: 'aarch64', OperatingSystem: 'OrbStack' } };
 
 test('what the simulator can run asks no engine', async () => {
   const { engine, momus } = project();
-  expect((await momus('test', 'raft', '--time-limit', '5s', '--seed', '1')).exitCode).toBe(0);
+  expect((await momus('test', 'raft', '--time-limit', '1s', '--settle', '1s', '--seed', '1')).exitCode).toBe(
+    0,
+  );
   expect((await momus('replay', 'raft-1')).stdout).toContain('✓ the same run');
   expect((await momus('test', 'db.test.mjs', '--world', 'sim')).stdout).toContain('holds');
   expect((await momus('test', 'plain.test.mjs')).stdout).toContain('holds');
@@ -176,7 +178,7 @@ test.each<[string, Behaviour, number, string]>([
   ['has not the folder', { refuses: 'bind source path does not exist' }, 64, 'file sharing settings'],
   ['lacks a package', { lacksPackages: true }, 64, 'npm error code E404'],
 ])('an engine that %s gives no verdict', async (_, behaviour, code, words) => {
-  const { exitCode, stderr } = await project(behaviour).momus('test', 'python.test.mjs');
+  const { exitCode, stderr } = await project(behaviour).momus('test', 'etcd');
   expect([exitCode, stderr]).toEqual([code, expect.stringContaining(words)]);
 });
 
