@@ -67,6 +67,8 @@ function quickVerdicts(resolved: SystemTest, history: History): Verdict[] {
       },
     });
     if (usesBudget && !holdsForLargerBudgets(verdict)) break;
+    // The error may be a stack overflow, and a worker thread has a larger stack than the main thread.
+    if (verdict.code === 'checker-error') break;
     verdicts.push(verdict);
   }
   return verdicts;

@@ -13,7 +13,7 @@ test.each<[string, SpecInput, number]>([
   ['a stale read', { bugs: ['stale-leader-read'], timeLimit: 8 * SECOND }, 0],
   ['a history of transactions', { workload: 'append' }, 1],
 ])('%s gets the verdicts of the full budget', async (_, input, expectedThreads) => {
-  const spec = { system: 'raft', seed: 6, timeLimit: SECOND, settle: 2 * SECOND, ...input };
+  const spec = { timeLimit: SECOND, settle: 2 * SECOND, ...input, system: 'raft', seed: 6 };
   const resolved = resolveSpec(spec, registry);
   const performed = await performTest(resolved, {});
   let threads = 0;
