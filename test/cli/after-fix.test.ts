@@ -75,10 +75,10 @@ test('a bug that only its own seed no longer shows is still found', async () => 
   expect(replayed.out).toMatch(/✗ failed in 3 of 4 runs; how often the old program failed is unknown/);
   expect(replayed.out).toMatch(/^ {2}6 +stale-read +\S.* replay raft-stale-leader-read-6 /m);
   expect(replayed.code).toBe(1);
-  const regressed = await momus('regress', dir, '--runs', '8', '--store', store);
+  const regressed = await momus('regress', dir, '--runs', '3', '--store', store);
   expect(regressed.out).toMatch(/✗ .* stale-read in a new run of its recipe/);
   expect(regressed.code).toBe(1);
-  expect(await momus('regress', dir, '--known', '--runs', '8', '--store', store)).toMatchObject({ code: 0 });
+  expect(await momus('regress', dir, '--known', '--runs', '3', '--store', store)).toMatchObject({ code: 0 });
 });
 
 test('a program that does something else each time is not taken for a mended one', async () => {

@@ -97,11 +97,12 @@ test('specs that name real programs run in the container, for each command that 
   const { cwd, engine, momus } = project();
   withFiles(cwd, {
     'saved/one.yaml': 'system: ./plain.test.mjs\nseed: 1\ntraced: [redis]\n',
+    'etcd.yaml': 'system: etcd\nworld: virtual\nseed: 1\n',
     'nightly.yaml': 'systems: [./python.test.mjs]\nseeds: 1..2\n',
   });
-  const spec = 'saved/one.yaml';
+  const spec = 'etcd.yaml';
   for (const line of [
-    ['replay', spec],
+    ['replay', 'saved/one.yaml'],
     ['shrink', spec],
     ['why', spec],
     ['at', spec, '1s'],

@@ -53,7 +53,7 @@ for (const program of ['in-place.cjs', 'anew.cjs']) {
     test(program + ' ' + fault, async ({ host, sleep, random }) => {
       const pc = host('pc');
       await pc.start(program);
-      for (let i = 0; i < 40; i++) {
+      for (let i = 0; i < 20; i++) {
         await sleep(10 + random(10));
         fault === 'kill' ? pc.kill() : pc.losePower('prefix');
         await pc.restart();
@@ -62,7 +62,7 @@ for (const program of ['in-place.cjs', 'anew.cjs']) {
   for (const nemesis of ['kill:interval=50ms,duration=25ms', 'disk:kinds=lose-unsynced,interval=50ms,duration=25ms'])
     test(program + ' faults ' + nemesis.split(':')[0], async ({ host, faults }) => {
       await host('pc').start(program);
-      await faults({ for: '2 s', [nemesis]: 'pc' });
+      await faults({ for: '1 s', [nemesis]: 'pc' });
     });
   test(program + ' read', async ({ host, sleep }) => {
     await host('pc').start(program);

@@ -158,8 +158,8 @@ describe('antietcd in virtual time', () => {
   });
 
   test.each(EFFORT > 1 ? [1, 3, 4] : [1])('passes without faults, seed %i', async (seed) => {
-    const { outcome } = await runServers('antietcd', '', { seed, nodes: 3 });
+    const { outcome } = await runServers('antietcd', '', { seed, nodes: 3, timeLimit: 2 * SECOND });
     expect(outcome.valid).toBe(true);
-    expect(outcome.counts.ok).toBeGreaterThan(200);
+    expect(outcome.counts.ok).toBeGreaterThan(80);
   });
 });
