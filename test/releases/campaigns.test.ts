@@ -8,22 +8,18 @@ import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { parseSite } from '../../src/core/world/sites.ts';
 import { SiteTables } from '../../src/run/explore/site-tables.ts';
 import { registry } from '../../src/run/registry.ts';
-import { inShell } from '../cli/in-shell.ts';
+import { keepWarm, textAt } from '../suite/warm-commands.ts';
 import { copyOf } from './copy-of.ts';
+
+keepWarm();
 
 describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'])('release %s', (release) => {
   test.each([
     ['small', '1098e4cf'],
     ['written', 'f77d8576'],
   ])('the known-findings file still covers the finding of the campaign %s', async (name, id) => {
-    const { code, text } = await inShell(
-      copyOf(release),
-      {},
-      'campaign',
-      `${name}.campaign.yaml`,
-      '--known',
-      'known.yaml',
-    );
+    const flags = ['--known', 'known.yaml', '--no-report', '--threads', '1'];
+    const { code, text } = await textAt(copyOf(release), 'campaign', `${name}.campaign.yaml`, ...flags);
     expect({ code, text }).toEqual({ code: 0, text: expect.stringContaining(`known findings ${id}`) });
   });
 

@@ -2,11 +2,12 @@
 // @module-tag gate
 // Membership changes and eventual consistency, in built-in systems and in a user's server module.
 import { expect, test } from 'vitest';
-import { inShell } from '../cli/in-shell.ts';
 import { IS_GATE, nightlyUnless } from '../suite/tags.ts';
+import { jsonAt, keepWarm, textAt } from '../suite/warm-commands.ts';
 import { copyOf } from './copy-of.ts';
 import { describeReplay } from './describe-replay.ts';
-import { momusIn } from './fence/project.ts';
+
+keepWarm();
 
 const RELEASE = '0.6.0';
 
@@ -27,17 +28,15 @@ for (const id of ['raft-1', 'eventual-kv-1']) describeReplay('0.8.0', id, { tags
 for (const seed of [1, 2, 3, 4, 5, 6])
   describeReplay('0.8.0', `gossip-${seed}`, { like: 'files', tags: ['nightly'] });
 
-test('the saved regressions of a server still fail', () => {
-  const lines = momusIn(copyOf(RELEASE), ['regress', 'clusters', '--known', '--json', '--threads', '1'])
-    .trim()
-    .split('\n');
+test('the saved regressions of a server still fail', async () => {
+  const results = await jsonAt(copyOf(RELEASE), 'regress', 'clusters', '--known', '--threads', '1');
   const stillFails = { state: 'passed', found: expect.stringMatching(/^still fails/) };
-  expect(lines.map((line) => JSON.parse(line))).toMatchObject([stillFails, stillFails, stillFails]);
+  expect(results).toMatchObject([stillFails, stillFails, stillFails]);
 });
 
 test('the finding of a server stays known in a new campaign', async () => {
   const flags = ['--known', 'known.yaml', '--no-report', '--threads', '1'];
-  const { code, text } = await inShell(copyOf(RELEASE), {}, 'campaign', 'gossip.campaign.yaml', ...flags);
+  const { code, text } = await textAt(copyOf(RELEASE), 'campaign', 'gossip.campaign.yaml', ...flags);
   expect({ code, text }).toEqual({ code: 0, text: expect.stringContaining('known findings bc25215c') });
 });
 
@@ -47,7 +46,7 @@ test.each([
   ['counter', 'kill'],
 ])('the correct server passes a new run of %s under %s', async (workload, nemesis) => {
   const cell = ['--workload', workload, '--nemesis', `${nemesis}:interval=300ms,duration=1s`, '--seed', '1'];
-  const load = ['--rate', '20', '--time-limit', '2s', '--recovery', '1s', '--settle', '1s'];
-  const { code, text } = await inShell(copyOf(RELEASE), {}, 'test', './gossip.mjs', ...cell, ...load);
+  const load = ['--rate', '20', '--time-limit', '2s', '--recovery', '1s', '--settle', '1s', '--no-report'];
+  const { code, text } = await textAt(copyOf(RELEASE), 'test', './gossip.mjs', ...cell, ...load);
   expect({ code, text }).toEqual({ code: 0, text: expect.stringContaining('✓ valid') });
 });

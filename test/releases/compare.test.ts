@@ -1,7 +1,10 @@
 // @module-tag slow
 // Runs of the workload `compare`: a failure of a user's server, and a pass of Redis.
 import { REDIS, TRACING } from '../suite/requirements.ts';
+import { keepWarm } from '../suite/warm-commands.ts';
 import { describeReplay } from './describe-replay.ts';
+
+keepWarm();
 
 const canRun = TRACING.isMet() && REDIS.isMet();
 

@@ -5,6 +5,7 @@ import { anomalyKinds } from '../../src/core/spec/outcome.ts';
 import { openRun } from '../../src/store/recorded-run.ts';
 import { PID_NAMESPACES } from '../suite/requirements.ts';
 import { otherMachineUnless } from '../suite/tags.ts';
+import { jsonAt } from '../suite/warm-commands.ts';
 import { project } from '../worlds/node/project.ts';
 import { copyOf } from './copy-of.ts';
 import { mustReproduce } from './fence/machine.ts';
@@ -53,8 +54,8 @@ export function describeReplay(
       (tracesNode && record!.node !== process.version) ||
       (loaderCachePages !== undefined && !canPinAddresses()));
 
-  function launch(): Launch {
-    if (isForeign || loaderCachePages === undefined) return {};
+  function launch(): Launch | undefined {
+    if (isForeign || loaderCachePages === undefined) return undefined;
     const executables = Object.keys(files).filter((path) => path.startsWith('/usr/bin/'));
     return {
       prefix: withLoaderCache(project({}), loaderCachePages, executables),
@@ -62,27 +63,27 @@ export function describeReplay(
     };
   }
 
+  async function replay() {
+    const [directory, special] = [copyOf(release), launch()];
+    const args = ['replay', id, '--runs', '0', '--store', store];
+    if (special !== undefined) return JSON.parse(momusIn(directory, [...args, '--json'], special));
+    return (await jsonAt(directory, ...args))[0];
+  }
+
   describe.runIf(canRun)(
     `the run ${id} of ${release}${store === 'store' ? '' : ` in ${store}`}`,
     { timeout: 600_000, tags },
     () => {
-      let output: string | undefined;
-      function replay() {
-        output ??= momusIn(
-          copyOf(release),
-          ['replay', id, '--runs', '0', '--json', '--store', store],
-          launch(),
-        );
-        return JSON.parse(output);
-      }
+      let replayed: ReturnType<typeof replay> | undefined;
 
-      test('replays with its verdict', () => {
-        expect(replay()).toMatchObject({ valid, repeats: true });
-        expect(anomalyKinds(replay())).toEqual(anomalies);
+      test('replays with its verdict', async () => {
+        const result = await (replayed ??= replay());
+        expect(result).toMatchObject({ valid, repeats: true });
+        expect(anomalyKinds(result)).toEqual(anomalies);
       });
 
-      test('replays with its fingerprint', otherMachineUnless(!isForeign), () => {
-        const { same, difference, fingerprint } = replay();
+      test('replays with its fingerprint', otherMachineUnless(!isForeign), async () => {
+        const { same, difference, fingerprint } = await (replayed ??= replay());
         expect({ same, difference, fingerprint }).toEqual({ same: true, fingerprint: record!.fingerprint });
       });
     },

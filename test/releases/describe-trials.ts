@@ -2,11 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { inShell } from '../cli/in-shell.ts';
 import type { Requirement } from '../suite/requirements.ts';
+import { jsonAt, textAt } from '../suite/warm-commands.ts';
 import { copyOf } from './copy-of.ts';
 import { describeReplay } from './describe-replay.ts';
-import { momusIn } from './fence/project.ts';
 
 interface Trials {
   /** An entry of `WALLETS`. */
@@ -26,12 +25,9 @@ export function describeTrials(release: string, { wallet, needs = [], tags = [],
     describeReplay(release, id, { like: wallet, canRun, tags: id === onCommit ? [] : tags });
 
   describe.runIf(canRun)(`the trials of ${release} on ${wallet}`, { timeout: 600_000, tags }, () => {
-    test('still fail as saved regressions', () => {
-      const output = momusIn(copyOf(release), ['regress', `trials/${wallet}`, '--known', '--json']);
-      const found = output
-        .trim()
-        .split('\n')
-        .map((line) => JSON.parse(line).found);
+    test('still fail as saved regressions', async () => {
+      const results = await jsonAt(copyOf(release), 'regress', `trials/${wallet}`, '--known');
+      const found = results.map((result) => result.found);
       expect(found).toHaveLength(ids.length);
       expect(new Set(found)).toEqual(new Set(['still fails: race', 'still fails: half-done']));
     });
@@ -46,7 +42,7 @@ export function describeTrials(release: string, { wallet, needs = [], tags = [],
       );
       expect(expected).toHaveLength(2);
       const campaign = ['campaign', `${wallet}.campaign.yaml`, '--known', 'known.yaml', '--no-report'];
-      const { code, text } = await inShell(copyOf(release), {}, ...campaign, '--threads', '1');
+      const { code, text } = await textAt(copyOf(release), ...campaign, '--threads', '1');
       expect(code, text).toBe(0);
       const found = text.split('known findings not seen')[0];
       for (const { id } of expected) expect(found, text).toContain(id);

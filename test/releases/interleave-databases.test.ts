@@ -1,7 +1,10 @@
 // @module-tag slow
 // Each commit replays one trial per database. The nightly tier runs the rest.
 import { POSTGRES, REDIS, TRACING } from '../suite/requirements.ts';
+import { keepWarm } from '../suite/warm-commands.ts';
 import { describeTrials } from './describe-trials.ts';
+
+keepWarm();
 
 const postgres = { wallet: 'postgres', needs: [TRACING, POSTGRES], tags: ['nightly'] };
 const redis = { wallet: 'redis', needs: [TRACING, REDIS], tags: ['nightly'] };

@@ -4,29 +4,23 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { inShell } from '../cli/in-shell.ts';
 import { momus } from '../cli/momus.ts';
 import { POSTGRES, TRACING } from '../suite/requirements.ts';
 import { nightlyUnless } from '../suite/tags.ts';
+import { jsonAt, keepWarm, textAt } from '../suite/warm-commands.ts';
 import { copyOf } from './copy-of.ts';
 import { describeReplay } from './describe-replay.ts';
-import { momusIn } from './fence/project.ts';
 import { shapeOf } from './shape-of.ts';
+
+keepWarm();
 
 const RELEASE = '0.8.0';
 const STORED = join(import.meta.dirname, 'stores', RELEASE);
 /** The finding of the general campaign: the procedure `move` loses data. */
 const FINDING = 'ecafb630';
 
-const parseLines = (text: string) =>
-  text
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line));
-
 /** Runs a command in a copy of the release's files, and returns its lines of JSON. */
-const jsonOf = (...args: string[]) =>
-  parseLines(momusIn(copyOf(RELEASE), [...args, '--json', '--threads', '1']));
+const jsonOf = (...args: string[]) => jsonAt(copyOf(RELEASE), ...args, '--threads', '1');
 
 // Faults by role, an upgrade and a procedure. Odd seeds pass, and even seeds fail. Each commit replays one run of each pair.
 for (const seed of [1, 2, 3, 4, 5, 6])
@@ -43,22 +37,20 @@ for (const id of ['shards-1', 'shards-1-reduced'])
     tags: ['nightly'],
   });
 
-test('the saved regressions of an upgrade and a procedure still fail', () => {
-  const found = jsonOf('regress', 'operations', '--known').map(({ found }) => found);
+test('the saved regressions of an upgrade and a procedure still fail', async () => {
+  const found = (await jsonOf('regress', 'operations', '--known')).map(({ found }) => found);
   expect(found).toEqual(['still fails: lost', 'still fails: lost']);
 });
 
-test('the measured regression still fails', { tags: ['nightly'] }, () => {
-  expect(jsonOf('regress', 'measured', '--known')).toMatchObject([{ found: 'still fails: lost' }]);
+test('the measured regression still fails', { tags: ['nightly'] }, async () => {
+  expect(await jsonOf('regress', 'measured', '--known')).toMatchObject([{ found: 'still fails: lost' }]);
 });
 
-test('after a fix, the measured regression passes with a confidence from its stored rate', () => {
+test('after a fix, the measured regression passes with a confidence from its stored rate', async () => {
   const project = copyOf(RELEASE);
   const server = join(project, 'shards-server.mjs');
   writeFileSync(server, readFileSync(server, 'utf8').replace("bug !== 'no-sync'", 'true'));
-  const [result] = parseLines(
-    momusIn(project, ['regress', 'measured', '--runs', '3', '--json', '--threads', '1']),
-  );
+  const [result] = await jsonAt(project, 'regress', 'measured', '--runs', '3', '--threads', '1');
   expect(result).toMatchObject({ state: 'passed', confidence: expect.any(Number) });
   expect(result.confidence).toBeGreaterThan(0);
 });
@@ -72,7 +64,7 @@ test('the finding of the general campaign stays known in a new test', { tags: ['
   const system = ['./shards.mjs', '--param', 'bug=no-restore'];
   const nemesis = ['--nemesis', 'maintenance:kinds=procedure,procedures=move,interval=300ms,duration=200ms'];
   const flags = ['--seed', '6', '--known', 'shards-known.yaml', '--no-report'];
-  const { code, text } = await inShell(copyOf(RELEASE), {}, 'test', ...system, ...nemesis, ...flags);
+  const { code, text } = await textAt(copyOf(RELEASE), 'test', ...system, ...nemesis, ...flags);
   expect({ code, text }).toEqual({ code: 0, text: expect.stringContaining(FINDING) });
 });
 
@@ -80,9 +72,9 @@ test('the finding of the general campaign stays known in a new test', { tags: ['
 test.runIf(TRACING.isMet())(
   'a new general campaign has the released fields in its JSON',
   { timeout: 600_000 },
-  () => {
-    const [released] = parseLines(readFileSync(join(STORED, 'json/general.json'), 'utf8'));
-    const [summary] = jsonOf('campaign', './shards.mjs', '--seeds', '1', '--no-report');
+  async () => {
+    const released = JSON.parse(readFileSync(join(STORED, 'json/general.json'), 'utf8').split('\n')[0]!);
+    const [summary] = await jsonOf('campaign', './shards.mjs', '--seeds', '1', '--no-report');
     const { kinds, sites, struck, ...fixed } = released;
     const withoutParameters = { ...fixed, spec: { ...fixed.spec, systemParameters: {} } };
     expect(shapeOf(summary)).toEqual(expect.arrayContaining(shapeOf(withoutParameters)));

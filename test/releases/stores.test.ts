@@ -1,11 +1,10 @@
 // @module-tag slow
 // @module-tag gate
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { encodeEvent } from '../../histories/encode.ts';
 import { comparableEvent, fingerprint } from '../../histories/fingerprint.ts';
@@ -20,13 +19,15 @@ import { openRun } from '../../src/store/recorded-run.ts';
 import { Store } from '../../src/store/store.ts';
 import { momus, momusWithPages } from '../cli/momus.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
-import { ROOT } from '../source-files.ts';
 import { IS_GATE, nightlyUnless } from '../suite/tags.ts';
+import { keepWarm, momusAt } from '../suite/warm-commands.ts';
+import { copyOf } from './copy-of.ts';
 import { shapeOf } from './shape-of.ts';
 
 const STORES = fileURLToPath(new URL('stores/', import.meta.url));
 const FAILED = 'raft-stale-leader-read-3';
 
+keepWarm();
 const temporary = temporaryFolder();
 
 /** The lines of a file, parsed. */
@@ -98,19 +99,8 @@ describe.each(RELEASES)('what %s has stored', (release) => {
   });
 
   test('has its saved regressions, and all still fail', async () => {
-    // Those of tests that are functions name a file of the project, which finds Momus as users have it.
-    const project = folder();
-    mkdirSync(join(project, 'node_modules'), { recursive: true });
-    symlinkSync(ROOT, join(project, 'node_modules/momus'));
     const regress = ['regress', 'saved', '--known', '--json', '--store', 'store'];
-    const { stdout, exitCode } = await execa(
-      process.execPath,
-      [join(ROOT, 'dist/src/cli/main.js'), ...regress],
-      {
-        cwd: project,
-        reject: false,
-      },
-    );
+    const { stdout, exitCode } = await momusAt(copyOf(release), ...regress);
     const states = stdout.split('\n').map((line) => JSON.parse(line).state);
     expect(states).toEqual(readdirSync(join(from, 'saved')).map(() => 'passed'));
     expect(exitCode).toBe(0);

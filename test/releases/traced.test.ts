@@ -6,11 +6,14 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { openRun } from '../../src/store/recorded-run.ts';
 import { whyNoVirtualTime } from '../../src/worlds/traced/support.ts';
-import { inShell } from '../cli/in-shell.ts';
 import { momus } from '../cli/momus.ts';
 import { IS_GATE, nightlyUnless, otherMachineUnless } from '../suite/tags.ts';
+import { jsonAt, keepWarm } from '../suite/warm-commands.ts';
 import { canBuild, compile } from '../worlds/traced/behaviours/build.ts';
 import { copyOf } from './copy-of.ts';
+
+// The test did not see this variable when it was recorded, so a replay must hide it.
+keepWarm({ LINES_LABEL: 'set' });
 
 const RELEASES = [
   { release: '0.2.0-7107256', semantics: 1 },
@@ -53,10 +56,7 @@ describe.each(RELEASES)('release $release', ({ release, semantics }) => {
         if (isTraced) buildAppend(folder);
         if (isSaved) cpSync(join(stored, 'spec.yaml'), join(folder, 'lines.yaml'));
         const target = isSaved ? ['lines.yaml'] : [id, '--store', 'store'];
-        // The test did not see this variable when it was recorded, so a replay must hide it.
-        replayed = JSON.parse(
-          (await inShell(folder, { LINES_LABEL: 'set' }, 'replay', ...target, '--json')).text,
-        );
+        [replayed] = await jsonAt(folder, 'replay', ...target);
       });
 
       test('replays with its verdict and semantics', () => {
