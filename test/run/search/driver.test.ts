@@ -3,7 +3,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { worstExitCode } from '../../../src/cli/reports/run-results.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { titleOf } from '../../../src/run/interleave/search.ts';
@@ -23,7 +23,6 @@ const temporary = temporaryFolder();
 function project(name: string): (...path: string[]) => string {
   const at = (...path: string[]) => join(temporary(name), ...path);
   cpSync(join(import.meta.dirname, 'project'), at(), { recursive: true });
-  cpSync(join(ROOT, 'test/run/interleave/project/counter.mjs'), at('counter.mjs'));
   mkdirSync(at('node_modules'));
   symlinkSync(ROOT, at('node_modules/momus'));
   return at;
@@ -42,64 +41,72 @@ function node(cwd: string, ...args: string[]) {
   return execa(process.execPath, args, { cwd, env, reject: false, all: true });
 }
 
-test.for([
-  {
-    file: 'crash-points.mjs',
-    tests: ['in place', 'by a rename'],
-    finding: /a crash state does not recover: db loses power after .*npx momus replay/s,
-    pass: /by a rename: all \d+ crash states recover/,
-  },
-  {
-    file: 'interleave.mjs',
-    tests: ['racy', 'conflict'],
-    finding: /Running POST \/count twice concurrently.*npx momus replay/s,
-    pass: /conflict: tried 1 of 2 operations/,
-  },
-])(
-  'the search of $file has the same findings and exit code at every entry point',
-  async ({ file, tests, finding, pass }) => {
-    const at = project(file.replace('.mjs', ''));
-    const runner = await node(at(), '--test', file);
-    expect(runner.all).toMatch(finding);
-    expect(runner.all).toMatch(pass);
-    const failures = failuresIn(at('.momus'));
-    expect([runner.exitCode, failures]).toMatchObject([
-      1,
-      [{ valid: false, fingerprint: expect.any(String) }],
-    ]);
+/** A failing search of each kind, by its file. */
+const FAILING = { 'crash-points.mjs': 'in place', 'interleave.mjs': 'racy' };
 
-    rmSync(at('.momus'), { recursive: true });
-    // As for an installed package, vitest does not transform the build.
-    const options = `{ include: ['${file}', 'specs.mjs'], server: { deps: { external: [/\\/dist\\//] } } }`;
-    writeFileSync(at('vitest.config.mjs'), `export default { test: ${options} };`);
-    const vitest = (name: string) => node(at(), join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', name);
-    const ofFile = await vitest(file);
-    expect([ofFile.exitCode, failuresIn(at('.momus'))], ofFile.all).toEqual([1, failures]);
+describe('searches of crash points and interleavings', () => {
+  const at = (...path: string[]) => join(temporary('searches'), ...path);
+  const specs = Object.entries(FAILING).map(([file, workload]) => ({ system: `./${file}`, workload }));
+  let runner: Awaited<ReturnType<typeof node>>;
+  let failures: ReturnType<typeof failuresIn>;
 
-    rmSync(at('.momus'), { recursive: true });
-    const specs = tests.map((workload) => JSON.stringify({ system: `./${file}`, workload }));
+  beforeAll(async () => {
+    project('searches');
+    runner = await node(at(), '--test', ...Object.keys(FAILING));
+    failures = failuresIn(at('.momus'));
+  });
+
+  test('are reported and stored by node:test', () => {
+    for (const text of [
+      /a crash state does not recover: db loses power after .*npx momus replay/s,
+      /by a rename: all \d+ crash states recover/,
+      /Running add twice concurrently.*npx momus replay/s,
+      /atomic: tried 1 of 2 operations/,
+    ])
+      expect(runner.all).toMatch(text);
+    const failure = { valid: false, fingerprint: expect.any(String) };
+    expect([runner.exitCode, failures]).toMatchObject([1, [failure, failure]]);
+  });
+
+  test.for([
+    ['function tests', Object.keys(FAILING)],
+    ['specs', ['specs.mjs']],
+  ])('have the same findings in vitest, as %s', async ([, files]) => {
+    rmSync(at('.momus'), { recursive: true, force: true });
     writeFileSync(
       at('specs.mjs'),
       `import { simulation } from 'momus/vitest';
-      for (const spec of [${specs}]) simulation.test.each([1])(spec.workload, spec);`,
+      for (const spec of ${JSON.stringify(specs)}) simulation.test.each([1])(spec.workload, spec);`,
     );
-    const ofSpecs = await vitest('specs.mjs');
-    expect([ofSpecs.exitCode, failuresIn(at('.momus'))], ofSpecs.all).toEqual([1, failures]);
+    // As for an installed package, vitest does not transform the build.
+    const options = `{ include: ${JSON.stringify(files)}, server: { deps: { external: [/\\/dist\\//] } } }`;
+    writeFileSync(at('vitest.config.mjs'), `export default { test: ${options} };`);
+    const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs');
+    const { exitCode, all } = await node(at(), vitest, 'run', '-t', Object.values(FAILING).join('|'));
+    expect([exitCode, failuresIn(at('.momus'))], all).toEqual([1, failures]);
+  });
 
-    writeFileSync(at('campaign.yaml'), `systems: [${at(file)}]\nseeds: 1\n`);
-    mkdirSync(at('specs'));
-    for (const [i, name] of tests.entries())
-      writeFileSync(at('specs', `${i}.yaml`), `system: ../${file}\nworkload: ${name}\nseed: 1\n`);
-    for (const [command, input] of Object.entries({
-      test: file,
-      campaign: 'campaign.yaml',
-      regress: 'specs',
+  test('have the same findings in test, campaign and regress', async () => {
+    const absolute = specs.map((spec) => ({ ...spec, system: at(spec.system) }));
+    const [campaign, saved] = [temporary('campaign.yaml'), temporary('saved')];
+    writeFileSync(campaign, JSON.stringify({ include: absolute, seeds: 1 }));
+    mkdirSync(saved);
+    for (const [i, spec] of absolute.entries())
+      writeFileSync(join(saved, `${i}.yaml`), JSON.stringify({ ...spec, seed: 1 }));
+    for (const [command, inputs] of Object.entries({
+      test: absolute.map(({ system, workload }) => [system, '-t', workload]),
+      campaign: [[campaign]],
+      regress: [[saved]],
     })) {
-      const { code, out } = await momus(command, at(input), '--threads', '1', '--store', at(command));
-      expect([command, code, failuresIn(at(command))], out).toEqual([command, 1, failures]);
+      const store = temporary(`store-of-${command}`);
+      for (const input of inputs) {
+        const { code, out } = await momus(command, ...input, '--threads', '1', '--store', store);
+        expect([command, code], out).toEqual([command, 1]);
+      }
+      expect([command, failuresIn(store)]).toEqual([command, failures]);
     }
-  },
-);
+  });
+});
 
 test('an exploration has the same findings and exit code in a test and in a campaign', async () => {
   const at = project('explored');
@@ -119,8 +126,20 @@ test('an exploration still searches the crash points that a test declares', asyn
     at('campaign.yaml'),
     `systems: [${at('crash-points.mjs')}]\nworkloads: [in place]\nseeds: 1..2\nexplore: true\n`,
   );
-  const campaign = await momus('campaign', at('campaign.yaml'), '--store', at('campaign'));
-  const flags = ['--explore', '--runs', '2', '--seed', '1', '--store', at('test')];
+  const campaign = await momus('campaign', at('campaign.yaml'), '--threads', '1', '--store', at('campaign'));
+  const flags = [
+    '-t',
+    'in place',
+    '--threads',
+    '1',
+    '--explore',
+    '--runs',
+    '2',
+    '--seed',
+    '1',
+    '--store',
+    at('test'),
+  ];
   const test = await momus('test', at('crash-points.mjs'), ...flags);
   expect([campaign.code, test.code], test.out).toEqual([1, 1]);
   expect(failuresIn(at('test'))).toEqual(failuresIn(at('campaign')));
@@ -132,7 +151,7 @@ test('a test runner searches a file that imports `test` through another package'
   writeFileSync(at('node_modules/kit/index.mjs'), "export * from 'momus/test';");
   const source = readFileSync(at('crash-points.mjs'), 'utf8');
   writeFileSync(at('wrapped.mjs'), source.replace('momus/test', 'kit/index.mjs'));
-  const { exitCode, all } = await node(at(), '--test', 'wrapped.mjs');
+  const { exitCode, all } = await node(at(), '--test', '--test-name-pattern=in place', 'wrapped.mjs');
   expect([exitCode, all]).toEqual([1, expect.stringContaining('a crash state does not recover')]);
 });
 
@@ -182,10 +201,7 @@ describe('a stopped search', () => {
 
   test('marks and stores an unconfirmed finding, which neither passes nor fails', async () => {
     const { store, result } = await stoppedAfterTrial('interleave.mjs', 'racy');
-    expect([titleOf(result.outcome), worstExitCode([result])]).toEqual([
-      'unconfirmed race: POST /count twice',
-      2,
-    ]);
+    expect([titleOf(result.outcome), worstExitCode([result])]).toEqual(['unconfirmed race: add twice', 2]);
     const { code, out, err } = await momus('replay', result.run!, '--store', store);
     expect([code, out], err).toEqual([1, expect.not.stringContaining('not the same run')]);
   });
