@@ -1,0 +1,5 @@
+// @module-tag slow
+// @module-tag nightly
+import { describePart } from './outcomes.ts';
+
+describePart(6);
