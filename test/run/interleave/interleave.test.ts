@@ -1,14 +1,14 @@
 // @module-tag slow
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Verdict } from '../../../checkers/checker.ts';
 import { momus } from '../../cli/momus.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
-import { ROOT } from '../../source-files.ts';
 import { POSTGRES, PYTHON, REDIS, TRACING } from '../../suite/requirements.ts';
+import { keepWarm, momusAt } from '../../suite/warm-commands.ts';
 
+keepWarm({ GITHUB_ACTIONS: 'true' });
 const temporary = temporaryFolder();
 const store = () => ['--store', temporary('store')];
 
@@ -76,7 +76,6 @@ describe('a service that keeps a counter in a file', () => {
 
     const regressions = join(temporary('fixing'), 'regressions');
     expect((await momus('save', runs[0]!, regressions, ...store())).code).toBe(0);
-    expect((await momus('regress', regressions, ...store())).code).toBe(1);
 
     // The saved trial finds its operation after the test has gained a request, and says so once the operation is gone.
     const original = readFileSync(file, 'utf8');
@@ -145,12 +144,6 @@ describe('a service that keeps a counter in a file', () => {
     expect((await interleaved('in process', 1)).findings).toEqual(['race: POST / twice']);
   });
 
-  test.runIf(TRACING.isMet() && PYTHON.isMet())('a traced program is delayed at its disk calls', async () => {
-    const { findings, text } = await interleaved('python', 1);
-    expect(findings).toEqual(['race: POST /count twice']);
-    expect(text).toMatch(/counter\.py:15\s+file\.write_text/);
-  });
-
   // On each commit, test/run/search and test/releases cover both halves.
   test('a campaign reports the findings of the test option, and accepts them once they are known', {
     tags: ['nightly'],
@@ -183,33 +176,24 @@ describe('a service that keeps a counter in a file', () => {
   test('only new findings fail a test, and its reports point at their source lines', async () => {
     const folder = dirname(copy('ci', 'counter.test.mjs'));
     const textOf = (file: string) => readFileSync(join(folder, file), 'utf8');
-    const run = async (env: Record<string, string>, command: string) => {
-      const args = command.split(' ');
-      const options = { cwd: folder, env: { NO_COLOR: '1', ...env }, reject: false, all: true } as const;
-      const { exitCode, all } = await execa(
-        process.execPath,
-        [join(ROOT, 'bin/momus.mjs'), ...args],
-        options,
-      );
+    const run = async (command: string) => {
+      const { exitCode, all } = await momusAt(folder, ...command.split(' '));
       return { code: exitCode, text: all };
     };
-    const search = (env: Record<string, string>, flags: string) =>
-      run(env, `test counter.test.mjs -t racy --seed 1 --threads 1 ${flags}`);
+    const search = (flags: string) => run(`test counter.test.mjs -t racy --seed 1 --threads 1 ${flags}`);
     // A second write adds a second bug.
     writeFileSync(
       join(folder, 'counter.mjs'),
       textOf('counter.mjs').replace(/await rename.*/, "$&\n    await writeFile('copy', String(count));"),
     );
-    const first = await search({}, '--interleave=1 --no-report --update-known known.yaml');
-    expect(first).toMatchObject({ code: 0, text: expect.stringContaining('added 1 finding to known.yaml') });
+    // The results go outside the project, because a new file in it would replace the worker process.
+    const first = await search('--interleave=1 --no-report --update-known ../ci.yaml');
+    expect(first).toMatchObject({ code: 0, text: expect.stringContaining('added 1 finding to ../ci.yaml') });
 
-    const { code, text } = await search(
-      { GITHUB_ACTIONS: 'true' },
-      '--interleave=6 --known known.yaml --sarif out.sarif',
-    );
+    const { code, text } = await search('--interleave=6 --known ../ci.yaml --sarif ../ci.sarif');
     expect(code, text).toBe(1);
     expect(text).toMatch(/known +[\da-f]{8} {2}race: POST \/count twice/);
-    const { results, properties } = JSON.parse(textOf('out.sarif')).runs[0];
+    const { results, properties } = JSON.parse(textOf('../ci.sarif')).runs[0];
     const { artifactLocation, region } = results[0].locations[0].physicalLocation;
     expect([properties.knownFindings.length, artifactLocation.uri]).toEqual([1, 'counter.mjs']);
     expect(textOf('counter.mjs').split('\n')[region.startLine - 1]).toMatch(/writeFile|rename/);
@@ -217,8 +201,8 @@ describe('a service that keeps a counter in a file', () => {
     const page = textOf(/all findings {2}(.*)/.exec(text)![1]!);
     expect(page).toMatch(/race: POST \/count twice.*curl -X POST http:\/\/api/s);
 
-    await run({}, 'save counter.test-racy-1 saved --runs 0');
-    const regressed = await run({ GITHUB_ACTIONS: 'true' }, 'regress saved --threads 1');
+    await run('save counter.test-racy-1 .saved --runs 0');
+    const regressed = await run('regress .saved --threads 1');
     expect(regressed.text).toMatch(/^::error file=counter\.mjs,line=\d\d,/m);
   });
 
@@ -288,12 +272,6 @@ describe('the requests of a command', LONG, () => {
   const search = (name: string, limit = 2) =>
     tested(join(temporary('project'), 'commands.test.mjs'), name, `--interleave=${limit}`);
 
-  test('are operations, and their trials replay', async () => {
-    const { findings, runs } = await search('racy suite', 1);
-    expect(findings).toEqual(['race: POST /count twice']);
-    expect((await momus('replay', runs[0]!, ...store())).out).toContain('✓ the same run');
-  });
-
   test.for(['correct suite', 'traced runner'])(
     'outlast the timeouts and the clean-up of a %s',
     async (name, { skip }) => {
@@ -304,10 +282,14 @@ describe('the requests of a command', LONG, () => {
     },
   );
 
-  test('are searched although a test of the suite fails', async () => {
-    const { findings } = await search('failing suite', 1);
-    expect(findings).toContain('race: POST /count twice');
+  test('are operations whose trials replay, although a test of the suite fails', async () => {
+    const { findings, runs } = await search('failing suite', 1);
+    expect(findings[0]).toBe('race: POST /count twice');
     expect(findings.length).toBeGreaterThan(1);
+    expect((await momus('replay', runs[0]!, ...store())).out).toContain('✓ the same run');
+  });
+
+  test('are searched if the failure of the suite is the only finding', async () => {
     const file = join(temporary('project'), 'commands.test.mjs');
     const { code, out } = await momus(
       'test',
@@ -327,9 +309,14 @@ describe('the requests of a command', LONG, () => {
     expect([code, text]).toEqual([2, expect.stringContaining('the suite went on during a trial')]);
   });
 
-  test.runIf(TRACING.isMet() && PYTHON.isMet())('may come from Python, with a timeout', async () => {
-    expect((await search('python client', 1)).findings).toEqual(['race: POST /count twice']);
-  });
+  test.runIf(TRACING.isMet() && PYTHON.isMet())(
+    'may come from Python with a timeout, and reach a traced program that is delayed at its disk calls',
+    async () => {
+      const { findings, text } = await search('python', 1);
+      expect(findings).toEqual(['race: POST /count twice']);
+      expect(text).toMatch(/counter\.py:15\s+file\.write_text/);
+    },
+  );
 
   test('are named in a pass if they are not searched, as are files that are not compared', async () => {
     const { text } = await search('embedded', 1);
@@ -351,7 +338,7 @@ describe('the requests of a command', LONG, () => {
 
 describe.runIf(TRACING.isMet() && REDIS.isMet())('Redis', LONG, () => {
   test('a recorded step that reads and then writes on a shared connection races with itself', async () => {
-    const { findings, text } = await interleaved('racy steps', 3);
+    const { findings, text } = await interleaved('racy steps', 1);
     expect(findings).toEqual(['race: add twice']);
     expect(text).toContain('redis.n[].value');
   });

@@ -1,4 +1,4 @@
 import urllib.request
 
 for body in (b'', None):
-    assert urllib.request.urlopen('http://api/count', body, timeout=0.5).status == 200
+    assert urllib.request.urlopen('http://api/count', body, timeout=0.5).read() == b'{"count": 1}'

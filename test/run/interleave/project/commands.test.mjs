@@ -1,7 +1,6 @@
 import { test } from 'momus/test';
 
 const suites = {
-  racy: { MODE: 'racy' },
   correct: { MODE: 'conflict' },
   failing: { MODE: 'racy', FAIL: 'yes' },
   impatient: { MODE: 'conflict', ABORT: 'yes' },
@@ -17,8 +16,8 @@ test('only failure', { interleave: 1 }, ({ host }) =>
 test('traced runner', ({ host }) =>
   host('ci').run('sh', '-c', 'NODE_OPTIONS=--no-warnings node --test runner.mjs', { env: suites.correct }));
 
-test('python client', async ({ host }) => {
-  await host('api').start('counter.mjs', 'racy');
+test('python', { recoveryTime: '2 s' }, async ({ host }) => {
+  await host('api').start('/usr/bin/python3', 'counter.py');
   await host('ci').run('python3', 'client.py');
 });
 

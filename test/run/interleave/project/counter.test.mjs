@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { connect } from 'node:net';
+import { json } from 'node:stream/consumers';
 import { counter as counterChecker } from 'momus/checkers';
 import { test } from 'momus/test';
 import { counter } from './counter.mjs';
@@ -9,8 +10,14 @@ import { counter } from './counter.mjs';
 /** A search waits for minutes of virtual time, in which Redis would wake up ten times a second. */
 const REDIS = ['redis', '--hz', '1'];
 
-const send = async (method) =>
-  (await fetch('http://api/count', { method, signal: AbortSignal.timeout(1_000) })).json();
+/** No later work repairs the findings of these tests, so their searches need not wait for it. */
+const HASTY = { recoveryTime: '2 s' };
+
+// Loading `fetch` would take a third of each run.
+async function send(method) {
+  const sent = request('http://api/count', { method, signal: AbortSignal.timeout(1_000) }).end();
+  return json((await once(sent, 'response'))[0]);
+}
 
 const increments =
   (...program) =>
@@ -20,17 +27,17 @@ const increments =
     assert.equal((await send('GET')).count, 1);
   };
 
-for (const mode of ['racy', 'conflict', 'unhandled']) test(mode, increments('counter.mjs', mode));
+test('racy', HASTY, increments('counter.mjs', 'racy'));
+for (const mode of ['conflict', 'unhandled']) test(mode, increments('counter.mjs', mode));
 test('declared', { interleave: 1 }, increments('counter.mjs', 'racy'));
 test('synchronous', increments('journal.mjs'));
-test('python', increments('/usr/bin/python3', 'counter.py'));
 
 const paths = ['POST /count.body', 'GET /count', 'api.files/count'];
 const accept = Object.fromEntries(paths.map((path) => [`difference:${path}`, 'approximate']));
 test('accepted', { accept }, increments('counter.mjs', 'racy'));
 
 // As supertest does, start a server in this process for each request.
-test('in process', async () => {
+test('in process', HASTY, async () => {
   const app = counter('racy');
   const call = async (method) => {
     const server = createServer(app).listen(0);
@@ -47,7 +54,7 @@ test('in process', async () => {
 });
 
 for (const isAtomic of [false, true])
-  test(isAtomic ? 'atomic steps' : 'racy steps', async ({ host, record }) => {
+  test(isAtomic ? 'atomic steps' : 'racy steps', HASTY, async ({ host, record }) => {
     await host('redis').start(...REDIS);
     // A static import would slow down every run of the other tests.
     const { Redis } = await import('ioredis');
@@ -61,7 +68,7 @@ for (const isAtomic of [false, true])
     redis.disconnect();
   });
 
-test('deferred', async ({ host }) => {
+test('deferred', HASTY, async ({ host }) => {
   await host('redis').start(...REDIS);
   // Momus does not recognize an inline command, so this key is like one that the server has loaded from a file.
   await once(connect(6379, 'redis').end('SET plan free\r\n').resume(), 'close');
