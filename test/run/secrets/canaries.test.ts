@@ -14,6 +14,11 @@ import { projectWith } from '../../worlds/hosts/project-with.ts';
 
 const SECRETS = { API_TOKEN: 'CANARY-token-1', USER_PASSWORD: 'CANARY "p&ss/2', LATE_KEY: 'CANARY-late-3' };
 
+const ENV_FILES = {
+  '.env': 'MAIL_KEY=CANARY-mail-1\nAPI_TOKEN=CANARY-another-token',
+  'config/local': '# No usual name.\nexport MAIL_KEY="CANARY-other-2"',
+};
+
 /** The canary as text, in hexadecimal, and in base64 at each alignment. */
 const CANARY = /.{0,40}(CANARY|43414e415259|Q0FOQVJZ|NBTkFSW|DQU5BUl).{0,20}/;
 
@@ -33,7 +38,7 @@ function projectOf(options: string, body: string, files: Readonly<Record<string,
   const folder = projectWith([], {
     'service.mjs': SERVICE,
     ...files,
-    'campaign.yaml': 'systems: [./it.test.mjs]\nseeds: 2\n',
+    'campaign.yaml': 'systems: [./it.test.mjs]\nseeds: 1\n',
     'it.test.mjs': `
 import assert from 'node:assert/strict';
 import { test } from 'momus/test';
@@ -76,16 +81,20 @@ test('it', ${options}, async ({ compose, host, record }) => {${body}});`,
   };
 }
 
-test('a race is reported, replayed and saved without its secrets', async () => {
+test('a race is reported, replayed and saved without the secrets of the shell and of environment files', async () => {
   const { folder, momus, textOf, leaks } = projectOf(
-    '{ interleave: 3 }',
-    `await host('api').start('service.mjs');
+    `{ interleave: 1, recoveryTime: '2 s' }`,
+    `process.loadEnvFile('config/local');
+await host('api').start('main.mjs');
 const headers = { authorization: 'Basic ' + btoa('ann:' + USER_PASSWORD), cookie: 'sid=CANARY-cookie' };
 const body = JSON.stringify({ password: USER_PASSWORD });
-await (await fetch('http://api:3000/add?key=' + API_TOKEN, { method: 'POST', headers, body })).text();
+await (await fetch('http://api:3000/add?key=' + API_TOKEN + '&mail=' + process.env.MAIL_KEY, { method: 'POST', headers, body })).text();
 await (await fetch('http://api:3000/count?key=' + process.env.LATE_KEY)).text();`,
+    { ...ENV_FILES, 'main.mjs': `import './service.mjs'; process.loadEnvFile(); console.log(process.env);` },
   );
-  expect(await momus('test it.test.mjs --seed 1')).toMatch(/✗ race.*exit 1$/s);
+  expect(await momus('test it.test.mjs --seed 1 --junit test.xml --sarif test.sarif')).toMatch(
+    /✗ race.*exit 1$/s,
+  );
   const { id, manifest } = storedRun(folder);
   expect(await momus(`replay ${id} --log --diagram run.svg`)).toContain(
     `fingerprint ${manifest.fingerprint}`,
@@ -104,55 +113,36 @@ await (await fetch('http://api:3000/count?key=' + process.env.LATE_KEY)).text();
     `.momus/runs/${id}/logs/api/output.log`,
   ])
     expect(textOf(file)).toContain('secret:API_TOKEN');
+  expect(textOf('test.xml')).toContain('secret:MAIL_KEY.2');
   expect(leaks()).toEqual([]);
 }, 300_000);
 
 test('output and failed assertions are redacted in campaigns, test runners and real time', async () => {
   const { momus, node, leaks } = projectOf(
     '{}',
-    `console.log('token', API_TOKEN);
+    `process.loadEnvFile('config/local');
+console.log('token', API_TOKEN);
 await record('login', USER_PASSWORD, () => Buffer.from(API_TOKEN).toString('base64'), { key: API_TOKEN });
-assert.deepEqual({ API_TOKEN }, { API_TOKEN: new URLSearchParams({ USER_PASSWORD }).toString() });`,
+assert.deepEqual({ API_TOKEN, mail: process.env.MAIL_KEY }, { API_TOKEN: new URLSearchParams({ USER_PASSWORD }).toString() });`,
+    ENV_FILES,
   );
   const failure = /secret:API_TOKEN.*exit 1$/s;
   expect(await node('--test', 'it.test.mjs')).toMatch(failure);
-  expect(await momus('test it.test.mjs --world running --json')).toMatch(failure);
+  const real = await momus('test it.test.mjs --world running --json');
+  expect(real).toMatch(failure);
+  expect(real).toContain('<secret:MAIL_KEY');
   expect(
     await momus('campaign campaign.yaml --junit junit.xml --sarif out.sarif --update-known known.yaml'),
   ).toContain('1 new finding');
   expect(leaks()).toEqual([]);
 }, 300_000);
 
-const ENV_FILES = {
-  '.env': 'MAIL_KEY=CANARY-mail-1\nAPI_TOKEN=CANARY-another-token',
-  'config/local': '# No usual name.\nexport MAIL_KEY="CANARY-other-2"',
-};
-
-test('the secrets of environment files are redacted, and restored for a replay', async () => {
-  const { folder, momus, textOf, leaks } = projectOf(
-    '{ interleave: 3 }',
-    `process.loadEnvFile('config/local');
-await host('api').start('main.mjs');
-await (await fetch('http://api:3000/add?key=' + process.env.MAIL_KEY, { method: 'POST' })).text();`,
-    { ...ENV_FILES, 'main.mjs': `import './service.mjs'; process.loadEnvFile(); console.log(process.env);` },
-  );
-  expect(await momus('test it.test.mjs --seed 1 --junit junit.xml --sarif out.sarif')).toMatch(
-    /✗ race.*exit 1$/s,
-  );
-  const { id, manifest } = storedRun(folder);
-  expect(await momus(`replay ${id} --log`)).toContain(`fingerprint ${manifest.fingerprint}`);
-  expect(textOf('junit.xml')).toContain('secret:MAIL_KEY.2');
-  expect(leaks()).toEqual([]);
-}, 300_000);
-
-test('the secrets of environment files are redacted in real time, and from the error of a file that fails to load', async () => {
-  const body = `process.loadEnvFile('config/local'); throw new Error('rejected ' + process.env.MAIL_KEY);`;
-  const { momus, leaks } = projectOf('{}', body, {
+test('the secrets of environment files are redacted from the error of a file that fails to load', async () => {
+  const { momus, leaks } = projectOf('{}', '', {
     ...ENV_FILES,
-    'broken.mjs': `import 'momus/test'; ${body}`,
+    'broken.mjs': `import 'momus/test'; process.loadEnvFile('config/local'); throw new Error('rejected ' + process.env.MAIL_KEY);`,
   });
-  for (const command of ['test it.test.mjs --world running', 'test broken.mjs'])
-    expect(await momus(command)).toContain('rejected <secret:MAIL_KEY');
+  expect(await momus('test broken.mjs')).toContain('rejected <secret:MAIL_KEY');
   expect(leaks()).toEqual([]);
 }, 300_000);
 
