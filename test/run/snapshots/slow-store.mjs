@@ -1,14 +1,22 @@
 // A register store that keeps its values in files, does not replicate them, and makes many system calls before it listens.
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+
 const SERVER = `
-  const fs = require('fs');
-  for (let i = 0; i < 5000; i++) process.kill(process.pid, 0);
-  require('http').createServer((request, response) => {
-    const file = process.argv[1] + request.url;
-    if (request.method !== 'PUT') return response.end(fs.existsSync(file) ? fs.readFileSync(file) : 'null');
-    let body = '';
-    request.on('data', (part) => { body += part; });
-    request.on('end', () => { fs.writeFileSync(file, body); response.end(); });
-  }).listen(8080, '0.0.0.0')`;
+import _socket, os, sys
+os.chdir(sys.argv[1])
+for pid in [os.getpid()] * 5000: os.kill(pid, 0)
+listener = _socket.socket()
+listener.bind(('', 8080))
+listener.listen()
+while True:
+    peer = listener._accept()[0]
+    key, _, value = os.read(peer, 99).partition(b' ')
+    if value: open(key, 'wb').write(value)
+    os.write(peer, open(key, 'rb').read() if os.path.exists(key) else b'null')
+    os.close(peer)`;
+
+const call = async ({ address }, line) => JSON.parse(await text(connect(8080, address).end(line)));
 
 export const system = {
   name: 'slow-store',
@@ -21,17 +29,17 @@ export const system = {
     requires: [],
     nodes: { default: 1, min: 1, max: 2 },
     startsWithin: 20e9,
-    processes: ({ data }) => [{ name: 'server', command: [process.execPath, '-e', SERVER, data] }],
-    ready: async ({ address }) => (await fetch(`http://${address}:8080/x`)).ok,
+    processes: ({ data }) => [{ name: 'server', command: ['/usr/bin/python3', '-ISB', '-c', SERVER, data] }],
+    ready: (node) => call(node, 'x').then(() => true),
     newClient({ nodes }) {
-      let url = '';
+      let node;
       return {
-        async open(node) {
-          url = `http://${nodes.find(({ id }) => id === node).address}:8080`;
+        async open(id) {
+          node = nodes.find((other) => other.id === id);
         },
         async invoke({ f, key, value }) {
-          if (f === 'read') return { type: 'ok', value: await (await fetch(`${url}/${key}`)).json() };
-          await fetch(`${url}/${key}`, { method: 'PUT', body: JSON.stringify(value) });
+          if (f === 'read') return { type: 'ok', value: await call(node, key) };
+          await call(node, `${key} ${JSON.stringify(value)}`);
           return { type: 'ok' };
         },
         async close() {},

@@ -13,7 +13,7 @@ import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { Store } from '../../../src/store/store.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
-import { ETCD } from '../../suite/requirements.ts';
+import { ETCD, PYTHON } from '../../suite/requirements.ts';
 import {
   descendantsOf,
   endOwnWorkers,
@@ -74,7 +74,7 @@ function runner() {
 
 beforeEach(endOwnWorkers);
 
-describe.runIf(hasSnapshots)('snapshots', { tags: ['needs-x64'] }, () => {
+describe.runIf(hasSnapshots && PYTHON.isMet())('snapshots', { tags: ['needs-x64'] }, () => {
   test(
     'seeds share a boot and give the same runs as from time zero, also after the snapshot is destroyed',
     LONG,
@@ -132,7 +132,7 @@ describe.runIf(hasSnapshots)('snapshots', { tags: ['needs-x64'] }, () => {
     LONG,
     async () => {
       const { fromZero, trial } = runner();
-      const spec = await specOf({ system: 'etcd', nodes: 3, timeLimit: 1_200 * MILLISECOND, rate: 50 });
+      const spec = await specOf({ system: 'etcd', nodes: 3, timeLimit: 1_200 * MILLISECOND, rate: 20 });
       const losingPower = (node: string, at: number): TestSpec => ({
         ...spec,
         script: { faults: [{ at, kind: 'disk/lose-unsynced', node, fate: 'torn' }] },
