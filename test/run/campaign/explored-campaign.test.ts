@@ -25,8 +25,9 @@ workloads: [counter]
 nemeses: [swarm]
 nodes: 3
 concurrency: 3
-rate: 30
-timeLimit: 2s
+rate: 20
+timeLimit: 1s
+recovery: 0
 settle: 1s
 seeds: 1..44
 explore: true

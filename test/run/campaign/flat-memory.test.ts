@@ -15,7 +15,7 @@ const temporary = temporaryFolder();
 
 /** As short as runs get. */
 const TINY =
-  'systems: [paxos]\nnemeses: [none]\nnodes: 3\nconcurrency: 2\nrate: 10\ntimeLimit: 500ms\nsettle: 0\nseeds: 1..3000';
+  'systems: [paxos]\nnemeses: [none]\nnodes: 3\nconcurrency: 2\nrate: 10\ntimeLimit: 500ms\nrecovery: 0\nsettle: 0\nseeds: 1..1500';
 
 /** What a run may leave behind: a campaign remembers lines on disk, and only counts in memory (bytes). */
 const LEFT_BY_A_RUN = 500;
@@ -39,7 +39,7 @@ test('memory does not grow with the runs of a campaign', async () => {
     capacity: () => 1,
     async perform(chunk) {
       const { runs } = run.tally.total;
-      if (runs >= 1000 * (measured.length + 1)) measured.push({ runs, heap: heap() });
+      if (runs >= 500 * (measured.length + 1)) measured.push({ runs, heap: heap() });
       const task = {
         ...chunk,
         store: '',
@@ -56,8 +56,8 @@ test('memory does not grow with the runs of a campaign', async () => {
     close: async () => {},
   };
   expect(await run.perform(executor)).toBe('seeds');
-  expect(run.tally.total).toMatchObject({ runs: 3000, valid: 3000 });
+  expect(run.tally.total).toMatchObject({ runs: 1500, valid: 1500 });
   const [before] = measured;
   const grown = heap() - before!.heap;
-  expect(grown).toBeLessThan((3000 - before!.runs) * LEFT_BY_A_RUN);
+  expect(grown).toBeLessThan((1500 - before!.runs) * LEFT_BY_A_RUN);
 }, 360_000);

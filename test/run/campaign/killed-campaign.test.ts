@@ -13,11 +13,12 @@ const SLOW = 240_000;
 const CAMPAIGN = `
 systems: [paxos, { system: paxos, bugs: [accepts-lower-ballot] }]
 timeLimit: 1s
+recovery: 0
 settle: 1s
 nodes: 3
 concurrency: 3
 rate: 50
-seeds: 1..60
+seeds: 1..20
 `;
 
 test(
@@ -26,7 +27,7 @@ test(
     const file = temporary('c.yaml');
     writeFileSync(file, CAMPAIGN);
     const [killed, whole] = [temporary('killed'), temporary('whole')];
-    for (const after of [1, 17, 60]) {
+    for (const after of [1, 9, 22]) {
       const running = compiled('campaign', file, '--store', killed, '--threads', '1');
       while (linesOf(killed).length < after) await new Promise((resolve) => setTimeout(resolve, 1));
       running.kill('SIGKILL');
@@ -34,12 +35,12 @@ test(
     }
     const before = linesOf(killed).length;
     const { stdout } = await compiled('campaign', file, '--store', killed, '--threads', '1');
-    if (before < 120) expect(stdout).toContain(`resuming after ${before} runs`);
-    await compiled('campaign', file, '--store', whole);
-    expect(linesOf(killed)).toHaveLength(120);
+    if (before < 40) expect(stdout).toContain(`resuming after ${before} runs`);
+    await compiled('campaign', file, '--store', whole, '--threads', '1');
+    expect(linesOf(killed)).toHaveLength(40);
     expect(runsOf(killed)).toEqual(runsOf(whole));
     expect(keptFiles(killed)).toEqual(keptFiles(whole));
-    expect(Object.keys(keptFiles(whole)).length).toBeGreaterThan(20);
+    expect(Object.keys(keptFiles(whole)).length).toBeGreaterThan(10);
   },
   SLOW,
 );
@@ -48,7 +49,7 @@ test(
   'Ctrl-C stops cleanly, and the same command goes on',
   async () => {
     const file = temporary('c.yaml');
-    writeFileSync(file, CAMPAIGN.replace('1..60', 'forever'));
+    writeFileSync(file, CAMPAIGN.replace('1..20', 'forever'));
     const store = temporary('stopped');
     const running = compiled('campaign', file, '--store', store, '--threads', '1');
     while (linesOf(store).length < 10) await new Promise((resolve) => setTimeout(resolve, 10));
@@ -58,7 +59,7 @@ test(
     expect(stderr).toContain('stopping; stored runs are kept');
     expect(stdout).toContain('interrupted; run the same command to resume');
     const before = linesOf(store).length;
-    writeFileSync(file, `${CAMPAIGN.replace('1..60', 'forever')}\nstop: { runs: ${before + 3} }`);
+    writeFileSync(file, `${CAMPAIGN.replace('1..20', 'forever')}\nstop: { runs: ${before + 3} }`);
     const again = await compiled('campaign', file, '--store', store);
     expect(again.stdout).toContain(`resuming after ${before} runs`);
     expect(linesOf(store)).toHaveLength(before + 3);

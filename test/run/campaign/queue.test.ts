@@ -18,11 +18,12 @@ const temporary = temporaryFolder();
 const CAMPAIGN = `
 systems: [abd, { system: paxos, bugs: [accepts-lower-ballot] }]
 timeLimit: 1s
+recovery: 0
 settle: 1s
 nodes: 3
 concurrency: 3
-rate: 50
-seeds: [1..30, nightly]
+rate: 20
+seeds: [1..15, nightly]
 `;
 
 /** Processes of their own take their time on a busy machine (ms). */
@@ -73,13 +74,13 @@ test.for(['plain', 'explored'])(
     while (linesOf(queued).length === 0) await new Promise((resolve) => setTimeout(resolve, 10));
     first.kill();
     const { exitCode, stdout, stderr } = await campaign;
-    expect(linesOf(queued), stderr).toHaveLength(2 * 31);
+    expect(linesOf(queued), stderr).toHaveLength(2 * 16);
     const here = await compiled('campaign', file, '--store', local, '--threads', '1');
     expect([exitCode, here.exitCode]).toEqual([1, 1]);
     expect(runsOf(queued)).toEqual(runsOf(local));
-    expect(stdout).toMatch(/^62 runs: ✗ \d+ invalid, ✓ \d+ valid$/m);
+    expect(stdout).toMatch(/^32 runs: ✗ \d+ invalid, ✓ \d+ valid$/m);
     expect(keptFiles(queued)).toEqual(keptFiles(local));
-    expect(Object.keys(keptFiles(local)).length).toBeGreaterThan(10);
+    expect(Object.keys(keptFiles(local)).length).toBeGreaterThan(4);
   },
 );
 

@@ -28,6 +28,7 @@ const resolved = resolveSpec(
     concurrency: 6,
     rate: 60,
     timeLimit: 4e9,
+    recovery: 0,
     settle: 2e8,
     seed: 1,
   },

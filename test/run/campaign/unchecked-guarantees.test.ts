@@ -13,7 +13,10 @@ async function strictCampaign(more: string) {
     system,
     readFileSync(system, 'utf8').replace("['linearizable']", "['linearizable', 'fencing']"),
   );
-  writeFileSync(file, `systems: [${system}]\nnemeses: [none]\nseeds: 1..1\ntimeLimit: 500ms\n${more}`);
+  writeFileSync(
+    file,
+    `systems: [${system}]\nnemeses: [none]\nseeds: 1..1\ntimeLimit: 500ms\nrate: 20\nrecovery: 0\nsettle: 0\n${more}`,
+  );
   return momus('campaign', file, '--strict', '--threads', '1', '--store', store);
 }
 
