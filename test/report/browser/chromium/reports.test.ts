@@ -8,7 +8,7 @@ import { pageOfEvents } from '../../../../bench/reports.ts';
 import { momusWithPages } from '../../../cli/momus.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
 import { open, settled, sharedBrowser } from './chromium.ts';
-import { readReport, useReport } from './interactions.ts';
+import { readReport, useLargeReport, useReport } from './interactions.ts';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
 const SLOW = { timeout: 300_000 };
@@ -43,10 +43,13 @@ function project(name: string, files: Readonly<Record<string, string>>): string 
   return folder;
 }
 
+const STALE_READ = 'raft --bug stale-leader-read --seed 6 --time-limit 8s --settle 2s'.split(' ');
+let staleRead: Promise<string> | undefined;
+const pageOfStaleRead = () => (staleRead ??= pageOfFailure(...STALE_READ));
+
 test('a register violation of a simulated run', SLOW, async (context) => {
   const browser = browserFor(context);
-  const bug = ['raft', '--bug', 'stale-leader-read', '--nemesis', 'partition', '--seed', '1'];
-  const file = await pageOfFailure(...bug);
+  const file = await pageOfStaleRead();
   await useReport(browser, file);
   const { page } = await open(browser, file);
   expect(await page.locator('aside h1').textContent()).toMatch(/^Stale read of x\d$/);
@@ -57,7 +60,7 @@ test('a register violation of a simulated run', SLOW, async (context) => {
 
 test('a cycle of transactions', SLOW, async (context) => {
   const browser = browserFor(context);
-  const bug = ['spanner', '--bug', 'no-commit-wait', '--time-limit', '2s', '--seed', '1'];
+  const bug = 'spanner --bug no-commit-wait --time-limit 2s --recovery 0s --settle 1s --seed 1'.split(' ');
   await readReport(await open(browser, await pageOfFailure(...bug)));
 });
 
@@ -99,7 +102,16 @@ export const system = {
 test("a crash of somebody's own program, whose error is markup", SLOW, async (context) => {
   const browser = browserFor(context);
   const file = join(project('crashing', { 'notes.mjs': CRASHING }), 'notes.mjs');
-  const report = await pageOfFailure(file, '--nemesis', 'none', '--time-limit', '5s', '--seed', '1');
+  const report = await pageOfFailure(
+    file,
+    '--nemesis',
+    'none',
+    '--time-limit',
+    '5s',
+    '--fail-fast',
+    '--seed',
+    '1',
+  );
   const { page, problems } = await open(browser, report);
   expect(await page.locator('aside h1').textContent()).toBe('Crashed');
   expect(await page.locator('.message').textContent()).toContain('</script><script>alert(1)</script>');
@@ -280,18 +292,8 @@ test('of more clients than fit the others are scrolled to, and the nodes stay', 
 test('two runs beside each other, with the first difference', SLOW, async (context) => {
   const browser = browserFor(context);
   const file = temporary('small.html');
-  await pageOfFailure(
-    'raft',
-    '--bug',
-    'stale-leader-read',
-    '--seed',
-    '6',
-    '--time-limit',
-    '8s',
-    '--settle',
-    '2s',
-  );
-  const small = ['--to', temporary('small.yaml'), '--report', file];
+  await pageOfStaleRead();
+  const small = ['--to', temporary('small.yaml'), '--report', file, '--threads', '1'];
   const { out } = await momusWithPages(
     'shrink',
     'raft-stale-leader-read-6',
@@ -317,5 +319,5 @@ test('a million events', SLOW, async (context) => {
   // A mail takes 10 MB.
   expect(page.length).toBeLessThan(10e6);
   writeFileSync(file, page);
-  await useReport(browser, file);
+  await useLargeReport(await open(browser, file));
 });

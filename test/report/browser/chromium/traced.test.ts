@@ -29,8 +29,17 @@ test.runIf(TRACING.isMet() && ETCD.isMet())(
     const browser = browserFor(context);
     const store = temporary('store');
     const flags =
-      '--world virtual --nodes 3 --param reads=serializable --nemesis partition --fail-fast --seed 1';
-    const { code, out } = await momusWithPages('test', 'etcd', ...flags.split(' '), '--store', store);
+      '--world virtual --nodes 3 --param reads=serializable --workload register:keys=1 --fail-fast --seed 1';
+    // The isolated node soon returns a stale value.
+    const nemesis = ['--nemesis', 'partition:kinds=one,interval=100ms,duration=2s', '--settle', '0s'];
+    const { code, out } = await momusWithPages(
+      'test',
+      'etcd',
+      ...flags.split(' '),
+      ...nemesis,
+      '--store',
+      store,
+    );
     expect(code, out).toBe(1);
     const { page, problems } = await open(browser, join(store, 'runs/etcd-1/report.html'));
     await page.addInitScript(RECORD_CALLS);
