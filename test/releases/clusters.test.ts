@@ -1,9 +1,11 @@
 // @module-tag slow
 // @module-tag gate
 // Membership changes and eventual consistency, in built-in systems and in a user's server module.
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { IS_GATE, nightlyUnless } from '../suite/tags.ts';
 import { jsonAt, keepWarm, textAt } from '../suite/warm-commands.ts';
+import { runServers } from '../worlds/node/servers/run-servers.ts';
 import { copyOf } from './copy-of.ts';
 import { describeReplay } from './describe-replay.ts';
 
@@ -45,8 +47,8 @@ test.each([
   ['set', 'membership'],
   ['counter', 'kill'],
 ])('the correct server passes a new run of %s under %s', async (workload, nemesis) => {
-  const cell = ['--workload', workload, '--nemesis', `${nemesis}:interval=300ms,duration=1s`, '--seed', '1'];
-  const load = ['--rate', '20', '--time-limit', '2s', '--recovery', '1s', '--settle', '1s', '--no-report'];
-  const { code, text } = await textAt(copyOf(RELEASE), 'test', './gossip.mjs', ...cell, ...load);
-  expect({ code, text }).toEqual({ code: 0, text: expect.stringContaining('✓ valid') });
+  const system = join(copyOf(RELEASE), 'gossip.mjs');
+  const load = { workload, rate: 20, timeLimit: 2e9, recovery: 1e9, settle: 1e9 };
+  const { outcome } = await runServers(system, `${nemesis}:interval=300ms,duration=1s`, load);
+  expect(outcome.valid, JSON.stringify(outcome.verdicts)).toBe(true);
 });

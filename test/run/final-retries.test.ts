@@ -3,8 +3,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { SpecInput } from '../../src/core/spec/schema.ts';
+import { keepProjects } from '../worlds/node/project.ts';
 import { keyValueSystem } from '../worlds/node/servers/key-value.ts';
 import { runServers } from '../worlds/node/servers/run-servers.ts';
+
+keepProjects();
 
 /** The operations of a correct store. `isOut()` is true during the outage. */
 const STORES = {

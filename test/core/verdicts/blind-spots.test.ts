@@ -9,11 +9,11 @@ import { read as unpack } from '../../../src/report/browser/run/unpack.ts';
 import { runsIn } from '../../../src/report/html/html.ts';
 import { momus } from '../../cli/momus.ts';
 import { ROOT } from '../../source-files.ts';
-import { keepProjects } from '../../worlds/node/project.ts';
-import { momusIn, nodeIn } from './matrix.ts';
+import { keepWarm, momusAt } from '../../suite/warm-commands.ts';
+import { nodeIn } from './matrix.ts';
 import { momusTest, projectOf, verdictsOfAll } from './run-tests.ts';
 
-keepProjects();
+keepWarm();
 
 const CHECKED = 'await adds(); await read(); await check(counter());';
 
@@ -188,8 +188,8 @@ test.each([
 ])('a system whose final reads all fail with "%s" has never recovered', async (error, conclusion) => {
   const folder = projectOf('', { 'system.mjs': FORGETFUL.replace('MESSAGE', error) });
   const flags =
-    '--world sim --nemesis kill:interval=3s,duration=500ms --rate 20 --time-limit 6s --seed 1 --no-report';
-  const { exitCode: code, all: out } = await momusIn(folder, 'test', './system.mjs', ...flags.split(' '));
+    '--world sim --nemesis kill:interval=3s,duration=500ms --rate 5 --time-limit 6s --seed 1 --no-report';
+  const { exitCode: code, all: out } = await momusAt(folder, 'test', './system.mjs', ...flags.split(' '));
   const text = out.replace(/\s+/g, ' ');
   expect([code, text]).toEqual([1, expect.stringContaining(`the error was "${error}"`)]);
   expect(text).toContain(conclusion);
@@ -224,52 +224,58 @@ const WEAK = `test.each(4)('weak', async ({ random }) => {
 });`;
 const SPOTS = ['no checker examined 1 operation (<read>)', '"unreachable" never happened'];
 const VITEST = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run'];
-const MOMUS = join(ROOT, 'dist/src/cli/main.js');
 
+const command =
+  (...args: string[]) =>
+  (folder: string, isStrict = false) =>
+    momusAt(folder, ...args, '--threads', '1', '--no-report', ...(isStrict ? ['--strict'] : []));
+const runner =
+  (...args: string[]) =>
+  (folder: string, isStrict = false) =>
+    nodeIn(folder, args, { MOMUS_STRICT: isStrict ? '1' : '' });
+
+/** How each runner runs a project, and its exit code for an unknown verdict. */
 const RUNNERS = {
-  'momus test': [[MOMUS, 'test', './a.test.mjs', '--threads', '1'], 2],
-  campaign: [[MOMUS, 'campaign', 'campaign.yaml', '--fresh', '--threads', '1'], 2],
-  vitest: [VITEST, 1],
-  'node:test': [['--test', 'a.test.mjs'], 1],
+  'momus test': [command('test', './a.test.mjs'), 2],
+  campaign: [command('campaign', 'campaign.yaml', '--fresh'), 2],
+  vitest: [runner(...VITEST), 1],
+  'node:test': [runner('--test', 'a.test.mjs'), 1],
 } as const;
 
 test.for(Object.entries(RUNNERS))(
   '%s lists the blind spots, and fails on them in strict mode',
-  async ([, [args, code]]) => {
+  async ([, [run, code]]) => {
     const campaign = { 'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1..4\n' };
     const folder = projectOf(WEAK, campaign);
-    const lax = await nodeIn(folder, args);
+    const lax = await run(folder);
     expect(lax.exitCode, lax.all).toBe(0);
     for (const spot of SPOTS) expect(lax.all).toContain(spot);
     expect(lax.all).not.toContain('"heads"');
-    const flags = args[0] === MOMUS ? ['--strict'] : [];
-    expect(
-      (await nodeIn(folder, [...args, ...flags], { MOMUS_STRICT: flags.length === 0 ? '1' : '' })).exitCode,
-    ).toBe(code);
+    expect((await run(folder, true)).exitCode).toBe(code);
     // A goal alone is enough, and the test may ask for strict mode itself.
     const goal = projectOf(
       `test.each(2)('goal', { strict: true }, () => sometimes('unreachable', false));`,
       campaign,
     );
-    expect((await nodeIn(goal, args)).exitCode).toBe(code);
+    expect((await run(goal)).exitCode).toBe(code);
   },
 );
 
 test.for(Object.entries(RUNNERS))(
   '%s does not pass a test whose server never started',
-  async ([, [args, code]]) => {
+  async ([, [run, code]]) => {
     const folder = projectOf(`test('it', async () => { await host('s').start('exits.mjs'); ${CHECKED} });`, {
       'exits.mjs': '',
       'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1\n',
     });
-    const { exitCode, all } = await nodeIn(folder, args);
+    const { exitCode, all } = await run(folder);
     expect([exitCode, all]).toEqual([code, expect.stringContaining('no operation succeeded')]);
   },
 );
 
 test('a campaign file can ask for strict mode', async () => {
   const folder = projectOf(WEAK, { 'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1..4\nstrict: true\n' });
-  const { exitCode, stdout } = await momusIn(folder, 'campaign', 'campaign.yaml', '--json', '--threads', '1');
+  const { exitCode, stdout } = await momusAt(folder, 'campaign', 'campaign.yaml', '--json', '--threads', '1');
   expect(exitCode).toBe(2);
   expect(JSON.parse(stdout.split('\n')[0]!)).toMatchObject({ unknown: 4, blindSpots: SPOTS });
 });
@@ -277,14 +283,14 @@ test('a campaign file can ask for strict mode', async () => {
 test('JSON, regress, JUnit, SARIF and the report show the same blind spots', async () => {
   const folder = projectOf(WEAK.replace(/ *sometimes\('heads'.*/, ''));
   const read = (file: string) => readFileSync(join(folder, file), 'utf8');
-  const { stdout } = await momusIn(folder, 'test', './a.test.mjs', '--seed', '1', '--json');
+  const { stdout } = await momusAt(folder, 'test', './a.test.mjs', '--seed', '1', '--json');
   const { blindSpots, run } = JSON.parse(stdout);
   expect(blindSpots).toEqual(SPOTS);
-  expect(JSON.parse((await momusIn(folder, 'show', run, '--json')).stdout).blindSpots).toEqual(SPOTS);
+  expect(JSON.parse((await momusAt(folder, 'show', run, '--json')).stdout).blindSpots).toEqual(SPOTS);
 
   mkdirSync(join(folder, 'saved'));
   writeFileSync(join(folder, 'saved/weak.yaml'), 'system: ./a.test.mjs\nworkload: weak\nseed: 1\n');
-  const regress = await momusIn(folder, 'regress', 'saved', '--junit', 'junit.xml', '--sarif', 'sarif.json');
+  const regress = await momusAt(folder, 'regress', 'saved', '--junit', 'junit.xml', '--sarif', 'sarif.json');
   expect(regress.exitCode, regress.all).toBe(0);
   for (const spot of SPOTS) expect(regress.stdout).toContain(spot);
   expect(read('junit.xml')).toContain(
@@ -297,9 +303,9 @@ test('JSON, regress, JUnit, SARIF and the report show the same blind spots', asy
       message: { text: `${SPOTS[0]} [unchecked-operations]\n${SPOTS[1]} [unreached:unreachable]` },
     },
   ]);
-  expect((await momusIn(folder, 'regress', 'saved', '--strict')).exitCode).toBe(2);
+  expect((await momusAt(folder, 'regress', 'saved', '--strict')).exitCode).toBe(2);
 
-  await momusIn(folder, 'replay', run, '--report', 'report.html');
+  await momusAt(folder, 'replay', run, '--report', 'report.html');
   const page = unpack(new Uint8Array(gunzipSync(runsIn(read('report.html'))[0]!)));
   expect(new Run(page).header.doubts).toEqual([
     `${SPOTS[0]} [unchecked-operations]`,

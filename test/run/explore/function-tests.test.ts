@@ -9,6 +9,9 @@ import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import type { JudgedRun } from '../../../src/run/pool/run-task.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { projectWith } from '../../worlds/hosts/project-with.ts';
+import { keepProjects } from '../../worlds/node/project.ts';
+
+keepProjects();
 
 const pool = new RunPool({ threads: 1 });
 afterAll(() => pool.close());

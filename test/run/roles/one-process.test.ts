@@ -10,6 +10,9 @@ import { performTest } from '../../../src/run/perform/perform-test.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { whyNoVirtualTime } from '../../../src/worlds/traced/support.ts';
 import { projectWith } from '../../worlds/hosts/project-with.ts';
+import { keepProjects } from '../../worlds/node/project.ts';
+
+keepProjects();
 
 const MODULE = `export const system = {
   name: 'pair',
