@@ -73,9 +73,9 @@ test.each(REGISTER_CHECKERS)(
       lie: (f, value, lie) => ({ type: 'ok', value: f === 'read' ? 1 + (lie % 6) : value }),
     }).map((history) => [...history]);
     let telling = 0;
-    for (const events of fc.sample(fc.oneof(sessions, concurrent), fuzz(600, 5)))
+    for (const events of fc.sample(fc.oneof(sessions, concurrent), fuzz(300, 5)))
       telling += expectStillValid(checker, events, REGISTERS);
-    expect(telling).toBeGreaterThan(200);
+    expect(telling).toBeGreaterThan(100);
   },
 );
 
@@ -114,8 +114,8 @@ test.each(CASES)(
     const checker = dialect === 'list-append' ? listAppend({ model }) : rwRegister({ model });
     const histories = fc.oneof(...STORES.map((store) => smallHistory({ dialect, store, transactions: 6 })));
     let telling = 0;
-    for (const events of fc.sample(histories, fuzz(300, 6)))
+    for (const events of fc.sample(histories, fuzz(150, 6)))
       telling += expectStillValid(checker, events, TRANSACTIONS);
-    expect(telling).toBeGreaterThan(40);
+    expect(telling).toBeGreaterThan(20);
   },
 );

@@ -1,4 +1,5 @@
 // @module-tag slow
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { History } from '../../histories/history.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
@@ -14,7 +15,7 @@ const RAFT = { system: 'raft', timeLimit: 4 * SECOND, settle: SECOND } as const;
 test.each([
   ['an algorithm', RAFT],
   ['a script in steady mode', { ...RAFT, nemeses: [], script: { steady: true, faults: [] } }],
-  ['a function with real programs', { system: 'examples/service/shop.test.mjs' }],
+  ['a function with real programs', { system: join(import.meta.dirname, 'branch-test.mjs') }],
 ] satisfies [string, SpecInput][])(
   '%s repeats until the moment at which its run branches, and has other chance after it',
   async (_, input) => {

@@ -29,7 +29,7 @@ const testOf = (more: Omit<SpecInput, 'system' | 'seed'> = {}) =>
 const steered = (steering: Partial<Steering>) => testOf({ steering: { ...NO_STEERING, ...steering } });
 
 async function explored(pool: RunPool): Promise<JudgedRun[]> {
-  const results = await explore(testOf(), 56, pool.runOne);
+  const results = await explore(testOf({ timeLimit: 2e9, recovery: 0 }), 56, pool.runOne);
   return results.filter((result) => result.state === 'judged');
 }
 

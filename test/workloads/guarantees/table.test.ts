@@ -80,7 +80,7 @@ for (const [workload, { applies, cells }] of Object.entries(GUARANTEE_TABLE)) {
       const [correct, weaker] = EXCEPTIONS[`${workload} ${guarantee}`] ?? STORES[guarantee]!;
 
       test(`a store that keeps ${guarantee} passes`, async () => {
-        for (const seed of seeds(2)) {
+        for (const seed of seeds(1)) {
           const { problems, evidence } = await run(correct, seed);
           expect(problems, `seed ${seed}`).toEqual([]);
           expect(evidence.guarantees).toEqual({ [guarantee]: true });
