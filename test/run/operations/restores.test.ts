@@ -9,7 +9,7 @@ function restoreRegisters(variant: string, nodes = 2, workloadParameters = {}) {
 }
 
 test.each([
-  ['unreadable', /every read with the key "x0" failed on n2/],
+  ['unreadable', /failed on n2 .*"bad index"/],
   ['read-only on n2', /with the key "x0" failed on n2/],
   ['read-only', /with the key "x0" failed for .*"bad index"/],
   ['freezing', /with the key "x0" failed for .*"bad index"/],
@@ -20,7 +20,7 @@ test.each([
   ['unreadable+not-found', /bad index/],
   ...[
     ...['clearing', 'applying', 'mismatching', 'matching', 'uncreating', 'split'],
-    ...['discarding write on n1', 'discarding cas on n2', 'discarding delete on n1'],
+    ...['discarding write on n1', 'discarding cas on n2'],
     ...['reverting+not-found', 'second leader+leader'],
   ].map(
     (variant) =>

@@ -85,7 +85,7 @@ export class AfterRestore {
       await whenQuiet();
       if ((await check.require(OPERATIONS.restored)) === undefined) return;
       const change = this.createsKeys ? this.onNewKeys(KEYS.created) : undefined;
-      if (change && (await check.require(OPERATIONS.created, change)) === undefined) return;
+      if (change && (await check.require(OPERATIONS.created, { change })) === undefined) return;
       if (!(await new Arrival(this.liveness, check, restored).await())) return;
       await this.stayQuiet();
       if (!(await this.readAll())) return;

@@ -32,6 +32,8 @@ const MIN_TIMEOUT = 5 * SECOND;
 
 const MAX_REFUSALS = 2;
 
+const SHORT_LEASE = 15 * SECOND;
+
 /** The clients of the recovery check, with one connection per thread. They record each attempt as an operation of a second history. */
 export class CheckClients {
   readonly attempts: Attempt[] = [];
@@ -99,23 +101,31 @@ export class CheckClients {
     return this.attempts.at(-1)!;
   }
 
-  /** Releases the locks that have not expired, in the name of their holders. */
-  async releaseLocks(): Promise<void> {
-    const { holds, world, liveNodes } = this.liveness.state;
-    for (const { process, node, release, until } of [...holds.held.values()])
-      for (const target of new Set([node, ...liveNodes])) {
-        if (until < world.now() || !liveNodes.includes(target)) continue;
-        const attempt = await this.send({ ...release, thread: 0 }, target, process);
-        if (attempt.error === undefined) break;
-        if (!isRejection(attempt)) return this.disconnect();
-      }
+  /** Releases the locks of the run's clients, or else waits for short leases to expire. */
+  async freeLocks(): Promise<void> {
+    const { state } = this.liveness;
+    await this.releaseLocks();
     this.disconnect();
+    const waits = [...state.holds.held.values()].map(({ until }) => until - state.world.now());
+    await state.sleep(Math.max(0, ...waits.filter((wait) => wait <= SHORT_LEASE)));
   }
 
   /** Adds a read that has found no value to the second history, in place of an attempt whose error says so. */
   recordEmptyRead({ op: { f, key }, node }: Attempt): void {
     const process = ++this.liveness.state.baseline.maxProcess;
     for (const type of ['invoke', 'ok'] as const) this.record({ f, key, node, process, type, value: null });
+  }
+
+  /** Releases the locks that have not expired, in the name of their holders. */
+  private async releaseLocks(): Promise<void> {
+    const { holds, world, liveNodes } = this.liveness.state;
+    for (const { process, node, release, until } of [...holds.held.values()])
+      for (const target of new Set([node, ...liveNodes])) {
+        if (until < world.now() || !liveNodes.includes(target)) continue;
+        const attempt = await this.send({ ...release, thread: 0 }, target, process);
+        if (attempt.error === undefined) break;
+        if (!isRejection(attempt)) return;
+      }
   }
 
   /** An error such as "disk full" may be temporary, so it counts only after it has outlasted the bound. After a disk error, so does `full`. */

@@ -6,9 +6,10 @@ import { stagger } from '../../../core/generator/pace.ts';
 import { onClients } from '../../../core/generator/threads.ts';
 import { map } from '../../../core/generator/transform.ts';
 import type { Client, Completion } from '../../../core/world/client.ts';
-import { MINUTE, type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { CheckClients } from './check-clients.ts';
 import type { Demand, Demands } from './demands.ts';
+import type { OperationKinds } from './operation-kinds.ts';
 import type { RunState } from './run-state.ts';
 
 /** The workload pauses after this many failures or this much time, so that the failed operations can be repeated. */
@@ -17,11 +18,19 @@ export const BATCH = { failures: 12, time: 30 * SECOND };
 /** Each attempt has its own timeout, so an operation needs none. */
 const NO_TIMEOUT: Nanos = 24 * 60 * MINUTE;
 
+/** The longest time for which an operation that may conflict delays the next one. */
+const TURN: Nanos = 50 * MILLISECOND;
+
 /** Makes the generator begin a new session. */
 const ABANDONED: Completion = { type: 'info' };
 
+/** A batch ends after skipping this many operations. */
+const MAX_SKIPPED = 300;
+
 export interface Load {
   readonly count: number;
+  /** Selects the operations to send. The generator sees the others fail. */
+  readonly filter?: (op: Planned) => boolean;
   /** The demand that these operations are meant to meet. They open no further demands. */
   readonly demand?: Demand;
   readonly isPaced?: boolean;
@@ -45,28 +54,31 @@ export class ContinuedWorkload {
   }
 
   /** Sends further operations of the workload at full speed, without waiting for a failed one. Returns their number. */
-  async send({ count, demand, isPaced, change }: Load): Promise<number> {
+  async send({ count, filter, demand, isPaced, change }: Load): Promise<number> {
     const { state } = this;
-    const workload = state.continueWorkload();
+    const { kinds } = state.baseline;
+    const workload = withoutConflicts(kinds, state.continueWorkload());
     const paced = isPaced ? stagger(SECOND / state.test.spec.rate, workload) : workload;
     const keyed = change ? map(change, paced) : paced;
-    let [sent, failures] = [0, 0];
+    let [sent, skipped, failures] = [0, 0, 0];
+    const isOver = (): boolean => sent >= count || skipped >= MAX_SKIPPED || failures >= BATCH.failures;
     const limited: Generator = {
-      next: (context) =>
-        sent >= count || failures >= BATCH.failures || (demand && this.demands.isMet(demand))
-          ? 'done'
-          : keyed.next(context),
+      next: (context) => (isOver() || (demand && this.demands.isMet(demand)) ? 'done' : keyed.next(context)),
       observe: workload.observe?.bind(workload),
     };
     await playAside(state, timeLimit(BATCH.time, limited), async (op, home) => {
-      const { kinds } = state.baseline;
-      // A user's generator may be in the middle of a sequence that needs the thread's former connection.
-      const isFirst = !this.startedThreads.has(op.thread);
-      this.startedThreads.add(op.thread);
-      if (isFirst && kinds.isUserWorkload) return ABANDONED;
+      const isSession = kinds.needsSession(op.f);
+      // The generator may be in the middle of a sequence that needs the thread's former connection.
+      if (!this.startedThreads.has(op.thread) && (isSession || kinds.isUserWorkload)) {
+        this.startedThreads.add(op.thread);
+        return ABANDONED;
+      }
+      if (filter?.(op) === false) {
+        skipped++;
+        return { type: 'fail', error: 'skipped' };
+      }
       sent++;
       const target = this.targetOf(op, home, demand);
-      const isSession = kinds.needsSession(op.f);
       const attempts = isSession
         ? [await this.clients.send(op, target)]
         : await this.clients.sendToAny(op, target);
@@ -97,6 +109,23 @@ export class ContinuedWorkload {
     const nodes = [demand?.isPinned ? demand.target : undefined, op.node, ...preferred, home, liveNodes[0]];
     return nodes.find((node) => liveNodes.includes(node!))!;
   }
+}
+
+/** Sends transactions and requests for locks one at a time, since most of them would fail at full speed. */
+function withoutConflicts(kinds: OperationKinds, generator: Generator): Generator {
+  let turn: { readonly thread: Thread; readonly until: Nanos } | undefined;
+  return {
+    next(context) {
+      if (turn !== undefined && context.time < turn.until && !context.free.includes(turn.thread))
+        return { pending: { until: turn.until } };
+      const step = generator.next(context);
+      if (step === 'done' || 'pending' in step) return step;
+      const mayConflict = kinds.mayConflict(kinds.kindOf(step.op)) || kinds.takesLock(step.op.f);
+      turn = mayConflict ? { thread: step.op.thread, until: context.time + TURN } : undefined;
+      return step;
+    },
+    observe: generator.observe?.bind(generator),
+  };
 }
 
 /** Plays a generator outside the run's history. `perform` receives each operation with the node that it is meant for. */

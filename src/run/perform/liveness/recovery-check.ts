@@ -4,13 +4,13 @@ import { UNRECOVERED, type Unrecovered } from '../../../../histories/stuck-event
 import { COMPARE } from '../../../core/world/server-api.ts';
 import type { Monitor } from '../monitor.ts';
 import { Arrival, needsArrival } from './arrival.ts';
-import { type Baseline, errorOf } from './baseline.ts';
+import { errorOf } from './baseline.ts';
 import type { Liveness } from './liveness.ts';
 import type { Failures } from './outages.ts';
 import { WorkloadCheck } from './workload-check.ts';
 
-/** The size of the sample: a share of the run's operations, and enough to update each key a few times. */
-const SAMPLE = { min: 60, max: 200, share: 0.1, perKey: 12 };
+/** The size of the sample: a share of the run's operations. Keys that it has missed may extend it to the maximum. */
+const SAMPLE = { min: 60, max: 200, share: 0.1 };
 
 /**
  * Checks that a run's workload works again after its final reads, and ends a run whose servers are in a livelock.
@@ -63,16 +63,26 @@ export class RecoveryCheck implements Monitor {
 
   private async continueWorkload(): Promise<void> {
     const { check, liveness } = this;
-    const { state, doubts } = liveness;
+    const { doubts } = liveness;
     const earlier = [...(this.events ?? [])];
-    await check.clients.releaseLocks();
-    const operations = await check.require(sampleSizeOf(state.baseline));
+    await check.clients.freeLocks();
+    const operations = await this.requireSample();
     if (operations === undefined) return;
     // Arrival comes first, because a repeated update could confuse its checkers.
     if (!(await new Arrival(liveness, check, earlier).await()) || !(await check.repeatFailures())) return;
     if (operations === 0) return this.skip('the workload generates no further operations');
     check.reportDoubts();
     [doubts.isChecked, doubts.operations] = [true, operations];
+  }
+
+  /** Returns the number of operations, or undefined if the check has ended. */
+  private async requireSample(): Promise<number | undefined> {
+    const share = Math.round(SAMPLE.share * this.liveness.state.baseline.invocations);
+    const size = Math.min(SAMPLE.max, Math.max(SAMPLE.min, share));
+    const sampled = await this.check.require(size);
+    if (sampled === undefined) return undefined;
+    const further = await this.check.requireOtherKeys(SAMPLE.max - sampled);
+    return further === undefined ? undefined : sampled + further;
   }
 
   /** A check that cannot be made is a blind spot only for a system that declares progress. */
@@ -115,11 +125,4 @@ export class RecoveryCheck implements Monitor {
     state.report({ f: UNRECOVERED, node: evidence.nodes?.[0], value: evidence });
     state.isStuck = true;
   }
-}
-
-function sampleSizeOf({ invocations, services }: Baseline): number {
-  const keys = Math.max(...[...services.values()].map((service) => service.keys.size));
-  return Math.round(
-    Math.min(SAMPLE.max, Math.max(SAMPLE.min, SAMPLE.share * invocations, SAMPLE.perKey * keys)),
-  );
 }

@@ -34,16 +34,39 @@ export class WorkloadCheck {
   }
 
   /** Requires `count` operations, or fewer if the workload is slow or exhausted. Returns their number, or undefined if the check has ended. */
-  async require(count: number, change?: Load['change']): Promise<number | undefined> {
+  async require(count: number, load?: Pick<Load, 'change' | 'filter'>): Promise<number | undefined> {
     const { world } = this.liveness.state;
-    for (let total = 0; ; ) {
+    for (let total = 0, isPaced = false; ; ) {
       const end = world.now() + BATCH.time;
-      const sent = await this.workload.send({ count: count - total, change });
-      const isSlow = world.now() >= end && this.demands.open.length === 0;
+      const sent = await this.workload.send({ ...load, count: count - total, isPaced });
+      // The full speed may have caused the failures.
+      isPaced = this.demands.open.length > 0;
+      const isSlow = world.now() >= end && !isPaced;
       total += sent;
       if (!(await this.meetDemands())) return undefined;
       if (sent === 0 || isSlow || total >= count) return total;
     }
+  }
+
+  /** Like `require`, but only for the keys that the run has used repeatedly and the system has not served since, for each kind of operation. */
+  async requireOtherKeys(count: number): Promise<number | undefined> {
+    const { kinds, services } = this.liveness.state.baseline;
+    const isMissed = (kind: string, key: unknown): boolean =>
+      (services.get(kind)?.keys.get(key)?.count ?? 0) > 1 &&
+      !this.clients.attempts.some(
+        (attempt) =>
+          attempt.kind === kind && attempt.error === undefined && kinds.keysOf(attempt.op).includes(key),
+      );
+    const missedKinds = (): string[] =>
+      [...services].flatMap(([kind, { keys }]) =>
+        [...keys.keys()].some((key) => isMissed(kind, key)) ? kind : [],
+      );
+    if (missedKinds().length === 0) return 0;
+    // An operation of a session needs the operations before it.
+    const filter = (op: Planned): boolean =>
+      kinds.keysOf(op).some((key) => isMissed(kinds.kindOf(op), key)) ||
+      (kinds.needsSession(op.f) && missedKinds().some((kind) => kinds.needsSession(kind)));
+    return this.require(count, { filter });
   }
 
   /** Repeats the operations that have last failed during the run, unless the sample has covered them. Returns whether the check can go on. */
