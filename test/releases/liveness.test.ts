@@ -5,9 +5,12 @@ import { expect, test } from 'vitest';
 import { inShell } from '../cli/in-shell.ts';
 import { REDIS, TRACING } from '../suite/requirements.ts';
 import { IS_GATE, nightlyUnless } from '../suite/tags.ts';
+import { keepWarm } from '../suite/warm-commands.ts';
 import { copyOf } from './copy-of.ts';
 import { describeReplay } from './describe-replay.ts';
 import { momusIn } from './fence/project.ts';
+
+keepWarm();
 
 const RELEASE = '0.7.0';
 
