@@ -3,6 +3,7 @@ import { historyOf } from '../../histories/builder.ts';
 import { fingerprint } from '../../histories/fingerprint.ts';
 import type { History } from '../../histories/history.ts';
 import type { OpEvent } from '../../histories/op.ts';
+import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { compareRuns } from '../../src/run/stored-runs/compare-runs.ts';
 
 const read = (time: number, value: unknown): OpEvent => ({
@@ -90,7 +91,10 @@ describe('a run whose events differ only after its final reads', () => {
     const [recorded, replayed] = [historyWith(1), historyWith(2, ...more)];
     const record = { id: 'x', fingerprint: fingerprint(recorded), momus: '0', node: '0', counts: {} };
     const run = { record, history: async () => recorded, ...failing('on some nodes') };
-    return compareRuns(run, replayed, fingerprint(replayed), { spec: { semantics }, ...failing(subtype) });
+    return compareRuns(run, replayed, fingerprint(replayed), {
+      spec: { semantics } as TestSpec,
+      ...failing(subtype),
+    });
   }
 
   test('is the same run if an earlier release stored it', async () => {

@@ -8,7 +8,7 @@ function restoreRegisters(variant: string, nodes = 2, workloadParameters = {}) {
   return runStore('procedure', { system, nodes, workloadParameters, rate: 50, timeLimit: 3e9 }, variant);
 }
 
-test.each([
+test.each<readonly [string, RegExp]>([
   ['unreadable', /failed on n2 .*"bad index"/],
   ['read-only on n2', /with the key "x0" failed on n2/],
   ['read-only', /with the key "x0" failed for .*"bad index"/],

@@ -1,5 +1,6 @@
 import { CONTENTION_CODES } from '../../../../checkers/any-run/progress.ts';
 import { identity } from '../../../../checkers/history/identity.ts';
+import { isMismatch } from '../../../../checkers/linearizable/register/encode.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Planned } from '../../../core/generator/generator.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
@@ -66,7 +67,10 @@ export class Demands {
 
   /** Records the attempts that have repeated a demand's operation. */
   noteRetry(demand: Demand, attempts: readonly Attempt[]): void {
-    if (attempts.at(-1)!.error === undefined) {
+    const { error, completion } = attempts.at(-1)!;
+    // After a mismatch, another operation has to show that the node can write.
+    if (isMismatch(completion.error)) [demand.subjects, demand.since] = [[], 0];
+    else if (error === undefined) {
       this.served.add(demand);
       this.note(demand.op, demand.target, attempts);
     } else this.noteFailures(demand, attempts);

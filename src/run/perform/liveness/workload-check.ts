@@ -164,7 +164,7 @@ export class WorkloadCheck {
     return this.outages.awaitEnd(this.clients.attempts, round, (began) => this.confirm(demand, began));
   }
 
-  /** Repeats a demand's operation with a new client, unless it needs a session. Returns whether every response was a rejection. */
+  /** Repeats a demand's operation with a new client, unless it needs a session. Returns whether a node has rejected it. */
   private async repeat(demand: Demand, round = 0): Promise<boolean> {
     const { clients, demands, liveness } = this;
     const { op, target, isPinned } = demand;
@@ -174,7 +174,7 @@ export class WorkloadCheck {
     const first = liveNodes[(liveNodes.indexOf(target) + round) % liveNodes.length]!;
     const attempts = isPinned ? [await clients.send(op, target)] : await clients.sendToAny(op, first);
     demands.noteRetry(demand, attempts);
-    return attempts.at(-1)!.error !== undefined && attempts.some(isRejection);
+    return !demands.isMet(demand) && attempts.some(isRejection);
   }
 
   /** Finds out what else fails after a demand has become overdue, and whether that proves a violation. */
