@@ -13,22 +13,25 @@ keepWarm();
 
 const RELEASE = '0.6.0';
 
+/** In run 4, other replicas have the updates that the releases called lost. */
+const gossip = (seed: number) => ({ like: 'files', corrected: seed === 4 ? 'lost-update' : undefined });
+
 describeReplay(RELEASE, 'raft-1');
 describeReplay(RELEASE, 'eventual-kv-1');
 // Registers under partitions, a set under membership changes and a counter under kills: first correct, then without repair.
 // CI replays one run of each workload. The gate and the nightly tier replay all.
 for (const seed of [1, 2, 3, 4, 5, 6])
-  describeReplay(RELEASE, `gossip-${seed}`, { like: 'files', ...nightlyUnless(IS_GATE || seed % 2 === 1) });
+  describeReplay(RELEASE, `gossip-${seed}`, { ...gossip(seed), ...nightlyUnless(IS_GATE || seed % 2 === 1) });
 
 // 0.7.0 has the same runs. CI replays a run with diverging final reads.
 for (const id of ['raft-1', 'eventual-kv-1']) describeReplay('0.7.0', id, nightlyUnless(IS_GATE));
 for (const seed of [1, 2, 3, 4, 5, 6])
-  describeReplay('0.7.0', `gossip-${seed}`, { like: 'files', ...nightlyUnless(IS_GATE || seed === 4) });
+  describeReplay('0.7.0', `gossip-${seed}`, { ...gossip(seed), ...nightlyUnless(IS_GATE || seed === 4) });
 
 // The nightly tier replays the same runs of 0.8.0.
 for (const id of ['raft-1', 'eventual-kv-1']) describeReplay('0.8.0', id, { tags: ['nightly'] });
 for (const seed of [1, 2, 3, 4, 5, 6])
-  describeReplay('0.8.0', `gossip-${seed}`, { like: 'files', tags: ['nightly'] });
+  describeReplay('0.8.0', `gossip-${seed}`, { ...gossip(seed), tags: ['nightly'] });
 
 test('the saved regressions of a server still fail', async () => {
   const results = await jsonAt(copyOf(RELEASE), 'regress', 'clusters', '--known', '--threads', '1');

@@ -25,6 +25,8 @@ interface ReplayOptions {
   readonly tracesNode?: boolean;
   /** The directory of the run's store, in the files of the release. */
   readonly store?: string;
+  /** An anomaly that the release reported wrongly. */
+  readonly corrected?: string | undefined;
   readonly canRun?: boolean;
   readonly tags?: string[];
 }
@@ -38,6 +40,7 @@ export function describeReplay(
     loaderCachePages,
     tracesNode = false,
     store = 'store',
+    corrected,
     canRun = true,
     tags = [],
   }: ReplayOptions = {},
@@ -79,7 +82,7 @@ export function describeReplay(
       test('replays with its verdict', async () => {
         const result = await (replayed ??= replay());
         expect(result).toMatchObject({ valid, repeats: true });
-        expect(anomalyKinds(result)).toEqual(anomalies);
+        expect(anomalyKinds(result)).toEqual(anomalies.filter((kind) => kind !== corrected));
       });
 
       test('replays with its fingerprint', otherMachineUnless(!isForeign), async () => {

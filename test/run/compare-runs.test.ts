@@ -92,7 +92,7 @@ describe('a run whose events differ only after its final reads', () => {
     const record = { id: 'x', fingerprint: fingerprint(recorded), momus: '0', node: '0', counts: {} };
     const run = { record, history: async () => recorded, ...failing('on some nodes') };
     return compareRuns(run, replayed, fingerprint(replayed), {
-      spec: { semantics } as TestSpec,
+      spec: { system: 'store', semantics } as TestSpec,
       ...failing(subtype),
     });
   }

@@ -6,6 +6,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { hadOtherRecoveryCheck } from '../../core/world/semantics.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
+import { symptomsOf } from '../campaign/findings/symptoms.ts';
 
 /** The comparison of a replay with the recorded run. */
 export type Comparison =
@@ -14,7 +15,7 @@ export type Comparison =
       readonly same: true;
       readonly events: number;
       readonly cutShort: boolean;
-      /** Set if only the events up to the final reads are equal, and the violations: an earlier release checked recovery in another way. */
+      /** Set if only the events up to the final reads are equal, and the findings: an earlier release checked recovery in another way. */
       readonly untilFinalReads?: true;
       /** The stored fingerprint, if it matches the stored history. An earlier release may have computed it in another way. */
       readonly fingerprint?: string;
@@ -47,7 +48,7 @@ export async function compareRuns(
     hadOtherRecoveryCheck(outcome.spec) &&
     [history, replayed].every((events) => followsFinalReads(events, index)) &&
     recorded.valid === outcome.valid &&
-    violationsOf(recorded) === violationsOf(outcome);
+    findingsOf(outcome.spec, recorded.verdicts) === findingsOf(outcome.spec, outcome.verdicts);
   if (isEqual || untilFinalReads) {
     const stored = recorded.record?.fingerprint;
     const isIntact = stored !== undefined && hasFingerprint(history, stored);
@@ -70,12 +71,10 @@ function followsFinalReads(history: History, index: number): boolean {
   return healed >= 0 && healed < index && later.every((process) => process === NEMESIS);
 }
 
-/** The parts of a run's anomalies that enter the IDs of findings. */
-function violationsOf({ verdicts = [] }: Partial<Pick<Outcome, 'verdicts'>>): string {
-  const names = verdicts.flatMap(({ anomalies }) =>
-    anomalies.map(({ kind, subtype }) => `${kind} ${subtype}`),
-  );
-  return [...new Set(names)].sort().join();
+/** The symptoms that identify a run's findings, without their consequences. */
+function findingsOf(spec: Outcome['spec'], verdicts: Outcome['verdicts'] = []): string {
+  const keys = symptomsOf({ spec, verdicts }).flatMap(({ key, follows }) => (follows ? [] : key));
+  return keys.sort().join();
 }
 
 /** The index of the first event at which two histories differ, or the shorter length if one is a prefix. */
