@@ -19,13 +19,16 @@ describe.runIf(TRACING.isMet() && GCC.isMet())('a traced server', () => {
   async function run(mode: string, faults: ScriptedFault[]) {
     const program = build('server', project({ 'package.json': '{}' }), import.meta.dirname);
     const more = `processes: ({ data }) => [{ name: 'server', command: [${JSON.stringify(program)}, '${mode}', data] }],
-      newClient: ({ nodes: [{ address }] }) => ({
+      newClient: ((registers) => ({ nodes: [{ address }] }) => ({
         async open() {},
-        invoke: ({ f }) => fetch('http://' + address + ':8080/').then(
-          () => (f === 'read' ? { type: 'ok', value: null } : { type: 'fail', error: 'aborted' }),
+        invoke: ({ f, key, value }) => fetch('http://' + address + ':8080/').then(
+          () => {
+            if (f === 'write') registers.set(key, value);
+            return { type: 'ok', value: registers.get(key) ?? null };
+          },
           () => ({ type: 'fail', error: 'refused' })),
         async close() {},
-      }),`;
+      }))(new Map()),`;
     const input = { world: 'virtual', rate: 10, timeLimit: 2e9, recovery: 0, script: { faults } } as const;
     const { outcome, found } = await runServers(keyValueSystem({ more }), '', input);
     return {
