@@ -225,6 +225,8 @@ export interface Semantics {
   readonly skipsCatchUp: boolean;
   /** A write that the final reads lack is not read again, so its later appearance has no event. */
   readonly trustsLosses: boolean;
+  /** A queue on a single node is not drained again if it lacks elements, unless it claims convergence. */
+  readonly drainsSingleQueuesOnce: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -328,6 +330,7 @@ export const NEWEST: Semantics = {
   awaitsCrashHandlers: false,
   skipsCatchUp: false,
   trustsLosses: false,
+  drainsSingleQueuesOnce: false,
   wording: [],
 };
 
@@ -462,6 +465,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     ignoresSiteOrigins: true,
     missesDepartures: true,
     trustsLosses: true,
+    drainsSingleQueuesOnce: true,
     skipsCatchUp: true,
     awaitsCrashHandlers: true,
   }),

@@ -21,6 +21,8 @@ const PAUSES = [100 * MILLISECOND, SECOND, 3 * SECOND];
 /** Far above the processes of the run and of the recovery check, since clients may derive request IDs from it. */
 const FIRST_PROCESS = 1_000_000;
 
+const UNUSED_ELEMENT = 2_000_000_000;
+
 /** An update that the checkers call lost. */
 interface Suspect {
   readonly update: Operation;
@@ -124,8 +126,9 @@ function harmlessUpdate(history: History, suspects: readonly Suspect[]): Invocat
     );
     if (op !== undefined) return { f: op.f, key, value: op.argument };
   }
-  // A key that the workload never reads is harmless too.
-  const { update } = suspects[0]!;
-  if (update.f === 'add' || typeof update.key !== 'string') return undefined;
-  return { f: 'write', key: `${update.key}0000`, value: written(update) };
+  // An element that the workload never adds is harmless too, and so is a key that it never reads.
+  const { f, key, argument } = suspects[0]!.update;
+  if (f === 'add') return typeof argument === 'number' ? { f, key, value: UNUSED_ELEMENT } : undefined;
+  if (typeof key !== 'string') return undefined;
+  return { f: 'write', key: `${key}0000`, value: written(suspects[0]!.update) };
 }

@@ -134,6 +134,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `./late-server.mjs --world sim ${QUIET} --workload set --seed 1`,
     fences: ['trustsLosses'],
   },
+  'delaying-queue': {
+    command: `./delaying-queue.mjs --world sim ${QUIET} --workload queue --seed 1`,
+    fences: ['drainsSingleQueuesOnce'],
+  },
   'hanging-server': {
     command: `./hanging-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['missesHangs'],

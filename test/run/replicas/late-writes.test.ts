@@ -9,17 +9,18 @@ import { runStore } from '../operations/run-store.ts';
 const run = (workload: string, variant: string) =>
   runStore('', { system: join(import.meta.dirname, 'store.mjs'), workload }, variant);
 
-test.each(['register', 'set'])(
-  'a %s write that appears after the next write is not lost',
-  async (workload) => {
-    const { anomalies, outcome } = await run(workload, 'late');
-    const kinds = anomalies.map(({ kind }) => kind);
-    expect(kinds).toContain('invisible-write');
-    expect(kinds).not.toContain('lost');
-    expect(symptomsOf(outcome).map(({ key }) => key)).toContain('lost data');
-    expect(hasBug(outcome, { anomalies: ['lost'] })).toBe(true);
-  },
-);
+test.each([
+  ['register', 'late'],
+  ['set', 'late'],
+  ['set', 'dormant'],
+])('a %s write that appears after the next write is not lost (%s)', async (workload, variant) => {
+  const { anomalies, outcome } = await run(workload, variant);
+  const kinds = anomalies.map(({ kind }) => kind);
+  expect(kinds).toContain('invisible-write');
+  expect(kinds).not.toContain('lost');
+  expect(symptomsOf(outcome).map(({ key }) => key)).toContain('lost data');
+  expect(hasBug(outcome, { anomalies: ['lost'] })).toBe(true);
+});
 
 test('a write that stays away is lost', async () => {
   const { anomalies } = await run('set', 'lossy');

@@ -19,7 +19,10 @@ export const system = {
       },
     };
     const log = [];
-    const visible = () => log.filter((_, i) => !(variant === 'late' && i === log.length - 1));
+    let lastWriteAt;
+    // The variant `dormant` shows nothing until a write follows a pause.
+    let isDormant = variant === 'dormant';
+    const visible = () => log.filter((_, i) => !isDormant && !(variant === 'late' && i === log.length - 1));
     return {
       nodes: { default: 2, min: 1, max: 2 },
       startsWithin: 5e9,
@@ -32,6 +35,8 @@ export const system = {
         async invoke({ f, key, value }) {
           if (f !== 'read') {
             if (variant !== 'lossy' || log.length < 1) log.push({ key, value });
+            if (performance.now() - lastWriteAt > 5000) isDormant = false;
+            lastWriteAt = performance.now();
             return { type: 'ok' };
           }
           const values = visible().flatMap((entry) => (entry.key === key ? entry.value : []));

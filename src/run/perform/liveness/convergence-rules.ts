@@ -24,7 +24,9 @@ export function convergenceBound(
 ): ((waited: Nanos) => Nanos) | undefined {
   const guarantees = guaranteesFor(workload.like ?? workload.name, workloadOptions.guarantees);
   if (semanticsOf(spec).readsOnce || claimsLinearizability(guarantees)) return undefined;
-  if (spec.nodes === 1 && !claimsConvergence(workloadOptions)) return undefined;
+  // Even a single queue can hold elements back, as with a delay or a visibility timeout.
+  const mayHoldBack = workload.name === 'queue' && !semanticsOf(spec).drainsSingleQueuesOnce;
+  if (spec.nodes === 1 && !mayHoldBack && !claimsConvergence(workloadOptions)) return undefined;
   // Maelstrom's workloads define their own deadline, which is the settle time.
   if (system.name === 'maelstrom') return undefined;
   const checked = isPath(workload.name) ? PROPERTIES : (workload.checks ?? ['convergence']);

@@ -71,7 +71,7 @@ export class Doubts implements Monitor {
       .slice(0, 1)
       .map(
         ({ kind, node, error }) =>
-          `a ${kind} still failed on ${node} with "${error}", and too few operations preceded the first fault to know whether that is normal`,
+          `the operation ${kind} still failed on ${node} with "${error}", and too few operations preceded the first fault to know whether that is normal`,
       );
     return this.verdictWith([...this.blindSpots, ...refusals]);
   }

@@ -78,7 +78,11 @@ export async function hasCaughtUp(
     throw new Error(`the leader ${leader} does not report ${node.id} as current`);
   const states = await Promise.all(nodes.map((other) => stateOf(other, stream)));
   const { last_seq: reached } = await stateOf(node, stream);
-  return states.every(({ last_seq: last }) => last <= reached);
+  const ahead = states.find(({ last_seq: last }) => last > reached);
+  if (ahead === undefined) return true;
+  throw new Error(
+    `${node.id} is at sequence number ${reached}, and ${ahead.node} was at ${ahead.last_seq} before`,
+  );
 }
 
 /** Describes replicas that are at the same sequence number with different numbers of messages. */
