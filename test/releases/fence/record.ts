@@ -41,10 +41,12 @@ for (const name of names) {
     const from = join(project, '.momus/runs', readdirSync(join(project, '.momus/runs'))[0]!);
     const to = join(import.meta.dirname, 'runs', release, name);
     mkdirSync(to, { recursive: true });
-    for (const file of ['spec.yaml', 'history.jsonl', 'verdict.json'])
-      copyFileSync(join(from, file), join(to, file));
-    const manifest = JSON.parse(readFileSync(join(from, 'run.json'), 'utf8').replaceAll(project, '/project'));
+    for (const file of ['spec.yaml', 'history.jsonl']) copyFileSync(join(from, file), join(to, file));
+    const portable = (file: string) =>
+      JSON.parse(readFileSync(join(from, file), 'utf8').replaceAll(project, '/project'));
+    const manifest = portable('run.json');
     writeJson(join(to, 'run.json'), manifest);
+    writeJson(join(to, 'verdict.json'), portable('verdict.json'));
     writeJson(join(to, 'machine.json'), machineFor(scenario));
     console.log(`${release}/${name}: ${manifest.fingerprint}`);
   } finally {
