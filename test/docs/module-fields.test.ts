@@ -17,7 +17,7 @@ const INTERNAL = [
 ];
 
 /** Each interface of a server module, its file in `src/core/world`, and the section that lists it; by default any. */
-const INTERFACES: readonly (readonly [name: string, file: string, section?: string])[] = [
+const INTERFACES: [name: string, file: string, section?: string][] = [
   ['System', 'system'],
   ['DeployOptions', 'system'],
   ['Weakness', 'system', 'Crashes'],

@@ -83,6 +83,7 @@ const SHAPE = {
   checksummedFiles: z.string('expected a glob').optional(),
   slowStart: z.boolean('expected true or false').optional(),
   promises: functionOf('expected a function that returns a list of guarantees').optional(),
+  promisesInTime: functionOf('expected a function that returns a list of liveness guarantees').optional(),
   weaknesses: functionOf('expected a function that returns a list of documented weaknesses').optional(),
   assumesWith: functionOf('expected a function that returns a system model').optional(),
 };
