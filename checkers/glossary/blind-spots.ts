@@ -6,6 +6,7 @@ export const BLIND_SPOT_KINDS = {
   'unverified-writes': { subject: 'key' },
   'unchecked-guarantee': { subject: 'guarantee' },
   'unused-capability': { subject: 'field' },
+  untested: { subject: 'fault or workload' },
   'unchecked-fault': { subject: null },
   'vacuous-check': { subject: 'checker' },
   'unchecked-operations': { subject: null },

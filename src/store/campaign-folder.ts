@@ -26,6 +26,10 @@ export interface CampaignRecord {
   readonly expect: 'valid' | 'bugs-found';
   /** Set for the general campaign of a server, in which each kind of anomaly counts as a separate failure. */
   readonly isGeneral?: true;
+  /** For a general campaign, the names of all that it could draw. */
+  readonly plan?: { readonly cards: readonly string[]; readonly pairs: readonly string[] } | undefined;
+  /** The coverage of each system's sites when the record was written. */
+  readonly sites?: Readonly<Record<string, unknown>> | undefined;
   /** The total number of runs. Absent if it depends on their results. */
   readonly runs?: number | undefined;
   /** The results of reducing failing runs, by the ID of their cause. */

@@ -6,6 +6,7 @@ import { Store } from '../../src/store/store.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { campaignOf, fakeExecutor } from '../run/campaign/fake-executor.ts';
 
+const WORKERS = { where: '2 cores' };
 const temporary = temporaryFolder();
 
 /** A campaign that went on after an interruption and found something. */
@@ -32,10 +33,10 @@ test.each([60, 100])(
   'in %i columns the live view of a resumed campaign fits, with no part torn',
   async (width) => {
     const run = await resumed(width);
-    const lines = liveView(run, '2 cores', { paint: new Chalk({ level: 0 }), width });
+    const lines = liveView(run, WORKERS, { paint: new Chalk({ level: 0 }), width });
     for (const line of lines) expect(line.length).toBeLessThanOrEqual(width);
     const shown = lines.slice(1, -1).join(' · ');
-    expect(shown).toBe(progressLine(run, '2 cores'));
+    expect(shown).toBe(progressLine(run, WORKERS));
     expect(lines.at(-1)).toContain('nonlinearizable in idempotent-rpc with dedupe-lost');
     expect(lines.at(-1)!.includes('seed ')).toBe(width === 100);
   },
@@ -46,9 +47,9 @@ test('how many runs are left is said only where it is known', async () => {
   store.prepare();
   const system = 'systems: [{ system: idempotent-rpc, bugs: [dedupe-lost-at-crash] }]\nseeds: 1..100\n';
   const known = new CampaignRun(campaignOf(system), store, false);
-  expect(progressLine(known, '2 cores')).toMatch(/^0 of 100 runs/);
+  expect(progressLine(known, WORKERS)).toMatch(/^0 of 100 runs/);
   const [cell] = known.campaign.cells;
   const cells = [{ ...cell!, cellFailures: 1 }];
   const ending = new CampaignRun({ ...known.campaign, name: 'ending', cells }, store, false);
-  expect(progressLine(ending, '2 cores')).toMatch(/^0 runs/);
+  expect(progressLine(ending, WORKERS)).toMatch(/^0 runs/);
 });

@@ -1,30 +1,28 @@
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { intolerable } from '../../core/spec/blind-spots.ts';
 import type { Campaign, Guidance } from '../../core/spec/campaign/campaign.ts';
 import { readCampaignFile } from '../../core/spec/campaign/campaign-file.ts';
 import { formatSeeds } from '../../core/spec/campaign/seed-plan.ts';
-import { plainSpec } from '../../core/spec/file/format.ts';
 import { withStrictMode } from '../../core/spec/resolve.ts';
-import { counted, grouped } from '../../core/text/counts.ts';
-import { MILLISECOND, parseDuration } from '../../core/world/nanos.ts';
+import { counted } from '../../core/text/counts.ts';
+import { parseDuration } from '../../core/world/nanos.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { wrap } from '../../report/layout.ts';
-import { blindSpotFields } from '../../report/record/judged.ts';
 import type { Style } from '../../report/style.ts';
 import { builtInCampaign } from '../../run/campaign/built-in.ts';
 import type { Executor } from '../../run/campaign/chunk.ts';
 import type { Finding } from '../../run/campaign/findings/findings.ts';
-import { NATIVE } from '../../run/campaign/general/families.ts';
 import { localExecutor } from '../../run/campaign/local-executor.ts';
 import { queueExecutor } from '../../run/campaign/queue/queue-executor.ts';
 import { CampaignRun, type Ending } from '../../run/campaign/run-campaign.ts';
 import { registry } from '../../run/registry.ts';
 import { registryWithAll } from '../../run/user-files/registry-with.ts';
+import { isPath } from '../../run/user-files/user-module.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { REPORT_FILE } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';
+import type { StoreError } from '../../store/store-error.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CampaignFlags } from '../flags/flags.ts';
 import {
@@ -36,10 +34,11 @@ import {
 import { knownFindingsOf, updateKnownFindings } from '../flags/known-findings.ts';
 import { readCount } from '../flags/read-count.ts';
 import { poolFor } from '../flags/threads.ts';
-import { apiCoverageOf, apiCoverageReport } from '../reports/api-coverage.ts';
-import { drawFields } from '../reports/campaign-draws.ts';
-import { formatCoarseDuration, liveView, progressLine, rateText } from '../reports/campaign-progress.ts';
-import { asExpected, campaignReport, cellName } from '../reports/campaign-report.ts';
+import type { Extension } from '../reports/campaign-advice.ts';
+import { printCampaignJson } from '../reports/campaign-json.ts';
+import { exitCodeOf, uncoveredTests, untestedIn } from '../reports/campaign-outcome.ts';
+import { liveView, progressLine } from '../reports/campaign-progress.ts';
+import { campaignReport } from '../reports/campaign-report.ts';
 import {
   type Failure,
   type PageOptions,
@@ -49,20 +48,18 @@ import {
 import {
   type FindingReport,
   findingName,
-  isCertain,
   isFailing,
   MAX_FINDINGS,
   needsOf,
   originOf,
 } from '../reports/finding-list.ts';
 import { findingSuite } from '../reports/finding-suite.ts';
-import { nativePointers, nativeReport } from '../reports/native-runs.ts';
-import { siteCoverageReport } from '../reports/site-coverage.ts';
+import { nativePointers } from '../reports/native-runs.ts';
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
-import { jsonOutput } from '../terminal/json-output.ts';
 import { withLiveView } from '../terminal/live-view.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { undeclaredIn } from './doctor/undeclared.ts';
 import { replayOf } from './replay/replay-of.ts';
 
 /** The built-in campaign must find every seeded bug within this many seeds. */
@@ -96,52 +93,87 @@ export async function campaign(
   const isInterrupted = ending === 'interrupted';
   const writePages = (options: PageOptions) =>
     flags.report &&
-    writeFailurePages(
-      unexpectedFailures(run),
-      store,
-      { ...options, json: flags.json, most: MAX_FINDINGS },
-      terminal,
-    );
+    writeFailurePages(unexpectedFailures(run), store, { ...options, most: MAX_FINDINGS }, terminal);
   // A page needs a replay, for which the summary must not wait once the time is up.
-  const isOutOfTime = run.elapsed * MILLISECOND >= (planned.stop.time ?? Number.POSITIVE_INFINITY);
-  if (!isInterrupted && !isOutOfTime) await writePages({ isQuiet: true });
-  const report = findingReport(run, store, terminal);
-  if (flags.json) printJson(run, report, terminal);
-  else
-    terminal.out(
-      [
-        campaignReport(run, report, terminal, isInterrupted),
-        ...nativeReport(run.tally.native, terminal),
-        ...apiCoverageReport(run.tally, terminal),
-        ...siteCoverageReport(run, terminal),
-        conclusion(run, ending, terminal),
-      ].join('\n\n'),
-    );
+  const isOutOfTime = run.elapsed >= run.limit;
+  const mayWritePages = !isInterrupted && ending !== 'store';
+  if (mayWritePages && !isOutOfTime) await writePages({ isQuiet: true, json: flags.json });
+  const findings = findingReport(run, store, terminal);
+  const exitCode = exitCodeOf(run, flags.updateKnown !== undefined);
+  if (flags.json) printCampaignJson(run, findings, terminal);
+  else {
+    const extension = run.isGeneral ? await extensionOf(file!, flags) : undefined;
+    terminal.out(campaignReport(run, { ending, exitCode, findings, extension }, terminal));
+  }
   printUsageErrors(run, terminal);
-  if (planned.expect === 'valid') {
-    const alertFile =
-      [file, flags.known, flags.updateKnown].find((path) => path !== undefined && isFile(path)) ?? file!;
-    const seconds = run.elapsed / 1e3;
-    const unreached = uncoveredTests(run);
-    writeReports(
-      findingSuite(report, {
-        name: planned.name,
-        file: alertFile,
-        seconds,
-        isInterrupted,
-        unreached,
-        untested: untestedIn(run),
-      }),
+  let problem: unknown = run.storeError && stoppedBy(run.storeError, run);
+  try {
+    writeReportFiles(
+      run,
+      { file, findings, isInterrupted: isInterrupted || ending === 'store' },
       flags,
       terminal,
     );
+  } catch (error) {
+    problem ??= error;
   }
-  if (flags.updateKnown !== undefined) {
-    const added = updateKnownFindings(flags.updateKnown, report.findings);
-    terminal.err(`added ${counted(added, 'finding')} to ${flags.updateKnown}`);
-  }
-  if (!isInterrupted && isOutOfTime) await writePages({ replayTime: REPLAY_OVERTIME });
-  return isInterrupted ? EXIT.interrupted : exitCode(run, flags.updateKnown !== undefined);
+  // The paths go to standard error, as with --json, so that the verdict ends the output.
+  if (mayWritePages && isOutOfTime) await writePages({ replayTime: REPLAY_OVERTIME, json: true });
+  if (problem === undefined) return isInterrupted ? EXIT.interrupted : exitCode;
+  // A violation or a crash takes precedence over a file that could not be written.
+  const worst = exitCodeOf(run, false);
+  if (
+    !(problem instanceof UsageError) ||
+    planned.expect !== 'valid' ||
+    ![EXIT.invalid, EXIT.crash].some((code) => code === worst)
+  )
+    throw problem;
+  terminal.err(`${terminal.paintErr.red('momus:')} ${problem.message}`);
+  return worst;
+}
+
+/** Explains how to resume after a store error. */
+function stoppedBy(error: StoreError, { campaign: { name }, tally }: CampaignRun): UsageError {
+  const done = `campaign ${name} stopped after ${counted(tally.total.runs, 'run')}`;
+  return new UsageError(`${done}: ${error.problem}; fix that, then run the same command to resume`, {
+    cause: error,
+  });
+}
+
+/** Writes the reports for CI, and updates the known-findings file. Throws a `UsageError`. */
+function writeReportFiles(
+  run: CampaignRun,
+  {
+    file,
+    findings,
+    isInterrupted,
+  }: { file: string | undefined; findings: FindingReport; isInterrupted: boolean },
+  flags: CampaignFlags,
+  terminal: Terminal,
+): void {
+  if (run.campaign.expect !== 'valid') return;
+  const suite = findingSuite(findings, {
+    name: run.campaign.name,
+    file: [file, flags.known, flags.updateKnown].find((path) => path !== undefined && isFile(path)) ?? file!,
+    seconds: run.elapsed / 1e3,
+    isInterrupted,
+    unreached: uncoveredTests(run),
+    untested: untestedIn(run),
+  });
+  writeReports(suite, flags, terminal);
+  if (flags.updateKnown === undefined) return;
+  const added = updateKnownFindings(flags.updateKnown, findings.findings);
+  terminal.err(`added ${counted(added, 'finding')} to ${flags.updateKnown}`);
+}
+
+/** Chooses the change that would add most to a general campaign. */
+async function extensionOf(system: string, flags: CampaignFlags): Promise<Extension> {
+  if (flags.workload !== undefined) return 'leave out --workload';
+  const [first] = (isPath(system) && (await undeclaredIn(system))) || [];
+  if (first !== undefined) return `add ${first.declare} to ${system}, which tests ${first.tests}`;
+  return flags.upgradeFrom === undefined
+    ? 'test upgrades with --upgrade-from DIR'
+    : 'try other settings with --param, or add a workload with --workload FILE';
 }
 
 /** Creates the executor for the runs: local threads, or the workers of a queue. */
@@ -175,8 +207,8 @@ async function readCampaign(file: string | undefined, flags: CampaignFlags): Pro
 /** Runs the campaign with a live progress view. Ctrl-C ends it early. */
 async function runWithLiveView(run: CampaignRun, executor: Executor, terminal: Terminal): Promise<Ending> {
   const view = {
-    lines: (style: Style) => liveView(run, executor.where, style),
-    line: () => progressLine(run, executor.where),
+    lines: (style: Style) => liveView(run, executor, style),
+    line: () => progressLine(run, executor),
   };
   return withLiveView(view, terminal, async (printAbove) => {
     const stop = async () => {
@@ -217,81 +249,8 @@ function intro(
   return lines.join('\n');
 }
 
-const ENDINGS: Readonly<Record<Ending, string>> = {
-  seeds: '',
-  failures: 'stopped at the limit on failures',
-  distinct: 'stopped at the limit on findings',
-  runs: 'stopped at the limit on runs',
-  time: 'stopped at the time limit',
-  interrupted: 'interrupted; run the same command to resume',
-};
-
-function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Terminal): string {
-  const { total } = run.tally;
-  const rate = (total.runs - run.resumed) / (run.elapsedNow / 1e3);
-  const workSummary =
-    `${counted(total.operations, 'operation')}, ${counted(total.faults, 'fault')}, ` +
-    `${formatCoarseDuration(total.nanos)} simulated, ${rateText(rate)}`;
-  const lines = [wrap(verdict(run, ending, paint), width), paint.dim(wrap(workSummary, width, '  '))];
-  if (ENDINGS[ending] !== '') lines.push(`  ${paint.yellow(ENDINGS[ending])}`);
-  for (const { cell, seed, trial } of run.stopped.all) {
-    const name = `${cellName(run.cells.get(cell)!.resolved)} seed ${seed}${trial === undefined ? '' : `, trial ${trial}`}`;
-    lines.push(paint.dim(wrap(`stopped without a verdict: ${name}`, width, '  ')));
-  }
-  if (run.known !== undefined) {
-    const newCount = run.tally.findings.all.filter(({ status }) => status === 'new').length;
-    lines.splice(
-      1,
-      0,
-      newCount === 0
-        ? paint.green('✓ no new finding')
-        : paint.red.bold(`✗ ${counted(newCount, 'new finding')}`),
-    );
-  }
-  const neverRan = [...run.tally.cells.values()].filter(({ runs }) => runs === 0).length;
-  const uncovered = uncoveredTests(run);
-  const mode = [...run.cells.values()].some(({ resolved }) => resolved.spec.strict) ? ' in strict mode' : '';
-  if (uncovered > 0)
-    lines.push(`  ${paint.yellow(`? unknown${mode}: ${counted(uncovered, 'test')} with blind spots`)}`);
-  if (neverRan > 0)
-    lines.push(
-      `  ${paint.yellow(`${untestedIn(run) > 0 && ending !== 'interrupted' ? '? unknown in strict mode: ' : ''}${grouped(neverRan)} of ${counted(run.cells.size, 'test')} never ran`)}`,
-    );
-  return lines.join('\n');
-}
-
-function verdict(
-  { campaign: planned, cells, tally }: CampaignRun,
-  ending: Ending,
-  paint: Terminal['paint'],
-): string {
-  const runs = counted(tally.total.runs, 'run');
-  if (planned.expect === 'valid') {
-    const { invalid, crashed, unknown, valid, failedProbes } = tally.total;
-    const tallies = [
-      invalid > 0 ? paint.red.bold(`✗ ${grouped(invalid)} invalid`) : '',
-      crashed > 0 ? paint.red.bold(`✗ ${grouped(crashed)} crashed`) : '',
-      unknown > 0 ? paint.yellow(`? ${grouped(unknown)} unknown`) : '',
-      paint.green(`✓ ${grouped(valid)} valid`),
-    ];
-    const probes = paint.red.bold(`✗ ${counted(failedProbes, 'failover probe')} failed`);
-    return `${runs}: ${tallies.filter((text) => text !== '').join(', ')}${failedProbes > 0 ? `; ${probes}` : ''}`;
-  }
-  const judged = [...cells].map(([id, cell]) => ({
-    bug: cell.resolved.spec.bugs.length > 0,
-    good: asExpected(cell.resolved.spec, tally.cells.get(id)!, planned),
-  }));
-  const [bugs, correct] = [judged.filter(({ bug }) => bug), judged.filter(({ bug }) => !bug)];
-  const countExpected = (tests: typeof judged) => tests.filter((test) => test.good).length;
-  const text =
-    `${countExpected(bugs)} of ${counted(bugs.length, 'bug')} found, ` +
-    `${countExpected(correct)} of ${counted(correct.length, 'test')} of correct systems passed, in ${runs}`;
-  if (ending === 'interrupted') return text;
-  return countExpected(judged) === judged.length ? paint.green(`✓ ${text}`) : paint.red(`✗ ${text}`);
-}
-
 function findingReport(
-  { cells, tally, known: knownFindings, subjects }: CampaignRun,
+  { cells, tally, known: knownFindings, subjects, storeError }: CampaignRun,
   store: Store,
   terminal: Terminal,
 ): FindingReport {
@@ -299,11 +258,14 @@ function findingReport(
     const { smallest: run, fastest } = finding;
     const { seed, cell, native } = fastest;
     const { resolved, draw } = cells.get(cell)!;
+    // A drawn run depends on earlier runs, so its seed does not identify it.
+    const isLost = run === undefined && draw !== undefined && storeError !== undefined;
+    const replay = isLost
+      ? 'impossible, because the run could not be stored'
+      : replayOf({ seed, run }, draw?.(seed) ?? resolved, store, terminal);
     const page = run === undefined ? undefined : join(store.folderOf(run), REPORT_FILE);
     return [
-      ...(native?.notReproduced !== undefined && run === fastest.run
-        ? []
-        : [['replay', replayOf({ seed, run }, draw?.(seed) ?? resolved, store, terminal)] as const]),
+      ...(native?.notReproduced !== undefined && run === fastest.run ? [] : [['replay', replay] as const]),
       ...nativePointers(finding, tally.native, store),
       ...(page !== undefined && isFile(page) ? [['report', page] as const] : []),
     ];
@@ -333,87 +295,4 @@ function unexpectedFailures({ campaign: planned, tally, known: knownFindings }: 
 function printUsageErrors({ tally }: CampaignRun, terminal: Terminal): void {
   for (const { fastest } of tally.findings.all)
     if (fastest.mistake) terminal.err(`${terminal.paintErr.red('momus:')} ${fastest.kinds?.[0]}`);
-}
-
-/**
- * Returns the exit code of the worst result, in the order: invalid, crash, usage error, unknown, valid. A campaign with
- * seeded bugs passes only if it finds them all.
- */
-function exitCode(
-  { campaign: planned, cells, tally, known: knownFindings }: CampaignRun,
-  isUpdated: boolean,
-): number {
-  if (planned.expect === 'bugs-found') {
-    const isExpected = [...cells].every(([id, { resolved }]) =>
-      asExpected(resolved.spec, tally.cells.get(id)!, planned),
-    );
-    return isExpected ? EXIT.valid : EXIT.invalid;
-  }
-  const failing = tally.findings.all.filter(
-    (finding) =>
-      finding.valid === 'crashed' ||
-      ((!isUpdated || finding.fastest.isUnconfirmed) && isFailing(finding, knownFindings !== undefined)),
-  );
-  if (failing.some(isCertain)) return EXIT.invalid;
-  const crashes = failing.filter(({ valid }) => valid === 'crashed');
-  if (crashes.length > 0) return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
-  return failing.length > 0 ||
-    tally.total.runs === 0 ||
-    untestedIn({ cells, tally }) > 0 ||
-    uncoveredTests({ cells, tally }) > 0
-    ? EXIT.unknown
-    : EXIT.valid;
-}
-
-/** Counts the strict tests of a campaign file that have no run. Any other campaign may only sample its tests. */
-function untestedIn({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
-  return [...cells].filter(
-    ([id, { draw, resolved }]) =>
-      resolved.spec.strict && draw === undefined && tally.cells.get(id)!.runs === 0,
-  ).length;
-}
-
-/** Counts the tests that are `unknown` because no run covered a goal, gap, guarantee or capability. */
-function uncoveredTests({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
-  return [...cells].filter(
-    ([id, { resolved }]) =>
-      intolerable(tally.cells.get(id)!.blindSpots.uncovered, resolved.spec).length > 0 ||
-      tally.coverage.failsStrictMode(resolved.spec),
-  ).length;
-}
-
-function printJson(
-  { campaign: planned, cells, tally, sites, stopped }: CampaignRun,
-  report: FindingReport,
-  terminal: Terminal,
-): void {
-  for (const [id, cell] of cells) {
-    const { kinds, blindSpots: spots, failedProbes, ...counts } = tally.cells.get(id)!;
-    const stoppedSeeds = stopped.all.filter((run) => run.cell === id).map(({ seed }) => seed);
-    const { seed: _, ...spec } = plainSpec(cell.resolved.spec);
-    const isExpected = asExpected(cell.resolved.spec, tally.cells.get(id)!, planned);
-    terminal.out(
-      jsonOutput({
-        cell: id,
-        asExpected: isExpected,
-        ...counts,
-        ...(failedProbes > 0 && { failedProbes }),
-        kinds: Object.fromEntries(kinds),
-        ...blindSpotFields([...spots.all, ...tally.coverage.blindSpotsOf(cell.resolved.spec)]),
-        guarantees: tally.coverage.guarantees.get(cell.resolved.spec.system),
-        failover: cell.failover?.measured,
-        struck: tally.coverage.struck.get(cell.resolved.spec.system),
-        ...(spots.accepted.length > 0 && { acceptedBlindSpots: spots.accepted }),
-        ...(spots.excusedExits.length > 0 && { excusedExits: spots.excusedExits }),
-        ...(stoppedSeeds.length > 0 && { stoppedSeeds }),
-        sites: sites.coverageOf(cell.resolved.spec),
-        ...(cell.focuses?.has(NATIVE) && { native: tally.native.of(id) }),
-        ...(cell.draw && drawFields(tally, planned.cells)),
-        api: apiCoverageOf(tally, cell.resolved.spec.system),
-        spec,
-      }),
-    );
-  }
-  for (const failure of report.findings) terminal.out(jsonOutput({ failure }));
-  for (const unseen of report.unseen) terminal.out(jsonOutput({ unseen }));
 }

@@ -2,9 +2,11 @@ import { counted, grouped } from '../../core/text/counts.ts';
 import { HOUR, MILLISECOND, MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { cut, table, widthOf, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
+import type { Executor } from '../../run/campaign/chunk.ts';
+import type { CampaignRun, Phase } from '../../run/campaign/run-campaign.ts';
 import type { Tally } from '../../run/campaign/tally.ts';
 import { findingName, originOf } from './finding-list.ts';
+import { describeSlowRun } from './run-progress.ts';
 
 const DAY = 24 * HOUR;
 const YEAR = 365 * DAY;
@@ -25,21 +27,35 @@ const MAX_FAILURES = 8;
 /** The width reserved for a failure's count and fastest seed. */
 const ROOM_FOR_SEED = 22;
 
+const PHASES: Readonly<Record<Phase, string>> = {
+  measuring: 'measuring the failover time',
+  survey: 'trying each fault once',
+  searching: 'searching',
+  reducing: 'reducing a failure',
+  'first run overdue': 'over the budget until the first run ends',
+  'reducing overdue': 'over the budget until a reduction shows whether a failure is known',
+  finishing: 'over the budget until the active runs end',
+};
+
+type Workers = Pick<Executor, 'where' | 'activeRuns'>;
+
 /**
  * Formats the progress line: `3 of 12 tests done · 1,234 of 5,000 runs · 45.2 runs/s · 10 h 12 min simulated · 3
  * failures, 2 findings · 1 min 23 s left`.
  */
-export function progressLine(run: CampaignRun, where: string): string {
-  return progress(run, where).join(SEPARATOR);
+export function progressLine(run: CampaignRun, executor: Workers): string {
+  return progress(run, executor).join(SEPARATOR);
 }
 
-function progress(run: CampaignRun, where: string): string[] {
-  const { tally, total, cells, testsDone } = run;
+function progress(run: CampaignRun, executor: Workers): string[] {
+  const { tally, total, cells, testsDone, phase } = run;
+  const { where } = executor;
   const { runs } = tally.total;
   const rate = (runs - run.resumed) / (run.elapsedNow / 1e3);
   // Early estimates are unreliable: runs vary in length, and the threads have only just started.
   const left = run.elapsedNow < STABLE_RATE_AFTER_MS ? undefined : timeLeft(run, rate);
   return [
+    ...(phase === 'searching' && !run.isGeneral ? [] : [PHASES[phase]]),
     ...(cells.size > 1 && !run.isEndless
       ? [`${grouped(testsDone)} of ${counted(cells.size, 'test')} done`]
       : []),
@@ -47,12 +63,13 @@ function progress(run: CampaignRun, where: string): string[] {
     runs > run.resumed ? `${rateText(rate)} on ${where}` : `starting on ${where}`,
     `${formatCoarseDuration(tally.total.nanos)} simulated`,
     failuresText(tally),
-    ...(left === undefined ? [] : [`${formatCoarseDuration(left)} left`]),
+    ...(left ? [`${formatCoarseDuration(left)} left`] : []),
+    ...describeSlowRun(executor.activeRuns?.() ?? []),
   ];
 }
 
 /** Returns the lines of the live view: a progress bar, the progress figures and the findings. */
-export function liveView(run: CampaignRun, where: string, { paint, width }: Style): string[] {
+export function liveView(run: CampaignRun, executor: Workers, { paint, width }: Style): string[] {
   const { tally, total, campaign } = run;
   const { time } = campaign.stop;
   const byTime = time === undefined ? 0 : (run.elapsed * MILLISECOND) / time;
@@ -74,7 +91,7 @@ export function liveView(run: CampaignRun, where: string, { paint, width }: Styl
     Number.isFinite(total) || time !== undefined || run.testsDone > 0
       ? `${bar} ${Math.floor(fraction * 100)} %`
       : bar,
-    ...packLines(progress(run, where), width),
+    ...packLines(progress(run, executor), width),
     ...(rows.length === 0
       ? []
       : table(rows)

@@ -51,6 +51,7 @@ export class WatchedCampaign {
         this.specs,
         record.isGeneral === true,
         record.known as KnownFinding[] | undefined,
+        record.plan,
       );
       // A reduction is the result of shrinking a failing run.
       for (const [id, reduction] of Object.entries(record.reductions ?? {}))

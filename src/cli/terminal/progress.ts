@@ -1,11 +1,17 @@
 import { clearLine, cursorTo } from 'node:readline';
+import { cut } from '../../report/layout.ts';
+import type { RunProgress } from '../../run/pool/run-progress.ts';
 import type { Driver } from '../../run/search/driver.ts';
+import { describeRun, describeSlowRun } from '../reports/run-progress.ts';
 import type { Terminal } from './terminal.ts';
 import { formatRoughDuration } from './time-left.ts';
 
 /** The redraw interval of the bar, and the interval between progress lines without a terminal, in ms. */
 const REDRAW_INTERVAL_MS = 100;
 const LINE_INTERVAL_MS = 10_000;
+
+/** A single run shows its progress on a terminal only after this many ms. */
+const QUIET_MS = 3_000;
 
 /** Prints something while progress is shown, without mixing it into the progress line. */
 export type PrintAbove = (print: () => void) => void;
@@ -16,6 +22,8 @@ interface Progress {
   readonly done: () => number;
   /** When the work ends at the latest, on the clock of `performance.now()`. */
   readonly deadline?: number;
+  /** Says why the work is slow, if it is. */
+  readonly details?: () => string[];
 }
 
 /** The progress of a driver: its trials while it has searches, and otherwise its runs. */
@@ -30,6 +38,7 @@ export function progressOf({ pool, trials, deadline }: Driver, plannedRuns: () =
     },
     done: () => (isSearching() ? trials.done : pool.runsDone),
     deadline,
+    details: () => describeSlowRun(pool.activeRuns),
   };
 }
 
@@ -44,6 +53,34 @@ export async function withProgress<T>(
     return await body(terminal.watched ? aboveBar : (print) => print());
   } finally {
     end();
+  }
+}
+
+/** Shows what a single run of servers is doing, once it turns out to be slow. */
+export async function withRunProgress<T>(
+  current: () => RunProgress | undefined,
+  terminal: Terminal,
+  body: (printAbove: PrintAbove) => Promise<T>,
+): Promise<T> {
+  const began = performance.now();
+  const { watched, width } = terminal;
+  let isDrawn = false;
+  const printAbove: PrintAbove = (print) => (isDrawn ? aboveBar(print) : print());
+  const show = () => {
+    const [run, elapsed] = [current(), performance.now() - began];
+    if (run === undefined || elapsed < QUIET_MS) return;
+    const line = `after ${formatRoughDuration(elapsed)}: ${describeRun(run)}`;
+    if (!watched) return terminal.err(line);
+    isDrawn = true;
+    // The cursor returns to the start of the line, so that other output replaces it.
+    aboveBar(() => process.stderr.write(`${cut(line, width - 1)}\r`));
+  };
+  const timer = setInterval(show, watched ? REDRAW_INTERVAL_MS : LINE_INTERVAL_MS);
+  try {
+    return await body(printAbove);
+  } finally {
+    clearInterval(timer);
+    printAbove(() => {});
   }
 }
 
@@ -75,7 +112,7 @@ async function showBar(progress: Progress): Promise<() => void> {
   bar.start(progress.total, 0, { unit: progress.unit, left: '' });
   const timer = setInterval(() => {
     bar.setTotal(progress.total);
-    bar.update(done(), { unit: progress.unit, left: left() });
+    bar.update(done(), { unit: progress.unit, left: [left(), ...(progress.details?.() ?? [])].join('; ') });
   }, REDRAW_INTERVAL_MS);
   return () => {
     clearInterval(timer);
@@ -88,9 +125,10 @@ function printLines(progress: Progress, terminal: Terminal): () => void {
   const left = timeLeft(progress);
   let printed: number | undefined;
   const timer = setInterval(() => {
-    if (done() === printed) return;
+    const details = progress.details?.() ?? [];
+    if (done() === printed && details.length === 0) return;
     printed = done();
-    terminal.err(`${printed} of ${progress.total} ${progress.unit}${left()}`);
+    terminal.err([`${printed} of ${progress.total} ${progress.unit}${left()}`, ...details].join('; '));
   }, LINE_INTERVAL_MS);
   return () => clearInterval(timer);
 }

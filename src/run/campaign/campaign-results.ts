@@ -6,7 +6,8 @@ import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
 import { MILLISECOND } from '../../core/world/nanos.ts';
 import { CampaignFolder } from '../../store/campaign-folder.ts';
 import type { Store } from '../../store/store.ts';
-import { SiteTables } from '../explore/site-tables.ts';
+import { StoreError } from '../../store/store-error.ts';
+import { type SiteCoverage, SiteTables } from '../explore/site-tables.ts';
 import { historyOf } from '../shrink/trial-runs.ts';
 import { buildIdWith } from './build.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from './chunk.ts';
@@ -16,6 +17,7 @@ import type { KnownFinding } from './findings/known-findings.ts';
 import { ReductionQueue } from './findings/reduction-queue.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
 import { UPGRADES } from './general/families.ts';
+import { planOf } from './general/gaps.ts';
 import { withUpgradeAdvice } from './general/upgrade-advice.ts';
 import { withAllKinds } from './run-report.ts';
 import { Scheduler } from './scheduler.ts';
@@ -40,8 +42,10 @@ export class CampaignResults {
   /** The entries of the known-findings file; undefined if there is none. */
   readonly known: readonly KnownFinding[] | undefined;
   readonly sites: SiteTables;
+  /** The first error of the store, such as a full disk. Later results count only in memory, so a resumed campaign repeats them. */
+  storeError: StoreError | undefined;
   /** The time limit in ms; infinite if there is none. */
-  protected readonly limit: number;
+  readonly limit: number;
   protected readonly scheduler: Scheduler;
   protected readonly reductions: ReductionQueue;
   protected readonly folder: CampaignFolder;
@@ -62,6 +66,7 @@ export class CampaignResults {
       new Map([...this.cells].map(([id, cell]) => [id, cell.resolved.spec])),
       this.isGeneral,
       known,
+      this.isGeneral ? planOf(campaign.cells) : undefined,
     );
     // Only the runs that begin in the previous release have this counter.
     for (const { focuses, resolved } of campaign.cells)
@@ -113,7 +118,7 @@ export class CampaignResults {
     return Math.min(all, this.campaign.stop.runs ?? Number.POSITIVE_INFINITY);
   }
 
-  protected get isGeneral(): boolean {
+  get isGeneral(): boolean {
     return this.campaign.cells.some(({ draw }) => draw !== undefined);
   }
 
@@ -130,8 +135,23 @@ export class CampaignResults {
     return this.campaign.cells.some(({ seeds }) => !Number.isFinite(seedCount(seeds)));
   }
 
-  protected get isOpenEnded(): boolean {
+  get isOpenEnded(): boolean {
     return this.isEndless || this.campaign.stop.time !== undefined;
+  }
+
+  /** An estimate of the runs that the survey still needs. */
+  get runsLeftInSurvey(): number {
+    return this.scheduler.runsLeftInSurvey(this.tally.draws.undealtIn(this.campaign.cells));
+  }
+
+  /** The coverage of sites, by system. */
+  get siteCoverage(): Record<string, SiteCoverage> {
+    return Object.fromEntries(
+      [...this.tally.specs.values()].flatMap((spec) => {
+        const coverage = this.sites.coverageOf(spec);
+        return coverage === undefined ? [] : [[spec.system, coverage]];
+      }),
+    );
   }
 
   get testsDone(): number {
@@ -164,27 +184,31 @@ export class CampaignResults {
     if (reports.length === 0) return [];
     this.folder.ensureOwn();
     const findings = reports.flatMap((report) => {
-      const found = { ...this.withCauses(report), isTrial: true, run: this.keep(report, chunk) } as const;
+      const found = {
+        ...this.withCauses(report),
+        isTrial: true,
+        run: this.persist(() => this.keep(report, chunk)),
+      } as const;
       return this.addFailedTrial({
         ...found,
         causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
       });
     });
-    this.writeRecord(false);
+    this.persist(() => this.writeRecord(false));
     return findings;
   }
 
   protected storeReduction(id: string, reduction: Reduction): void {
     this.tally.findings.addReduction(id, reduction);
     this.folder.ensureOwn();
-    this.writeRecord(false);
+    this.persist(() => this.writeRecord(false));
   }
 
   /** Stores and counts a trial of a reduction that has shown another failure. Returns the new findings. */
   protected storeFailedTrial(line: RunSummary, whole?: WholeRun): Finding[] {
     const findings = this.addFailedTrial(line, whole);
     this.folder.ensureOwn();
-    this.writeRecord(false);
+    this.persist(() => this.writeRecord(false));
     return findings;
   }
 
@@ -199,14 +223,25 @@ export class CampaignResults {
       const isSingle = this.isGeneral && chunk.spec.nodes === 1;
       const line = this.note(isSingle ? withoutReplicaDoubt(summary) : summary, summary.took ?? report.took);
       if (line === undefined) continue;
-      if (report.sites !== undefined) this.sites.add(chunk.spec, report.sites, at);
-      const run = this.keep(report, chunk);
+      const run = this.persist(() => this.keep(report, chunk));
+      this.persist(() => report.sites && this.sites.add(chunk.spec, report.sites, at));
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
       this.offer(lines.at(-1)!, report.whole);
       further.push(...this.storeExtraFailures(report.further ?? [], chunk));
     }
-    if (lines.length > 0) this.folder.append(lines);
+    if (lines.length > 0) this.persist(() => this.folder.append(lines));
     return [...lines.flatMap((line) => this.count(line)), ...further];
+  }
+
+  /** Writes to the store, unless that has failed before. */
+  protected persist<T>(write: () => T): T | undefined {
+    try {
+      return this.storeError === undefined ? write() : undefined;
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      this.storeError = error;
+      return undefined;
+    }
   }
 
   private addFailedTrial(line: RunSummary, whole?: WholeRun): Finding[] {
@@ -235,6 +270,7 @@ export class CampaignResults {
         ? { ...drawn, families: [], cards: [], ingredients: [], avoided: undefined }
         : { ...drawn, ...(line.native && { group: 'other' }) },
       took: Math.round(Math.max(report.took, cpuTime + shrinkTime)),
+      ...(!isNative && { newBehaviours: this.tally.novelty.newIn(report) }),
       ...(this.tally.findings.haveOldSymptoms(this.tally.causesOf(line)) && { isRepeat: true }),
     };
   }
@@ -278,12 +314,14 @@ export class CampaignResults {
 
   protected writeRecord(ended: boolean): void {
     const cells = [...this.cells].map(([id, cell]) => [id, plainCell(cell)] as const);
+    const sites = this.siteCoverage;
     this.folder.write({
       name: this.campaign.name,
       build: this.build,
       ended,
       expect: this.campaign.expect,
-      ...(this.isGeneral && { isGeneral: true }),
+      ...(this.isGeneral && { isGeneral: true, plan: this.tally.plan }),
+      ...(Object.keys(sites).length > 0 && { sites }),
       ...(Number.isFinite(this.total) ? { runs: this.total } : {}),
       ...(this.known !== undefined && { known: this.known, subjects: this.subjects }),
       reductions:

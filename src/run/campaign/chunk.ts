@@ -9,6 +9,7 @@ import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Logs } from '../../store/run-folder.ts';
 import type { RunCoverage } from '../judging/run-coverage.ts';
 import type { FaultCounts } from '../perform/fault-counts.ts';
+import type { RunProgress } from '../pool/run-progress.ts';
 import type { StoppedRun } from '../pool/run-task.ts';
 import type { Driver } from '../search/driver.ts';
 import type { Cause } from './findings/causes.ts';
@@ -70,6 +71,10 @@ export interface RunSummary extends Evidence {
   readonly parts?: RunParts | undefined;
   readonly took?: number | undefined;
   readonly isRepeat?: true | undefined;
+  /** In a general campaign, the hashes of the behaviours that this run was the first to show. */
+  readonly newBehaviours?: readonly number[] | undefined;
+  /** Set if the run ended its workload early, to stay within `Chunk.maxTime`. */
+  readonly isShortened?: true | undefined;
   /** Set if the run is a trial of a reduction, and so does not count as a run of the campaign. */
   readonly isTrial?: true | undefined;
   /** Set if that trial has measured the failover time. */
@@ -104,6 +109,8 @@ export interface RunReport {
   readonly logs?: Logs | undefined;
   /** The fault sites that it reached, if a nemesis watched them. */
   readonly sites?: SiteVisits | undefined;
+  /** For a run of servers, its `behavioursOf`. */
+  readonly behaviours?: readonly number[] | undefined;
   /** The other findings of a search of interleavings. They do not count as runs. */
   readonly further?: readonly RunReport[] | undefined;
   /** The real duration, in ms. */
@@ -127,6 +134,8 @@ export interface Executor {
   perform(chunk: Chunk, onStopped?: (run: StoppedRun) => void): Promise<readonly RunReport[]>;
   /** The longest CPU time for which an active run has made no progress, in ms. Absent if the executor cannot know that. */
   longestStall?(): number;
+  /** The progress of the active runs, if they run in this process. */
+  activeRuns?(): RunProgress[];
   /** The driver of the searches, if they run in this process. */
   readonly driver?: Pick<Driver, 'trials' | 'deadline' | 'finishEarly'>;
   /** Stops all active chunks. */

@@ -17,6 +17,7 @@ export function localExecutor(pool: RunPool): Executor {
     capacity: () => pool.threads * (1 + QUEUED_PER_THREAD),
     perform: (chunk, onStopped) => performChunk(chunk, driver, onStopped),
     longestStall: () => pool.longestStall,
+    activeRuns: () => pool.activeRuns,
     stop: () => pool.stop(),
     close: () => pool.close(),
   };

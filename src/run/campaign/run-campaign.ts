@@ -1,6 +1,4 @@
-import { UsageError } from '../../core/errors/usage-error.ts';
 import type { DrawnTest, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
-import { counted } from '../../core/text/counts.ts';
 import { LONG_STALL } from '../../core/watchdog/hang.ts';
 import { FailoverFile } from '../../store/failover-file.ts';
 import { StoreError } from '../../store/store-error.ts';
@@ -32,7 +30,17 @@ const SURVEY_SHARE = 0.75;
 const UPGRADE_TIME = { share: 0.5, most: 300_000 };
 
 /** Reasons why a campaign is over. */
-export type Ending = 'seeds' | 'failures' | 'distinct' | 'runs' | 'time' | 'interrupted';
+export type Ending = 'seeds' | 'failures' | 'distinct' | 'runs' | 'time' | 'interrupted' | 'store';
+
+/** The phases in which the time limit has passed say why the campaign continues. */
+export type Phase =
+  | 'measuring'
+  | 'survey'
+  | 'searching'
+  | 'reducing'
+  | 'first run overdue'
+  | 'reducing overdue'
+  | 'finishing';
 
 export interface CampaignListener {
   /** Called once for each finding that is not known. */
@@ -48,13 +56,17 @@ export class CampaignRun extends CampaignResults {
   /** Whether the time limit applies although no run has finished: a run hangs, or a search has made a trial. */
   private mayStopFirstRun = false;
   private isStopped = false;
+  /** Whether the latest run was drawn for the survey. */
+  private isSurveying = true;
+  /** The number of runs that wait for a failover probe. */
+  private measuring = 0;
   private ending: Ending | undefined;
   /** The error that ended the campaign early. Later results are dropped, since they may be wrong for the same reason. */
   private failure: { readonly error: unknown } | undefined;
 
   /**
-   * Performs the remaining runs, and returns why the campaign ended. After an executor or store error, it waits for the
-   * active work to end and then rejects. The campaign can be resumed afterwards.
+   * Performs the remaining runs, and returns why the campaign ended. After an error, it waits for the active work
+   * to end. It then rejects, unless that was a `storeError`. The campaign can be resumed afterwards.
    */
   async perform(executor: Executor, listener: CampaignListener = {}): Promise<Ending> {
     let timer: NodeJS.Timeout | undefined;
@@ -87,11 +99,12 @@ export class CampaignRun extends CampaignResults {
           }, TIME_CHECK_INTERVAL);
         dispatch();
       });
-      if (this.failure !== undefined) throw this.explainStop(this.failure.error);
+      if (this.failure?.error instanceof StoreError) this.storeError ??= this.failure.error;
+      else if (this.failure !== undefined) throw this.failure.error;
       const ending = this.ending ?? 'seeds';
-      this.sites.save();
-      if (ending !== 'interrupted') this.end();
-      return ending;
+      this.persist(() => this.sites.save());
+      if (ending !== 'interrupted') this.persist(() => this.writeRecord(true));
+      return this.storeError === undefined ? ending : 'store';
     } finally {
       clearInterval(timer);
       this.ending ??= 'interrupted';
@@ -113,21 +126,13 @@ export class CampaignRun extends CampaignResults {
     await executor.stop();
   }
 
-  /** Turns a store error into a message that explains how to resume. Returns other errors unchanged. */
-  private explainStop(error: unknown): unknown {
-    if (!(error instanceof StoreError)) return error;
-    const done = `campaign ${this.campaign.name} stopped after ${counted(this.tally.total.runs, 'run')}`;
-    return new UsageError(`${done}: ${error.problem}; fix that, then run the same command to resume`, {
-      cause: error,
-    });
-  }
-
-  private end(): void {
-    try {
-      this.writeRecord(true);
-    } catch (error) {
-      throw this.explainStop(error);
-    }
+  get phase(): Phase {
+    if (this.elapsed >= this.limit && !this.isOverdue) return 'first run overdue';
+    if (this.reductions.isBusy)
+      return this.isOverdue && this.isInGracePeriod ? 'reducing overdue' : 'reducing';
+    if (this.isOverdue) return 'finishing';
+    if (this.measuring > 0) return 'measuring';
+    return this.isGeneral && this.isOpenEnded && this.isSurveying ? 'survey' : 'searching';
   }
 
   /** Whether the time limit has passed. The first run may exceed it unless it hangs, since a campaign without a run would pass. */
@@ -152,6 +157,7 @@ export class CampaignRun extends CampaignResults {
   private nextWork(executor: Executor, listener: CampaignListener): Promise<void> | undefined {
     this.ending ??= this.reachedStopRule();
     if (this.isStopped) return undefined;
+    if (this.storeError !== undefined) return this.fail(this.storeError, executor);
     if (this.isOverdue && !this.isInGracePeriod) {
       if (this.hasRunsToFinish) return undefined;
       // Wait until a run that makes no progress either resumes or turns out to hang.
@@ -222,6 +228,7 @@ export class CampaignRun extends CampaignResults {
       ...(next.native && { native: { ...next.native, seen: this.tally.native.seen } }),
     };
     this.activeChunks.set(chunk, undefined);
+    this.isSurveying = isSurveying;
     return chunk;
   }
 
@@ -253,8 +260,10 @@ export class CampaignRun extends CampaignResults {
   ) {
     try {
       const draw = () => this.cells.get(planned.cell)!.draw?.(planned.seeds[0]!, this.guidance(avoided));
-      if (draw()?.spec.failover !== undefined && planned.native === undefined)
-        await this.measureFailover(planned, executor, listener);
+      if (draw()?.spec.failover !== undefined && planned.native === undefined) {
+        this.measuring++;
+        await this.measureFailover(planned, executor, listener).finally(() => this.measuring--);
+      }
       if (this.isStopped) return;
       const drawn = draw();
       this.activeChunks.set(planned, drawn?.parts);
@@ -306,8 +315,8 @@ export class CampaignRun extends CampaignResults {
           this.storeExtraFailures([{ ...report, line: { ...report.line, isProbe: true } }], chunk),
           listener,
         );
-      // A probe that has failed runs again in the next campaign, and so does one that the time limit may have cut short.
-      else if (report && report.line.nanos >= spec.timeLimit) file?.write({ failover: report.line.failover });
+      // A probe that has failed runs again in the next campaign, and so does a probe that the time limit has shortened.
+      else if (report && !report.line.isShortened) file?.write({ failover: report.line.failover });
       return report?.line.valid === 'crashed' ? undefined : report?.line;
     });
   }

@@ -2,7 +2,7 @@ import type { Cell, Group, Guidance } from '../../core/spec/campaign/campaign.ts
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { CellRuns } from './cell-runs.ts';
 import type { Chunk, RunSummary } from './chunk.ts';
-import { nextInSurvey, type Slot } from './general/survey.ts';
+import { nextInSurvey, runsLeftInSurvey, type Slot } from './general/survey.ts';
 
 /** A run of a campaign file that only repeats findings costs this many runs. Its test continues, because a test with one bug often has more. */
 const REPEAT_COST = 4;
@@ -74,6 +74,11 @@ export class Scheduler {
   /** Whether a run of the survey has yet to begin. */
   isSurveying(undealt: ReadonlySet<string>): boolean {
     return nextInSurvey(this.ready(), undealt) !== undefined;
+  }
+
+  /** Estimates the runs that the survey has yet to begin. */
+  runsLeftInSurvey(undealt: readonly string[]): number {
+    return runsLeftInSurvey(this.accounts, undealt);
   }
 
   /** Removes the provisional charge of a chunk that has finished or failed. Any of its runs that was not recorded is handed out again. */

@@ -7,6 +7,7 @@ import { COMPLETE_UPGRADE } from '../judging/versions.ts';
 import { MAINTENANCE, PROCEDURE } from '../perform/fault-counts.ts';
 import { isPath } from '../user-files/user-module.ts';
 import type { RunSummary } from './chunk.ts';
+import { describeGaps, type Gap } from './general/gaps.ts';
 
 /** Tracks, for each system of a campaign, which declared guarantees any run has checked, and what has struck its servers. */
 export class SystemCoverage {
@@ -15,6 +16,12 @@ export class SystemCoverage {
   readonly struck = new Map<string, Record<string, number>>();
   /** The systems for which a run has tried to upgrade every node. Such a run has its own blind spot if it falls short. */
   private readonly withFullUpgrade = new Set<string>();
+  /** Returns the gaps of a general campaign's survey. */
+  readonly gaps: () => Gap[];
+
+  constructor(gaps: () => Gap[]) {
+    this.gaps = gaps;
+  }
 
   add({ system }: TestSpec, run: Pick<RunSummary, 'guarantees' | 'struck' | 'gaps'>): void {
     if (run.gaps?.[COMPLETE_UPGRADE] !== undefined) this.withFullUpgrade.add(system);
@@ -26,19 +33,24 @@ export class SystemCoverage {
     this.struck.set(system, sums);
   }
 
-  /** The guarantees that no run has checked and the capabilities that no run has used, unless the tests accept that. */
+  /** The gaps of the survey, the guarantees that no run has checked and the capabilities that no run has used, unless the tests accept that. */
   blindSpotsOf(...specs: readonly TestSpec[]): BlindSpot[] {
+    const untested = this.gaps().map((gap) => blindSpot(gap.name, `no run tested ${describeGaps([gap])[0]}`));
     const spots = specs.flatMap(({ system, accept = {} }) =>
-      [...this.uncheckedGuarantees(system), ...this.unusedCapabilities(system)].filter(
+      [...untested, ...this.uncheckedGuarantees(system), ...this.unusedCapabilities(system)].filter(
         ({ name }) => reasonFor(name, accept) === undefined,
       ),
     );
     return [...new Map(spots.map((spot) => [spot.text, spot])).values()];
   }
 
-  /** Whether strict mode rejects a test. The declarations of a built-in system are not the user's claims, so a campaign may check only some. */
-  failsStrictMode(spec: TestSpec): boolean {
-    return spec.strict === true && isPath(spec.system) && this.blindSpotsOf(spec).length > 0;
+  /**
+   * Whether strict mode rejects a test. The declarations of a built-in system are not the user's claims, so a campaign may check only
+   * some. A fixed set of seeds has no survey, and may have gaps.
+   */
+  failsStrictMode(spec: TestSpec, hasSurvey: boolean): boolean {
+    const spots = this.blindSpotsOf(spec).filter(({ name }) => hasSurvey || !name.startsWith('untested:'));
+    return spec.strict === true && isPath(spec.system) && spots.length > 0;
   }
 
   private uncheckedGuarantees(system: string): BlindSpot[] {

@@ -10,6 +10,8 @@ import type { KnownFinding } from './findings/known-findings.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
 import { Avoidance } from './general/avoidance.ts';
 import { DrawTally } from './general/draw-tally.ts';
+import { faultGap, type Gap, type Plan, workloadGaps } from './general/gaps.ts';
+import { Novelty } from './general/novelty.ts';
 import { NativeTally } from './native/native-tally.ts';
 import { SystemCoverage } from './system-coverage.ts';
 
@@ -35,7 +37,7 @@ export interface CellCounts extends Counts {
 
 /** The results of a campaign so far. Memory grows with the number of cells and failure kinds, but not with the number of runs. */
 export class Tally {
-  readonly total = { ...noCounts(), operations: 0, faults: 0, nanos: 0 };
+  readonly total = { ...noCounts(), operations: 0, faults: 0, nanos: 0, shortened: 0 };
   /** By cell id. */
   readonly cells = new Map<string, CellCounts>();
   /**
@@ -46,13 +48,16 @@ export class Tally {
   readonly findings: Findings;
   /** For each system that has run the workload `compare`, whether each of its commands has succeeded. */
   readonly commands = new Map<string, Map<string, boolean>>();
-  readonly coverage = new SystemCoverage();
+  readonly coverage = new SystemCoverage(() => this.gaps());
   readonly avoidance: Avoidance;
   readonly draws = new DrawTally();
+  readonly novelty = new Novelty();
   readonly native = new NativeTally();
   /** Whether a run has upgraded all its nodes. */
   hasCompleteUpgrade = false;
-  private readonly specs: ReadonlyMap<string, TestSpec>;
+  readonly specs: ReadonlyMap<string, TestSpec>;
+  /** Absent for a campaign file, and for the stored campaigns of releases up to 0.8.0. */
+  readonly plan: Plan | undefined;
   /** Whether the campaign generates a random test for each run. Each anomaly kind then counts as a separate cause. */
   private readonly isGeneralCampaign: boolean;
 
@@ -61,7 +66,9 @@ export class Tally {
     specs: ReadonlyMap<string, TestSpec>,
     isGeneralCampaign = false,
     known?: readonly KnownFinding[],
+    plan?: Plan,
   ) {
+    this.plan = plan;
     this.isGeneralCampaign = isGeneralCampaign;
     this.specs = specs;
     this.findings = new Findings(known);
@@ -84,10 +91,12 @@ export class Tally {
     countKinds(cell, line);
     this.native.add(line);
     this.draws.add(line);
+    this.novelty.add(line);
     if (line.gaps?.[COMPLETE_UPGRADE]) this.hasCompleteUpgrade = true;
     total.operations += line.operations;
     total.faults += line.faults;
     total.nanos += line.nanos;
+    if (line.isShortened) total.shortened++;
     cell.blindSpots.add(line, line);
     // All tests of a general campaign draw the same faults for the same system.
     if (this.isGeneralCampaign)
@@ -120,6 +129,17 @@ export class Tally {
   causesOf(line: RunSummary): readonly Cause[] {
     if (line.valid === true) return [];
     return line.causes ?? causesFromSummary(line, this.specs.get(line.cell)!, this.isGeneralCampaign);
+  }
+
+  private gaps(): Gap[] {
+    if (this.plan === undefined) return [];
+    const [struck] = this.coverage.struck.values();
+    const specsWith = (hasRun: boolean) =>
+      [...this.specs].filter(([id]) => this.cells.get(id)!.runs > 0 === hasRun).map(([, spec]) => spec);
+    return [
+      ...this.draws.untestedIn(this.plan, struck).map(faultGap),
+      ...workloadGaps(specsWith(false), specsWith(true)),
+    ];
   }
 }
 

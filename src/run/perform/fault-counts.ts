@@ -10,6 +10,7 @@ import { nodesNamedBy } from '../../core/spec/validate-script.ts';
 import { counted } from '../../core/text/counts.ts';
 import { type MaintenanceRules, WIPE } from '../../core/world/maintenance-rules.ts';
 import { groupOf, rolesIn, type Topology } from '../../core/world/topology.ts';
+import { countHits, HIT } from './fault-hits.ts';
 
 /** The counters of what struck the servers, each with its noun. */
 const NOUNS = {
@@ -39,11 +40,6 @@ export const PROCEDURE = 'procedure:';
 
 /** The prefix of the counter for the faults that hit the nodes or the links of one role. */
 const ROLE = 'role:';
-
-/** The name of the counter for the faults of one kind that hit a role, such as `role:volume:kills`. */
-export function roleCounter(role: string, counter: string): string {
-  return `${ROLE}${role}:${counter}`;
-}
 
 /** The counters for leader changes, membership changes and maintenance exist only if the system declares these. */
 export type FaultCounts = Readonly<Record<string, number>>;
@@ -79,10 +75,7 @@ export class FaultCounter {
     const names = [
       ...COUNTERS,
       ...operations.map((name) => MAINTENANCE + name),
-      ...rolesIn(topology).flatMap((role) => [
-        ROLE + role,
-        ...COUNTERS.map((name) => roleCounter(role, name)),
-      ]),
+      ...rolesIn(topology).map((role) => ROLE + role),
     ];
     const counts = Object.fromEntries(names.map((name) => [name, 0]));
     for (const span of faultsOf(history).spans) {
@@ -92,7 +85,7 @@ export class FaultCounter {
       if (rolesIn(topology).length > 0 && name !== undefined && hadEffect(span, history)) {
         const nodes = nodesNamedBy(faultOfOp(kind, history.value(from)));
         for (const role of rolesIn(nodes.flatMap((node) => groupOf(topology, node) ?? [])))
-          for (const key of [ROLE + role, roleCounter(role, name)]) counts[key]!++;
+          counts[ROLE + role]!++;
       }
       if (kind !== 'maintenance/run') continue;
       const key = MAINTENANCE + (history.value(from) as { readonly operation: string }).operation;
@@ -103,7 +96,11 @@ export class FaultCounter {
       const codes = [MEMBER_LEFT, MEMBER_JOINED].map((f) => history.fCode(f));
       counts.membershipChanges = history.f.filter((f, i) => i < history.length && codes.includes(f)).length;
     }
-    return { ...counts, ...(maintenanceRules && operationCountsOf(history, maintenanceRules)) };
+    return {
+      ...counts,
+      ...(maintenanceRules && operationCountsOf(history, maintenanceRules)),
+      ...countHits(history, topology, { operations, procedures: maintenanceRules?.procedures ?? {} }),
+    };
   }
 }
 
@@ -128,24 +125,16 @@ export function faultCountsIn(counts: Readonly<Record<string, number>>): FaultCo
   if (counts.clockFaults === undefined) return undefined;
   return Object.fromEntries(
     Object.entries(counts).filter(
-      ([name]) => name in NOUNS || [MAINTENANCE, PROCEDURE, ROLE].some((prefix) => name.startsWith(prefix)),
+      ([name]) =>
+        name in NOUNS || [MAINTENANCE, PROCEDURE, ROLE, HIT].some((prefix) => name.startsWith(prefix)),
     ),
   );
 }
 
-/** Formats counts as `12 leader changes, 9 partitions, 0 kills`. */
+/** Formats counts as `12 leader changes, 9 partitions, 0 kills`, for the campaigns of releases that had no `hit:` counters. */
 export function describeFaultCounts(counts: FaultCounts): string {
   return Object.entries(NOUNS)
     .filter(([name]) => name in counts)
     .map(([name, noun]) => counted(counts[name]!, noun))
-    .join(', ');
-}
-
-/** Formats the faults per role as `router 3, shard 12`. Empty for a system without roles. */
-export function describeRoleCounts(counts: FaultCounts): string {
-  return Object.entries(counts)
-    .flatMap(([name, count]) =>
-      name.startsWith(ROLE) && !name.includes(':', ROLE.length) ? `${name.slice(ROLE.length)} ${count}` : [],
-    )
     .join(', ');
 }

@@ -8,6 +8,7 @@ import type { Seed } from '../../core/world/random.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { summarizeFindings, summarizeVerdicts } from '../../report/record/judged.ts';
 import type { Store } from '../../store/store.ts';
+import { behavioursOf } from '../judging/behaviours.ts';
 import { countServed, loadDurationOf, restartMilestonesIn } from '../judging/evidence.ts';
 import { judge, type UnjudgedRun } from '../judging/judge.ts';
 import { judgeInThread } from '../judging/judge-in-thread.ts';
@@ -20,6 +21,7 @@ import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { Recorder } from './recorder.ts';
 import { ReturnedLogs } from './returned-logs.ts';
+import { ProgressMeter } from './run-progress.ts';
 import {
   HEARTBEAT,
   isStopped,
@@ -50,16 +52,19 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const registry = await registryWith(task.spec);
     let resolved = resolveSpec({ ...task.spec, seed }, registry);
     recorder.begin(resolved.spec);
-    const watch = watchStop(resolved, task, recorder);
+    const meter = new ProgressMeter(task.meter);
+    const watch = watchStop(resolved, task, recorder, meter);
     // `keep: 'all'` stores the servers' logs, which a snapshot lacks, so it rules out snapshots.
     const snapshots =
       unconfirmed !== undefined || task.skipsSnapshots || keep === 'all'
         ? undefined
         : snapshotUseOf(resolved, task.isTrial === true, task.lastSeed ?? task.seeds.at(-1));
+    const reportsEvents = resolved.kind === 'system' && (snapshots === undefined || snapshots === 'none');
+    meter.begin(resolved.spec.timeLimit, unconfirmed ? 'repeating' : reportsEvents ? 'starting' : 'running');
     const storesLogs = keep === 'failures' && !isMutant;
     const wantsLogs =
       (task.bringsLogs === true || storesLogs) && resolved.kind === 'system' && resolved.servers;
-    if (wantsLogs && (snapshots === undefined || snapshots === 'none')) logs = new ReturnedLogs();
+    if (wantsLogs && reportsEvents) logs = new ReturnedLogs();
     const folder = logs?.folder ?? recorder.path;
     const performed = await performTest(resolved, {
       ...watch.listeners,
@@ -71,6 +76,7 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     }).finally(watch.end);
     if (watch.stopped()) return { state: 'stopped', seed, run: recorder.run };
     onStall(null);
+    meter.enter('checking');
     const { history, timeLimit } = performed;
     if (timeLimit !== undefined) resolved = resolveSpec({ ...resolved.spec, timeLimit }, registry);
     const { outcome: judgedOutcome, ...mutation } = observeMutant(
@@ -109,6 +115,8 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
             loadLength: (performed as TestResult).loadLength,
           }),
       sites: performed.sites,
+      ...(wantsLogs && task.bringsLogs && { behaviours: behavioursOf(history, readLogs()) }),
+      ...(timeLimit !== undefined && { isShortened: true as const }),
       printed,
       crash,
       isFromSnapshot,
@@ -181,7 +189,12 @@ interface StopWatch {
 /** How often the `STOP` flag is polled, in ms. */
 const POLL_INTERVAL = 100;
 
-function watchStop(resolved: ResolvedSpec, { signs }: RunTask, recorder: Recorder): StopWatch {
+function watchStop(
+  resolved: ResolvedSpec,
+  { signs }: RunTask,
+  recorder: Recorder,
+  meter: ProgressMeter,
+): StopWatch {
   let stopped = false;
   const controller = new AbortController();
   // Also poll the flag, because a run may go a long time without an event.
@@ -201,9 +214,13 @@ function watchStop(resolved: ResolvedSpec, { signs }: RunTask, recorder: Recorde
         // Ignore events after a stop, because a replay would not reproduce them.
         if (stopped) return;
         recorder.append(op);
+        meter.onEvent(op);
         return heartbeat();
       },
-      onRepetition: heartbeat,
+      onRepetition() {
+        meter.enter('repeating');
+        return heartbeat();
+      },
     },
     stopped: () => stopped,
     end: () => clearInterval(timer),

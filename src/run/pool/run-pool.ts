@@ -20,6 +20,7 @@ import { watchThread } from '../../core/watchdog/hang-detector.ts';
 import { locateWorkerThread } from '../../core/watchdog/thread-location.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { memoryAdvice } from './run-in-thread.ts';
+import { ProgressMeter, type RunProgress } from './run-progress.ts';
 import {
   type CrashedRun,
   HEARTBEAT,
@@ -88,7 +89,7 @@ export class RunPool {
   private readonly usesOwnWorkers: boolean;
   private piscina: Piscina<RunTask, Uint8Array[]> | undefined;
   private readonly slots: Semaphore;
-  private readonly activeTasks = new Set<RunTask['signs']>();
+  private readonly activeTasks = new Map<RunTask['signs'], ProgressMeter>();
   private finished = 0;
   private readonly stopper = new AbortController();
   /** Aborts when the pool is stopped. */
@@ -115,13 +116,21 @@ export class RunPool {
   /** Number of finished runs. */
   get runsDone(): number {
     let done = this.finished;
-    for (const signs of this.activeTasks) done += Atomics.load(signs, RUNS_DONE);
+    for (const signs of this.activeTasks.keys()) done += Atomics.load(signs, RUNS_DONE);
     return done;
   }
 
   /** The longest CPU time for which an active run has made no progress, in ms. */
   get longestStall(): number {
-    return Math.max(0, ...[...this.activeTasks].map((signs) => Atomics.load(signs, STALLED)));
+    return Math.max(0, ...[...this.activeTasks.keys()].map((signs) => Atomics.load(signs, STALLED)));
+  }
+
+  /** The runs that have begun, the oldest first. */
+  get activeRuns(): RunProgress[] {
+    return [...this.activeTasks]
+      .map(([signs, { progress }]) => ({ ...progress, stalled: Atomics.load(signs, STALLED) }))
+      .filter(({ phase }) => phase !== 'waiting')
+      .sort((a, b) => b.elapsed - a.elapsed);
   }
 
   /**
@@ -163,7 +172,7 @@ export class RunPool {
 
   private requestStop(): void {
     this.stopper.abort();
-    for (const signs of this.activeTasks) Atomics.store(signs, STOP, 1);
+    for (const signs of this.activeTasks.keys()) Atomics.store(signs, STOP, 1);
   }
 
   /** Returns the thread pool. It starts lazily, so that a command that fails before its first run has no threads to terminate. */
@@ -215,11 +224,15 @@ export class RunPool {
   private async attempt(runs: SeedRuns, apart = false): Promise<RunResult[]> {
     if (this.signal.aborted) return [];
     const signs = newSharedCounters();
-    this.activeTasks.add(signs);
+    const meter = new ProgressMeter();
+    this.activeTasks.set(signs, meter);
     const watch = this.watch(signs);
     try {
       const untilInvalid = runs.untilInvalid || this.stopsAtFailure;
-      const serialized = await this.perform({ ...runs, untilInvalid, apart, signs }, watch.signal);
+      const serialized = await this.perform(
+        { ...runs, untilInvalid, apart, signs, meter: meter.slots },
+        watch.signal,
+      );
       // Deserialize explicitly, because a message port silently drops messages that it cannot deserialize.
       const results = serialized.map((bytes): RunResult => deserialize(bytes));
       const broken = results.find(isBroken);

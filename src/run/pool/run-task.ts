@@ -73,6 +73,8 @@ export interface RunTask extends SeedRuns {
   readonly apart: boolean;
   /** Counters and flags in memory that the worker shares with the pool. The constants below are its indices. */
   readonly signs: Int32Array<SharedArrayBuffer>;
+  /** The memory of the `ProgressMeter` of the current run. */
+  readonly meter?: Float64Array<SharedArrayBuffer> | undefined;
 }
 
 /** Number of finished runs. */
@@ -122,6 +124,10 @@ export interface JudgedRun {
   readonly seen?: RunCoverage | undefined;
   /** The fault sites that it reached, if a nemesis watched them. */
   readonly sites?: SiteVisits | undefined;
+  /** With `bringsLogs`, the `behavioursOf` a run of servers. */
+  readonly behaviours?: readonly number[] | undefined;
+  /** Set if the run ended its workload early because of `maxTime`. */
+  readonly isShortened?: true | undefined;
   /** The output of a function test's programs. To limit memory, only the run with the spec's own seed has it. */
   readonly printed?: ProgramOutput | undefined;
   /** In a mutation test, a baseline run has a `survey` of what can be sabotaged, and a mutant has a `fate`. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { apiCoverageOf } from '../../../src/cli/reports/api-coverage.ts';
+import { apiCoverageOf } from '../../../src/cli/reports/campaign-details.ts';
 import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { Tally } from '../../../src/run/campaign/tally.ts';

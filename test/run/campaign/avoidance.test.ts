@@ -1,6 +1,6 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { drawFields, drawLines } from '../../../src/cli/reports/campaign-draws.ts';
+import { avoidedIn, detailLines } from '../../../src/cli/reports/campaign-details.ts';
 import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
@@ -50,10 +50,8 @@ test.each([
     expect(repeats).toBeGreaterThan(0);
     expect(repeats / runs).toBeLessThan(share);
     const [finding] = tally.findings.all;
-    expect(drawFields(tally, campaign.cells).avoided).toContainEqual(
-      expect.objectContaining({ name, findings: [finding!.id] }),
-    );
-    expect(drawLines(tally, campaign.cells).join('\n')).toContain(`${name}: left out of`);
+    expect(avoidedIn(tally)).toContainEqual(expect.objectContaining({ name, findings: [finding!.id] }));
+    expect(detailLines(tally).join('\n')).toContain(`${name}: left out of`);
   },
 );
 

@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag randomized
 import { afterAll, expect, test } from 'vitest';
-import { asExpected } from '../../../src/cli/reports/campaign-report.ts';
+import { asExpected } from '../../../src/cli/reports/campaign-outcome.ts';
 import type { Cell } from '../../../src/core/spec/campaign/campaign.ts';
 import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { builtInCampaign } from '../../../src/run/campaign/built-in.ts';

@@ -42,7 +42,7 @@ test('every summary shows a failure that only the failover probe has found', asy
   const { code, out, err } = await momus(...command, '--junit', junit);
   expect(code, err).toBe(1);
   expect(err).toMatch(/✗ stale-read in .*, failover probe/);
-  expect(out).toMatch(/✗ +register +1 +stale-read/);
+  expect(out).toMatch(/^✗ 1 finding\./m);
   expect(out).toContain('only in a failover probe');
   expect(out).toContain('1 run: ✓ 1 valid; ✗ 1 failover probe failed');
   expect(readFileSync(junit, 'utf8')).toMatch(/<failure[\s\S]*only in a failover probe/);

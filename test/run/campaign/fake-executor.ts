@@ -1,5 +1,6 @@
 import type { Campaign, Guidance } from '../../../src/core/spec/campaign/campaign.ts';
 import { readCampaign } from '../../../src/core/spec/campaign/campaign-file.ts';
+import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import type { Seed } from '../../../src/core/world/random.ts';
 import type { Chunk, Executor, RunReport } from '../../../src/run/campaign/chunk.ts';
 import { registry } from '../../../src/run/registry.ts';
@@ -10,6 +11,29 @@ export const UNGUIDED: Guidance = {
   focused: new Map(),
   avoided: { single: new Map(), cluster: new Map() },
 };
+
+/** The counters of a run in which every nemesis has had its effect. */
+export function hitsOf({ nemeses }: TestSpec): Record<string, number> {
+  const FAULTS: Record<string, string[]> = {
+    'lose-unsynced': ['power loss'],
+    eio: ['disk error'],
+    slow: ['slow disk'],
+    'bit-flip': ['corruption'],
+    clock: ['clock skew'],
+    packet: ['slow links'],
+    reconnect: ['connection reset'],
+    membership: ['membership change'],
+    maintenance: ['maintenance', 'restart', 'procedure', 'replaced disk'],
+  };
+  const counters = nemeses.flatMap(({ name, parameters: { kinds, hosts, restart } }) => {
+    const faults = FAULTS[name === 'disk' ? (kinds as string[])[0]! : name] ?? [name];
+    return (restart === false ? ['permanent kill'] : faults).flatMap((fault) => [
+      `hit:${fault}`,
+      ...(hosts === undefined ? [] : [`hit:${fault}:${hosts}`]),
+    ]);
+  });
+  return Object.fromEntries(counters.map((name) => [name, 1]));
+}
 
 /** A campaign from its file's text. */
 export function campaignOf(text: string): Campaign {

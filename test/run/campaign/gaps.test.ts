@@ -39,7 +39,7 @@ export const system = {
 };`;
 
 test.each([
-  ['campaign', 0.5, 0, 'gaps that other runs closed: never-succeeded:delete'],
+  ['campaign', 0.5, 0, '3 runs: ✓ 3 valid'],
   ['campaign', 1, 2, '[never-succeeded:delete]'],
   ['test', 0.5, 0, 'gaps that other runs closed: never-succeeded:delete'],
 ])(

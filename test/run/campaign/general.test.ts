@@ -7,6 +7,7 @@ import { parseDuration } from '../../../src/core/world/nanos.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
 import { subjectOf } from '../../../src/run/campaign/findings/causes.ts';
 import { DrawTally } from '../../../src/run/campaign/general/draw-tally.ts';
+import { planOf } from '../../../src/run/campaign/general/gaps.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { noCounts } from '../../../src/run/campaign/native/protocol.ts';
 import { withAllKinds } from '../../../src/run/campaign/run-report.ts';
@@ -14,7 +15,7 @@ import { Scheduler } from '../../../src/run/campaign/scheduler.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { worldKeyOf } from '../../../src/run/snapshots/snapshot.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
-import { UNGUIDED } from './fake-executor.ts';
+import { hitsOf, UNGUIDED } from './fake-executor.ts';
 
 function campaignOf(system: string, parameters: Readonly<Record<string, string>> = {}, workloads?: string[]) {
   return generalCampaign(registry, { system, parameters, workloads, seeds: seedRange(1, 1) });
@@ -89,9 +90,17 @@ function scheduled(runs: number, unavailable?: string) {
   const lines = Array.from({ length: runs }, () => {
     const chunk = scheduler.next(1, 1)!;
     const [cell, seed] = [chunk.cell, chunk.seeds[0]!];
-    const { parts } = byWorkload.get(cell)!.draw!(seed, { ...UNGUIDED, focused: tally.focused });
+    const { parts, spec } = byWorkload.get(cell)!.draw!(seed, { ...UNGUIDED, focused: tally.focused });
     const native = chunk.native && { counts: noCounts(), unavailable };
-    const line = { cell, seed, valid: true, parts, native, struck: {}, took: native ? 4_000 : 1_000 };
+    const line = {
+      cell,
+      seed,
+      valid: true,
+      parts,
+      native,
+      struck: hitsOf(spec),
+      took: native ? 4_000 : 1_000,
+    };
     scheduler.record(line as never, line.took);
     scheduler.release(chunk);
     tally.add(line as never);
@@ -103,7 +112,7 @@ function scheduled(runs: number, unavailable?: string) {
 test('100 runs try every workload, and most pairs of families', () => {
   const { cells, lines, tally } = scheduled(100);
   expect(new Set(lines.map(({ cell }) => cell)).size).toBe(cells.length);
-  const { possible, neverMet } = tally.pairsIn(cells);
+  const { possible, neverMet } = tally.pairsIn(planOf(cells));
   expect(possible).toBeGreaterThan(80);
   expect(neverMet.length).toBeLessThan(possible / 3);
 });

@@ -239,9 +239,8 @@ test('a disk that is full stops the campaign; runs under way count for nothing, 
     symlinkSync('/dev/full', index);
   };
   const stopped = new CampaignRun(campaign, store, false);
-  await expect(stopped.perform(executorWith(fill))).rejects.toThrow(
-    /^campaign c stopped after \d+ runs: can't store runs in .*: the disk is full \(ENOSPC\); fix that/,
-  );
+  expect(await stopped.perform(executorWith(fill))).toBe('store');
+  expect(stopped.storeError?.problem).toMatch(/^can't store runs in .*: the disk is full \(ENOSPC\)/);
   renameSync(`${index}.aside`, index);
   const done = linesOf(store).length;
   expect(done).toBeGreaterThan(0);

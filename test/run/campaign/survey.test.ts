@@ -1,9 +1,13 @@
 // @module-tag slow
 import { appendFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
-import { drawFields, drawLines } from '../../../src/cli/reports/campaign-draws.ts';
-import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
+import { exitCodeOf } from '../../../src/cli/reports/campaign-outcome.ts';
+import { progressLine } from '../../../src/cli/reports/campaign-progress.ts';
+import { campaignReport } from '../../../src/cli/reports/campaign-report.ts';
+import { endless, seedCount, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
+import { withStrictMode } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import type { Chunk, RunSummary } from '../../../src/run/campaign/chunk.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
@@ -11,7 +15,7 @@ import { CampaignRun } from '../../../src/run/campaign/run-campaign.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
-import { fakeExecutor, report } from './fake-executor.ts';
+import { fakeExecutor, hitsOf, report } from './fake-executor.ts';
 
 const temporary = temporaryFolder();
 let names = 0;
@@ -51,39 +55,65 @@ interface Options {
   readonly store?: string;
   readonly threads?: number;
   readonly seeds?: ReturnType<typeof endless>;
+  readonly strict?: boolean;
+  /** The behaviours of the nth run. */
+  readonly behaviours?: (n: number) => number[];
   /** Changes the result of a run. */
   readonly result?: (chunk: Chunk) => Partial<RunSummary>;
 }
 
 async function campaignOn(
   system: string,
-  { runs, store: name, threads = 1, seeds = endless(1), result }: Options,
+  { runs, store: name, threads = 1, seeds = endless(1), result, strict, behaviours }: Options,
 ) {
   const store = new Store(name ?? temporary(`store-${++names}`));
   store.prepare();
   const campaign = generalCampaign(await registryWith({ system }), { system, parameters: {}, seeds });
-  const run = new CampaignRun({ ...campaign, stop: { runs } }, store, true);
+  const cells = campaign.cells.map((cell) =>
+    strict ? { ...cell, resolved: withStrictMode(cell.resolved) } : cell,
+  );
+  const run = new CampaignRun(
+    { ...campaign, cells, stop: { runs, time: Number.isFinite(seedCount(seeds)) ? undefined : 600e9 } },
+    store,
+    true,
+  );
+  const phases: string[] = [];
   const specs: TestSpec[] = [];
-  await run.perform({
+  const ending = await run.perform({
     ...fakeExecutor(() => undefined),
     capacity: () => threads,
     async perform(chunk) {
       specs.push(chunk.spec);
+      phases.push(progressLine(run, { where: '' }).split(' · ')[0]!);
       const { line, took } = report(chunk, chunk.seeds[0]!, undefined);
       return [
         {
-          line: { ...line, failover: 2e9, nanos: chunk.spec.timeLimit, struck: {}, ...result?.(chunk) },
+          line: { ...line, failover: 2e9, struck: hitsOf(chunk.spec), ...result?.(chunk) },
           took,
+          behaviours: behaviours?.(specs.length),
         },
       ];
     },
   });
+  const exitCode = exitCodeOf(run, false);
+  const findings = {
+    findings: run.tally.findings.all,
+    unseen: [],
+    hasKnown: false,
+    runs,
+    pointersOf: () => [],
+  };
+  const style = { paint: new Chalk({ level: 0 }), width: 100 };
+  const summary = campaignReport(run, { ending, exitCode, findings, extension: 'add members' }, style);
   return {
+    exitCode,
+    phases: [...new Set(phases)],
+    summary,
+    verdict: summary.slice(summary.search(/^[✓✗?] \w/m)).replaceAll('\n', ' '),
     probes: specs.filter(({ seed }) => seed === 'failover'),
     specs: specs.filter(({ seed }) => seed !== 'failover'),
     failover: campaign.cells[0]!.failover!.measured,
-    summary: drawLines(run.tally, campaign.cells).join('\n'),
-    untested: drawFields(run.tally, campaign.cells).untested as string[],
+    untested: run.tally.coverage.gaps().map(({ card, label }) => card?.name ?? label),
   };
 }
 
@@ -118,22 +148,60 @@ test.each([1, 4])(
     expect(faults).not.toContain('lose-unsynced etcd');
     expect(new Set(specs.map(({ workload }) => workload))).toEqual(new Set(['set', 'register']));
     expect(untested).toEqual([]);
-    expect(summary).toContain('every kind of fault was tested');
+    expect(summary).not.toMatch(/not tested|too short| 0 +[\d-]/);
   },
 );
 
 test('a campaign that ends during its survey says what it has left out', async () => {
-  const { summary, untested } = await campaignOn(fileStore().system, { runs: 1 });
+  const { summary, verdict, untested, exitCode } = await campaignOn(fileStore().system, { runs: 1 });
   expect(untested).toEqual(expect.arrayContaining(['pauses on etcd', 'lost minority on master', 'churn']));
   expect(untested).not.toContain('power losses on volume');
-  expect(summary).toMatch(/not tested: \w.* on .* more, which --json lists/);
+  expect(summary).toMatch(
+    /^ +power .*\nfaults +loss .*\nvolume +1 .*\nmaster +1 .*\nfiler +[01] .*\netcd +- /,
+  );
+  expect(summary).toMatch(/! not tested: .*pauses\son\s.*etcd.*the\sworkload\sregister\s\[untested\]/s);
+  expect(verdict).toMatch(/^✓ no finding, but too short: it did not test \w.* --budget \d+[mh]$/);
+  expect(exitCode).toBe(0);
+});
+
+test('strict mode rejects a gap in the survey', async () => {
+  const rejected = await campaignOn(fileStore().system, { runs: 1, strict: true });
+  expect(rejected).toMatchObject({
+    exitCode: 2,
+    verdict: expect.stringMatching(/^\? no verdict.*too short/),
+  });
+});
+
+test('after the survey, the advice depends on whether the last runs have shown anything new', async () => {
+  const { system } = fileStore();
+  const growing = await campaignOn(system, { runs: 30, behaviours: (n) => [0, n] });
+  expect(growing.verdict).toBe(
+    '✓ no finding, but still reaching new behaviour: the last 10 runs added 10 of 31 kinds of log messages, errors and crash sites. Run longer: --budget 30m',
+  );
+  expect(growing.summary.split('\n').length).toBeLessThanOrEqual(20);
+  expect(growing.phases).toEqual(['measuring the failover time', 'trying each fault once', 'searching']);
+  const flat = await campaignOn(system, { runs: 30, behaviours: (n) => [Math.min(n, 15)] });
+  expect(flat.verdict).toMatch(/^✓ no finding, and nothing new in the last 10 runs\. .* add members\.$/);
+});
+
+test('a summary with a finding ends with that verdict, and still says that it was too short', async () => {
+  const result = ({ spec }: Chunk) => (spec.seed === 'failover' ? {} : { valid: false, kinds: ['lost'] });
+  const { summary, verdict } = await campaignOn(fileStore().system, { runs: 1, result });
+  expect(summary).toMatch(/runs per workload: set 1.*blind spots:.*findings.*1 run: ✗ 1 invalid/s);
+  expect(verdict).toMatch(/^✗ 1 finding\. Replay and fix it, .* also too short/);
 });
 
 test('a fault that had no effect is dealt again, and then counts as untested', async () => {
-  const result = () => ({ struck: { 'role:volume:powerLosses': 0 } });
-  const { specs, untested } = await campaignOn(fileStore().system, { runs: 14, result });
+  const result = ({ spec }: Chunk) => {
+    const { 'hit:power loss:volume': _, ...struck } = hitsOf(spec);
+    return { struck };
+  };
+  const { specs, untested, summary, verdict } = await campaignOn(fileStore().system, { runs: 14, result });
   expect([0, 2].map((i) => faultsOf(specs[i]!)[0])).toEqual(Array(2).fill('lose-unsynced volume'));
   expect(untested).toEqual(['power losses on volume']);
+  expect(summary).toMatch(/^volume +0 .*not tested: power losses on volume \[untested\]/ms);
+  // More time would not close this gap.
+  expect(verdict).not.toContain('too short');
 });
 
 test('only a changed system, a damaged file or a fixed set of seeds measures the failover time again', async () => {
@@ -153,10 +221,12 @@ test('only a changed system, a damaged file or a fixed set of seeds measures the
   expect(await probes()).toBe(1);
 });
 
-test('a probe that has found a violation runs again in the next campaign', async () => {
+test.each([
+  ['has found a violation', { valid: false, kinds: ['stale-read'] }],
+  ['was shortened', { isShortened: true }],
+] as const)('a probe that %s runs again in the next campaign', async (_name, line) => {
   const { system } = fileStore();
-  const result = ({ spec }: Chunk) =>
-    spec.seed === 'failover' ? { valid: false, kinds: ['stale-read'] } : {};
+  const result = ({ spec }: Chunk) => (spec.seed === 'failover' ? line : {});
   for (const _ of [1, 2])
     expect((await campaignOn(system, { runs: 1, store: temporary('failed'), result })).probes).toHaveLength(
       1,

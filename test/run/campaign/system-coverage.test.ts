@@ -9,6 +9,7 @@ import {
   FaultCounter,
   type FaultCounts,
 } from '../../../src/run/perform/fault-counts.ts';
+import { countHits } from '../../../src/run/perform/fault-hits.ts';
 import { registry } from '../../../src/run/registry.ts';
 
 const { spec } = resolveSpec({ system: 'etcd', seed: 1 }, registry);
@@ -43,6 +44,36 @@ test('only faults with an effect, completed changes and new leaders count', () =
     counter.noteLeaders(leaders);
   expect(describeFaultCounts(counter.countsOf(builder.build(), { hasLeaders: true, memberRules: {} }))).toBe(
     '1 leader change, 0 partitions, 0 kills, 1 power loss, 0 pauses, 1 clock fault, 0 disk faults, 1 membership change',
+  );
+});
+
+test('each fault counts once, under its name in findings, for the role that it has hit', () => {
+  const builder = new HistoryBuilder();
+  const inject = (f: string, value: unknown, result: unknown = null) => {
+    builder.append({ process: 'nemesis', time: 0, type: 'invoke', f, value });
+    builder.append({ process: 'nemesis', time: 0, type: 'info', f, value: result });
+  };
+  const observe = (f: string, node: string, value: unknown) =>
+    builder.append({ process: 'nemesis', time: 0, type: 'info', f, node, value });
+  inject('network/cut', { grudge: { db1: ['db2', 'web1'], db2: ['db1'], web1: ['db1'] }, mode: 'drop' });
+  inject('disk/slow', { node: 'db2', fsync: 1 });
+  inject('process/kill', { node: 'web1' });
+  inject('process/kill', { node: 'web1' }, 'was dead');
+  inject('process/kill', { node: 'db2', forever: true });
+  inject('maintenance/upgrade', { node: 'db1', version: 'current' }, 'was dead');
+  inject('members/leave', { node: 'db1' });
+  observe('maintenance/done', 'db1', { operation: 'restart' });
+  observe('maintenance/done', 'db1', { operation: 'compact' });
+  const topology = [
+    { name: 'db', role: 'db', nodes: ['db1', 'db2'] },
+    { name: 'web', role: 'web', nodes: ['web1'] },
+  ];
+  expect(countHits(builder.build(), topology as never, { operations: ['compact'], procedures: {} })).toEqual(
+    Object.fromEntries(
+      ['partition:db', 'slow disk:db', 'kill:web', 'permanent kill:db', 'maintenance:db']
+        .flatMap((name) => [name, name.split(':')[0]])
+        .map((name) => [`hit:${name}`, 1]),
+    ),
   );
 });
 

@@ -14,6 +14,7 @@ import { testHeader } from '../../../report/test-header.ts';
 import { fingerprintOf } from '../../../run/judging/judge.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import { performTest } from '../../../run/perform/perform-test.ts';
+import { ProgressMeter } from '../../../run/pool/run-progress.ts';
 import { isCrashState } from '../../../run/regress/saved-crash.ts';
 import { isUnconfirmed } from '../../../run/snapshots/confirm.ts';
 import { compareRuns } from '../../../run/stored-runs/compare-runs.ts';
@@ -25,6 +26,7 @@ import { EXIT, exitCode } from '../../exit-codes.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import { warnOfNewerRun } from '../../reports/newer-run.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
+import { withRunProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { runInDetail } from '../test/test.ts';
 import { comparisonText } from './comparison.ts';
@@ -68,11 +70,20 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     flags.diagram === undefined ? undefined : collectSentMessages(messages),
   ]);
   const states = flags.log || page !== undefined;
-  const { outcome: fresh, history } = await runJudgedInThread(resolved, {
-    onHappening,
-    states,
-    ...inspected?.listeners,
-  }).catch(async (error) => {
+  const meter = new ProgressMeter();
+  meter.begin(resolved.spec.timeLimit, 'starting');
+  const showsProgress = resolved.kind === 'system' && resolved.servers && !log && !inspected;
+  const { outcome: fresh, history } = await withRunProgress(
+    () => (showsProgress ? meter.progress : undefined),
+    terminal,
+    () =>
+      runJudgedInThread(resolved, {
+        onHappening,
+        states,
+        ...(showsProgress && { onEvent: meter.onEvent }),
+        ...inspected?.listeners,
+      }),
+  ).catch(async (error) => {
     if (inspected?.showsFailedStart) await inspected.end();
     throw inspected?.explain?.(error) ?? error;
   });

@@ -26,7 +26,7 @@ import {
 } from '../../reports/run-results.ts';
 import { writeSearchPage } from '../../reports/search-page.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
-import { type PrintAbove, progressOf, withProgress } from '../../terminal/progress.ts';
+import { type PrintAbove, progressOf, withProgress, withRunProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 import type { CiFlags } from './ci-reports.ts';
@@ -99,7 +99,8 @@ export async function runTests(
         flags.interleave !== String(DEFAULT_TRIALS),
     }),
   );
-  const perform = async (printAbove: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
+  const hasServers = tests.some(({ resolved }) => resolved.kind === 'system' && resolved.servers);
+  const perform = async (printAbove: PrintAbove): Promise<FinishedTest[]> => {
     const running = runs.map((one) => driver.run(one, tasks));
     // A failed internal assertion rejects all of these promises, but only the first is awaited. Avoid unhandled rejections.
     for (const test of running) test.catch(() => {});
@@ -124,7 +125,7 @@ export async function runTests(
     terminal,
     () =>
       total === 1 && !isSearch(runs[0]!)
-        ? perform()
+        ? withRunProgress(() => (hasServers ? pool.activeRuns[0] : undefined), terminal, perform)
         : withProgress(
             progressOf(driver, () => total),
             terminal,

@@ -1,18 +1,26 @@
+import { Chalk } from 'chalk';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
-import { blindSpotText } from '../../../report/blind-spots.ts';
+import { blindSpotText, guaranteeLines } from '../../../report/blind-spots.ts';
 import { type Markup, markup } from '../../../report/html/markup.ts';
 import { cut, sanitizeName } from '../../../report/layout.ts';
 import type { Finding } from '../../../run/campaign/findings/findings.ts';
 import type { CellCounts } from '../../../run/campaign/tally.ts';
+import type { SiteCoverage } from '../../../run/explore/site-tables.ts';
+import { describeFaultCounts } from '../../../run/perform/fault-counts.ts';
+import { detailLines } from '../../reports/campaign-details.ts';
+import { asExpected } from '../../reports/campaign-outcome.ts';
 import { failuresText, formatCoarseDuration, rateText } from '../../reports/campaign-progress.ts';
-import { asExpected, coverageLines } from '../../reports/campaign-report.ts';
+import { faultTable } from '../../reports/fault-table.ts';
 import { findingName, isFailing, needsOf } from '../../reports/finding-list.ts';
+import { formatSiteCoverage } from '../../reports/site-coverage.ts';
 import type { CampaignState } from '../watched-campaign.ts';
 import { ago, frame } from './frame.ts';
 
 /** Maximum displayed length of a failure's name. */
 const MAX_NAME_LENGTH = 160;
+
+const PLAIN = { paint: new Chalk({ level: 0 }), width: 120 };
 
 /** Renders a campaign's row in the overview. */
 export function campaignLine(state: CampaignState): Markup {
@@ -37,8 +45,22 @@ export function campaignPage(store: string, state: CampaignState): string {
   const findings = tally.findings.all;
   const unseen = tally.findings.unseen(new Set(record.subjects));
   const coverage = [
-    ...coverageLines(tally),
+    ...(tally.plan
+      ? []
+      : [...tally.coverage.struck.values()].map(
+          (counts) => `faults and changes: ${describeFaultCounts(counts)}`,
+        )),
+    ...[...tally.coverage.guarantees].flatMap(([system, guarantees]) =>
+      guaranteeLines(guarantees).map((line) => `${system}: ${line}`),
+    ),
     ...tally.coverage.blindSpotsOf(...specs.values()).map((spot) => `blind spot: ${blindSpotText(spot)}`),
+    ...detailLines(tally),
+  ];
+  const tables = [
+    ...(tally.plan ? [faultTable(tally, PLAIN)] : []),
+    ...Object.entries(record.sites ?? {}).map(([system, sites]) =>
+      formatSiteCoverage(system, sites as SiteCoverage, PLAIN),
+    ),
   ];
   return frame(
     { title: record.name, store, live: true },
@@ -52,8 +74,8 @@ export function campaignPage(store: string, state: CampaignState): string {
     unseen.length > 0 &&
       markup`<section><h2>Known findings not seen</h2><table>
 <tbody>${unseen.map(({ id, finding, reason, link }) => markup`<tr><td>${id}</td><td>${finding ?? reason ?? link ?? ''}</td></tr>`)}</tbody></table></section>`,
-    coverage.length > 0 &&
-      markup`<section><h2>Coverage</h2>${coverage.map((line) => markup`<p>${line}</p>`)}</section>`,
+    coverage.length + tables.length > 0 &&
+      markup`<section><h2>Coverage</h2>${tables.map((text) => markup`<pre>${text}</pre>`)}${coverage.map((line) => markup`<p>${line}</p>`)}</section>`,
     markup`<section><h2>Tests</h2><table>
 <thead><tr><th></th><th>system</th><th>workload</th><th>nemeses</th><th>runs</th><th>found</th></tr></thead>
 <tbody>${[...specs].map(([id, spec]) => testLine(spec, tally.cells.get(id)!, record))}</tbody></table></section>`,

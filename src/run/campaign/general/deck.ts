@@ -50,6 +50,12 @@ export function cardsIn(setting: FaultSetting, families: readonly Family[]): Car
   return [...new Map(ranked.map(({ card }) => [card.name, card])).values()];
 }
 
+/** The card with this name. The name of a focus stands for its family. Another release may have stored a family that no longer exists. */
+export function cardNamed(name: string): Card {
+  const family = FAMILIES.find((one) => name === one.name || name.startsWith(`${one.name} on `)) ?? { name };
+  return { name, family, role: name.slice(`${family.name} on `.length) || undefined };
+}
+
 /** How many families a role's cards move back in the deck. */
 function distanceFromData({ storesData, mayHaveLeader, isDependency }: NodeGroup): number {
   return isDependency ? 8 : storesData ? 0 : mayHaveLeader ? 1.5 : 3;

@@ -1,15 +1,13 @@
 import type { Cell } from '../../../core/spec/campaign/campaign.ts';
-import { roleCounter } from '../../perform/fault-counts.ts';
+import type { FaultCounts } from '../../perform/fault-counts.ts';
+import { hitCounter } from '../../perform/fault-hits.ts';
 import type { RunSummary } from '../chunk.ts';
-import { pairsOf } from './deck.ts';
+import { type Card, cardNamed, pairsOf } from './deck.ts';
 import { FAMILIES } from './families.ts';
-import { surveyedIn } from './survey.ts';
+import type { Plan } from './gaps.ts';
 
 /** The survey gives up on a card that has had no effect in this many runs. */
 const ATTEMPTS = 2;
-
-/** The families whose faults other families inject too. For example, churn partitions the network. */
-const SHARED = ['power losses', 'partitions', 'kills', 'pauses'];
 
 /** Counts what the runs of a general campaign consisted of. */
 export class DrawTally {
@@ -26,8 +24,6 @@ export class DrawTally {
   /** The number of runs with each card, and the cards that have had an effect. */
   private readonly dealt = new Map<string, number>();
   private readonly effective = new Set<string>();
-  /** The counters of faults that have struck in any run. */
-  private readonly counted = new Set<string>();
 
   add({ parts, struck, took = 0, isRepeat }: RunSummary): void {
     if (parts === undefined) return;
@@ -42,12 +38,11 @@ export class DrawTally {
     }
     for (const card of parts.cards ?? []) {
       this.dealt.set(card, (this.dealt.get(card) ?? 0) + 1);
-      if (struck && struck[counterOf(card)] !== 0) this.effective.add(card);
+      if (struck && hasStruck(cardNamed(card), struck)) this.effective.add(card);
     }
     if (struck === undefined) return;
-    for (const [counter, count] of Object.entries(struck)) if (count) this.counted.add(counter);
     const active = FAMILIES.filter(
-      ({ name, counter = '' }) => parts.families.includes(name) && struck[counter] !== 0,
+      ({ name }) => parts.families.includes(name) && hasStruck(cardNamed(name), struck),
     );
     for (const pair of pairsOf(active)) this.met.add(pair);
   }
@@ -58,26 +53,26 @@ export class DrawTally {
     return cards.filter((name) => !this.effective.has(name) && (this.dealt.get(name) ?? 0) < ATTEMPTS);
   }
 
-  /** The cards of these cells whose faults have never struck, and the focuses of the survey that have had no run. */
-  untestedIn(cells: readonly Cell[]): string[] {
-    const hasStruck = (name: string) =>
-      this.effective.has(name) ||
-      (SHARED.includes(name.split(' on ')[0]!) && this.counted.has(counterOf(name)));
-    const cards = cells.flatMap(({ cards = [] }) => cards);
-    const focuses = surveyedIn(cells).filter((name) => !this.focused.has(name));
-    return [...new Set([...cards, ...focuses])].filter((name) => !hasStruck(name));
+  /** The cards of a plan that have had no effect. `struck` has the sums of all runs. */
+  untestedIn({ cards }: Plan, struck: FaultCounts = {}): Card[] {
+    return cards
+      .filter((name) => !this.effective.has(name))
+      .map(cardNamed)
+      .filter((card) => !(ownsFaults(card) && hasStruck(card, struck)));
   }
 
-  /** The number of pairs that these cells permit, and the pairs that have not shared a run. */
-  pairsIn(cells: readonly Cell[]): { readonly possible: number; readonly neverMet: string[] } {
-    const all = new Set(cells.flatMap(({ pairs = [] }) => pairs));
-    return { possible: all.size, neverMet: [...all].filter((pair) => !this.met.has(pair)).sort() };
+  /** The number of pairs that a plan permits, and the pairs that have not shared a run. */
+  pairsIn({ pairs }: Plan): { readonly possible: number; readonly neverMet: string[] } {
+    return { possible: pairs.length, neverMet: pairs.filter((pair) => !this.met.has(pair)).sort() };
   }
 }
 
-/** The counter of `FaultCounts` that is zero if a card had no effect; empty if there is none. */
-function counterOf(card: string): string {
-  const [name, role] = card.split(' on ');
-  const counter = FAMILIES.find((family) => family.name === name)?.counter ?? '';
-  return role && counter !== 'membershipChanges' ? roleCounter(role, counter) : counter;
+/** Whether a run, or a sum of runs, has a fault of this card. */
+function hasStruck({ family: { faults }, role }: Card, struck: FaultCounts): boolean {
+  return faults?.some((fault) => hitCounter(fault, role) in struck) ?? true;
+}
+
+/** Whether a family stands for its faults however they were injected. `lost responses` is only one use of a connection reset. */
+function ownsFaults({ family }: Card): boolean {
+  return FAMILIES.find(({ faults }) => faults?.some((fault) => family.faults?.includes(fault))) === family;
 }

@@ -1,5 +1,6 @@
 import type { Group, Share } from '../../../core/spec/campaign/campaign.ts';
 import { COMPARE } from '../../../core/world/server-api.ts';
+import { PERMANENT_KILL } from '../../perform/fault-hits.ts';
 import { isPath } from '../../user-files/user-module.ts';
 import {
   builtInWorkloadOf,
@@ -27,8 +28,10 @@ export interface Family {
   readonly isPermanent?: true;
   /** Whether it must not share a run with another family. It suffices that either family says so. */
   readonly excludes?: (other: string) => boolean;
-  /** The counter of `FaultCounts` that is zero if it had no effect. */
-  readonly counter?: string;
+  /** The names of its faults, as in findings. It had no effect if none of them struck. Default: any run with it counts. */
+  readonly faults?: readonly string[];
+  /** Its name in a summary. Default: `name`. */
+  readonly label?: string;
   readonly focus?: Focus;
   /** The probability that it joins a mixed run, and its nemeses in a run with another focus. */
   readonly joins?: readonly [probability: number, draw: NemesisDraw];
@@ -93,7 +96,7 @@ export const UPGRADES = 'upgrades';
 export const BASIC: readonly Family[] = [
   {
     name: 'power losses',
-    counter: 'powerLosses',
+    faults: ['power loss'],
     focus: {
       ...AT_SITES,
       weight: (subject) => (showsLosses(subject) ? 3 : 1 / 2),
@@ -104,7 +107,7 @@ export const BASIC: readonly Family[] = [
   {
     name: 'partitions',
     needsCluster: true,
-    counter: 'partitions',
+    faults: ['partition'],
     focus: {
       ...PROTOCOL,
       weight: 10,
@@ -115,13 +118,14 @@ export const BASIC: readonly Family[] = [
     },
     joins: [3 / 4, replicated.partitions],
   },
-  { name: 'kills', counter: 'kills', joins: [1 / 2, orOneProcess('kill', local.kills)] },
+  { name: 'kills', faults: ['kill'], joins: [1 / 2, orOneProcess('kill', local.kills)] },
   {
     // Reconfiguration is usually the least tested part of a protocol. Three nodes can spare only one.
     name: 'membership',
     needsCluster: true,
     applies: ({ cell }) => cell.memberRules !== undefined && builtInWorkloadOf(cell) !== COMPARE,
-    counter: 'membershipChanges',
+    faults: ['membership change'],
+    label: 'membership changes',
     focus: {
       ...PROTOCOL,
       weight: 20,
@@ -132,27 +136,34 @@ export const BASIC: readonly Family[] = [
     },
     joins: [2 / 3, memberChanges('routine')],
   },
-  { name: 'maintenance', joins: [1 / 2, local.maintenance] },
+  { name: 'maintenance', faults: ['maintenance'], joins: [1 / 2, local.maintenance] },
   {
     // A later write to a lost page would repair it, so a whole retry must fit between two bursts.
     name: 'disk errors',
-    counter: 'diskFaults',
+    faults: ['disk error', 'full disk'],
     focus: { weight: 1, draw: local.retries, seconds: MAX_SECONDS, operations: 400, burstPeriod: 4 },
     joins: [1 / 3, local.diskErrors],
   },
-  { name: 'pauses', counter: 'pauses', joins: [1 / 3, orOneProcess('pause', local.pauses)] },
-  { name: 'restarts', joins: [1 / 3, local.restarts] },
+  { name: 'pauses', faults: ['pause'], joins: [1 / 3, orOneProcess('pause', local.pauses)] },
+  { name: 'restarts', faults: ['restart'], joins: [1 / 3, local.restarts] },
   {
     name: 'slow disks',
-    counter: 'diskFaults',
+    faults: ['slow disk'],
     focus: { ...AT_SITES, weight: 1, draw: local.hangs },
     joins: [1 / 4, local.slowDisks],
   },
-  { name: 'clock skew', counter: 'clockFaults', joins: [1 / 4, local.clockSkew] },
-  { name: 'link faults', joins: [1 / 3, local.linkFaults] },
+  { name: 'clock skew', faults: ['clock skew'], joins: [1 / 4, local.clockSkew] },
+  {
+    name: 'link faults',
+    faults: ['slow links', 'connection reset'],
+    label: 'slow or reset links',
+    joins: [1 / 3, local.linkFaults],
+  },
   {
     // The built-in clients never repeat a request.
     name: 'lost responses',
+    faults: ['connection reset'],
+    label: 'lost responses to clients',
     applies: ({ cell }) => isPath(cell.spec.system) && builtInWorkloadOf(cell) !== COMPARE,
     joins: [1 / 3, local.lostResponses],
   },
@@ -165,7 +176,8 @@ export const BASIC: readonly Family[] = [
       cell.spec.model.nodes === 'crash-stop' ||
       cell.liveness.some(({ property }) => property === 'majority-progress'),
     excludes: (other) => other === 'membership',
-    counter: 'kills',
+    faults: [PERMANENT_KILL],
+    label: 'permanent kills',
     joins: [1 / 6, replicated.lostMinority],
   },
 ];
@@ -178,6 +190,7 @@ export const FAMILIES: readonly Family[] = [
   },
   {
     name: 'churn',
+    label: 'repeated loss of the leader',
     needsCluster: true,
     applies: mayHaveLeader,
     focus: {
@@ -193,11 +206,15 @@ export const FAMILIES: readonly Family[] = [
   {
     // These cuts join other runs as part of the family `partitions`.
     name: 'partitions between roles',
-    counter: 'partitions',
+    faults: ['partition'],
     focus: { ...PROTOCOL, weight: 16, draw: replicated.rolePartitions, favours: { kills: 1 / 2 } },
   },
   // These faults join other runs as part of the families `kills` and `pauses`.
-  { name: 'single processes', focus: { ...PROTOCOL, weight: 8, draw: singleProcesses } },
+  {
+    name: 'single processes',
+    label: 'faults of single processes',
+    focus: { ...PROTOCOL, weight: 8, draw: singleProcesses },
+  },
   {
     // Only a node that has fallen behind reaches the code for catching up.
     name: 'lag',
@@ -228,6 +245,7 @@ export const FAMILIES: readonly Family[] = [
   {
     // A node that has left could not be upgraded.
     name: UPGRADES,
+    faults: ['upgrade'],
     applies: ({ cell, upgradeFrom }) => upgradeFrom !== undefined && builtInWorkloadOf(cell) !== COMPARE,
     excludes: (other) => other === 'membership',
     focus: {
@@ -241,18 +259,21 @@ export const FAMILIES: readonly Family[] = [
   },
   {
     name: 'replaced disks',
+    faults: ['replaced disk'],
     needsCluster: true,
     excludes: removesNodes,
     focus: { ...PROTOCOL, weight: 12, draw: operations.wipes, favours: { maintenance: 1 / 2 } },
   },
   {
     name: 'procedures',
+    faults: ['procedure'],
     excludes: removesNodes,
     focus: { ...PROTOCOL, weight: 10, soloWeight: 2, draw: operations.procedures, prefersCluster: true },
   },
   {
     // Few workloads permit a restore, so it would seldom get its turn among the other procedures.
     name: 'restores',
+    faults: ['procedure'],
     excludes: removesNodes,
     focus: {
       ...PROTOCOL,
@@ -275,7 +296,7 @@ export const FAMILIES: readonly Family[] = [
     needsCluster: true,
     applies: (subject) => subject.cell.system.checksummedFiles !== undefined && showsLosses(subject),
     excludes: (other) => !['maintenance', 'restarts', 'clock skew', 'lost responses'].includes(other),
-    counter: 'diskFaults',
+    faults: ['corruption'],
     focus: {
       ...BURSTS,
       weight: 2,

@@ -18,6 +18,9 @@ const AIMED = [
 /** Four runs try every way to depose a leader. */
 const CLOSING = Array<string>(4).fill('churn');
 
+/** About this many new cards take effect in a mixed run. */
+const CARDS_PER_RUN = 4;
+
 /** The runs of one focus in one cell, which have finished or are in progress. */
 export interface Slot {
   readonly cell: Pick<Cell, 'cards'>;
@@ -54,6 +57,21 @@ export function nextInSurvey<T extends Slot>(
     ) ??
     firstDue(CLOSING)
   );
+}
+
+/** Estimates how many more runs the survey needs until every focus, cell and card has had its turn. */
+export function runsLeftInSurvey(slots: readonly Slot[], undealt: readonly string[]): number {
+  const future = slots.map((slot) => ({ ...slot }));
+  let cards = [...new Set(undealt)];
+  const isWaiting = ({ cell, focus }: Slot) =>
+    runsIn(future.filter((other) => other.cell === cell)) === 0 ||
+    ([...OPENING, ...AIMED].includes(focus) && runsIn(future.filter((other) => other.focus === focus)) === 0);
+  for (let runs = 0; ; runs++) {
+    const next = nextInSurvey(future, new Set(cards));
+    if (next === undefined || (cards.length === 0 && !future.some(isWaiting))) return runs;
+    next.runs++;
+    if (next.focus === MIXED) cards = cards.slice(CARDS_PER_RUN);
+  }
 }
 
 /** The aimed focuses of the survey that these cells have. */

@@ -7,6 +7,7 @@ import { specSchema } from '../../../core/spec/schema.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Seed } from '../../../core/world/random.ts';
 import { FIRST_SEMANTICS } from '../../../core/world/semantics.ts';
+import { MAX_BEHAVIOURS } from '../../judging/behaviours.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
 
 // Any Redis client can write to the queue, so both ends validate messages against a schema and ignore other fields.
@@ -111,6 +112,7 @@ const lineSchema = z.object({
   /** Marks a further finding of the preceding search. */
   isTrial: z.literal(true).optional(),
   isHang: z.literal(true).optional(),
+  isShortened: z.literal(true).optional(),
   native: z
     .object({
       counts: z.object({
@@ -150,6 +152,7 @@ const answerSchema = z.union([
           line: lineSchema,
           took: amount,
           sites: z.array(siteVisitSchema).readonly().optional(),
+          behaviours: z.array(z.int()).max(MAX_BEHAVIOURS).readonly().optional(),
           logs: z.record(z.string(), z.string()).optional(),
           hasWhole: z.boolean(),
         }),

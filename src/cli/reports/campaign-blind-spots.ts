@@ -1,0 +1,64 @@
+import type { BlindSpot } from '../../../checkers/checker.ts';
+import { printable } from '../../core/text/in-quotes.ts';
+import { BLIND_SPOTS, blindSpotLine, blindSpotText, remarkLines } from '../../report/blind-spots.ts';
+import { wrap } from '../../report/layout.ts';
+import type { Style } from '../../report/style.ts';
+import type { RunSummary } from '../../run/campaign/chunk.ts';
+import { describeGaps } from '../../run/campaign/general/gaps.ts';
+import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
+import { cellName } from './cell-table.ts';
+
+/** The most blind spots that a summary describes. It only names the rest. */
+const MAX_DESCRIBED = { general: 4, file: 20 };
+
+const GUARANTEE = 'unchecked-guarantee';
+
+/** Formats the blind spots of a campaign, first those of the whole campaign and then those of single runs. */
+export function campaignBlindSpots(run: CampaignRun, { paint, width }: Style): string {
+  const { tally, cells } = run;
+  const nameOf = ({ cell }: RunSummary) => cellName(cells.get(cell)!.resolved);
+  const uncovered = [...tally.cells.values()]
+    .flatMap((cell) => cell.blindSpots.uncovered)
+    .map((spot) =>
+      cells.size === 1 || spot.isGap ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` },
+    );
+  const ofCampaign = mergedSpots(run).map((spot) => ({
+    ...spot,
+    text: printable(`! ${blindSpotText(spot)}`),
+  }));
+  const ofRuns = [...uncovered, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)].map((spot) => ({
+    name: spot.name,
+    text: blindSpotLine(spot, (line) => `${nameOf(line)} seed ${line.seed}`),
+  }));
+  const room = run.isGeneral ? MAX_DESCRIBED.general - ofCampaign.length : MAX_DESCRIBED.file;
+  const described = ofRuns.slice(0, Math.max(1, room));
+  const rest = ofRuns.slice(described.length);
+  const names = [...new Set(rest.map(({ name }) => name))].slice(0, MAX_DESCRIBED.file).join(', ');
+  const spots = [
+    ...[...ofCampaign, ...described].map(({ text }) => text),
+    ...(rest.length > 0 ? [printable(`and ${rest.length} more, which --json describes: ${names}`)] : []),
+  ];
+  const accepted = [...tally.cells.values()].flatMap((cell) => cell.blindSpots.accepted);
+  const remarks = remarkLines({
+    accepted: [...new Map(accepted.map((spot) => [`${spot.name} ${spot.reason}`, spot])).values()],
+    limits: tally.blindSpots.limits,
+  });
+  return [
+    ...(spots.length > 0 ? [BLIND_SPOTS, ...spots] : []).map((line) => wrap(paint.yellow(line), width)),
+    ...remarks.map((line) => wrap(paint.dim(line), width)),
+  ].join('\n');
+}
+
+/** The blind spots of the whole campaign. In a general campaign, all gaps share one entry, and so do all guarantees. */
+function mergedSpots(run: CampaignRun): BlindSpot[] {
+  const spots = run.tally.coverage.blindSpotsOf(...run.tally.specs.values());
+  if (!run.isGeneral) return spots;
+  const gaps = run.tally.coverage.gaps();
+  const guarantees = spots.filter(({ name }) => name.startsWith(GUARANTEE));
+  const unchecked = guarantees.map(({ name }) => name.slice(GUARANTEE.length + 1)).join(', ');
+  return [
+    ...(gaps.length > 0 ? [{ name: 'untested', text: `not tested: ${describeGaps(gaps).join('; ')}` }] : []),
+    ...(unchecked ? [{ name: GUARANTEE, text: `declared, but not checked: ${unchecked}` }] : []),
+    ...spots.filter((spot) => !guarantees.includes(spot) && gaps.every(({ name }) => name !== spot.name)),
+  ];
+}
