@@ -42,19 +42,26 @@ async function run(rejects: string, { liveness = [], server = '', ...input }: Op
   );
   writeFileSync(system, `const state = {}; let began; ${source}`);
   writeFileSync(join(dirname(system), 'server.cjs'), server, { flag: 'a' });
-  const { outcome, found } = await runServers(system, '', {
-    nodes: 3,
-    rate: 60,
-    timeLimit: 2e9,
-    ...pauseAt(1e9),
-    ...input,
-  });
+  let isRepeated = false;
+  const { outcome, found } = await runServers(
+    system,
+    '',
+    {
+      nodes: 3,
+      rate: 60,
+      timeLimit: 2e9,
+      ...pauseAt(1e9),
+      ...input,
+    },
+    { onRepetition: () => void (isRepeated = true) },
+  );
   const { valid, verdicts, fingerprint, counts } = outcome;
   const [anomaly] = verdicts.flatMap(({ anomalies }) => anomalies);
   return {
     valid,
     found,
     anomaly,
+    isRepeated,
     fingerprint,
     counts,
     guarantees: evidenceOf(verdicts).guarantees,
@@ -252,6 +259,14 @@ test('stuck keys are named', async () => {
 test('a node that fails from the first fault on is compared with a run without faults', async () => {
   const { anomaly } = await run("time > 0.5 && node !== 'n1'", pauseAt(0));
   expect(anomaly!.message).toMatch(/^n2 and n3 never recovered.* In a run without faults/);
+});
+
+test('transient refusals need no further run, but a node with one stuck key does', async () => {
+  const isBusy =
+    "time > 2 && node === 'n2' && (state.busy = (state.busy ?? 0) + 1) % 2 === 0 && state.busy < 14";
+  expect(await run(isBusy, pauseAt(0))).toMatchObject({ valid: true, isRepeated: false });
+  const { anomaly } = await run("time > 1.5 && node === 'n2' && key === 'x1'", pauseAt(0));
+  expect(anomaly!.message).toMatch(/^n2 never recovered/);
 });
 
 const jumpBy = (by: number) => ({ faults: [{ at: 1e9, kind: 'clock/step', node: 'n1', by }] }) as const;

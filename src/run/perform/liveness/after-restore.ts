@@ -91,8 +91,10 @@ export class AfterRestore {
       if (!(await this.readAll())) return;
       await whenQuiet();
       if ((await check.require(OPERATIONS.late)) === undefined) return;
-      check.reportDoubts();
-      this.report(this.judge([...restored, ...events]));
+      // The doubts may repeat updates, which could confuse the checkers.
+      const checked = [...restored, ...events];
+      await check.reportDoubts();
+      this.report(this.judge(checked));
     } finally {
       check.clients.disconnect();
     }

@@ -71,7 +71,7 @@ export class RecoveryCheck implements Monitor {
     // Arrival comes first, because a repeated update could confuse its checkers.
     if (!(await new Arrival(liveness, check, earlier).await()) || !(await check.repeatFailures())) return;
     if (operations === 0) return this.skip('the workload generates no further operations');
-    check.reportDoubts();
+    await check.reportDoubts();
     [doubts.isChecked, doubts.operations] = [true, operations];
   }
 

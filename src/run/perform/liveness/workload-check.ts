@@ -101,7 +101,7 @@ export class WorkloadCheck {
   }
 
   /** Reports the failures that no demand covers: a full store, and the refusals that only a run without faults can judge. */
-  reportDoubts(): void {
+  async reportDoubts(): Promise<void> {
     const { state, doubts } = this.liveness;
     const { baseline } = state;
     const { attempts } = this.clients;
@@ -125,9 +125,20 @@ export class WorkloadCheck {
         ? baseline.used.has(node) && (duty === undefined || duty === 'every node')
         : !attempts.some((other) => other.kind === kind && other.error === undefined);
       const { error } = unusual[0] ?? group[0]!;
-      if (isOpen && isLasting)
+      if (isOpen && isLasting && !(await this.servesAgain(group)))
         doubts.refusals.push({ kind, node, error: error!, isNeverServed: !baseline.hasWorked(kind) });
     }
+  }
+
+  /** Whether a node now serves each operation of one kind that it has failed. That meets any duty, so no further run is needed. */
+  private async servesAgain(attempts: readonly Attempt[]): Promise<boolean> {
+    const { kinds } = this.liveness.state.baseline;
+    if (!attempts.some(isSuccess)) return false;
+    for (const { op, node, error } of attempts) {
+      if (error === undefined) continue;
+      if (kinds.needsSession(op.f) || (await this.clients.send(op, node)).error !== undefined) return false;
+    }
+    return true;
   }
 
   private async meet(demand: Demand): Promise<boolean> {
