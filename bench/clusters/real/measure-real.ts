@@ -12,9 +12,6 @@ import type { Row } from '../sets.ts';
 /** Time between samples, ms. */
 const POLL = 1_000;
 
-/** The exit codes of a command that has finished its runs: valid, invalid and unknown. */
-const VERDICTS = [0, 1, 2];
-
 /**
  * Runs a campaign or a plain test with the row's budget, as a user would, and notes the CPU time at which each run appears in the store.
  * It counts all descendants of this process, so a process measures only one row.
@@ -47,8 +44,9 @@ export async function measureReal(
     for (const run of existsSync(runs) ? readdirSync(runs) : []) stored[run] ??= seconds;
   }
   const text = readFileSync(log, 'utf8');
-  if (!VERDICTS.includes(momus.exitCode!) && linesIn(store).length === 0) throw new Error(text);
-  const count = /^(?:stopped after )?([\d,]+)(?: of [\d,]+)? runs?:/m.exec(text)?.[1] ?? '0';
+  const count = /^(?:stopped after )?([\d,]+)(?: of [\d,]+)? runs?:/m.exec(text)?.[1];
+  // A command without a summary has crashed, and would seem to have missed the bugs.
+  if (count === undefined) throw new Error(text);
   const undecided = linesIn(store).filter(({ valid }) => typeof valid !== 'boolean').length;
   const failures = Object.entries(stored)
     .filter(([run]) => existsSync(join(runs, run, 'verdict.json')))
