@@ -1,5 +1,6 @@
 import { formatTime } from '../../checkers/history/describe.ts';
 import { SERIAL_CHECKER } from '../../checkers/serial/serial.ts';
+import { isCauseHint } from '../core/spec/hints.ts';
 import type { LastOutput } from '../core/spec/outcome.ts';
 import { counted } from '../core/text/counts.ts';
 import { BLIND_SPOTS, blindSpotTexts, guaranteeLines, remarkLines } from './blind-spots.ts';
@@ -8,7 +9,7 @@ import { faultTable } from './fault-table.ts';
 import { cut, cutMiddle, sanitizeName, wrap } from './layout.ts';
 import { withSourcePaths } from './printed.ts';
 import { proofTable } from './proof-table.ts';
-import type { Check, Finding, Judged } from './record/judged.ts';
+import { type Check, comparedNothing, type Finding, type Judged } from './record/judged.ts';
 import type { Style } from './style.ts';
 
 /** Checkers that are not listed if they pass without notes, as they do in most runs. */
@@ -59,7 +60,13 @@ export function formatJudgement(judged: JudgedRecord, style: Style, remark?: str
       style,
     );
   });
-  const parts = [wrap(headline(judged, remark, style), style.width), ...explained, summary(judged, style)];
+  const hints = judged.checks.flatMap(({ notes = [] }) => notes.filter(isCauseHint));
+  const parts = [
+    wrap(headline(judged, remark, style), style.width),
+    hints.map((hint) => wrap(sentences(hint), style.width, '  ')).join('\n'),
+    ...explained,
+    summary(judged, style),
+  ];
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
@@ -149,15 +156,22 @@ function summary(judged: Judged, { paint, width }: Style): string {
   const lines: string[] = [];
   for (const { checker, valid, property, found, compared, reason, notes = [] } of checks) {
     if (valid === true && notes.length === 0 && QUIET_CHECKERS.has(checker)) continue;
-    const mark = valid === true ? paint.green('✓') : valid === false ? paint.red('✗') : paint.yellow('?');
+    const isVacuous = comparedNothing({ valid, compared });
+    const mark = isVacuous
+      ? paint.yellow('-')
+      : valid === true
+        ? paint.green('✓')
+        : valid === false
+          ? paint.red('✗')
+          : paint.yellow('?');
     const kind = property === undefined ? '' : paint.dim(` (${property})`);
     const amount =
-      judged.valid !== false && compared
+      (judged.valid !== false || isVacuous) && compared
         ? paint.dim(`: compared ${counted(compared.count, compared.unit)}`)
         : '';
     lines.push(wrap(`${mark} ${sanitizeName(checker)}${kind}${tally(found) || amount}`, width, '  '));
     if (reason !== undefined) lines.push(wrap(paint.yellow(sentences(reason)), width, '    '));
-    for (const note of notes) lines.push(wrap(sentences(note), width, '    '));
+    for (const note of notes) if (!isCauseHint(note)) lines.push(wrap(sentences(note), width, '    '));
   }
   if (judged.valid !== false)
     lines.push(...guaranteeLines(judged.guarantees).map((line) => wrap(line, width, '  ')));

@@ -13,6 +13,7 @@ import { LIVELOCK, STUCK, UNRECOVERED } from '../../histories/stuck-events.ts';
 import type { Outcome } from '../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { foldLog } from '../../src/core/text/fold-log.ts';
+import { timelineOf } from '../../src/report/cluster-timeline/timeline.ts';
 import { formatJudgement } from '../../src/report/judgement.ts';
 import { lostWriteOf } from '../../src/report/lost-write.ts';
 import { summarizeVerdicts } from '../../src/report/record/judged.ts';
@@ -122,6 +123,21 @@ test('a stuck node shows the first fault after its last success, and its folded 
   ];
   const logs = { n1: ['fine'], n2: foldLog(log.join('\n')) };
   await expectReport('stuck', stuckPrograms(history)[0]!, history, { nodes: 2, leaders: [], logs });
+});
+
+test('an outage shows the logs of the nodes that failed or were hit first', () => {
+  const history = merged(
+    fault(1, 'process/pause', { node: 'n4' }),
+    fault(2, 'disk/lose-unsynced', { node: 'n5' }),
+    event(3, 'process/exit', { process: 'store', code: 1 }, 'The log has a gap.'),
+  );
+  const logs = Object.fromEntries(['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => [node, ['a line']]));
+  const anomaly = { kind: 'never-recovered', message: '', ops: [] };
+  expect(Object.keys(timelineOf(anomaly, history, { nodes: 5, leaders: [], logs })!.logs)).toEqual([
+    'n2',
+    'n5',
+    'n4',
+  ]);
 });
 
 test('a permanent kill has no end', async () => {

@@ -9,6 +9,7 @@ import { eventEntries, faultEntries } from './context.ts';
 import type { Candidate, TimelineEntry } from './entry.ts';
 import { evidenceOf, indeterminateEntries, isStuck, nodeOf } from './evidence.ts';
 import { leaderEntries } from './leaders.ts';
+import { suspicionOf } from './suspect-nodes.ts';
 
 /** The faults, leaders and evidence of a violation in a cluster. Plain data. */
 export interface Timeline {
@@ -64,7 +65,11 @@ export function timelineOf(
     entries: withGaps(all, shown, end),
     logs:
       stuck && !quotesLog
-        ? logsOf(anomaly.observations?.at(-1)?.node ?? nodeOf(anomaly, history), cluster)
+        ? logsOf(
+            anomaly.observations?.at(-1)?.node ?? nodeOf(anomaly, history),
+            cluster,
+            suspicionOf(anomaly, history),
+          )
         : {},
   };
 }
@@ -115,9 +120,14 @@ function gapText(omitted: readonly Candidate[]): string {
   return printable(`${count}, with ${counted(leaders.length, 'new leader')}: ${names.join(' ')}`);
 }
 
-function logsOf(stuckNode: string | undefined, cluster: ClusterFacts | undefined): Timeline['logs'] {
+function logsOf(
+  stuckNode: string | undefined,
+  cluster: ClusterFacts | undefined,
+  suspicion: ReadonlyMap<string, number>,
+): Timeline['logs'] {
   const logs = Object.entries(cluster?.logs ?? {})
     .filter(([node, lines]) => node === (stuckNode ?? node) && lines.length > 0)
+    .sort(([a], [b]) => (suspicion.get(b) ?? 0) - (suspicion.get(a) ?? 0))
     .slice(0, MAX_LOGS);
   return Object.fromEntries(logs.map(([node, lines]) => [printable(node), lines.map(printable)]));
 }

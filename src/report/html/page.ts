@@ -3,6 +3,7 @@ import { isUntimed } from '../../../checkers/history/describe.ts';
 import { groupsOf } from '../../../histories/group-events.ts';
 import type { History } from '../../../histories/history.ts';
 import { blindSpotsOf, evidenceOf } from '../../core/spec/blind-spots.ts';
+import { isCauseHint } from '../../core/spec/hints.ts';
 import type { Inevitability } from '../../core/spec/inevitability.ts';
 import type { DataTrail } from '../../core/world/data-trail.ts';
 import type { Happening } from '../../core/world/happening.ts';
@@ -10,6 +11,7 @@ import { blindSpotText, guaranteeLines, remarkLines } from '../blind-spots.ts';
 import type { Check, Command, Fact, Turn } from '../browser/format/header.ts';
 import { sentencesOf } from '../inevitable.ts';
 import { sanitizeName } from '../layout.ts';
+import { comparedNothing } from '../record/judged.ts';
 import { trailTitle } from '../trail/trail-text.ts';
 import { downtimeFromFaults, pageFaults } from './faults.ts';
 import { findingsOf } from './findings.ts';
@@ -73,6 +75,7 @@ export class PageMaker {
     );
     const groups = groupsOf(history).map((group) => group.nodes.map((node) => nodes.number(node)));
     const names = nodes.all;
+    const hints = verdicts.flatMap(({ notes = [] }) => notes.filter(isCauseHint));
     const endpointIndex = (endpoint: number) =>
       endpoint >= 0
         ? endpoint
@@ -93,6 +96,7 @@ export class PageMaker {
         }),
         valid,
         findings,
+        ...(hints.length > 0 && { hints }),
         checks: verdicts.map(checkOf),
         doubts: blindSpotsOf(verdicts).map(blindSpotText),
         remarks: [...guaranteeLines(evidenceOf(verdicts).guarantees), ...remarkLines(evidenceOf(verdicts))],
@@ -126,7 +130,9 @@ function processIndex(process: number, processes: number): number {
   return process < 0 ? processes : process;
 }
 
-function checkOf({ checker, valid, anomalies, reason, notes = [] }: Verdict): Check {
+function checkOf({ checker, valid, anomalies, compared, reason, notes = [] }: Verdict): Check {
+  if (comparedNothing({ valid, compared }))
+    return { name: checker, valid: 'vacuous', text: ['compared nothing', ...notes].join('; ') };
   const kinds = new Map<string, number>();
   for (const { kind } of anomalies) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
   const found = [...kinds].map(([kind, times]) => `${times} ${sanitizeName(kind)}`).join(', ');

@@ -116,6 +116,11 @@ export interface Check {
   readonly notes?: readonly string[] | undefined;
 }
 
+/** Whether a checker has passed without an observation that could have shown a violation. Reports give it no tick. */
+export function comparedNothing({ valid, compared }: Pick<Check, 'valid' | 'compared'>): boolean {
+  return valid === true && compared?.count === 0;
+}
+
 /** A group of program exits with the same cause. */
 export interface Crash {
   /**

@@ -7,7 +7,7 @@ import { type Markup, markup, type Part } from '../../../report/html/markup.ts';
 import { sentences } from '../../../report/judgement.ts';
 import { sanitizeName } from '../../../report/layout.ts';
 import { earlier, proofLines } from '../../../report/proof-table.ts';
-import type { Check, Finding } from '../../../report/record/judged.ts';
+import { type Check, comparedNothing, type Finding } from '../../../report/record/judged.ts';
 import type { RunRecord } from '../../../report/record/record.ts';
 import { command, frame, mark } from './frame.ts';
 
@@ -65,7 +65,9 @@ function operations(finding: Finding): Markup {
 /** Renders a line for each checker's verdict. Passing checkers without remarks share one line. */
 function checkLines(checks: readonly Check[]): Part {
   const described = checks.map((check) => ({ ...check, text: textOf(check) }));
-  const silent = described.filter(({ valid, text }) => valid === true && text === '');
+  const silent = described.filter(
+    ({ valid, compared, text }) => valid === true && text === '' && !comparedNothing({ valid, compared }),
+  );
   return [
     ...described.filter((check) => !silent.includes(check)).map(checkLine),
     silent.length > 0 &&
@@ -76,9 +78,10 @@ function checkLines(checks: readonly Check[]): Part {
 function checkLine({
   checker,
   valid,
+  compared,
   text,
-}: Pick<Check, 'checker' | 'valid'> & { readonly text: string }): Markup {
-  return markup`<li>${mark(valid)} ${checker} <span class="soft">${text}</span></li>`;
+}: Pick<Check, 'checker' | 'valid' | 'compared'> & { readonly text: string }): Markup {
+  return markup`<li>${comparedNothing({ valid, compared }) ? '-' : mark(valid)} ${checker} <span class="soft">${text}</span></li>`;
 }
 
 function textOf({ found, vacuous, reason, notes = [] }: Check): string {

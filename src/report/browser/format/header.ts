@@ -11,6 +11,8 @@ export interface Header {
   /** The test's settings, and the versions that ran it. */
   readonly facts: readonly Fact[];
   readonly findings: readonly Finding[];
+  /** The likely causes of the violations, such as an unsynced file. */
+  readonly hints?: readonly string[] | undefined;
   readonly checks: readonly Check[];
   /** The blind spots: reasons why a run without a violation may prove little. */
   readonly doubts: readonly string[];
@@ -146,7 +148,8 @@ export interface Edge {
 
 export interface Check {
   readonly name: string;
-  readonly valid: boolean | 'unknown';
+  /** `vacuous`: it has passed, but compared nothing. */
+  readonly valid: boolean | 'unknown' | 'vacuous';
   readonly text: string;
 }
 

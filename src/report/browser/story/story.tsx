@@ -60,6 +60,9 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
         <em>{about}</em>
       </h1>
       <Message store={store} finding={finding} />
+      {store.run.header.hints?.map((hint) => (
+        <p key={hint}>{hint}</p>
+      ))}
       {textLines > 0 && (
         <pre class={checker === 'serial-runs' ? 'unclipped' : ''}>
           {stack.slice(0, textLines).join('\n').replace(/^\n/, '')}
@@ -328,4 +331,4 @@ function RunSummary({ run }: { readonly run: Run }) {
   );
 }
 
-const MARKS: Readonly<Record<string, string>> = { true: '✓', false: '✗', unknown: '?' };
+const MARKS: Readonly<Record<string, string>> = { true: '✓', false: '✗', unknown: '?', vacuous: '-' };
