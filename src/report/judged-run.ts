@@ -39,8 +39,9 @@ function statisticsLine({ model, counts, fingerprint, spec }: RunRecord): string
 }
 
 /** The faults that swarm testing chose for this seed, or undefined without swarm testing. */
-function drawnBySwarm({ spec: { nemeses }, injected }: RunRecord): string | undefined {
-  const isSwarm = Array.isArray(nemeses) && nemeses.some(({ name }) => name === 'swarm');
+function drawnBySwarm({ spec: { nemeses, script }, injected }: RunRecord): string | undefined {
+  const isSwarm =
+    script === undefined && Array.isArray(nemeses) && nemeses.some(({ name }) => name === 'swarm');
   const kinds = Object.entries(injected).map(([kind, times]) => `${grouped(times)} ${kind}`);
   return isSwarm && kinds.length > 0 ? `swarm chose ${kinds.join(', ')}` : undefined;
 }

@@ -30,7 +30,7 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
   const details = [
     ...parameters,
     `workload ${shortWorkload(resolved)}`,
-    nemeses === '' ? 'no nemesis' : `nemesis ${nemeses}`,
+    spec.script ? 'scripted faults' : nemeses === '' ? 'no nemesis' : `nemesis ${nemeses}`,
     counted(spec.nodes, 'node'),
     counted(spec.concurrency, 'client'),
     `${grouped(spec.rate)} operations/s${spec.burst === undefined ? '' : ` in bursts of ${spec.burst}`}`,

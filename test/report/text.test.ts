@@ -4,6 +4,7 @@ import type { Verdict } from '../../checkers/checker.ts';
 import { faultsOf } from '../../checkers/history/fault-spans.ts';
 import { historyOf } from '../../histories/builder.ts';
 import type { OpEvent } from '../../histories/op.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { counted } from '../../src/core/text/counts.ts';
 import { describeFault, faultTable } from '../../src/report/fault-table.ts';
 import { formatJudgement } from '../../src/report/judgement.ts';
@@ -11,6 +12,8 @@ import { table, widthOf, wrap } from '../../src/report/layout.ts';
 import { type Proof, type ProofFault, proofOf as proofFrom } from '../../src/report/proof.ts';
 import { proofTable } from '../../src/report/proof-table.ts';
 import { summarizeVerdicts } from '../../src/report/record/judged.ts';
+import { testHeader } from '../../src/report/test-header.ts';
+import { registry } from '../../src/run/registry.ts';
 
 const STYLE = { paint: new Chalk({ level: 0 }), width: 80 };
 const COLOURED = new Chalk({ level: 1 });
@@ -230,4 +233,27 @@ test('in a narrow terminal a proof says what was done rather than where', () => 
     'time (s)       process  operation     answer',
     '1.000 - 2.000  0        write x 1071  ok',
   ]);
+});
+
+test('a hint about the cause follows the headline, and a checker that compared nothing has no tick', () => {
+  const anomalies = [{ kind: 'never-recovered', message: 'It never recovered.', ops: [] }];
+  const text = formatJudgement(
+    judged(
+      { ...verdict, checker: 'set-full', valid: true, anomalies: [], compared: { count: 0, unit: 'read' } },
+      { ...verdict, anomalies, notes: ['hint: n1 lost its log'] },
+    ),
+    STYLE,
+  );
+  expect(lines(text).filter(Boolean).slice(1)).toEqual([
+    'hint: n1 lost its log',
+    'It never recovered.',
+    '- set-full: compared 0 reads',
+    '✗ c: 1 never-recovered',
+  ]);
+});
+
+test('the header of a scripted test names no nemesis', () => {
+  const nemeses = [{ name: 'swarm', parameters: {} }];
+  const resolved = resolveSpec({ system: 'raft', seed: 1, nemeses, script: { faults: [] } }, registry);
+  expect(testHeader(resolved, 'seed 1', STYLE)).toContain('· scripted faults ·');
 });
