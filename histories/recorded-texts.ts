@@ -86,3 +86,6 @@ export function parseUnsupportedUse(text: string): {
   const [, feature = text, program] = /^(.*), for which (.*) asked$/s.exec(text) ?? [];
   return { feature, program };
 }
+
+/** In the error of a failed start, this text precedes the list of the system calls that were refused. */
+export const REFUSED_CALLS = 'system calls that Momus had refused: ';

@@ -1,7 +1,7 @@
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import { LivelockError } from '../errors/livelock-error.ts';
-import { UnsupportedStartError } from '../errors/start-error.ts';
+import { StartError, UnsupportedStartError } from '../errors/start-error.ts';
 import { type Bursts, inBursts } from '../generator/bursts.ts';
 import { any } from '../generator/choice.ts';
 import type { Generator, Planned } from '../generator/generator.ts';
@@ -15,6 +15,7 @@ import { map, withRandom } from '../generator/transform.ts';
 import { type Nanos, SECOND } from '../world/nanos.ts';
 import type { RandomStream } from '../world/random.ts';
 import type { TracedArtifacts, World } from '../world/world.ts';
+import { hasBootCrash } from './boot-crash.ts';
 import { branching } from './branching.ts';
 import type { ConnectionErrorListener } from './client-thread.ts';
 import { type EventListener, HEAL, Interpreter } from './interpreter.ts';
@@ -85,7 +86,7 @@ export async function runTest(plan: TestPlan): Promise<TestRun> {
   const interpreter = new Interpreter(plan);
   try {
     await world.run(async () => {
-      if (await tryStart(world)) await playAll(plan, interpreter);
+      if (await tryStart(world, interpreter)) await playAll(plan, interpreter);
       else interpreter.close();
     });
   } catch (error) {
@@ -100,13 +101,15 @@ export async function runTest(plan: TestPlan): Promise<TestRun> {
   return { history: interpreter.history(), artifacts: { ...artifacts, trace } };
 }
 
-/** Starts the world. Returns false if the system needs an unsupported feature, which the history then records. */
-async function tryStart(world: World): Promise<boolean> {
+/** Starts the world. Returns false if a server has crashed or needs an unsupported feature, which the history then records. */
+async function tryStart(world: World, interpreter: Interpreter): Promise<boolean> {
   try {
     await world.start();
     return true;
   } catch (error) {
     if (error instanceof UnsupportedStartError) return false;
+    const mayBeCrash = error instanceof StartError && !(error instanceof LivelockError);
+    if (mayBeCrash && hasBootCrash(interpreter.history(), error.message)) return false;
     throw error;
   }
 }

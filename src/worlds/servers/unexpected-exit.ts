@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { type ExcuseFields, excuseFields, fatalSignalOf } from '../../../histories/excuses.ts';
-import { DIAGNOSIS, lastLineText } from '../../../histories/recorded-texts.ts';
+import { DIAGNOSIS, lastLineText, REFUSED_CALLS } from '../../../histories/recorded-texts.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { type Circumstances, judgeExit } from '../../core/ledger/exit-judge.ts';
 import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
@@ -178,7 +178,7 @@ export function exitCodeText(code: number, { terseExitErrors }: Pick<Semantics, 
 /** The end of the message for a program that exited before it was ready. Any refused call may be the cause, even one that others do without. */
 export function refusalsText(error: string, refused: readonly string[] = []): string {
   const isExplained = refused.length === 0 || DIAGNOSIS.test(error);
-  return isExplained ? '' : `; system calls that Momus had refused: ${refused.join(', ')}`;
+  return isExplained ? '' : `; ${REFUSED_CALLS}${refused.join(', ')}`;
 }
 
 /** Formats an exit as `ended with code 1`, `was ended by SIGSEGV` or `could not be started`. */

@@ -60,7 +60,7 @@ describe.runIf(CAN_DEBUG)('replay --core and --stacks', { tags: ['needs-x64'] },
     expect(shown).toContain('$1 = 11\n$2 = 1\n');
   });
 
-  test('a server that crashes before it is ready is shown, although the run has no verdict', async () => {
+  test('a server that crashes before it is ready is shown', async () => {
     const file = temporary('unstarted.mjs');
     const processes = [{ name: 'server', command: ['sh', '-c', 'kill -SEGV $$'] }];
     writeFileSync(
@@ -76,12 +76,11 @@ describe.runIf(CAN_DEBUG)('replay --core and --stacks', { tags: ['needs-x64'] },
         }),
       };`,
     );
-    expect((await momus('test', file, '--world', 'virtual', '--seed', '1', store)).err).toContain(
-      'add --stacks',
+    expect((await momus('test', file, '--world', 'virtual', '--seed', '1', store)).out).toContain(
+      '✗ crashed',
     );
     const { out, err } = await momus('replay', 'unstarted-1', '--stacks', store);
     expect(out).toMatch(/^n1 sh \(PID \d+\) at .*, killed by SIGSEGV$/m);
-    expect(err).toContain('before it was ready');
     expect(err).not.toContain('please report');
   });
 

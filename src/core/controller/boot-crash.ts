@@ -1,0 +1,37 @@
+import { crashSignalOf, type ExcuseFields } from '../../../histories/excuses.ts';
+import type { History } from '../../../histories/history.ts';
+import { parseDiagnosis, REFUSED_CALLS } from '../../../histories/recorded-texts.ts';
+import { failedCheckIn } from '../ledger/failed-checks.ts';
+
+/** Errors that a program reports through a panic or an exception, although they mean that it was set up wrongly. */
+const WRONG_SETUP =
+  /no such file|not found|permission denied|already in use|cannot assign requested|connection refused|unknown (?:flag|option)|\b(?:enoent|eacces|eaddrinuse|KeyError|IllegalStateException)\b/i;
+
+const CRASH_SIGNALS: readonly (string | undefined)[] = ['SIGSEGV', 'SIGBUS', 'SIGFPE', 'SIGABRT'];
+
+/** Nearly every program tries these calls, and has a fallback for them. */
+const ROUTINE_PROBES: readonly string[] = ['clone3', 'rseq', 'statx'];
+
+interface Exit extends ExcuseFields {
+  readonly code?: number | null;
+  readonly signal?: string | null;
+  readonly log?: readonly string[];
+}
+
+/**
+ * Whether a start has failed because a server crashed: it failed an assertion, panicked, or died of a signal such as SIGSEGV. A signal
+ * without a message does not count if `startError` lists a refused system call that may have caused it.
+ */
+export function hasBootCrash(history: History, startError: string): boolean {
+  const refused = startError.split(REFUSED_CALLS)[1]?.split(/[;\n]/)[0]?.split(', ') ?? [];
+  const mayNeedCall = refused.some((call) => !ROUTINE_PROBES.includes(call));
+  for (let i = 0; i < history.length; i++) {
+    if (!['process/exit', 'process/crash'].includes(history.fName(i))) continue;
+    const [exit, error = ''] = [(history.value(i) ?? {}) as Exit, history.error(i)];
+    if (exit.expected !== undefined || parseDiagnosis(error) !== undefined || WRONG_SETUP.test(error))
+      continue;
+    if (failedCheckIn(error, exit.log ?? []) !== undefined) return true;
+    if (CRASH_SIGNALS.includes(crashSignalOf(exit)) && !mayNeedCall) return true;
+  }
+  return false;
+}
