@@ -1,3 +1,4 @@
+import { hasEffectiveUpdate } from '../../../checkers/any-run/no-updates.ts';
 import { blindSpot, blindSpotsIn, blindSpotVerdictFields } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot, Checker, Verdict } from '../../../checkers/checker.ts';
 import type { History } from '../../../histories/history.ts';
@@ -31,8 +32,11 @@ export function withCheckedGuarantees(
     isPath(workload.name) && !workload.checks ? all.filter((name) => verdictsOn(name).length > 0) : all;
   const needsMoves = verdictsOn(ACROSS_NODES).length > 0;
   const lacksMoves = needsMoves && !hasMovedSession(history);
+  const lacksUpdates = hasEffectiveUpdate(history) === false;
   const isDoubted = (name: string) =>
-    (name === ACROSS_NODES && lacksMoves) || ledger.some(({ guarantees }) => guarantees?.[name] === false);
+    lacksUpdates ||
+    (name === ACROSS_NODES && lacksMoves) ||
+    ledger.some(({ guarantees }) => guarantees?.[name] === false);
   const guarantees = Object.fromEntries(
     declared.map((name) => [name, isDecided(verdictsOn(name)) && !isDoubted(name)]),
   );
