@@ -116,6 +116,7 @@ class ServersRun {
   private readonly diskFaults = new DiskFaultLog(() => this.sim.now);
   private leaders: readonly NodeId[] = [];
   private tracker: LeaderTracker | undefined;
+  private pollsLeaders = true;
   private readonly tracedRoles = new Map<NodeId, boolean>();
   private clientMachine: ClientMachine | undefined;
   private exits = 0;
@@ -230,7 +231,7 @@ class ServersRun {
         return world.inject(faultyClients ? extendToNeighbour(fault, nodes[0]!, CLIENTS) : fault);
       },
       healAll: async () => {
-        this.tracker?.stop();
+        this.endLeaderPolls();
         healAll(sim, { starts: false });
         diskFaults.healAll();
         await control.ask((remote, done) => remote.recover(done));
@@ -407,7 +408,15 @@ class ServersRun {
     if (this.tracedRoles.get(node) === leads) return;
     this.tracedRoles.set(node, leads);
     this.serverListener?.onRole(node, leads);
-    this.sim.tracer?.record({ what: 'state', node, changed: { leads } });
+    if (this.pollsLeaders) this.sim.tracer?.record({ what: 'state', node, changed: { leads } });
+  }
+
+  /** Polling ends with the faults, so the trace must not claim that the last known leaders still lead. */
+  private endLeaderPolls(): void {
+    this.tracker?.stop();
+    for (const node of this.pollsLeaders ? this.tracedRoles.keys() : [])
+      this.sim.tracer?.record({ what: 'state', node, changed: { leads: 'unknown' } });
+    this.pollsLeaders = false;
   }
 
   private controlListener(): HostListener {

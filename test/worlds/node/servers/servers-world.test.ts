@@ -2,6 +2,7 @@
 // @module-tag randomized
 // @module-tag node-internals
 import { describe, expect, test } from 'vitest';
+import { evidenceOf } from '../../../../src/core/spec/blind-spots.ts';
 import type { Happening } from '../../../../src/core/world/happening.ts';
 import { SECOND } from '../../../../src/core/world/nanos.ts';
 import { whyNoVirtualTime } from '../../../../src/worlds/traced/support.ts';
@@ -162,4 +163,30 @@ describe('antietcd in virtual time', () => {
     expect(outcome.valid).toBe(true);
     expect(outcome.counts.ok).toBeGreaterThan(80);
   });
+});
+
+test('a server that fails an assertion while it boots has crashed', async () => {
+  const more = `processes: () => [{ name: 'server', command: ['node', '-e', 'require("node:assert")(1 > 2)'] }],`;
+  expect((await runServers(keyValueSystem({ more }), '')).found).toEqual(['crashed']);
+});
+
+test('the trace names a leader only until polling ends', async () => {
+  const roles: unknown[] = [];
+  const onHappening = (happening: Happening) => {
+    if (happening.what === 'state') roles.push(happening.changed.leads);
+  };
+  await runServers(
+    keyValueSystem({ more: 'leads: async () => true,' }),
+    'kill:interval=9s',
+    { timeLimit: 1e9, rate: 5 },
+    { onHappening },
+  );
+  expect([roles[0], roles.at(-1)]).toEqual([true, 'unknown']);
+});
+
+test('a run in which no update succeeds has checked no guarantee', async () => {
+  const invoke = `async invoke({ f }) { return f === 'read' ? { type: 'ok', value: null } : { type: 'fail', error: 'no' }; }`;
+  const more = `newClient: () => ({ async open() {}, ${invoke}, async close() {} }),`;
+  const { outcome } = await runServers(keyValueSystem({ more }), '', { timeLimit: 1e9, rate: 20 });
+  expect(evidenceOf(outcome.verdicts).guarantees).toEqual({ linearizable: false });
 });
