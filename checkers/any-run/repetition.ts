@@ -15,6 +15,8 @@ const REFUSED = 'process/refused';
  */
 const THREADS = 'threads: ';
 const BUSY = 'busy: ';
+/** Prefix of the counter for a program whose crash handler Momus has ended. */
+const HUNG_HANDLER = 'hung handler: ';
 const UNSUPPORTED = 'unsupported: ';
 
 /** The call with which libuv and others probe for io_uring. They need a fallback anyway, because many sandboxes block it. */
@@ -73,8 +75,17 @@ export function tracingLimits(
     limits.push(`${program} waited in a busy loop, which wastes CPU time; the loop was fast-forwarded`);
   if (probers.length > 0)
     limits.push(`${list(probers)} ran without io_uring, which is not available in virtual time`);
-  if (limits.length === 0) return spots.length === 0 ? [] : [passWithBlindSpots('tracing', spots)];
-  return [{ ...passWithBlindSpots('tracing', spots), limits }];
+  const notes = withPrefix(HUNG_HANDLER).map(
+    (program) => `the crash handler of ${program} hung or recursed, so Momus ended the process`,
+  );
+  if (limits.length + spots.length + notes.length === 0) return [];
+  return [
+    {
+      ...passWithBlindSpots('tracing', spots),
+      ...(limits.length > 0 && { limits }),
+      ...(notes.length > 0 && { notes }),
+    },
+  ];
 }
 
 /** Creates the blind spot for a description such as `semget, for which postgres asked`. */

@@ -78,6 +78,11 @@ export class RunState {
     this.busyPrograms.add(program);
   }
 
+  /** Records that Momus has ended a process whose crash handler did not finish. */
+  noteHungHandler({ program }: NamedProcess): void {
+    this.count(`hung handler: ${program}`);
+  }
+
   /** Whether the program of a process is known to busy-wait. */
   busyWaits({ program }: NamedProcess): boolean {
     return this.busyPrograms.has(program);

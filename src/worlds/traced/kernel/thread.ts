@@ -393,6 +393,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   private crash({ signal, origin, at }: Failure): void {
     const { process } = this;
     process.job.lastCrash = { signal, frames: at === undefined ? [] : framesAt(this, { origin, at }) };
+    process.machine.runState.noteHungHandler(process);
     process.machine.runState.beforeDeath?.(this, { signal });
     process.dieOf(signal);
   }
