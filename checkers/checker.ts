@@ -81,6 +81,10 @@ export interface Anomaly {
   readonly frames?: readonly string[] | undefined;
   /** For `crashed`: the `error` that earlier releases gave it, so that their known findings stay known. */
   readonly formerError?: string | undefined;
+  /** For `crashed`: the number of crashes with this cause, if there are several. */
+  readonly times?: number | undefined;
+  /** If these crashes are failed restarts: the first event of the crashes that preceded them. */
+  readonly restartAfter?: number | undefined;
   /** For `crashed` and `failed`: the source location, such as `shop.test.mjs:12:5`. */
   readonly at?: string | undefined;
   /** For a crash: the stack trace or log lines. For a violated invariant: its details, if they are long. */

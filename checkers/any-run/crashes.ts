@@ -7,6 +7,7 @@ import type { Anomaly, BlindSpot, Checker, OnlineChecker, Verdict } from '../che
 import { damagedFilesNamedBy } from './damaged-files.ts';
 import { errorPattern } from './errors.ts';
 import { type Explanation, explained } from './explained.ts';
+import { crashBeforeRestarts } from './failed-restarts.ts';
 import { withLegacyExcuse } from './legacy-excuses.ts';
 import { withoutLogPrefix } from './log-prefix.ts';
 import { firstUnsupportedEnd, isUnsupportedEnd, UNSUPPORTED } from './unsupported.ts';
@@ -43,15 +44,17 @@ export interface Ends {
   readonly stack: readonly string[];
   /** Index of the first event. */
   readonly first: number;
-  /** Number of terminations per node. */
+  /** Indices of all events. */
+  readonly events: readonly number[];
   /** Whether a signal such as SIGSEGV ended the process. */
   readonly hasCrashSignal?: boolean;
+  /** Number of terminations per node. */
   readonly nodes: ReadonlyMap<string, number>;
   readonly count: number;
 }
 
 /**
- * Reports uncaught exceptions and unexpected server exits as `crashed`, one anomaly per cause, most frequent
+ * Reports uncaught exceptions and unexpected server exits as `crashed`, one anomaly per cause, the earliest
  * first. Deliberate stops and excused exits are listed in the notes. A
  * crash on a feature that Momus does not support makes the verdict `unknown`.
  */
@@ -73,6 +76,9 @@ export interface CrashesOptions {
 /** Errors that the JavaScript engine throws, which are never deliberate. */
 const ENGINE_ERROR = /^(Type|Range|Reference|Syntax)Error\b/;
 
+/** The number of crashes after the first that the notes describe. */
+const MAX_LATER_CRASHES = 5;
+
 const STACKS_HINT =
   'to see where a traced program was when it received the signal, add --stacks to the replay command';
 
@@ -80,7 +86,16 @@ function checkCrashes(history: History, stop: string | undefined): Verdict {
   const ends = programEnds(history);
   const withCause = (why: Ends['why']) => ends.filter((group) => group.why === why);
   const total = (why: Ends['why']) => withCause(why).reduce((sum, { count }) => sum + count, 0);
-  const anomalies = withCause('mistake').map(anomalyOf);
+  const mistakes = withCause('mistake').sort((a, b) => a.first - b.first);
+  const ofServers = mistakes.filter(({ isChild }) => !isChild);
+  const anomalies = mistakes.map((group): Anomaly => {
+    const origin = group.isChild ? undefined : crashBeforeRestarts(group, ofServers, history);
+    return {
+      ...anomalyOf(group),
+      ...(group.count > 1 && { times: group.count }),
+      ...(origin && origin.first < group.first && { restartAfter: origin.first }),
+    };
+  });
   const hasThrownOwnError = withCause('mistake').some(({ error }) => !ENGINE_ERROR.test(error));
   const hint =
     stop === undefined || !hasThrownOwnError
@@ -102,7 +117,7 @@ function checkCrashes(history: History, stop: string | undefined): Verdict {
     }),
     ...(damaged.length > 0 && { details: { damagedFiles: damaged.map(({ file }) => file) } }),
     notes: [
-      ...earlierCrash(withCause('mistake')),
+      ...anomalies.slice(1, 1 + MAX_LATER_CRASHES).map(laterCrash),
       ...new Set(
         damaged.map(
           ({ node, file }) =>
@@ -169,6 +184,7 @@ export function programEnds(history: History): readonly Ends[] {
 
 interface Group extends Ends {
   readonly nodes: Map<string, number>;
+  readonly events: number[];
   count: number;
   isDoubtful?: boolean | undefined;
 }
@@ -223,7 +239,7 @@ export function watchRepeatedCrashes(): (event: Op) => boolean {
   };
 }
 
-type Termination = Omit<Ends, 'first' | 'nodes' | 'count'>;
+type Termination = Omit<Ends, 'first' | 'events' | 'nodes' | 'count'>;
 
 /** Parses an event that records the end of a process. Returns undefined for other events. */
 function parseTermination(f: string, value: unknown, error = 'an unknown error'): Termination | undefined {
@@ -240,7 +256,9 @@ function parseTermination(f: string, value: unknown, error = 'an unknown error')
     end,
   );
   const signal = fatalSignalOf(end);
-  const ended = signal === undefined || description.includes(signal) ? '' : ` was ended by ${signal}`;
+  // A crash handler may exit with the code for success.
+  const exited = end.code === 0 && why === 'mistake' ? ' exited with code 0' : '';
+  const ended = signal === undefined || description.includes(signal) ? exited : ` was ended by ${signal}`;
   const place = frames?.length ? ` in ${frames.join(' < ')}` : '';
   const site = frames && {
     error: isChild ? `${process}: ${error}` : `${process} was ended by ${signal}`,
@@ -313,10 +331,11 @@ function addToGroup(groups: Map<string, Group>, end: Termination, node: string, 
   const cause = [causeOf({ ...end, ...end.site }), ...frames].join('\n');
   let group = groups.get(cause);
   if (group === undefined) {
-    group = { ...end, first: index, nodes: new Map(), count: 0 };
+    group = { ...end, first: index, events: [], nodes: new Map(), count: 0 };
     groups.set(cause, group);
   }
   group.count++;
+  group.events.push(index);
   group.isDoubtful ||= end.isDoubtful;
   group.nodes.set(node, (group.nodes.get(node) ?? 0) + 1);
 }
@@ -330,7 +349,7 @@ function anomalyOf({
   stack,
   first,
   nodes,
-}: Omit<Ends, 'count'>): Anomaly {
+}: Omit<Ends, 'events' | 'count'>): Anomaly {
   const message = `${describeCounts(nodes, 'crashed')}: ${description}`;
   return {
     kind: 'crashed',
@@ -344,12 +363,9 @@ function anomalyOf({
   };
 }
 
-/** A report shows the most frequent crash, which may only be a failed restart after another crash. */
-function earlierCrash(crashes: readonly Ends[]): string[] {
-  const [earliest] = crashes.toSorted((a, b) => a.first - b.first);
-  return earliest === undefined || earliest === crashes[0]
-    ? []
-    : [`another crash came first: ${describeCounts(earliest.nodes, 'crashed')}: ${earliest.description}`];
+/** A report shows only the first crash in full. */
+function laterCrash({ restartAfter, message }: Anomaly): string {
+  return `${restartAfter === undefined ? 'another crash' : 'then the restarts failed'}: ${message}`;
 }
 
 /** Formats the terminations per node: `n1 crashed 3 times, n2 once`. */

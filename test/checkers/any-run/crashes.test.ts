@@ -173,3 +173,42 @@ test('a damaged file that a crash names replaces the hints about other files', (
   expect(notes(...powerLoss('n2'), badId)).toEqual(other);
   expect(notes(badId, ...powerLoss('n1'))).toEqual(other);
 });
+
+const exit = (error: string, code = 1): OpEvent =>
+  noticed('process/exit', 'n1', { process: 'db', code }, error);
+const [FIRST, AGAIN, RESTART] = [
+  exit('bad slot'),
+  exit('bad config'),
+  noticed('process/restart', 'n1', null),
+];
+const pair = (process: OpEvent['process'], f: string, type: OpEvent['type']): OpEvent[] =>
+  (['invoke', type] as const).map((type) => ({
+    time: 0,
+    process,
+    type,
+    f,
+    node: 'n1',
+    value: { node: 'n1' },
+  }));
+
+test('the first crash comes first, with the failed restarts as its consequence', () => {
+  const { anomalies, notes } = check(FIRST, ...pair(0, 'read', 'ok'), RESTART, AGAIN, RESTART, AGAIN);
+  expect(anomalies).toMatchObject([{ error: 'db: bad slot' }, { times: 2, restartAfter: 0 }]);
+  expect(notes).toEqual(['then the restarts failed: n1 crashed 2 times: db: bad config']);
+});
+
+test.each([
+  ['the node has served a request', [RESTART, ...pair(0, 'read', 'ok'), AGAIN, AGAIN]],
+  ['a fault has hit the node', [...pair('nemesis', 'disk/lose-unsynced', 'info'), AGAIN, AGAIN]],
+  ['it happens once', [AGAIN]],
+  ['the first crash recurs', [AGAIN, AGAIN, FIRST]],
+  ['another node has it too', [AGAIN, AGAIN, { ...AGAIN, node: 'n2' }]],
+])('a later crash is no failed restart if %s', (_, events) => {
+  expect(check(FIRST, ...events).notes).toEqual([expect.stringMatching(/^another crash: .*bad config$/)]);
+});
+
+test('a crash with the exit code 0 says so', () => {
+  expect(check(exit('bad slot', 0)).anomalies[0]!.message).toBe(
+    'n1 crashed once: db exited with code 0: bad slot',
+  );
+});
