@@ -3,14 +3,18 @@ import { counted } from '../../core/text/counts.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
+import { isWrongData } from '../../run/campaign/findings/causes.ts';
 import type { Finding } from '../../run/campaign/findings/findings.ts';
 import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts';
-import { normalized } from '../../run/campaign/findings/symptoms.ts';
+import { evidenceKey } from '../../run/campaign/findings/symptoms.ts';
 import { TRAITS, type Trait } from '../../run/campaign/findings/traits.ts';
 import { REQUESTS_LOG } from '../../run/campaign/native/protocol.ts';
 
 /** Maximum number of findings listed per section. */
 export const MAX_FINDINGS = 20;
+
+/** The width to which the error of a failed restart is cut. */
+const MAX_RESTART_ERROR = 160;
 
 /** The findings of a campaign, with what the reports need to know about them. */
 export interface FindingReport {
@@ -49,16 +53,23 @@ export function isFailing({ status }: Finding, hasKnown: boolean): boolean {
   return !hasKnown || status === 'new';
 }
 
+const REDUCTION_TEXTS = {
+  none: 'not reduced',
+  unfinished: 'reduction unfinished',
+  inconclusive: 'too rare to know which are needed',
+} as const;
+
 /**
- * Describes the faults that a finding needs: `['needs', 'kill, partition']`. If the run was not reduced, lists the
+ * Describes the faults that a finding needs: `['needs', 'kill, partition']`. If no reduction has shown that, lists the
  * faults that preceded the finding.
  */
-export function needsOf({ valid, kinds, needs, isReduced, fastest }: Finding): Pointer[] {
+export function needsOf({ valid, kinds, needs, isReduced, reduction, fastest }: Finding): Pointer[] {
   if (valid !== false) return [];
   // The kills and restarts of a native run are steps of its client.
   if (needs.length === 0 && fastest.native?.failure) return [['needs', `only the steps in ${REQUESTS_LOG}`]];
   if (needs.length === 0) return [['needs', kinds[0] === 'half-done' ? 'an interrupted call' : 'no fault']];
-  return [isReduced ? ['needs', needs.join(', ')] : ['after', `${needs.join(', ')} (not reduced)`]];
+  if (isReduced) return [['needs', needs.join(', ')]];
+  return [['after', `${needs.join(', ')} (${REDUCTION_TEXTS[reduction ?? 'none']})`]];
 }
 
 /** The evidence to print below a finding's name: its summary, or else the error or reason that the name had to truncate. */
@@ -88,9 +99,12 @@ export function untriagedTraitsOf({ id, untriaged }: Finding): string[] {
 
 /** Returns the labelled facts that are printed below a finding's name and summary. */
 export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'pointersOf'>): Pointer[] {
-  const { status, reference, kinds, valid, resembles, fastest, untriaged } = finding;
+  const { status, reference, kinds, valid, resembles, fastest, untriaged, unreducedRun } = finding;
   const fact = (isShown: unknown, name: string, text = ''): Pointer[] => (isShown ? [[name, text]] : []);
   return [
+    ...(finding.failedRestarts ?? []).map(
+      (error): Pointer => ['then', `restarts fail: ${cut(printable(error), MAX_RESTART_ERROR)}`],
+    ),
     ...needsOf(finding),
     ...fact(valid === false && kinds.length > 1, 'also', kinds.slice(1).join(', ')),
     ...(untriaged === undefined ? traitFacts(finding) : []),
@@ -99,6 +113,11 @@ export function factsOf(finding: Finding, { pointersOf }: Pick<FindingReport, 'p
       resembles,
       'unsure',
       `may be the known finding ${resembles}, but no reduction has confirmed that`,
+    ),
+    ...fact(
+      unreducedRun,
+      'unsure',
+      `${unreducedRun} is counted here, but was not reduced and may be another bug`,
     ),
     ...fact(
       fastest.isTrial,
@@ -130,27 +149,34 @@ function isProvisional({ valid, isReduced, needs }: Finding): boolean {
 
 /**
  * Groups the findings that usually are one bug, under other parameters or faults: those that quote the same evidence from one system,
- * and each unreduced finding with another that has its symptom.
+ * and each unreduced outage with another that has its symptom and no further fault. Wrong data has too few symptoms for that.
  */
 function byLikelyBug(findings: readonly Finding[]): Finding[][] {
   const leaders = findings
     .filter(({ isQuoted }) => !isQuoted)
-    .sort((a, b) => Number(isProvisional(a)) - Number(isProvisional(b)));
+    .sort((a, b) => Number(isProvisional(a)) - Number(isProvisional(b)) || a.needs.length - b.needs.length);
   const leaderOf = (finding: Finding) =>
-    isProvisional(finding) && finding.status === 'new'
-      ? leaders.find(({ subject, symptom }) => subject === finding.subject && symptom === finding.symptom)!
+    isProvisional(finding) && finding.status === 'new' && !isWrongData({ kind: finding.kinds[0]! })
+      ? leaders.find(
+          ({ subject, symptom, needs }) =>
+            subject === finding.subject &&
+            symptom === finding.symptom &&
+            needs.every((name) => finding.needs.includes(name)),
+        )!
       : finding;
   const groups = new Map<string, Finding[]>();
-  for (const finding of findings) {
+  for (const finding of findings.flatMap((one) => one.byFrame ?? one)) {
     const { system, bugs, summary, isQuoted, traits } = finding;
     const key = isQuoted
-      ? JSON.stringify([system, bugs, normalized(summary), traits.frames])
+      ? JSON.stringify([system, bugs, evidenceKey(summary), traits.frames])
       : leaderOf(finding).id;
     groups.set(key, [...(groups.get(key) ?? []), finding]);
   }
   // A reduced finding says best what the bug needs.
   return [...groups.values()].map((group) =>
-    group.toSorted((a, b) => Number(isProvisional(a)) - Number(isProvisional(b))),
+    group.toSorted(
+      (a, b) => Number(isProvisional(a)) - Number(isProvisional(b)) || a.needs.length - b.needs.length,
+    ),
   );
 }
 

@@ -24,8 +24,7 @@ export async function minimizeFaultKinds(
   reducer: Reducer<Scripted>,
   attempt: (candidate: Scripted, isMinor?: boolean) => Promise<boolean>,
 ): Promise<void> {
-  const faultNames = () =>
-    [...new Set(reducer.spec.script.faults.flatMap((fault) => faultName(fault.kind, fault) ?? []))].sort();
+  const faultNames = () => faultNamesIn(reducer.spec);
   const remove = async (removedNames: readonly string[], isMinor = false) =>
     removedNames.length > 0 && (await attempt(withoutFaults(reducer.spec, removedNames), isMinor));
 
@@ -57,6 +56,11 @@ export async function minimizeFaultKinds(
   }
 }
 
+/** The names of a script's kinds of faults, as findings list them. */
+export function faultNamesIn({ script }: Scripted): string[] {
+  return [...new Set(script.faults.flatMap((fault) => faultName(fault.kind, fault) ?? []))].sort();
+}
+
 /** A saved test draws new faults from its nemeses, so they must work without a previous release. */
 function withoutUpgrades(nemesis: NemesisSpec): NemesisSpec {
   const { name, parameters } = nemesis;
@@ -66,7 +70,7 @@ function withoutUpgrades(nemesis: NemesisSpec): NemesisSpec {
 }
 
 /** The test without these faults, and without repairs that have nothing left to repair. */
-function withoutFaults(spec: Scripted, names: readonly string[]): Scripted {
+export function withoutFaults(spec: Scripted, names: readonly string[]): Scripted {
   const kept = spec.script.faults.filter((fault) => !names.includes(faultName(fault.kind, fault) ?? ''));
   const kinds = new Set(kept.map(({ kind }) => kind));
   const faults = kept.filter(({ kind }) => REPAIRS[kind]?.some((repaired) => kinds.has(repaired)) ?? true);

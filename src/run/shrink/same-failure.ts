@@ -1,13 +1,13 @@
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
-import { formerKeyOf, symptomKeyOf } from '../campaign/findings/symptoms.ts';
+import { formerKeysOf, symptomKeyOf } from '../campaign/findings/symptoms.ts';
 
 /** A failure that other runs may show too. */
 export interface Failure {
   /** See `Symptom.key`. Undefined for the errors that releases up to 0.3.0 stored, since they lack the fields for it. */
   readonly symptom: string | undefined;
-  /** For a crash: its symptom in runs of earlier releases, and in real time, where its frames are unknown. */
-  readonly formerSymptom?: string | undefined;
+  /** For a crash: its symptoms in runs of earlier releases, and in real time, where its frames are unknown. */
+  readonly formerSymptoms?: readonly string[] | undefined;
   readonly framelessSymptom?: string | undefined;
   readonly checker: string;
   /** The kind of the anomaly. */
@@ -26,7 +26,9 @@ export interface Reported {
  */
 export function isSameFailure(wanted: Partial<Failure>, seen: Partial<Failure>): boolean {
   const hasSymptom =
-    [undefined, seen.symptom, seen.formerSymptom, seen.framelessSymptom].includes(wanted.symptom) ||
+    [undefined, seen.symptom, ...(seen.formerSymptoms ?? []), seen.framelessSymptom].includes(
+      wanted.symptom,
+    ) ||
     (seen.symptom !== undefined && seen.symptom === wanted.framelessSymptom);
   return (
     hasSymptom &&
@@ -56,10 +58,11 @@ export function failureOf({ verdict, anomaly }: Reported): Failure {
   const { kind, error } = anomaly;
   // Ignore whether data is lost for good. Later reads show that, and a shortened run may end before them.
   const symptom = symptomKeyOf({ ...anomaly, loss: undefined }, verdict);
+  const formerSymptoms = formerKeysOf({ anomalies: [anomaly] });
   return {
     symptom: isError(kind) && error === undefined ? undefined : symptom,
+    ...(formerSymptoms.length > 0 && { formerSymptoms }),
     ...(anomaly.frames && {
-      formerSymptom: formerKeyOf({ anomalies: [anomaly] }),
       framelessSymptom: symptomKeyOf({ ...anomaly, frames: [] }, verdict),
     }),
     checker: verdict.checker,

@@ -7,7 +7,7 @@ import { processTerminal } from '../../../src/cli/terminal/terminal.ts';
 import type { Outcome } from '../../../src/core/spec/outcome.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { RunSummary } from '../../../src/run/campaign/chunk.ts';
-import { type Cause, causesOf } from '../../../src/run/campaign/findings/causes.ts';
+import { type Cause, causesOf, findingId } from '../../../src/run/campaign/findings/causes.ts';
 import { Findings } from '../../../src/run/campaign/findings/findings.ts';
 import {
   type KnownFinding,
@@ -15,7 +15,7 @@ import {
   withKnownFindings,
 } from '../../../src/run/campaign/findings/known-findings.ts';
 import { causesFromSummary } from '../../../src/run/campaign/findings/summary-causes.ts';
-import { normalized } from '../../../src/run/campaign/findings/symptoms.ts';
+import { normalized, symptomsOf } from '../../../src/run/campaign/findings/symptoms.ts';
 import { topFrame } from '../../../src/run/campaign/findings/top-frame.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
@@ -127,6 +127,75 @@ describe('IDs', () => {
       );
     expect(crash('/home/ann/src', 1)).toBe(crash('../ci/build-7', 22));
     expect(crash('/a', 1)).toBe('# panic: page # at # is free at db.go:#');
+  });
+});
+
+describe('crashes', () => {
+  const crash = (error: string, more = {}) => ({ kind: 'crashed', error, ...more });
+  const idOfCrash = (error: string) => idOf([], [crash(error)]);
+
+  test('that quote different data are one finding, and their earlier IDs stay known', () => {
+    const errors = ['slave 364f 0 17', 'myself,master - 0 0 2'].map(
+      (line) => `db: bad file "1dd8 10.0.0.6:6379 ${line}`,
+    );
+    const runs = errors.map((error) => causes([], [crash(error)]));
+    expect(statuses(findingsOf(runs))).toEqual(['new crashed 2']);
+    const former = findingId('etcd', `crashed ${normalized(errors[1]!)}`);
+    expect(findingsOf(runs, [{ id: former }]).all).toMatchObject([{ id: former, status: 'known' }]);
+  });
+
+  test.each([
+    ['msg="cannot open segment 3"', 'msg="term 3 is too low"'],
+    ["'a[0] == b[1] + 1' is not true", "'c[0] != b[1] + 1' is not true"],
+  ])('that quote %s and %s are two findings', (one, other) => {
+    expect(idOfCrash(one)).not.toBe(idOfCrash(other));
+  });
+
+  const loop = causes(
+    [KILL],
+    [crash('bad slot', { ops: [0] }), crash('bad config', { restartAfter: 0, times: 4 })],
+  );
+  const [first, restarts] = [idOfCrash('bad slot'), idOfCrash('bad config')];
+
+  test('absorb their failed restarts, unless those also occur alone', () => {
+    expect(findingsOf([loop]).all).toMatchObject([
+      { id: first, summary: 'bad slot', count: 1, failedRestarts: ['bad config'], also: [restarts] },
+    ]);
+    expect(statuses(findingsOf([loop, causes([], [crash('bad config')])]))).toEqual([
+      'new crashed 1',
+      'new crashed 2',
+    ]);
+  });
+
+  test.each<[KnownFinding[], string[]]>([
+    [[{ id: first }], ['known', 'new']],
+    [[{ id: restarts }], ['known', 'new']],
+    [
+      [{ id: first }, { id: restarts }],
+      ['known', 'known'],
+    ],
+    [[{ id: first, also: [restarts] }], ['known']],
+  ])('with failed restarts and the known findings %j are %j', (known, expected) => {
+    expect(
+      findingsOf([loop], known)
+        .all.map(({ status }) => status)
+        .sort(),
+    ).toEqual(expected);
+  });
+
+  test('give an outage the same ID, whichever of them came first', () => {
+    const [rare, frequent] = [crash('bad slot'), crash('bad config', { times: 4 })];
+    const outageOf = (...crashes: Partial<Anomaly>[]) => {
+      const verdicts = [
+        { checker: 'crashes', valid: false, anomalies: crashes },
+        { checker: 'progress', valid: false, property: 'liveness', anomalies: [{ kind: 'never-recovered' }] },
+      ];
+      return symptomsOf({ spec: ETCD.spec, verdicts } as unknown as Outcome).at(-1)!.follows;
+    };
+    expect([outageOf(rare, frequent), outageOf(frequent, rare)]).toEqual([
+      'crashed bad config',
+      'crashed bad config',
+    ]);
   });
 });
 
@@ -347,18 +416,58 @@ describe('the list of findings', () => {
     expect(text).toContain('the same evidence:');
   });
 
-  test('has one entry for the unreduced findings of a symptom, with all of their IDs', () => {
-    const findings = findingsOf([
-      causes([POWER_LOSS], ['lost'], ETCD, ['wal']),
-      causes([POWER_LOSS, EIO], ['lost'], ETCD, ['snap']),
-      causes([CUT], ['stale-read']),
-    ]);
-    const text = listOf(findings);
-    expect(text.match(/of 9 runs/g)).toHaveLength(2);
-    expect(text.match(/the same symptom: \w+ +lost/g)).toHaveLength(1);
-    for (const { id } of findings.all) expect(text).toContain(id);
-    const all = findings.all.map((finding, i) => ({ ...finding, summary: `summary ${i}` }));
-    expect(listOf({ all }).match(/summary \d/g)).toHaveLength(3);
+  const entriesOf = (findings: Findings) => listOf(findings).match(/of 9 runs/g)!.length;
+
+  test('lists an unreduced outage under another only if it had all of its faults', () => {
+    const outages = [[POWER_LOSS], [POWER_LOSS, EIO], [CUT]].map((faults) =>
+      causes(faults, ['never-recovered']),
+    );
+    const findings = findingsOf(outages);
+    expect(entriesOf(findings)).toBe(2);
+    expect(listOf(findings).match(/the same symptom: /g)).toHaveLength(1);
+    for (const { id } of findings.all) expect(listOf(findings)).toContain(id);
+  });
+
+  test('does not list wrong data under another finding with its symptom', () => {
+    const [disk, partition] = [causes([EIO], ['lost']), causes([CUT], ['lost'])];
+    const findings = findingsOf([disk, partition]);
+    findings.addReduction(disk[0]!.id, { cause: disk[0], run: 'small', events: 1 });
+    expect(entriesOf(findings)).toBe(2);
+    const line = { cell: 'c', seed: 9, valid: false, events: 500, run: 'etcd-9' } as RunSummary;
+    findings.add(line, ETCD.spec, causes([EIO, KILL, CUT], ['lost']));
+    expect(listOf(findings)).toContain('etcd-9 is counted here, but was not reduced');
+  });
+
+  test.each<[string, (name: string) => Partial<Anomaly>]>([
+    ['offsets', (n) => ({ error: 'db was ended by SIGSEGV', frames: [`db+0x11c${n}`] })],
+    ['functions', (n) => ({ error: 'db was ended by SIGSEGV', frames: [`parse_v${n}`] })],
+    ['Go frames', (n) => ({ error: 'db: panic: nil pointer', stack: [`main.put${n}(0x1)`] })],
+  ])('has two entries for crashes with different %s', (_, crash) => {
+    const findings = findingsOf(['1', '2', '2'].map((n) => causes([], [{ kind: 'crashed', ...crash(n) }])));
+    expect(
+      listOf(findings)
+        .match(/\d of 9 runs/g)!
+        .sort(),
+    ).toEqual(['1 of 9 runs', '2 of 9 runs']);
+  });
+
+  test('says that a reduction is unfinished or inconclusive', () => {
+    const run = causes([CUT, PAUSE], ['stale-read']);
+    const textWith = (reduction: object) => {
+      const findings = findingsOf([run]);
+      findings.addReduction(run[0]!.id, { cause: run[0], run: 'small', events: 1, ...reduction });
+      return listOf(findings).replace(/ +/g, ' ');
+    };
+    expect(textWith({})).toContain('needs partition, pause');
+    expect(textWith({ isUnfinished: true })).toContain('after partition, pause (reduction unfinished)');
+    expect(textWith({ isInconclusive: true })).toContain('after partition, pause (too rare to know');
+  });
+
+  test('does not claim a fault that one of the runs has lacked', () => {
+    const many = causes([CUT, PAUSE, 'disk/slow'], ['stale-read']);
+    const findings = findingsOf([causes([CUT], ['stale-read']), many]);
+    findings.addReduction(many[0]!.id, { cause: many[0], run: 'small', events: 1, isInconclusive: true });
+    expect(findings.all).toMatchObject([{ needs: ['partition'], isReduced: true }]);
   });
 
   test('omits the faults that had no effect, although they are part of the ID', () => {

@@ -16,7 +16,7 @@ import { locatingEvents } from '../../../report/violation-time.ts';
 import { faultsBefore, identifyingFaults, isApartFromCrashes, isDamage } from './fault-names.ts';
 import { identifyingFiles, lostFilesBefore } from './lost-files.ts';
 import {
-  formerKeyOf,
+  formerKeysOf,
   isMissingData,
   keyAfter,
   normalized,
@@ -52,6 +52,8 @@ export interface Cause {
   readonly isApart?: true | undefined;
   /** If this symptom is a consequence of another symptom in the same run, the ID of that symptom's cause. */
   readonly follows?: string | undefined;
+  /** If this crash is a node's failed restarts, the ID of the crash that preceded them. */
+  readonly restartsAfter?: string | undefined;
   /** Set if the system's documentation allows this failure. */
   readonly documented?: Pick<Weakness, 'about' | 'source'> | undefined;
 }
@@ -97,12 +99,14 @@ export function causesOf(
     const weakness = weaknessOf(anomaly);
     const documented = weakness && { about: weakness.about, source: weakness.source };
     const primary = symptoms.find((other) => other.key === symptom.follows);
-    const formerKey = formerKeyOf(primary ?? symptom);
+    const formerKeys = formerKeysOf(primary ?? symptom);
     if (primary !== undefined)
       return {
         id: findingId(subject, key, 'after', primary.key),
         ...cause,
-        ...(formerKey && { formerIds: [findingId(subject, key, 'after', formerKey)] }),
+        ...(formerKeys.length > 0 && {
+          formerIds: formerKeys.map((former) => findingId(subject, key, 'after', former)),
+        }),
         follows: causeOf(primary).id,
         documented,
       };
@@ -118,8 +122,15 @@ export function causesOf(
       ...(documented ? ['documented'] : []),
     ];
     const id = findingId(subject, keyAfter(symptom, faults.some(isDamage)), ...parts);
-    const common = { ...cause, ...(files.length > 0 && { files }), documented };
-    if (formerKey) return { id, ...common, formerIds: [findingId(subject, formerKey, ...parts)] };
+    const origin = symptoms.find((other) => other.key === symptom.restartsAfter);
+    const common = {
+      ...cause,
+      ...(files.length > 0 && { files }),
+      ...(origin && { restartsAfter: findingId(subject, origin.key) }),
+      documented,
+    };
+    if (formerKeys.length > 0)
+      return { id, ...common, formerIds: formerKeys.map((former) => findingId(subject, former, ...parts)) };
     // A reduced run has only the faults that it needs.
     const mayBeApart =
       test.kind === 'system' &&
@@ -197,6 +208,11 @@ export function mayExplain(reduced: Cause, cause: Cause): boolean {
     needed.every((name) => present.includes(name)) &&
     (reduced.files ?? []).every((file) => cause.files?.includes(file))
   );
+}
+
+/** The faults that preceded a symptom and had an effect. */
+export function effectiveFaults({ faults, ineffective = [] }: Cause): string[] {
+  return faults.filter((name) => !ineffective.includes(name));
 }
 
 /** Whether the cause of an invalid run violates safety, unlike a crash or an outage. */

@@ -1,7 +1,7 @@
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { isPath } from '../../user-files/user-module.ts';
 import { isSmaller, type RunSummary } from '../chunk.ts';
-import { type Cause, findingId, mayExplain } from './causes.ts';
+import { type Cause, effectiveFaults, findingId, isWrongData, mayExplain } from './causes.ts';
 import { identifyingFaults } from './fault-names.ts';
 import { type KnownFinding, pathFrom } from './known-findings.ts';
 import { unsynced } from './lost-files.ts';
@@ -16,6 +16,8 @@ export interface Reduction {
   readonly took?: number | undefined;
   /** Set if its time ran out, so that the symptom may not need all of the remaining faults. */
   readonly isUnfinished?: true | undefined;
+  /** See `Reduced.isInconclusive`. */
+  readonly isInconclusive?: true | undefined;
   /** Whether the reduced run was also shrunk, as the first run of a new finding is. */
   readonly isShrunk?: true | undefined;
   /** The system or test file whose run was reduced. */
@@ -54,11 +56,19 @@ export interface Finding {
   /** The known finding to which earlier failures with this ID were reduced, if no reduction has confirmed that for these runs. */
   readonly resembles?: string | undefined;
   /**
-   * The faults, lost files and settings that the finding needs. Unless `isReduced`, these are all that preceded it in the
-   * smallest run.
+   * The faults, lost files and settings that the finding needs. Unless `isReduced`, these are all that preceded it in one
+   * of its runs.
    */
   readonly needs: readonly string[];
   readonly isReduced: boolean;
+  /** Why a reduction has left it open which faults are needed. */
+  readonly reduction?: 'unfinished' | 'inconclusive' | undefined;
+  /** Wrong data that is counted here without a reduction, because its run had the faults that this finding needs: the fastest such run. */
+  readonly unreducedRun?: string | undefined;
+  /** The errors with which a node failed to restart after this crash. */
+  readonly failedRestarts?: readonly string[] | undefined;
+  /** If one error has crashed several functions: the finding as the runs of each top frame show it. */
+  readonly byFrame?: readonly Finding[] | undefined;
   /** The number of runs that show it. Failover probes count as one run, and only if no other run shows it. */
   readonly count: number;
   /** Set if only failover probes show it. */
@@ -82,6 +92,8 @@ interface Group {
   count: number;
   cause: Cause;
   fastest: RunSummary;
+  /** The distinct lists of faults that preceded the symptom, by their JSON. */
+  readonly faultLists: Map<string, readonly string[]>;
 }
 
 /** A variant that a group has shown, in its own runs or in the run to which it was reduced. */
@@ -90,6 +102,9 @@ interface GroupSighting extends Sighting {
   readonly group: Group;
   readonly reduction?: Reduction | undefined;
 }
+
+/** The fields of a finding that follow from its runs alone. */
+type Facts = Omit<Finding, 'id' | 'status' | 'traits' | 'also'> & Pick<Cause, 'documented'>;
 
 const RANK: Readonly<Record<string, number>> = { false: 0, crashed: 1, unknown: 2 };
 
@@ -104,6 +119,8 @@ export class Findings {
   private readonly causes = new Map<string, Cause>();
   /** The former IDs of each crash. Earlier releases named a crash without a message by its last output, which varies between runs. */
   private readonly formerCrashIds = new Map<string, Set<string>>();
+  /** For each cause, what `restartsAfter` was in its runs. */
+  private readonly restartOrigins = new Map<string, Set<string | undefined>>();
   private cached: readonly Finding[] | undefined;
 
   constructor(known: readonly KnownFinding[] = []) {
@@ -119,9 +136,21 @@ export class Findings {
     const stateOf = ({ id, status }: Finding) => `${id} ${status}`;
     const before = isFirst ? new Set(this.all.map(stateOf)) : undefined;
     for (const cause of causes) {
-      const group = this.groups.get(keyOf(cause, spec)) ?? { spec, count: 0, cause, fastest: line };
+      const group = this.groups.get(keyOf(cause, spec)) ?? {
+        spec,
+        count: 0,
+        cause,
+        fastest: line,
+        faultLists: new Map(),
+      };
       this.groups.set(keyOf(cause, spec), group);
       this.causes.set(cause.id, cause);
+      this.restartOrigins.set(
+        cause.id,
+        (this.restartOrigins.get(cause.id) ?? new Set()).add(cause.restartsAfter),
+      );
+      // The kills of a native run are steps of its client.
+      if (!line.native) group.faultLists.set(JSON.stringify(effectiveFaults(cause)), effectiveFaults(cause));
       if (cause.kind === 'crashed' && cause.formerIds)
         this.formerCrashIds.set(
           cause.id,
@@ -160,8 +189,10 @@ export class Findings {
     );
   }
 
-  needsReduction({ id, follows }: Cause): boolean {
-    return follows === undefined && !this.reductions.has(id) && this.entryOf(id) === undefined;
+  needsReduction({ id, follows, restartsAfter }: Cause): boolean {
+    return (
+      (follows ?? restartsAfter) === undefined && !this.reductions.has(id) && this.entryOf(id) === undefined
+    );
   }
 
   /** Whether a reduced cause is a finding that is neither known nor documented, and to which no earlier reduction has led. */
@@ -241,10 +272,24 @@ export class Findings {
     formerIds.unshift(...[...(this.formerCrashIds.get(cause.id) ?? [])].sort());
     const former = this.entryOf(cause.id) ? undefined : formerIds.find((id) => this.entryOf(id));
     if (former !== undefined) return former;
+    const crash = this.crashBefore(cause);
+    if (crash !== undefined) return crash;
     const { id, subject, documented } = reduced ?? cause;
     if (documented !== undefined) return findingId(subject, 'documented', documented.source);
     // An ID under `also` is not enough: another bug may need the very faults that an earlier reduction removed.
     return reduced !== undefined || this.entryOf(id) ? id : (this.likelyFindingOf(cause) ?? id);
+  }
+
+  /**
+   * The finding of the crash whose failed restarts this cause is. An error that also occurs without that crash is another bug, and so is
+   * an error that the known-findings file lists separately, or does not list under that crash.
+   */
+  private crashBefore({ id, documented }: Cause): string | undefined {
+    const [origin, ...others] = this.restartOrigins.get(id)!;
+    const crash = others.length === 0 && origin !== undefined ? this.causes.get(origin) : undefined;
+    if (crash === undefined || documented !== undefined || this.entryOf(id)) return undefined;
+    const finding = this.findingOf(crash);
+    return this.entryOf(finding) === this.knownById.get(id) ? finding : undefined;
   }
 
   /**
@@ -288,8 +333,56 @@ export class Findings {
     const entry = groups[0]!.fastest.valid === 'crashed' ? undefined : this.entryOf(id);
     const uncovered = entry === undefined ? [] : untriaged(entry, all);
     const shown = uncovered.length > 0 ? uncovered : all;
-    const primary = shown.filter(({ group }) => group.cause.follows === undefined);
+    const isRestart = ({ group }: GroupSighting) =>
+      group.cause.restartsAfter !== undefined && this.crashBefore(group.cause) === id;
+    const primary = shown.filter((one) => one.group.cause.follows === undefined && !isRestart(one));
     const counted = primary.length > 0 ? primary : shown;
+    const restarts = shown.filter((one) => isRestart(one) && !counted.includes(one));
+    const failedRestarts = [
+      ...new Map(restarts.toReversed().map(({ symptom, variant }) => [symptom, variant.summary])).values(),
+    ];
+    const isUnconfirmed = !entry && groups.every(({ cause }) => this.knownById.has(cause.id));
+    const describe = (sightings: readonly GroupSighting[]): Finding => {
+      const { documented, ...facts } = this.factsOf(id, sightings);
+      const isKnown = entry !== undefined && uncovered.length === 0;
+      const isReduced = sightings.some(({ reduction }) => reduction !== undefined);
+      return {
+        id,
+        status: isKnown ? 'known' : documented !== undefined ? 'documented' : 'new',
+        ...facts,
+        kinds: [...new Set([...facts.kinds, ...shown.map(({ variant }) => variant.kind).sort()])],
+        traits: traitsOf(all),
+        ...(uncovered.length > 0 && { untriaged: traitsOf(uncovered) }),
+        ...(isUnconfirmed &&
+          !isReduced &&
+          documented === undefined && { resembles: this.knownById.get(sightings[0]!.group.cause.id)!.id }),
+        ...(failedRestarts.length > 0 && { failedRestarts }),
+        also: [...new Set(groups.map(({ cause }) => cause.id))].filter((other) => other !== id).sort(),
+        reference: isKnown ? [entry.reason, entry.link].filter(Boolean).join(' ') : documented?.source,
+      };
+    };
+    const frames = [...new Set(counted.map(({ variant }) => variant.frame))];
+    if (frames.filter(Boolean).length < 2) return describe(counted);
+    const byFrame = frames.map((frame): Finding => {
+      const sightings = counted.filter(({ variant }) => variant.frame === frame);
+      // The groups of a cause share its reduction, whichever frame it has.
+      const own = sightings.filter(({ group }) => group.cause.variants?.some((one) => one.frame === frame));
+      const finding = describe(own.length > 0 ? own : sightings);
+      const only = (traits: Traits): Traits => ({
+        ...traits,
+        frames: traits.frames?.filter((one) => one === frame),
+      });
+      return {
+        ...finding,
+        traits: only(finding.traits),
+        untriaged: finding.untriaged && only(finding.untriaged),
+      };
+    });
+    return { ...describe(counted), byFrame };
+  }
+
+  /** Describes a finding by the smallest of these sightings, which begin with the fastest run. */
+  private factsOf(id: string, counted: readonly GroupSighting[]): Facts {
     const [smallest] = counted
       .filter(({ reduction }) => reduction !== undefined)
       .map(({ reduction, variant }) => ({ ...reduction!, cause: reduction!.cause!, variant }))
@@ -301,38 +394,56 @@ export class Findings {
           a.events! - b.events!,
       );
     const { spec, fastest, cause: observed } = counted[0]!.group;
-    const { subject, symptom, faults, ineffective, files = [], documented } = smallest?.cause ?? observed;
+    const { subject, symptom, files = [], documented } = smallest?.cause ?? observed;
     const { kind, summary, isQuoted } = (smallest ?? counted[0]!).variant;
-    const isKnown = entry !== undefined && uncovered.length === 0;
-    const isUnconfirmed = !smallest && !entry && groups.every(({ cause }) => this.knownById.has(cause.id));
-    const runs = [...new Set(counted.map(({ group }) => group))].reduce((sum, { count }) => sum + count, 0);
+    const groups = [...new Set(counted.map(({ group }) => group))];
+    const runs = groups.reduce((sum, { count }) => sum + count, 0);
+    const remaining = effectiveFaults(smallest?.cause ?? observed);
+    // A run without one of the remaining faults proves that the finding does not need it.
+    const [faults = remaining] = counted
+      .flatMap(({ group, reduction }) =>
+        reduction ? [effectiveFaults(reduction.cause!)] : [...group.faultLists.values()],
+      )
+      .filter((list) => list.length < remaining.length && list.every((name) => remaining.includes(name)))
+      .sort((a, b) => a.length - b.length || (a.join() < b.join() ? -1 : 1));
+    const isInconclusive = faults.length > 1 && (smallest?.isInconclusive || faults !== remaining);
+    const reduction: Finding['reduction'] = smallest?.isUnfinished
+      ? 'unfinished'
+      : smallest && isInconclusive
+        ? 'inconclusive'
+        : undefined;
+    const unreduced = groups.find(
+      ({ cause }) =>
+        smallest &&
+        !documented &&
+        isWrongData(cause) &&
+        cause.id !== id &&
+        !cause.formerIds?.includes(id) &&
+        !this.reductions.get(cause.id)?.cause,
+    );
     return {
-      id,
-      status: isKnown ? 'known' : documented !== undefined ? 'documented' : 'new',
       system: spec.system,
       bugs: spec.bugs,
       subject,
       valid: fastest.valid,
-      kinds: [...new Set([kind, ...shown.map(({ variant }) => variant.kind).sort()])],
+      kinds: [kind],
       symptom,
       summary: documented?.about ?? summary,
       ...(isQuoted && documented === undefined && { isQuoted }),
-      traits: traitsOf(all),
-      ...(uncovered.length > 0 && { untriaged: traitsOf(uncovered) }),
-      ...(isUnconfirmed && documented === undefined && { resembles: this.knownById.get(observed.id)!.id }),
       needs: [
-        ...faults.filter((name) => !ineffective?.includes(name)),
+        ...faults,
         ...(observed.trigger === undefined ? [] : [observed.trigger]),
         ...files.map(unsynced),
         ...(smallest?.settings ?? []),
       ],
-      isReduced: (smallest !== undefined && !smallest.isUnfinished) || observed.trigger !== undefined,
+      isReduced: (smallest !== undefined && reduction === undefined) || observed.trigger !== undefined,
+      ...(reduction && { reduction }),
+      ...(unreduced?.fastest.run !== undefined && { unreducedRun: unreduced.fastest.run }),
       count: runs || 1,
       ...(runs === 0 && { isProbeOnly: true }),
       fastest,
       smallest: smallest?.run ?? fastest.run,
-      also: [...new Set(groups.map(({ cause }) => cause.id))].filter((other) => other !== id).sort(),
-      reference: isKnown ? [entry.reason, entry.link].filter(Boolean).join(' ') : documented?.source,
+      documented,
     };
   }
 }
@@ -346,5 +457,5 @@ function keyOf(cause: Cause, { system }: Tested): string {
   const variants = variantsIn(cause).map(({ kind, frame, error, difference, request }) =>
     [kind.includes(' ') ? normalized(kind) : kind, frame, error, difference, request].join(),
   );
-  return JSON.stringify([cause.id, cause.follows, system, variants.sort()]);
+  return JSON.stringify([cause.id, cause.follows ?? cause.restartsAfter, system, variants.sort()]);
 }

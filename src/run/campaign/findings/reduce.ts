@@ -4,19 +4,22 @@ import type { ScriptedFault } from '../../../core/spec/script.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { scriptOf } from '../../perform/script-of.ts';
-import { minimizeFaultKinds, type Scripted } from '../../shrink/fault-kinds.ts';
+import { faultNamesIn, minimizeFaultKinds, type Scripted, withoutFaults } from '../../shrink/fault-kinds.ts';
 import { endedAt, STEADY_MARGIN, startOf } from '../../shrink/less-time.ts';
 import { derivedSeeds, Reducer } from '../../shrink/reducer.ts';
 import { isSameFailure } from '../../shrink/same-failure.ts';
 import { historyOf } from '../../shrink/trial-runs.ts';
 import { withoutSteering } from '../../shrink/without-steering.ts';
 import type { WholeRun } from '../chunk.ts';
-import { type Cause, causesOf } from './causes.ts';
-import { PAUSE } from './fault-names.ts';
+import { type Cause, causesOf, effectiveFaults } from './causes.ts';
+import { isDamage, PAUSE } from './fault-names.ts';
 import { keyAfter, symptomsOf } from './symptoms.ts';
 
 /** How many seeds a smaller test gets before the removed part counts as needed. Traced runs take seconds, so they get fewer. */
 const SEEDS = { simulated: 8, traced: 2 };
+
+/** Trials without a fault show that it is needed only if this many of as many seeds reproduce the symptom with it. */
+const MIN_REPRODUCTIONS = 2;
 
 /** How many trials lose different subsets of the unsynced data, to find which lost file a symptom needs. */
 const FILE_TRIALS = { simulated: 16, traced: 3 };
@@ -43,6 +46,8 @@ export interface Reduced {
   readonly whole: WholeRun;
   /** The drawn server settings, if the symptom did not appear without them. */
   readonly settings: readonly string[];
+  /** Set if several kinds of faults remain, and the symptom is so rare that the trials without one may have passed by chance. */
+  readonly isInconclusive?: true | undefined;
 }
 
 /**
@@ -80,16 +85,19 @@ export async function reduce(
     );
     if (others.length > 0) onOtherCauses([...primaries, ...others]);
   };
-  const reproduce = async (candidate: Scripted) => {
+  const matchIn = async (candidate: Scripted) => {
     const run = await perform(candidate);
     // Reject a run that goes further beyond the system's fault model than the original, as a replaced fault may.
     if (run === undefined || run.outcome.beyond.length > whole.outcome.beyond.length) return undefined;
     const causes = causesIn(run);
     reportOthers(causes);
     const match = causes.find(isMatch);
-    if (match === undefined) return undefined;
-    files = files.filter((file) => match.files?.includes(file));
-    return run;
+    return match && { run, match };
+  };
+  const reproduce = async (candidate: Scripted) => {
+    const found = await matchIn(candidate);
+    if (found !== undefined) files = files.filter((file) => found.match.files?.includes(file));
+    return found?.run;
   };
   const reducer = new Reducer(asScript(whole, cause), async (candidates) => {
     for (const [i, candidate] of candidates.entries()) {
@@ -116,12 +124,33 @@ export async function reduce(
     await attempt({ ...reducer.spec, systemParameters: test.spec.systemParameters });
   // If no smaller test showed the symptom, check that the complete script does. Only then are all its faults known to be needed.
   if (best === undefined && !(await attempt(reducer.spec))) return undefined;
-  const { spec } = reducer;
   const fileTrials = isTraced ? FILE_TRIALS.traced : FILE_TRIALS.simulated;
-  for (let i = 0; i < fileTrials && files.length > 0; i++)
-    await reproduce({ ...withPartialLosses(spec), seed: i === 0 ? spec.seed : `${spec.seed}/${i}` });
-  const settings = [...drawnSettings(spec, test), ...(spec.upgradeFrom ? ['the previous release'] : [])];
-  return { cause: causesIn(best!, files).find(isMatch)!, whole: best!, settings };
+  for (let i = 0; i < fileTrials && files.length > 0; i++) {
+    const { seed } = reducer.spec;
+    await reproduce({ ...withPartialLosses(reducer.spec), seed: i === 0 ? seed : `${seed}/${i}` });
+  }
+  const bestCause = () => causesIn(best!, files).find(isMatch)!;
+  const former = bestCause();
+  // Removing one kind at a time can fail by chance for each kind, although a single kind suffices.
+  const names = effectiveFaults(former).sort((a, b) => Number(isDamage(a)) - Number(isDamage(b)));
+  for (const name of names.length > 1 ? names : []) {
+    const others = faultNamesIn(reducer.spec).filter((other) => other !== name);
+    if (await attempt(withoutFaults(reducer.spec, others))) break;
+  }
+  const { spec } = reducer;
+  const reduced = bestCause();
+  let missing = effectiveFaults(reduced).length > 1 ? MIN_REPRODUCTIONS : 0;
+  const otherSeeds = derivedSeeds(whole.outcome.spec.seed).filter((seed) => seed !== spec.seed);
+  for (const [i, seed] of otherSeeds.slice(0, seeds).entries())
+    if (missing > 0 && missing <= seeds - i && (await matchIn({ ...spec, seed }))) missing--;
+  // Earlier releases stopped before the trials with a single kind.
+  const formerIds = [...(reduced.formerIds ?? []), former.id];
+  return {
+    cause: reduced.id === former.id ? reduced : { ...reduced, formerIds },
+    whole: best!,
+    settings: [...drawnSettings(spec, test), ...(spec.upgradeFrom ? ['the previous release'] : [])],
+    ...(missing > 0 && { isInconclusive: true }),
+  };
 }
 
 /** Whether the run traced programs, so that each trial takes seconds. */
@@ -140,9 +169,8 @@ function asScript(whole: WholeRun, cause: Cause): Scripted {
     return { ...spec, script: { ...spec.script, faults: outcome.faults ?? [], steady: true } };
   const history = historyOf(whole);
   const complete = { ...spec, script: { ...scriptOf(history, spec), steady: true } };
-  const end =
-    endOf(symptomsOf(outcome).find(({ key }) => key === cause.symptom)!.anomalies[0].ops, history) +
-    STEADY_MARGIN;
+  const symptom = symptomsOf(outcome).find(({ key }) => key === cause.symptom);
+  const end = endOf(symptom?.anomalies[0].ops ?? [], history) + STEADY_MARGIN;
   const { operations, faults } = complete.script;
   const script = {
     operations: operations.filter(({ at }) => at <= end),

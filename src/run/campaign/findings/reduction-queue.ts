@@ -171,7 +171,8 @@ export class ReductionQueue {
       keepSymptom(this.store, run, small.cause.symptom);
       const { system } = test.spec;
       const events = outcome.counts.events ?? 0;
-      const reduction = { trials, took, system, cause: small.cause, settings: small.settings, run, events };
+      const { whole: _, ...result } = small;
+      const reduction = { trials, took, system, ...result, run, events };
       if (isUnfinished) return [cause.id, { ...reduction, isUnfinished: true }];
       return [cause.id, small === reduced ? reduction : { ...reduction, isShrunk: true }];
     } finally {

@@ -20,6 +20,8 @@ export interface Symptom {
   readonly anomalies: readonly [Anomaly, ...Anomaly[]];
   /** The key of another symptom of the run that explains this one. */
   readonly follows?: string | undefined;
+  /** If this symptom is a node's failed restarts, the key of the crash that preceded them. */
+  readonly restartsAfter?: string | undefined;
 }
 
 /** Keys of the symptoms that span several kinds of anomalies. Which kind a bug produces depends mostly on the workload. */
@@ -72,7 +74,11 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
       if (found.has(identity.key)) found.get(identity.key)!.anomalies.push(anomaly);
       else found.set(identity.key, { ...identity, anomalies: [anomaly], isLiveness });
     }
-  const crash = [...found.values()].find(({ anomalies }) => anomalies[0].kind === 'crashed');
+  const crashes = [...found.values()].filter(({ anomalies }) => anomalies[0].kind === 'crashed');
+  const timesOf = ({ anomalies }: Pick<Symptom, 'anomalies'>) =>
+    Math.max(...anomalies.map(({ times = 1 }) => times));
+  // The most frequent crash is part of the IDs of its consequences.
+  const [crash] = crashes.toSorted((a, b) => timesOf(b) - timesOf(a));
   const findOutageCause = () =>
     [...found.values()].find(({ key, anomalies }) => key === LOSS || anomalies[0].kind === 'corrupt-state');
   return [...found.values()].map(({ isLiveness, ...symptom }) => {
@@ -82,6 +88,11 @@ export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'
     } = symptom;
     if (crash !== undefined && (isLiveness || anomaly.kind === 'failed'))
       return { ...symptom, follows: crash.key };
+    const isRestart = symptom.anomalies.every(({ restartAfter }) => restartAfter !== undefined);
+    const origin =
+      isRestart &&
+      crashes.find(({ anomalies }) => anomalies.some(({ ops }) => ops[0] === anomaly.restartAfter));
+    if (origin) return { ...symptom, restartsAfter: origin.key };
     // Once replicas have lost data or diverged, reads, transactions, watches and integrity checks all show it.
     const showsLoss = key === STALENESS || key === ISOLATION || /^(watch-|corrupt-state$)/.test(anomaly.kind);
     // A system that has lost its data may serve nothing any more.
@@ -115,15 +126,31 @@ export function symptomKeyOf(anomaly: Anomaly, verdict: Verdict): string {
   return identityOf(anomaly, verdict, () => '').key;
 }
 
-/** The key that earlier releases gave a crash, if it was different. */
-export function formerKeyOf({
-  anomalies: [{ formerError }],
-}: Pick<Symptom, 'anomalies'>): string | undefined {
-  return formerError === undefined ? undefined : `crashed ${normalized(formerError)}`;
+/** The other keys that earlier releases gave a crash. */
+export function formerKeysOf({ anomalies }: Pick<Symptom, 'anomalies'>): string[] {
+  const keys = anomalies.flatMap((anomaly, i) => {
+    const { kind, error = '', formerError, at } = anomaly;
+    if (kind !== 'crashed') return [];
+    return [
+      ...(formerError === undefined || i > 0 ? [] : [`crashed ${normalized(formerError)}`]),
+      ...(withoutData(error) === error
+        ? []
+        : [`crashed ${normalized(located(error, at))}${placeOf(anomaly)}`]),
+    ];
+  });
+  return [...new Set(keys)];
+}
+
+/** Whether a symptom may have the finding ID of an anomaly of this kind. That also depends on details of both runs. */
+export function mayShareFinding(key: string, kind: string): boolean {
+  if (key === ISOLATION) return kind in REFUTES;
+  return (
+    isMissingData({ key }) && (LOSS_KINDS.has(kind) || STALE_KINDS.has(kind) || kind.endsWith('-realtime'))
+  );
 }
 
 /** Whether a symptom is lost or stale data. */
-export function isMissingData({ key }: Symptom): boolean {
+export function isMissingData({ key }: Pick<Symptom, 'key'>): boolean {
   return key === LOSS || key === STALENESS;
 }
 
@@ -133,7 +160,10 @@ function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader
   const { kind, subtype, conflict, error = '', at } = anomaly;
   if (verdict.checker === 'promises') return { key: `${INVARIANT}${kind}`, isSpecific: false };
   if (kind === 'crashed')
-    return { key: `crashed ${normalized(located(error, at))}${placeOf(anomaly)}`, isSpecific: true };
+    return {
+      key: `crashed ${normalized(located(withoutData(error), at))}${placeOf(anomaly)}`,
+      isSpecific: true,
+    };
   if (kind === 'failed') {
     // Assertions often share a message, and line numbers change. The text of the failing line distinguishes them.
     const message = normalized(located(error.replace(/"[^"]*"|'[^']*'/g, '""'), at));
@@ -165,6 +195,26 @@ export function summaryOf({ key }: Symptom, anomaly: Anomaly): { summary: string
 /** The frames of a crash without a message. They are not normalized: in a stripped program, only their numbers differ. */
 function placeOf({ frames = [] }: Anomaly): string {
   return frames.length === 0 ? '' : ` in ${frames.join(' < ')}`;
+}
+
+/** A quotation, which may lack its end because the error was cut to one line. */
+const QUOTATION = /(?<!\w)(["'`])(.*?)(?:\1(?!\w)|$)/g;
+
+/** Empties the quotations that are data, such as a line of a file. Quoted sentences and conditions tell bugs apart, so they remain. */
+function withoutData(error: string): string {
+  const line = firstLine(error);
+  const stripped = line.replace(QUOTATION, (quotation, quote: string, text: string) => {
+    const words = text.trim().split(/\s+/);
+    const numbers = words.filter((word) => /\d/.test(word));
+    const isCode = /[=!<>]=|\s[<>]\s|&&|\|\|/.test(text);
+    return numbers.length >= 3 && 2 * numbers.length >= words.length && !isCode ? quote + quote : quotation;
+  });
+  return stripped === line ? error : stripped;
+}
+
+/** Quoted evidence without the parts that vary between runs. The frames of a crash without a message remain as they are. */
+export function evidenceKey(summary: string): string {
+  return `${normalized(withoutData(summary))} ${/ ended by SIG\w+ in (.*)/.exec(summary)?.[1] ?? ''}`;
 }
 
 function located(text: string, at: string | undefined): string {
