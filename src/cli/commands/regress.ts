@@ -11,6 +11,7 @@ import { columnAfter, sanitizeName, wrap } from '../../report/layout.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { type KnownFinding, readKnownFindings } from '../../run/campaign/findings/known-findings.ts';
+import { mayShareFinding } from '../../run/campaign/findings/symptoms.ts';
 import { describeError, isUserError } from '../../run/perform/describe-error.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
 import { type FindBugOptions, findBug } from '../../run/regress/find-bug.ts';
@@ -129,8 +130,9 @@ async function runSavedTest(
   const others = findings.all.map((finding) => {
     const status = findings.isAccepted(finding) ? 'known' : 'new';
     const { run } = findings.runOf(finding);
+    const isRelated = past.anomalies.some((kind) => mayShareFinding(finding.symptom, kind));
     return printable(
-      `not the saved bug: ${status} finding ${finding.id}, ${findings.nameOf(finding)}${run ? `; stored as ${run}` : ''}`,
+      `${isRelated ? 'another anomaly, possibly of the saved bug' : 'not the saved bug'}: ${status} finding ${finding.id}, ${findings.nameOf(finding)}${run ? `; stored as ${run}` : ''}`,
     );
   });
   return others.length === 0 ? result : { ...result, remarks: [...(result.remarks ?? []), ...others] };

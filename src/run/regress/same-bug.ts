@@ -2,7 +2,8 @@ import type { BlindSpotKind } from '../../../checkers/glossary/blind-spots.ts';
 import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
-import { ISOLATION } from '../campaign/findings/symptoms.ts';
+import { faultName, isDamage } from '../campaign/findings/fault-names.ts';
+import { ISOLATION, keyAfter } from '../campaign/findings/symptoms.ts';
 import type { RunResult } from '../pool/run-task.ts';
 import { anomaliesIn, failureOf, isError, isSameFailure } from '../shrink/same-failure.ts';
 
@@ -43,23 +44,31 @@ export function focusedOn<Run extends Pick<Outcome, 'verdicts'>>(
 
 /** Whether a run has a symptom of the saved bug. Without saved anomalies, any violation counts. */
 export function showsBug(result: RunResult, bug: SavedBug): boolean {
-  return result.state === 'judged' && hasBug(result.outcome, bug);
+  if (result.state !== 'judged' || result.outcome.valid !== false) return false;
+  const hasDamage = Object.keys(result.judged.injected).some((kind) => isDamage(faultName(kind, {}) ?? ''));
+  return hasBug(result.outcome, bug, hasDamage);
 }
 
-/** Like `showsBug`, for an outcome. */
-export function hasBug({ valid, verdicts }: Outcome, { anomalies, errors }: SavedBug): boolean {
+/** Like `showsBug`, for an outcome. `hasDamage` means that a fault such as a kill has destroyed state. */
+export function hasBug(
+  { valid, verdicts }: Outcome,
+  { anomalies, errors }: SavedBug,
+  hasDamage = false,
+): boolean {
   if (valid !== false) return false;
   if (anomalies.length === 0) return true;
   return anomaliesIn(verdicts).some(({ verdict, anomaly }) => {
     const seen = failureOf({ verdict, anomaly });
     if (anomalies.includes(seen.kind))
       return !isError(seen.kind) || (errors?.some((symptom) => isSameFailure({ symptom }, seen)) ?? true);
-    // Stale or lost data appears as several kinds, depending on the operations that observe it.
-    return (
-      seen.symptom !== undefined &&
-      seen.symptom !== ISOLATION &&
-      anomalies.some((kind) => failureOf({ verdict, anomaly: { ...anomaly, kind } }).symptom === seen.symptom)
-    );
+    if (seen.symptom === undefined || seen.symptom === ISOLATION) return false;
+    // Stale or lost data appears as several kinds, depending on the operations that observe it. They are one finding.
+    const keyOf = (kind: string) =>
+      keyAfter(
+        { key: failureOf({ verdict, anomaly: { ...anomaly, kind } }).symptom ?? '' },
+        hasDamage || anomaly.loss !== undefined,
+      );
+    return anomalies.some((kind) => keyOf(kind) === keyOf(seen.kind));
   });
 }
 
