@@ -23,7 +23,8 @@ export function endedEarly(spec: ScriptedSpec, start: Nanos = 0): ScriptedSpec {
   const { operations, faults } = spec.script;
   const last = Math.max(start, ...operations.map(({ at }) => at), ...faults.map(({ at }) => at));
   const end = Math.ceil((last + AFTERMATH - start) / MILLISECOND) * MILLISECOND;
-  return { ...spec, timeLimit: Math.min(spec.timeLimit, end) };
+  // A run that crashed during its boot has no start.
+  return Number.isFinite(start) ? { ...spec, timeLimit: Math.min(spec.timeLimit, end) } : spec;
 }
 
 /** The time of the first operation or fault. In a recorded run, that is when the servers were ready. */

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
 import { excerptsOf } from '../../../src/run/shrink/excerpts.ts';
+import { endedEarly, startOf } from '../../../src/run/shrink/less-time.ts';
 import type { ScriptedSpec } from '../../../src/run/shrink/scripted-spec.ts';
 import { shrink } from '../../../src/run/shrink/shrink.ts';
 
@@ -78,4 +79,9 @@ test('excerpts begin when the servers are ready, and rotate the nodes of operati
     ],
     faults: [{ at: READY + 100 * MILLISECOND, grudge: { n1: ['n2', 'n3'] } }],
   });
+});
+
+test('a run that crashed before its first operation keeps its time limit', () => {
+  const empty = { ...RECORDED, script: { operations: [], faults: [] } };
+  expect(endedEarly(empty, startOf(empty)).timeLimit).toBe(RECORDED.timeLimit);
 });
