@@ -145,6 +145,7 @@ describe('crashes', () => {
   });
 
   test.each([
+    ['bad file ""', 'bad file "1dd8 0 17"'],
     ['msg="cannot open segment 3"', 'msg="term 3 is too low"'],
     ["'a[0] == b[1] + 1' is not true", "'c[0] != b[1] + 1' is not true"],
   ])('that quote %s and %s are two findings', (one, other) => {

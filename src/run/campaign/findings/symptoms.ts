@@ -200,14 +200,16 @@ function placeOf({ frames = [] }: Anomaly): string {
 /** A quotation, which may lack its end because the error was cut to one line. */
 const QUOTATION = /(?<!\w)(["'`])(.*?)(?:\1(?!\w)|$)/g;
 
-/** Empties the quotations that are data, such as a line of a file. Quoted sentences and conditions tell bugs apart, so they remain. */
+/** Masks the quotations that are data, such as a line of a file. Quoted sentences and conditions tell bugs apart, so they remain. */
 function withoutData(error: string): string {
   const line = firstLine(error);
   const stripped = line.replace(QUOTATION, (quotation, quote: string, text: string) => {
     const words = text.trim().split(/\s+/);
     const numbers = words.filter((word) => /\d/.test(word));
     const isCode = /[=!<>]=|\s[<>]\s|&&|\|\|/.test(text);
-    return numbers.length >= 3 && 2 * numbers.length >= words.length && !isCode ? quote + quote : quotation;
+    return numbers.length >= 3 && 2 * numbers.length >= words.length && !isCode
+      ? `${quote}#${quote}`
+      : quotation;
   });
   return stripped === line ? error : stripped;
 }
