@@ -42,6 +42,7 @@ function runWith(spec: TestSpec, kind: string, error?: string): RunResult {
     took: 1,
     loadLength: { clients: spec.script || kind === 'limited' ? 1 : spec.timeLimit },
     outcome,
+    judged: { injected: {} },
   } as unknown as RunResult;
 }
 
