@@ -7,7 +7,7 @@ import { describeGaps } from '../../run/campaign/general/gaps.ts';
 import type { CampaignRun, Ending } from '../../run/campaign/run-campaign.ts';
 import { EXIT } from '../exit-codes.ts';
 import { uncoveredTests } from './campaign-outcome.ts';
-import { isFailing } from './finding-list.ts';
+import { countEntries, isFailing } from './finding-list.ts';
 
 /** The budgets that the advice suggests, in minutes. Longer budgets are whole hours. */
 const BUDGETS = [2, 3, 5, 10, 15, 20, 30, 45, 60, 90];
@@ -32,15 +32,17 @@ export function verdictAndAdvice(
   const isStopped = ending === 'interrupted' || ending === 'store';
   const shortfall = isStopped ? undefined : shortfallOf(run);
   if (failing.length > 0) {
-    const them = failing.length > 1 ? 'them' : 'it';
+    const count = countEntries(failing);
+    const them = count > 1 ? 'them' : 'it';
     const isUndecided = code === EXIT.unknown || failing.every(({ valid }) => valid === 'unknown');
     const verdict = isUndecided
-      ? `${paint.yellow(`? ${counted(failing.length, noun)} without a verdict.`)} Replay ${them} to see why.`
-      : `${paint.red.bold(`✗ ${counted(failing.length, noun)}.`)} Replay and fix ${them}, then run the campaign again.`;
+      ? `${paint.yellow(`? ${counted(count, noun)} without a verdict.`)} Replay ${them} to see why.`
+      : `${paint.red.bold(`✗ ${counted(count, noun)}.`)} Replay and fix ${them}, then run the campaign again.`;
     return shortfall === undefined ? verdict : `${verdict} It was also too short: ${shortfall}`;
   }
   if (isStopped) return paint.yellow(`? no ${noun} so far, but the campaign is unfinished.`);
-  const reason = uncoveredTests(run) > 0 ? 'because of the blind spots above' : 'because no run finished';
+  const reason =
+    uncoveredTests(run) > 0 ? 'because of the blind spots above' : 'because no run tested anything';
   const verdict = code === EXIT.valid ? paint.green(`✓ no ${noun}`) : paint.yellow(`? no verdict, ${reason}`);
   const [but, and] = code === EXIT.valid ? [', but', ', and'] : ['. The campaign is', '. There was'];
   if (shortfall !== undefined) return `${verdict}${but} too short: ${shortfall}`;

@@ -42,7 +42,10 @@ export function exitCodeOf(run: CampaignRun, isUpdated: boolean): number {
   if (failing.some(isCertain)) return EXIT.invalid;
   const crashes = failing.filter(({ valid }) => valid === 'crashed');
   if (crashes.length > 0) return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
-  return failing.length > 0 || tally.total.runs === 0 || untestedIn(run) > 0 || uncoveredTests(run) > 0
+  // A known crash during the boot leaves nothing tested.
+  const { runs, valid, operations } = tally.total;
+  const isUntested = runs === 0 || (run.isGeneral && valid + operations === 0);
+  return failing.length > 0 || isUntested || untestedIn(run) > 0 || uncoveredTests(run) > 0
     ? EXIT.unknown
     : EXIT.valid;
 }

@@ -180,6 +180,11 @@ function byLikelyBug(findings: readonly Finding[]): Finding[][] {
   );
 }
 
+/** The number of entries that these findings have in a list. */
+export function countEntries(findings: readonly Finding[]): number {
+  return byLikelyBug(findings).length;
+}
+
 /** Formats new findings and documented weaknesses in full, then one line for each known finding, seen or not. */
 export function findingList(report: FindingReport, style: Style): string {
   const { findings, unseen, hasKnown, runs } = report;

@@ -10,6 +10,7 @@ import { endless, seedCount, seedRange } from '../../../src/core/spec/campaign/s
 import { withStrictMode } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import type { Chunk, RunSummary } from '../../../src/run/campaign/chunk.ts';
+import type { KnownFinding } from '../../../src/run/campaign/findings/known-findings.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { CampaignRun } from '../../../src/run/campaign/run-campaign.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
@@ -56,6 +57,7 @@ interface Options {
   readonly threads?: number;
   readonly seeds?: ReturnType<typeof endless>;
   readonly strict?: boolean;
+  readonly known?: readonly KnownFinding[];
   /** The behaviours of the nth run. */
   readonly behaviours?: (n: number) => number[];
   /** Changes the result of a run. */
@@ -64,7 +66,7 @@ interface Options {
 
 async function campaignOn(
   system: string,
-  { runs, store: name, threads = 1, seeds = endless(1), result, strict, behaviours }: Options,
+  { runs, store: name, threads = 1, seeds = endless(1), result, strict, known, behaviours }: Options,
 ) {
   const store = new Store(name ?? temporary(`store-${++names}`));
   store.prepare();
@@ -76,6 +78,7 @@ async function campaignOn(
     { ...campaign, cells, stop: { runs, time: Number.isFinite(seedCount(seeds)) ? undefined : 600e9 } },
     store,
     true,
+    known,
   );
   const phases: string[] = [];
   const specs: TestSpec[] = [];
@@ -107,6 +110,7 @@ async function campaignOn(
   const summary = campaignReport(run, { ending, exitCode, findings, extension: 'add members' }, style);
   return {
     exitCode,
+    findings: findings.findings,
     phases: [...new Set(phases)],
     summary,
     verdict: summary.slice(summary.search(/^[✓✗?] \w/m)).replaceAll('\n', ' '),
@@ -169,6 +173,17 @@ test('strict mode rejects a gap in the survey', async () => {
   expect(rejected).toMatchObject({
     exitCode: 2,
     verdict: expect.stringMatching(/^\? no verdict.*too short/),
+  });
+});
+
+test('a campaign whose runs all end in a known crash before their first operation has no verdict', async () => {
+  const { system } = fileStore();
+  const result = () => ({ valid: false, kinds: ['crashed'], operations: 0 });
+  const { findings } = await campaignOn(system, { runs: 2, result });
+  const known = findings.map(({ id, subject, traits }) => ({ id, subject, reason: 'reported', ...traits }));
+  expect(await campaignOn(system, { runs: 2, result, known })).toMatchObject({
+    exitCode: 2,
+    verdict: expect.stringMatching(/^\? no verdict, because no run tested anything/),
   });
 });
 
