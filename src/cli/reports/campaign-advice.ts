@@ -1,12 +1,15 @@
 // The verdict of a general campaign, and the one thing that its user should do next.
+
+import { quoted } from '../../core/spec/quoted.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { printable } from '../../core/text/in-quotes.ts';
 import { MILLISECOND, MINUTE } from '../../core/world/nanos.ts';
-import type { Style } from '../../report/style.ts';
 import { describeGaps } from '../../run/campaign/general/gaps.ts';
 import type { CampaignRun, Ending } from '../../run/campaign/run-campaign.ts';
 import { EXIT } from '../exit-codes.ts';
-import { uncoveredTests } from './campaign-outcome.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import { hasTestedNothing, uncoveredTests } from './campaign-outcome.ts';
 import { countEntries, isFailing } from './finding-list.ts';
 
 /** The budgets that the advice suggests, in minutes. Longer budgets are whole hours. */
@@ -24,13 +27,19 @@ export function verdictAndAdvice(
   ending: Ending,
   code: number,
   extension: Extension,
-  { paint }: Style,
+  { paint, momus }: Pick<Terminal, 'paint' | 'momus'>,
 ): string {
   const hasKnown = run.known !== undefined;
   const noun = hasKnown ? 'new finding' : 'finding';
   const failing = run.tally.findings.all.filter((finding) => isFailing(finding, hasKnown));
   const isStopped = ending === 'interrupted' || ending === 'store';
-  const shortfall = isStopped ? undefined : shortfallOf(run);
+  const isBroken = hasTestedNothing(run) && run.tally.total.runs > 0;
+  if (isBroken && code !== EXIT.invalid) {
+    const [{ system }] = [...run.tally.specs.values()] as [TestSpec];
+    const command = `${momus} test ${quoted(system)} --world virtual --nemesis none`;
+    return `${paint.yellow('? no verdict, because no run tested anything.')} First make this pass: ${printable(command)}`;
+  }
+  const shortfall = isStopped || isBroken ? undefined : shortfallOf(run);
   if (failing.length > 0) {
     const count = countEntries(failing);
     const them = count > 1 ? 'them' : 'it';
@@ -41,8 +50,7 @@ export function verdictAndAdvice(
     return shortfall === undefined ? verdict : `${verdict} It was also too short: ${shortfall}`;
   }
   if (isStopped) return paint.yellow(`? no ${noun} so far, but the campaign is unfinished.`);
-  const reason =
-    uncoveredTests(run) > 0 ? 'because of the blind spots above' : 'because no run tested anything';
+  const reason = uncoveredTests(run) > 0 ? 'because of the blind spots above' : 'because no run finished';
   const verdict = code === EXIT.valid ? paint.green(`✓ no ${noun}`) : paint.yellow(`? no verdict, ${reason}`);
   const [but, and] = code === EXIT.valid ? [', but', ', and'] : ['. The campaign is', '. There was'];
   if (shortfall !== undefined) return `${verdict}${but} too short: ${shortfall}`;
@@ -54,7 +62,12 @@ export function verdictAndAdvice(
       `${verdict}${and} ${recentlyNew === 0 ? 'nothing' : 'almost nothing'} new in ${recent}. ` +
       `More time would mostly repeat these tests. To test more, ${printable(extension)}.`
     );
-  const evidence = recentlyNew === behaviours ? '' : `: ${recent} added ${grouped(recentlyNew)} of ${kinds}`;
+  const evidence =
+    recentlyNew === 0
+      ? ': it has not yet crashed the servers at each of their I/O calls'
+      : recentlyNew < behaviours
+        ? `: ${recent} added ${grouped(recentlyNew)} of ${kinds}`
+        : '';
   return `${verdict}${but} still reaching new behaviour${evidence}. Run longer: ${budgetFlag(3 * timeOf(run))}`;
 }
 

@@ -43,11 +43,15 @@ export function exitCodeOf(run: CampaignRun, isUpdated: boolean): number {
   const crashes = failing.filter(({ valid }) => valid === 'crashed');
   if (crashes.length > 0) return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
   // A known crash during the boot leaves nothing tested.
-  const { runs, valid, operations } = tally.total;
-  const isUntested = runs === 0 || (run.isGeneral && valid + operations === 0);
+  const isUntested = tally.total.runs === 0 || (run.isGeneral && hasTestedNothing(run));
   return failing.length > 0 || isUntested || untestedIn(run) > 0 || uncoveredTests(run) > 0
     ? EXIT.unknown
     : EXIT.valid;
+}
+
+/** Whether no run of servers has both performed operations and reached a verdict. */
+export function hasTestedNothing({ tally: { total } }: CampaignRun): boolean {
+  return total.valid === 0 && (total.invalid === 0 || total.operations === 0);
 }
 
 /** Counts the strict tests of a campaign file that have no run. Any other campaign may only sample its tests. */

@@ -5,10 +5,11 @@ import { guaranteeLines } from '../../report/blind-spots.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { CampaignRun, Ending } from '../../run/campaign/run-campaign.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 import { type Extension, verdictAndAdvice } from './campaign-advice.ts';
 import { campaignBlindSpots } from './campaign-blind-spots.ts';
 import { avoidedIn } from './campaign-details.ts';
-import { asExpected, uncoveredTests, untestedIn } from './campaign-outcome.ts';
+import { asExpected, hasTestedNothing, uncoveredTests, untestedIn } from './campaign-outcome.ts';
 import { formatCoarseDuration, rateText } from './campaign-progress.ts';
 import { cellName, cellTable } from './cell-table.ts';
 import { faultTable } from './fault-table.ts';
@@ -29,17 +30,20 @@ export interface CampaignEnd {
 export function campaignReport(
   run: CampaignRun,
   { ending, exitCode, findings, extension }: CampaignEnd,
-  style: Style,
+  style: Style & Pick<Terminal, 'momus'>,
 ): string {
   const isStopped = ending === 'interrupted' || ending === 'store';
   const [only, ...others] = run.tally.coverage.guarantees.values();
   const list = run.campaign.expect === 'valid' ? findingList : findingTable;
   const wrapped = (lines: readonly string[]) => lines.map((line) => wrap(line, style.width));
-  const sections = [
+  const coverage = [
     run.isGeneral
       ? [faultTable(run.tally, style), ...wrapped(testedLines(run))]
       : [cellTable(run, style, isStopped), ...wrapped(others.length > 0 ? [] : guaranteeLines(only))],
     [campaignBlindSpots(run, style)],
+  ];
+  const sections = [
+    ...(run.isGeneral && run.tally.total.runs > 0 && hasTestedNothing(run) ? [] : coverage),
     [list(findings, style)],
     [
       ...conclusion(run, ending, style),
@@ -80,7 +84,7 @@ function testedLines({ tally, campaign }: CampaignRun): string[] {
     line(lines),
     line({ 'runs per workload': workloads }),
     line({ 'guarantees checked': Object.keys(guarantees).filter((name) => guarantees[name]) }),
-    line({ 'tested less, because they trigger a finding': [...avoided.slice(0, MAX_AVOIDED), ...more] }),
+    line({ 'tested less, as possible triggers of a finding': [...avoided.slice(0, MAX_AVOIDED), ...more] }),
     line({
       'native runs were replaced by runs in virtual time': [...new Set(tally.native.unavailable.values())],
     }),
@@ -97,6 +101,7 @@ const ENDINGS: Readonly<Record<Ending, string>> = {
   time: 'stopped at the time limit',
   interrupted: 'interrupted; run the same command to resume',
   store: 'stopped because the results could not be stored',
+  'no start': 'stopped because the servers never started',
 };
 
 /** The counts of the runs, and why the campaign ended. */

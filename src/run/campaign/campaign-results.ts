@@ -270,7 +270,7 @@ export class CampaignResults {
         ? { ...drawn, families: [], cards: [], ingredients: [], avoided: undefined }
         : { ...drawn, ...(line.native && { group: 'other' }) },
       took: Math.round(Math.max(report.took, cpuTime + shrinkTime)),
-      ...(!isNative && { newBehaviours: this.tally.novelty.newIn(report) }),
+      ...(!isNative && this.tally.novelty.newIn(report)),
       ...(this.tally.findings.haveOldSymptoms(this.tally.causesOf(line)) && { isRepeat: true }),
     };
   }

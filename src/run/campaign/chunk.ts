@@ -73,6 +73,8 @@ export interface RunSummary extends Evidence {
   readonly isRepeat?: true | undefined;
   /** In a general campaign, the hashes of the behaviours that this run was the first to show. */
   readonly newBehaviours?: readonly number[] | undefined;
+  /** Whether those include a site, or a crash at a site. */
+  readonly hasNewSites?: boolean | undefined;
   /** Set if the run ended its workload early, to stay within `Chunk.maxTime`. */
   readonly isShortened?: true | undefined;
   /** Set if the run is a trial of a reduction, and so does not count as a run of the campaign. */

@@ -29,8 +29,19 @@ const SURVEY_SHARE = 0.75;
 /** The real time for a run that upgrades all nodes, until one such upgrade is complete. */
 const UPGRADE_TIME = { share: 0.5, most: 300_000 };
 
+/** A general campaign gives up if its servers have started in none of this many runs. */
+const MAX_FAILED_STARTS = 6;
+
 /** Reasons why a campaign is over. */
-export type Ending = 'seeds' | 'failures' | 'distinct' | 'runs' | 'time' | 'interrupted' | 'store';
+export type Ending =
+  | 'seeds'
+  | 'failures'
+  | 'distinct'
+  | 'runs'
+  | 'time'
+  | 'interrupted'
+  | 'store'
+  | 'no start';
 
 /** The phases in which the time limit has passed say why the campaign continues. */
 export type Phase =
@@ -321,6 +332,13 @@ export class CampaignRun extends CampaignResults {
     });
   }
 
+  /** Whether the servers have failed to start in every run, under every workload and variant. */
+  private get neverStarts(): boolean {
+    const { total, cells } = this.tally;
+    const hasTriedAll = total.runs >= MAX_FAILED_STARTS && [...cells.values()].every(({ runs }) => runs > 0);
+    return hasTriedAll && total.operations + total.valid + total.unknown === 0;
+  }
+
   /** Returns the stop condition that has been reached, if any. */
   private reachedStopRule(): Ending | undefined {
     const { failures, distinct, runs } = this.campaign.stop;
@@ -329,6 +347,7 @@ export class CampaignRun extends CampaignResults {
       this.tally.findings.all.filter(({ valid, status }) => valid !== 'unknown' && status !== 'known');
     if (distinct !== undefined && newFindings().length >= distinct) return 'distinct';
     if (runs !== undefined && this.tally.total.runs >= runs) return 'runs';
+    if (this.isGeneral && this.isOpenEnded && this.neverStarts) return 'no start';
     return this.isOverdue ? 'time' : undefined;
   }
 }

@@ -35,7 +35,9 @@ export class SystemCoverage {
 
   /** The gaps of the survey, the guarantees that no run has checked and the capabilities that no run has used, unless the tests accept that. */
   blindSpotsOf(...specs: readonly TestSpec[]): BlindSpot[] {
-    const untested = this.gaps().map((gap) => blindSpot(gap.name, `no run tested ${describeGaps([gap])[0]}`));
+    const untested = this.gaps().map((gap) =>
+      blindSpot(gap.name, `no run tested ${describeGaps([{ ...gap, isForAllRoles: false }])[0]}`),
+    );
     const spots = specs.flatMap(({ system, accept = {} }) =>
       [...untested, ...this.uncheckedGuarantees(system), ...this.unusedCapabilities(system)].filter(
         ({ name }) => reasonFor(name, accept) === undefined,

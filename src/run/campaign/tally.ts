@@ -10,7 +10,7 @@ import type { KnownFinding } from './findings/known-findings.ts';
 import { causesFromSummary } from './findings/summary-causes.ts';
 import { Avoidance } from './general/avoidance.ts';
 import { DrawTally } from './general/draw-tally.ts';
-import { faultGap, type Gap, type Plan, workloadGaps } from './general/gaps.ts';
+import { faultGaps, type Gap, type Plan, workloadGaps } from './general/gaps.ts';
 import { Novelty } from './general/novelty.ts';
 import { NativeTally } from './native/native-tally.ts';
 import { SystemCoverage } from './system-coverage.ts';
@@ -137,7 +137,7 @@ export class Tally {
     const specsWith = (hasRun: boolean) =>
       [...this.specs].filter(([id]) => this.cells.get(id)!.runs > 0 === hasRun).map(([, spec]) => spec);
     return [
-      ...this.draws.untestedIn(this.plan, struck).map(faultGap),
+      ...faultGaps(this.draws.untestedIn(this.plan, struck), this.plan),
       ...workloadGaps(specsWith(false), specsWith(true)),
     ];
   }

@@ -106,7 +106,7 @@ async function campaignOn(
     runs,
     pointersOf: () => [],
   };
-  const style = { paint: new Chalk({ level: 0 }), width: 100 };
+  const style = { paint: new Chalk({ level: 0 }), width: 100, momus: 'momus' };
   const summary = campaignReport(run, { ending, exitCode, findings, extension: 'add members' }, style);
   return {
     exitCode,
@@ -185,6 +185,14 @@ test('a campaign whose runs all end in a known crash before their first operatio
     exitCode: 2,
     verdict: expect.stringMatching(/^\? no verdict, because no run tested anything/),
   });
+});
+
+test('a campaign whose servers never start gives up, and blames neither its budget nor the system', async () => {
+  const result = () =>
+    ({ valid: 'crashed', kinds: ['no such program'], operations: 0, struck: undefined }) as const;
+  const { specs, summary, exitCode } = await campaignOn(fileStore().system, { runs: 50, result });
+  expect([specs.length, exitCode]).toEqual([6, 70]);
+  expect(summary).toMatch(/^findings\n.*never started\n\? no verdict.*--nemesis\snone$/s);
 });
 
 test('after the survey, the advice depends on whether the last runs have shown anything new', async () => {

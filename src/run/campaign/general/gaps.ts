@@ -1,7 +1,7 @@
 import type { BlindSpotName } from '../../../../checkers/glossary/blind-spots.ts';
 import type { Cell } from '../../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import type { Card } from './deck.ts';
+import { type Card, cardNamed } from './deck.ts';
 import { surveyedIn } from './survey.ts';
 
 /** All that a general campaign could draw. Plain JSON data. */
@@ -18,6 +18,8 @@ export interface Gap {
   /** The fault without its role, or the workload with its variant. */
   readonly label: string;
   readonly card?: Card;
+  /** Whether no role has had this family of faults. */
+  readonly isForAllRoles?: boolean;
 }
 
 export function planOf(cells: readonly Cell[]): Plan {
@@ -27,7 +29,17 @@ export function planOf(cells: readonly Cell[]): Plan {
   };
 }
 
-export function faultGap(card: Card): Gap {
+export function faultGaps(untested: readonly Card[], plan: Plan): Gap[] {
+  const countOf = (cards: readonly Card[], { family }: Card) =>
+    cards.filter((other) => other.family === family).length;
+  const planned = plan.cards.map(cardNamed);
+  return untested.map((card) => ({
+    ...faultGap(card),
+    isForAllRoles: countOf(untested, card) === countOf(planned, card),
+  }));
+}
+
+function faultGap(card: Card): Gap {
   const { family, role } = card;
   const subject = [family.name.replaceAll(' ', '-'), ...(role === undefined ? [] : [role])].join('/');
   return { name: `untested:${subject}`, label: family.label ?? family.name, card };
@@ -47,14 +59,16 @@ export function workloadGaps(waiting: readonly TestSpec[], tested: readonly Test
   return [...new Map(gaps.map((gap) => [gap.label, gap])).values()];
 }
 
-/** Describes gaps, each fault once with its roles: `['pauses on volume and filer', 'the workloads lock and lease']`. */
+/** Describes gaps, each fault once, with its roles unless it has hit none: `['pauses on volume and filer', 'the workloads lock and lease']`. */
 export function describeGaps(gaps: readonly Gap[]): string[] {
   const listed = (names: readonly string[]) => new Intl.ListFormat('en-GB').format(names);
   const faults = gaps.filter(({ card }) => card !== undefined);
   const workloads = gaps.filter(({ card }) => card === undefined).map(({ label }) => label);
   return [
     ...[...new Set(faults.map(({ label }) => label))].map((label) => {
-      const roles = faults.flatMap((gap) => (gap.label === label && gap.card!.role) || []);
+      const roles = faults.flatMap(
+        (gap) => (gap.label === label && !gap.isForAllRoles && gap.card!.role) || [],
+      );
       return roles.length === 0 ? label : `${label} on ${listed(roles)}`;
     }),
     ...(workloads.length === 0

@@ -23,21 +23,25 @@ export class Novelty {
   private readonly seen = new Set<number>();
   /** The number of behaviours after each run. */
   private readonly totals: number[] = [];
+  /** Few runs inject faults at sites, so the recent runs may lack them although many sites are untried. */
+  private hasUntriedSites = true;
 
   /** The behaviours of a run that no earlier run has shown. */
-  newIn({ behaviours = [], sites = [], line }: RunReport): number[] {
-    const atSites = sites.flatMap(({ site, trials: [kills, losses] }) => {
+  newIn({ behaviours = [], sites, line }: RunReport): Pick<RunSummary, 'newBehaviours' | 'hasNewSites'> {
+    const isNew = (hash: number) => !this.seen.has(hash);
+    const atSites = sites?.flatMap(({ site, trials: [kills, losses] }) => {
       const hash = [...site.id].reduce((sum, char) => mix(sum, char.charCodeAt(0)), 0);
       return kills || losses ? [hash, mix(hash, 1)] : [hash];
     });
-    const all = new Set([...behaviours, ...atSites, ...(line.kinds ?? []).map(nameHash)]);
-    return [...all].filter((hash) => !this.seen.has(hash));
+    const all = new Set([...behaviours, ...(atSites ?? []), ...(line.kinds ?? []).map(nameHash)]);
+    return { newBehaviours: [...all].filter(isNew), hasNewSites: atSites?.some(isNew) };
   }
 
-  add({ newBehaviours }: RunSummary): void {
+  add({ newBehaviours, hasNewSites, parts }: RunSummary): void {
     if (newBehaviours === undefined) return;
     for (const hash of newBehaviours) if (this.seen.size < MAX_REMEMBERED) this.seen.add(hash);
     this.totals.push((this.totals.at(-1) ?? 0) + newBehaviours.length);
+    if (hasNewSites || parts?.focus === 'sites') this.hasUntriedSites = hasNewSites === true;
   }
 
   get growth(): Growth {
@@ -48,7 +52,7 @@ export class Novelty {
     );
     const behaviours = totals.at(-1) ?? 0;
     const recentlyNew = behaviours - (totals.at(-1 - recentRuns) ?? 0);
-    const hasLevelledOff = behaviours > 0 && recentlyNew <= NEGLIGIBLE * behaviours;
+    const hasLevelledOff = !this.hasUntriedSites && behaviours > 0 && recentlyNew <= NEGLIGIBLE * behaviours;
     return { behaviours, recentRuns, recentlyNew, hasLevelledOff };
   }
 }
