@@ -227,6 +227,8 @@ export interface Semantics {
   readonly trustsLosses: boolean;
   /** A queue on a single node is not drained again if it lacks elements, unless it claims convergence. */
   readonly drainsSingleQueuesOnce: boolean;
+  /** A Go server runs other goroutines during every sync, and one run in four sets GOMAXPROCS to 2 (`handovers.ts`). */
+  readonly frequentHandovers: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -331,6 +333,7 @@ export const NEWEST: Semantics = {
   skipsCatchUp: false,
   trustsLosses: false,
   drainsSingleQueuesOnce: false,
+  frequentHandovers: false,
   wording: [],
 };
 
@@ -468,6 +471,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     drainsSingleQueuesOnce: true,
     skipsCatchUp: true,
     awaitsCrashHandlers: true,
+    frequentHandovers: true,
   }),
 ];
 

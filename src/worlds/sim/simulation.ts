@@ -65,6 +65,8 @@ export class Simulation {
   isOver: () => boolean = () => false;
   /** Whether new faults are suppressed and only repairs are applied, because the user is inspecting the run (`HaltedRun`). */
   isSpared = false;
+  /** Whether a power loss has struck a machine in this run, or has been aimed at an event. */
+  testsPowerLoss = false;
   readonly epoch: Nanos = EPOCH;
   readonly queue = new EventQueue();
   readonly nodeIds: readonly NodeId[];

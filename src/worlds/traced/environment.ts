@@ -6,6 +6,7 @@ import type { RandomStream } from '../../core/world/random.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
 import { SYSTEM_FOLDERS } from '../servers/program-folders.ts';
 import { SHELL_PROGRAMS } from './kernel/files/host-files.ts';
+import { type Scheduling, seeksRaces } from './schedule/scheduling.ts';
 
 /** The environment of every traced program. Python must not write bytecode files, because the next run would find them. */
 export const ENVIRONMENT = { LANG: 'C.UTF-8', TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1' } as const;
@@ -15,18 +16,23 @@ export function environmentOf({ omitsLineVariables }: Semantics): Readonly<Recor
   return omitsLineVariables ? ENVIRONMENT : { ...ENVIRONMENT, ...LINE_VARIABLES };
 }
 
-/** One run in this many sets GOMAXPROCS to 2. That allows more interleavings, but takes twice as many ptrace stops. */
-const PARALLEL_GO_ODDS = 4;
+/**
+ * The shares of the runs that set GOMAXPROCS to 2. That allows more interleavings, but takes twice as many ptrace stops. The usual share is
+ * taken from the top of the range, because seed 1 draws a low number, and a server with `slowStart` boots under it for 16 runs.
+ */
+const PARALLEL_GO = { usual: 1 / 16, forRaces: 1 / 4 };
 
 /** The environment of a traced server. `run` is the RNG of the whole simulation, so that all nodes make the same choice. */
 export function serverEnvironmentOf(
   semantics: Semantics,
   run: RandomStream,
-  cores = 1,
+  scheduling: Scheduling,
 ): Readonly<Record<string, string>> {
-  if (semantics.serialGo || cores > 1) return environmentOf(semantics);
-  const maxProcs = run.fork('cores').int(PARALLEL_GO_ODDS) === 0 ? 2 : 1;
-  return { ...environmentOf(semantics), GOMAXPROCS: String(maxProcs) };
+  if (semantics.serialGo || (scheduling.cores ?? 1) > 1) return environmentOf(semantics);
+  const draw = run.fork('cores').float();
+  const isForRaces = semantics.frequentHandovers || seeksRaces(scheduling);
+  const isParallel = isForRaces ? draw < PARALLEL_GO.forRaces : draw >= 1 - PARALLEL_GO.usual;
+  return { ...environmentOf(semantics), GOMAXPROCS: isParallel ? '2' : '1' };
 }
 
 /** Returns a PATH that finds the same programs as `directories`, but whose text does not depend on the user's shell. */

@@ -35,7 +35,7 @@ export class TracedClients implements ClientMachine {
     this.options = options;
     this.findCommand = findCommand;
     this.log = new ServerLog(logs);
-    this.environment = serverEnvironmentOf(sim.semantics, sim.random, kernelOptions.cores);
+    this.environment = serverEnvironmentOf(sim.semantics, sim.random, kernelOptions);
     this.machine = new VirtualKernel(sim, {
       name: CLIENTS,
       network,

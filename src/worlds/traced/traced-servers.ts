@@ -67,7 +67,7 @@ export class TracedServers implements NodeServers {
     const { sim, location, network, random, date, logs, restart, listener } = options;
     this.options = options;
     this.findCommand = findCommand;
-    this.environment = serverEnvironmentOf(sim.semantics, sim.random, kernelOptions.cores);
+    this.environment = serverEnvironmentOf(sim.semantics, sim.random, kernelOptions);
     this.log = new ServerLog(logs);
     this.childCrashes = new ChildCrashes(sim);
     this.machine = new VirtualKernel(sim, {

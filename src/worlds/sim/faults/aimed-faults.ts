@@ -7,6 +7,7 @@ import {
   isAimedAtCall,
 } from '../../../core/faults/aim.ts';
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
+import { findFaultDeclaration } from '../../../core/faults/kinds.ts';
 import { callPattern } from '../../../core/world/call-pattern.ts';
 import type { Machine } from '../machine.ts';
 import type { Simulation } from '../simulation.ts';
@@ -32,6 +33,7 @@ export function performAimed(
 ): Promise<unknown> {
   const { nth = 1, within = DEFAULT_TRIGGER_WAIT } = fault;
   const targets = targetsOf(fault);
+  if (findFaultDeclaration(fault.kind)?.destroys?.includes('unsynced')) sim.testsPowerLoss = true;
   return new Promise((resolve, reject) => {
     let remaining = nth;
     const calls: string[] = [];

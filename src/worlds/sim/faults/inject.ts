@@ -154,6 +154,7 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
 }
 
 function losePower(sim: Simulation, machine: Machine, fault: FaultOf<'disk/lose-unsynced'>): unknown {
+  sim.testsPowerLoss = true;
   let isDelayed = false;
   const outcome = injectFatal(machine, sim, fault, () => {
     machine.kill(false);

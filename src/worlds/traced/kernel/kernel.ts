@@ -321,6 +321,8 @@ export interface Kernel {
   /** RNG for scheduling jitter. */
   readonly schedule: RandomStream;
   readonly scheduler: Scheduler;
+  /** See `Simulation.testsPowerLoss`. */
+  readonly testsPowerLoss: boolean;
   /** RNG for the random numbers that programs request. */
   readonly random: RandomStream;
   readonly paused: boolean;
@@ -419,6 +421,8 @@ export interface FutexCalls {
 
 /** Recognizes the sysmon thread of a Go program (`go-sysmon.ts`). */
 export interface Sysmon {
+  /** Null until sysmon has been seen, and in any other program. */
+  readonly thread: Thread | null;
   /** Call this when a thread begins a relative sleep. Returns whether the thread is sysmon. */
   onSleep(thread: Thread, duration: Nanos): boolean;
   /** Call this when a short sleep ends. Returns whether the thread should go on sleeping. */

@@ -30,6 +30,7 @@ export interface SimulationContext {
   /** Set to make the simulation yield to Node.js's event loop. */
   needsHost: boolean;
   readonly semantics: Semantics;
+  readonly testsPowerLoss?: boolean;
   /** The file system of all machines. By default each machine draws one at random. */
   readonly fileSystem?: FileSystemKind | undefined;
   /** Null or absent unless the run is steered. */

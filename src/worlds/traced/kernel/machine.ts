@@ -189,6 +189,10 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return this.sim.semantics;
   }
 
+  get testsPowerLoss(): boolean {
+    return this.sim.testsPowerLoss === true;
+  }
+
   get sites(): ProcessKernel['sites'] {
     return this.hasNoSites ? undefined : this.sim.machines?.sites;
   }

@@ -12,7 +12,7 @@ import { interruptionOf, PARTIAL_RESULT_CALLS, TIMED_FROM_RESTART } from './inte
 import { HANDLED, type Outcome, type Process, WAITS } from './kernel.ts';
 import { PendingSignals } from './signals.ts';
 import { type Deadline, timespecOf } from './time/clock.ts';
-import { endOversleeping } from './time/short-sleeps.ts';
+import { handOverAtStall } from './time/handovers.ts';
 import { TracedThread } from './traced-thread.ts';
 import { SINGLE_USER } from './users/credentials.ts';
 
@@ -69,6 +69,8 @@ export abstract class WaitingThread extends TracedThread {
   private target: Description | undefined;
   /** The stall to apply after the current call. */
   private stall: Nanos = 0;
+  /** The call for which a stall was last drawn. */
+  private stalledCall = -1;
   protected readonly goStep = this.stepOf(() => this.go());
   protected readonly performStep = this.stepOf(() => this.perform());
 
@@ -126,18 +128,19 @@ export abstract class WaitingThread extends TracedThread {
   protected drawStall(): Nanos {
     const { scheduler, runState } = this.process.machine;
     if (scheduler.stalls === null || runState.isBooting) return 0;
-    const stall = scheduler.stalls.at(this.callInRegisters);
+    this.stalledCall = this.callInRegisters;
+    const stall = scheduler.stalls.at(this.stalledCall);
     this.stall = stall;
     return (
       scheduler.stalls.perCall +
-      (stall < 0 || STALL_ONLY_CALLS.has(this.callInRegisters) ? Math.abs(this.takeStall()) : 0)
+      (stall < 0 || STALL_ONLY_CALLS.has(this.stalledCall) ? Math.abs(this.takeStall()) : 0)
     );
   }
 
   protected takeStall(): Nanos {
     const { stall } = this;
     this.stall = 0;
-    if (stall !== 0) endOversleeping(this.process);
+    if (stall !== 0) handOverAtStall(this.process, this.stalledCall);
     return stall;
   }
 

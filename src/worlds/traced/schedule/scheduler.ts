@@ -3,7 +3,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { Priorities, type Scheduled, type Timeline } from './priorities.ts';
-import type { Scheduling } from './scheduling.ts';
+import { type Scheduling, seeksRaces } from './scheduling.ts';
 import { Stalls } from './stalls.ts';
 
 /** With `betweenInstructions`, one time slice in `PREEMPTION_ODDS` is preempted, after at most `MAX_STEPS` instructions. */
@@ -21,6 +21,7 @@ export class Scheduler {
   /** Null if threads never stall. */
   readonly stalls: Stalls | null;
   readonly cores: number;
+  readonly seeksRaces: boolean;
   private readonly time: Timeline;
   private readonly random: RandomStream;
 
@@ -31,6 +32,7 @@ export class Scheduler {
     this.priorities = scheduling.byPriorities ? new Priorities(time, random.fork('priorities')) : null;
     this.stalls = scheduling.withStalls ? new Stalls(random.fork('stalls')) : null;
     this.cores = scheduling.cores ?? 1;
+    this.seeksRaces = seeksRaces(scheduling);
   }
 
   /** Calls `step` after `delay`, once it is the thread's turn. With `sleeps`, the thread gives up the CPU meanwhile. */

@@ -10,6 +10,11 @@ export interface Scheduling {
   readonly cores?: number;
 }
 
+/** Whether a run's settings are meant for finding races between threads. Most runs of a campaign have stalls, so those do not count. */
+export function seeksRaces({ betweenInstructions = false, byPriorities = false }: Scheduling): boolean {
+  return betweenInstructions || byPriorities;
+}
+
 /** The thread settings of a spec. */
 export interface ThreadSettings {
   readonly switches?: 'instructions' | undefined;

@@ -7,7 +7,7 @@ import { tryStat } from '../../disk/real-files.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { isOnPseudoFs } from '../../kernel/files/private-directories.ts';
 import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
-import { endOversleeping } from '../../kernel/time/short-sleeps.ts';
+import { handOverAtSync } from '../../kernel/time/handovers.ts';
 import type { Handler, HandlerTable } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
 import { drawIoError } from './io-errors.ts';
@@ -30,7 +30,7 @@ export function beginSync(thread: Thread, targets: readonly SyncTarget[]): Outco
   for (const { path, stats, range } of targets)
     thread.mark = outside(() => disk.beginSync(path, stats, range));
   thread.isSyncing = true;
-  endOversleeping(thread.process);
+  handOverAtSync(thread.process);
   return thread.waitFor(
     [],
     thread.within(() => machine.after(syncDuration(disk.policy, schedule))),

@@ -24,7 +24,7 @@ const EPOLL_WAITS = numbersOf('epoll_wait', 'epoll_pwait');
  * runs, or waits anywhere else, such as in C code, lets sysmon wake as usual.
  */
 export class GoSysmon implements Sysmon {
-  private thread: Thread | null = null;
+  thread: Thread | null = null;
   private skips = 0;
   /** Whether the runtime makes the calls, by their address or, for epoll, by the description. */
   private readonly runtimeCalls = new Map<number, boolean>();
