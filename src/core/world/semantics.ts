@@ -229,6 +229,8 @@ export interface Semantics {
   readonly drainsSingleQueuesOnce: boolean;
   /** A Go server runs other goroutines during every sync, and one run in four sets GOMAXPROCS to 2 (`handovers.ts`). */
   readonly frequentHandovers: boolean;
+  /** Go servers stop to query a signal action, to read an empty connection and to wake a thread (`trivial-calls.ts`). */
+  readonly stopsForTrivialCalls: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -334,6 +336,7 @@ export const NEWEST: Semantics = {
   trustsLosses: false,
   drainsSingleQueuesOnce: false,
   frequentHandovers: false,
+  stopsForTrivialCalls: false,
   wording: [],
 };
 
@@ -471,6 +474,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     drainsSingleQueuesOnce: true,
     skipsCatchUp: true,
     awaitsCrashHandlers: true,
+    stopsForTrivialCalls: true,
     frequentHandovers: true,
   }),
 ];

@@ -42,7 +42,7 @@ export class TracedClients implements ClientMachine {
       random,
       date,
       restart() {},
-      coversFiles: true,
+      fastPath: 'files',
       hasNoSites: true,
       ...kernelOptions,
       ...blindSpotReporters(sim, CLIENTS),

@@ -6,6 +6,7 @@ import { StartError } from '../../core/errors/start-error.ts';
 import type { FailedCalls } from '../../core/ledger/disk-fault-log.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
 import { lineObservation } from '../../core/world/program-lines.ts';
+import type { Semantics } from '../../core/world/semantics.ts';
 import type { FindCommand } from '../local/programs/required.ts';
 import { pathsOf } from '../node/files/program-paths.ts';
 import type { EndedCommand } from '../node/servers/control-process/protocol.ts';
@@ -24,6 +25,7 @@ import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
 import { signalFrom } from './kernel/signals.ts';
 import { isFoldedIntoExit, seesChildCrash } from './legacy-crashes.ts';
+import type { FastPathScope } from './processors/processor.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import { placeSetupDirectory } from './setup-directory.ts';
 import { SingleProcessFaults } from './single-process-faults.ts';
@@ -77,7 +79,7 @@ export class TracedServers implements NodeServers {
       date,
       restart,
       dataDirectory: location.data,
-      coversFiles: !sim.semantics.stopsForFiles,
+      fastPath: fastPathOf(sim.semantics),
       parksSysmon: !sim.semantics.wakesIdleGo,
       ...kernelOptions,
       ...blindSpotReporters(sim, location.id),
@@ -295,4 +297,8 @@ function inputOf(text: string): ChannelEnd {
   const channel = new ByteChannel({ writers: 0 });
   channel.put(Buffer.from(text));
   return new ChannelEnd(channel, null);
+}
+
+function fastPathOf({ stopsForFiles, stopsForTrivialCalls }: Semantics): FastPathScope {
+  return stopsForFiles ? 'sockets' : stopsForTrivialCalls ? 'files' : 'go';
 }

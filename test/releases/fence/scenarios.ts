@@ -229,7 +229,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   'etcd-sites': {
     command: `etcd --world virtual --nodes 1 ${SHORT} --seed 1 --nemesis sites:kinds=stall,longest=10ms,interval=100ms`,
-    fences: ['ignoresSiteOrigins', 'frequentHandovers'],
+    fences: ['ignoresSiteOrigins', 'frequentHandovers', 'stopsForTrivialCalls'],
     installed: ['etcd'],
   },
   'galera-conflicts': {

@@ -9,13 +9,14 @@ import { program, TRACING } from '../../suite/requirements.ts';
 
 const FAST_JVM = 'admin.enableServer=false;-XX:TieredStopAtLevel=1';
 
-for (const [system, systemParameters, server] of [
+for (const [system, systemParameters, server, seed] of [
   [
     'zookeeper',
     { 'force-sync': 'false', settings: FAST_JVM },
     program('/usr/share/zookeeper/bin/zkServer.sh', 'zookeeper'),
+    1,
   ],
-  ['nats', {}, program('nats-server')],
+  ['nats', {}, program('nats-server'), 2],
 ] as const)
   test.runIf(TRACING.isMet() && server.isMet())(
     `${system} equals its reference node until a power loss discards the writes that it may leave unsynced`,
@@ -27,7 +28,7 @@ for (const [system, systemParameters, server] of [
       ] as const;
       const workload = { workload: 'compare', workloadParameters: { commands: '.', interval: 20 } };
       const load = { nodes: 1, rate: 40, timeLimit: 1.7e9, settle: 0, syncAtStart: true, script: { faults } };
-      const input = { system, systemParameters, world: 'virtual', seed: 1 } as const;
+      const input = { system, systemParameters, world: 'virtual', seed } as const;
       const { outcome, history } = await runSpec(resolveSpec({ ...input, ...workload, ...load }, registry));
       const { counts, vacuous } = outcome.verdicts.find(({ checker }) => checker === 'compare')!;
       expect(outcome.valid).toBe(true);

@@ -33,7 +33,7 @@ test.runIf(TRACING.isMet() && PYTHON.isMet())(
   async () => {
     const { withMachine } = await import('./run-program.ts');
     const { output } = withMachine(1, (_, run) => run('/usr/bin/python3', '-c', SCRIPT), {
-      coversFiles: true,
+      fastPath: 'files',
     });
     expect(output).toBe('EBADF EBADF ab abc ab abcd\n');
   },

@@ -226,6 +226,13 @@ export class StreamDescription extends Description implements Socket {
     return this.idleRoom >= room;
   }
 
+  /** Whether a read fails with EAGAIN, whatever the program writes in this time slice. A Unix socket could receive that data at once. */
+  get isEmpty(): boolean {
+    const { socket } = this;
+    if (this.blocks || this.family === AF_UNIX || socket === null) return false;
+    return !this.isConnecting && !this.isReadShut && !socket.isReadable;
+  }
+
   /** The number of bytes that the fast path may read. It is 0 if the socket blocks, or if EOF, an error or descriptors follow the data. */
   get waiting(): number {
     const { socket } = this;

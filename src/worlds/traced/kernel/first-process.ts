@@ -2,6 +2,8 @@ import { cpuVariables } from '../../../core/runtime/cpu-model.ts';
 import { FinalOutput } from '../../servers/unsupported-features.ts';
 import { firstCommand, preloadFlags } from '../calls/processes/scripts.ts';
 import { Output } from '../descriptors/small.ts';
+import { withElfTables } from '../disk/elf.ts';
+import { unlessDamaged } from '../symbols/code-file.ts';
 import { type Command, launch, type NondeterminismSource } from '../trace/launch.ts';
 import type { MachineFiles } from './files/machine-files.ts';
 import { isBelow } from './files/paths.ts';
@@ -37,9 +39,10 @@ export function firstProcess(
     mappedWrites: disk.tracksMappings,
     protections: true,
     reads: disk.hasBadBlocks,
+    signalQueries: machine.fastPath !== 'go' || !isGoProgram(resolved.path),
     stalls: scheduler.stalls !== null,
   });
-  const settings = { env, reads: job.input !== undefined, coversFiles: machine.coversFiles, limits, stops };
+  const settings = { env, reads: job.input !== undefined, fastPath: machine.fastPath, limits, stops };
   const process = new LinuxProcess(
     machine,
     launch({ ...command, ...resolved, args, ...settings }, open),
@@ -60,6 +63,11 @@ export function firstProcess(
   firstThread.credentials = credentials;
   for (const [, description] of table) description.ownership = ownershipBy(credentials);
   return process;
+}
+
+function isGoProgram(path: string): boolean {
+  const sections = unlessDamaged(null, () => withElfTables(path, (elf) => elf.sections));
+  return sections?.some(({ name }) => name === '.go.buildinfo') ?? false;
 }
 
 /** Replaces the paths of the real machine in a command's arguments and variables, and hides CPU features if necessary. */

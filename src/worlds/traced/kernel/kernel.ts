@@ -14,7 +14,7 @@ import type { UnixDatagrams } from '../descriptors/unix-datagrams.ts';
 import type { FileWatcher } from '../descriptors/watcher.ts';
 import type { VolatileFiles } from '../disk/volatile-files.ts';
 import type { WrittenFiles } from '../disk/written-files.ts';
-import type { Instruction } from '../processors/processor.ts';
+import type { FastPathScope, Instruction } from '../processors/processor.ts';
 import type { Scheduler } from '../schedule/scheduler.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
 import type { MapCode } from '../trace/fast-path-code.ts';
@@ -307,8 +307,7 @@ export interface ProcessTimer {
 export interface Kernel {
   readonly id: string;
   readonly semantics: Semantics;
-  /** Whether the fast path also covers calls on real files, and writes to pipes. */
-  readonly coversFiles: boolean;
+  readonly fastPath: FastPathScope;
   readonly hostname: string;
   readonly network: NetworkStack;
   readonly files: MachineFiles;

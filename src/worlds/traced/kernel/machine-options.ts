@@ -8,6 +8,7 @@ import type { Alarm } from '../../sim/event-queue.ts';
 import type { SiteHub } from '../../sim/faults/site-hub.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { Tracer } from '../../sim/trace/tracer.ts';
+import type { FastPathScope } from '../processors/processor.ts';
 import type { Scheduling } from '../schedule/scheduling.ts';
 import type { NondeterminismSource } from '../trace/launch.ts';
 import type { MachineRoot } from './files/machine-root.ts';
@@ -68,8 +69,8 @@ export interface MachineOptions extends Scheduling {
   readonly pace?: Pace;
   /** Set if no fault strikes this machine, so that its calls are not fault sites. */
   readonly hasNoSites?: boolean;
-  /** Enables the fast path for files. It is always enabled if `root` is set. */
-  readonly coversFiles?: boolean;
+  /** Default: `sockets`. It is always `files` if `root` is set. */
+  readonly fastPath?: FastPathScope;
   /** Whether the sysmon thread of an idle Go program keeps sleeping (`go-sysmon.ts`). */
   readonly parksSysmon?: boolean;
   /** Whether simulated programs share the machine's files. */

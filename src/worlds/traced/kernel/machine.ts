@@ -28,6 +28,7 @@ import { forgetOpenStates } from '../disk/open-state.ts';
 import { isExecutable } from '../disk/real-files.ts';
 import type { VolatileFiles } from '../disk/volatile-files.ts';
 import { WrittenFiles } from '../disk/written-files.ts';
+import type { FastPathScope } from '../processors/processor.ts';
 import { SIGNAL_FRAME_BYTES } from '../processors/x86-64/cpuid.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
 import { SharedPage } from '../trace/clock-page.ts';
@@ -77,7 +78,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly groups: readonly number[];
   readonly network: NetworkStack;
   readonly page: SharedPage;
-  readonly coversFiles: boolean;
+  readonly fastPath: FastPathScope;
   readonly parksSysmon: boolean;
   readonly processes = new Map<number, LinuxProcess>();
   readonly futexes = new Futexes();
@@ -178,8 +179,9 @@ export class VirtualKernel implements Machine, ProcessKernel {
     const page = join(folder, '.shared');
     outside(() => writeFileSync(page, new Uint8Array(SHARED_BYTES), { mode: 0o700 }));
     // The fast path for files runs code in the shared page, which is impossible on a `noexec` mount.
-    this.coversFiles =
-      this.files.hasRoot || (options.coversFiles === true && outside(() => isExecutable(page)));
+    const { fastPath = 'sockets' } = options;
+    const isLimited = fastPath === 'sockets' || !outside(() => isExecutable(page));
+    this.fastPath = this.files.hasRoot ? 'files' : isLimited ? 'sockets' : fastPath;
     this.page = new SharedPage(page);
     this.writtenFiles = new WrittenFiles(this.page.plainCalls);
     this.clocks = new MachineClock(trueClock(sim.epoch), (date - sim.epoch / 1e6) / 1e3, this.page);
@@ -250,7 +252,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
       credentials: files.owners === null && files.host === null ? null : credentials,
       faultsCpuid: this.cpuid !== null,
       signalFrameBytes: this.cpuid === null ? null : SIGNAL_FRAME_BYTES,
-      coversFiles: this.coversFiles,
+      fastPath: this.fastPath,
       open,
       waits: this.runState.waits,
     });

@@ -145,7 +145,12 @@ export class LinuxProcess implements Process {
     this.hasNoNewPrivileges = parent?.hasNoNewPrivileges ?? false;
     this.instructions = new Map(parent?.instructions);
     this.hasFastPath = parent?.hasFastPath ?? false;
-    this.timeSlice = new TimeSlice(machine.page, table, machine.coversFiles);
+    this.timeSlice = new TimeSlice(machine.page, table, machine.fastPath, {
+      wake: (address) => void machine.futexes.wake(this.leader, address, 1, { isPrivate: true }),
+      sleepsOf: (id) =>
+        this.sysmon?.thread ? (id === this.sysmon.thread.id ? this.punctualSleeps : 0) : null,
+      slept: (count) => void (this.punctualSleeps -= count),
+    });
     this.leader = new LinuxThread(this, this.id, tracee);
     this.threads.add(this.leader);
     machine.processes.set(this.id, this);
@@ -201,7 +206,7 @@ export class LinuxProcess implements Process {
     const write = (address: number, bytes: Uint8Array) => void memory.write(address, bytes);
     for (const [at, instruction] of replaceInstructions(mapping, write, this.machine.runState.waits))
       this.instructions.set(at, instruction);
-    if (map !== undefined && installFastPath(mapping, map, write, this.machine.coversFiles))
+    if (map !== undefined && installFastPath(mapping, map, write, this.machine.fastPath))
       this.hasFastPath = true;
     memory.close();
   }

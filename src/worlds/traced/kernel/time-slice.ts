@@ -2,12 +2,22 @@ import { ChannelEnd } from '../descriptors/byte-channel.ts';
 import { type Description, POLLOUT } from '../descriptors/description.ts';
 import { StreamDescription } from '../descriptors/stream.ts';
 import type { DescriptorTable } from '../descriptors/table.ts';
+import type { FastPathScope } from '../processors/processor.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
 import type { PathQuery } from '../trace/stat-cache.ts';
 import { WRITABLE as MOST, NONE, OUTGOING_BYTES } from '../trace/syscall-fast-path.ts';
 
 /** One time slice in this many disables the fast path for data transfers. Otherwise some interleavings could never occur. */
 export const SLOW_PATH_ODDS = 8;
+
+/** The calls that Go's scheduler makes on the fast path (`trivial-calls.ts`). */
+export interface SchedulerCalls {
+  /** Wakes one thread that waits for a private futex. */
+  wake(address: number): void;
+  /** The number of short sleeps of a thread that need no stop. Null unless the process is known to run Go. */
+  sleepsOf(thread: number): number | null;
+  slept(count: number): void;
+}
 
 /**
  * The time between two ptrace stops of a process, during which it may answer some system calls itself (`fast-path-code.ts`). `begin` publishes
@@ -17,11 +27,14 @@ export class TimeSlice {
   /** The descriptors that were last read and last polled. They are likely to be used again while idle. */
   read = -1;
   poll = -1;
-  /** Counts the reads and writes that took the fast path. */
+  /** Counts the reads, writes and wake-ups that took the fast path. */
   transfers = 0;
   private readonly page: SharedPage;
   private readonly table: DescriptorTable;
   private readonly coversFiles: boolean;
+  /** Null unless the fast path covers Go's calls. */
+  private readonly scheduler: SchedulerCalls | null;
+  private isGo = false;
   /** Descriptors of recently used connections, in a ring buffer. */
   private readonly recentFds = new Int32Array(MOST).fill(-1);
   /** The descriptions of `recentFds`, valid for `generation` of the table. */
@@ -35,17 +48,22 @@ export class TimeSlice {
   /** The path query that the process has just made. */
   private cachedQuery: PathQuery | null = null;
 
-  /** Without `coversFiles`, the fast path does not cover real files, writes to pipes or repeated path queries. */
-  constructor(page: SharedPage, table: DescriptorTable, coversFiles: boolean) {
+  constructor(page: SharedPage, table: DescriptorTable, scope: FastPathScope, scheduler: SchedulerCalls) {
     this.page = page;
     this.table = table;
-    this.coversFiles = coversFiles;
+    this.coversFiles = scope !== 'sockets';
+    this.scheduler = scope === 'go' ? scheduler : null;
   }
 
   /** Records a successful read. */
   wasRead(fd: number): void {
     this.read = fd;
     this.use(fd);
+  }
+
+  /** Records a new connection, which the program will soon read. */
+  connected(fd: number): void {
+    if (this.isGo) this.use(fd);
   }
 
   /** Records a read or write, which makes a connection eligible for the fast path. */
@@ -87,6 +105,11 @@ export class TimeSlice {
       this.isFileFastPathOn = !isSlow && !isWatched;
       page.plainCalls.begin(this.isFileFastPathOn ? table.first : null);
     }
+    if (this.scheduler !== null) {
+      const sleeps = this.scheduler.sleepsOf(thread);
+      this.isGo = sleeps !== null;
+      page.trivialCalls.begin(this.isGo && !isSlow, sleeps ?? 0);
+    }
     this.cachedQuery = null;
     if (isSlow) return;
     if (this.generation !== table.generation)
@@ -106,6 +129,7 @@ export class TimeSlice {
     const fd = this.recentFds[i]!;
     const isIdle = connection.isIdleWith(OUTGOING_BYTES);
     if (isIdle || connection.room >= OUTGOING_BYTES) calls.allow(i, fd);
+    if (this.isGo && connection.isEmpty) this.page.trivialCalls.publishEmpty(fd);
     if (!isIdle && this.prefetchedFd < 0 && connection.waiting > 0 && calls.publishInput(fd, connection))
       this.prefetchedFd = fd;
   }
@@ -122,7 +146,16 @@ export class TimeSlice {
       this.transfers++;
     }
     calls.written(this.write);
+    if (!this.isGo) return;
+    page.trivialCalls.woken(this.wake);
+    const sleeps = page.trivialCalls.slept();
+    if (sleeps > 0) this.scheduler!.slept(sleeps);
   }
+
+  private readonly wake = (address: number): void => {
+    this.scheduler!.wake(address);
+    this.transfers++;
+  };
 
   private readonly write = (fd: number, bytes: Buffer): void => {
     this.table.get(fd)!.write(bytes);

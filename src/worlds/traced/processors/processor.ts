@@ -30,8 +30,8 @@ export interface Processor {
   voidstarCode(): MachineCode;
   /** Encodes a jump from the start of a function, whose first bytes are `head`, to `distance` bytes from that start. */
   jump(head: Uint8Array, distance: number): Uint8Array;
-  /** Finds the patch points that can use the fast path, or returns null if there are none. `coversFiles` includes calls on real files. */
-  fastPathPatcher(code: Code, coversFiles: boolean): FastPathPatcher | null;
+  /** Finds the patch points that can use the fast path, or returns null if there are none. */
+  fastPathPatcher(code: Code, scope: FastPathScope): FastPathPatcher | null;
   /** The routine that performs a `CallBatch` in the tracer. */
   readonly batchCode?: () => Uint8Array;
 }
@@ -150,6 +150,12 @@ export interface Exclusives {
 
 /** The space for the fast path's stubs in each program or library, in bytes. */
 export const STUB_AREA_BYTES = 1 << 14;
+
+/**
+ * The calls that the fast path covers. `files` adds real files, writes to pipes and repeated path queries to `sockets`, and `go`
+ * further adds the calls of `trivial-calls.ts` in Go programs.
+ */
+export type FastPathScope = 'sockets' | 'files' | 'go';
 
 /** Computes the fast-path patch for stubs that start `distance` bytes from the patched code. Returns null if that is out of jump range. */
 export type FastPathPatcher = (distance: number) => FastPathPatch | null;

@@ -13,6 +13,7 @@ import {
 } from './shared-page-layout.ts';
 import { StatCache } from './stat-cache.ts';
 import { SyscallFastPath } from './syscall-fast-path.ts';
+import { TrivialCalls } from './trivial-calls.ts';
 
 /** Offset of the scratch area for substituted system call arguments, such as paths. */
 const SCRATCH_AT = 4096;
@@ -56,6 +57,7 @@ export class SharedPage {
   readonly fastPath: SyscallFastPath;
   readonly statCache: StatCache;
   readonly plainCalls: PlainCalls;
+  readonly trivialCalls: TrivialCalls;
   private readonly mapped: ReturnType<typeof mapFile>;
   private readonly halves: Uint32Array;
   private readonly freeReads: Int32Array;
@@ -72,6 +74,7 @@ export class SharedPage {
     this.words = new Int32Array(this.mapped.bytes);
     this.fastPath = new SyscallFastPath(this.mapped.bytes);
     this.statCache = new StatCache(this.mapped.bytes);
+    this.trivialCalls = new TrivialCalls(this.mapped.bytes);
     const { instructions } = PROCESSOR;
     this.plainCalls = new PlainCalls(
       this.mapped.bytes,

@@ -1,4 +1,9 @@
-import { type FastPathPatch, type FastPathPatcher, STUB_AREA_BYTES } from '../processors/processor.ts';
+import {
+  type FastPathPatch,
+  type FastPathPatcher,
+  type FastPathScope,
+  STUB_AREA_BYTES,
+} from '../processors/processor.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { type CodeMapping, scanCode } from './instructions.ts';
 
@@ -31,16 +36,15 @@ function patchOf(patcher: FastPathPatcher, distance: number): FastPathPatch | nu
 
 /**
  * Patches the system call sites in mapped code to use the fast path, which takes results from the shared page without a ptrace stop. Returns false
- * if nothing was patched. `write` must be able to write to code. With `coversFiles`, calls on real files are patched too.
+ * if nothing was patched. `write` must be able to write to code.
  */
 export function installFastPath(
   mapping: CodeMapping,
   map: MapCode,
   write: (address: number, bytes: Uint8Array) => void,
-  coversFiles: boolean,
+  scope: FastPathScope,
 ): boolean {
-  const cacheKey = coversFiles ? 'own calls and questions' : 'own calls';
-  const patcher = scanCode(mapping, cacheKey, (code) => PROCESSOR.fastPathPatcher(code, coversFiles));
+  const patcher = scanCode(mapping, scope, (code) => PROCESSOR.fastPathPatcher(code, scope));
   if (patcher === null) return false;
   const { address } = mapping;
   let codeAddress = map(

@@ -37,6 +37,7 @@ const PROTECTION = 32;
 /** The lower half of the fourth argument. */
 const MAP_FLAGS = 40;
 const ADVICE = PROTECTION;
+const NEW_ACTION = REQUEST;
 const [MADV_REMOVE, MADV_COLLAPSE] = [9, 25];
 const PROT_WRITE = 2;
 const PROT_EXEC = 4;
@@ -59,6 +60,17 @@ const TCGETS_RULE: readonly BpfInstruction[] = [
   [BPF_LD_W_ABS, 0, 0, REQUEST],
   [BPF_JMP_JEQ_K, 0, 1, TCGETS],
   [BPF_RET_K, 0, 0, RET_ENOTTY],
+  [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
+];
+
+/** Allows rt_sigaction(2) without a new action. Go queries every signal when it starts. */
+const SIGNAL_QUERY_RULE: readonly BpfInstruction[] = [
+  [BPF_JMP_JEQ_K, 0, 6, CALL.rt_sigaction],
+  [BPF_LD_W_ABS, 0, 0, NEW_ACTION],
+  [BPF_JMP_JEQ_K, 0, 3, 0],
+  [BPF_LD_W_ABS, 0, 0, NEW_ACTION + 4],
+  [BPF_JMP_JEQ_K, 0, 1, 0],
+  [BPF_RET_K, 0, 0, SECCOMP_RET_ALLOW],
   [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
 ];
 
@@ -96,6 +108,8 @@ const allowFromStub = (stopsForReads: boolean): readonly BpfInstruction[] => [
 export interface OptionalStops {
   /** Terminal ioctls, for compatibility with runs of the first releases. */
   readonly terminals: boolean;
+  /** rt_sigaction without a new action. */
+  readonly signalQueries: boolean;
   /** msync, and writable shared mappings of files. */
   readonly mappedWrites: boolean;
   /** With `mappedWrites`: read-only shared mappings of files, and the calls that make mappings writable. */
@@ -107,10 +121,11 @@ export interface OptionalStops {
 }
 
 /** Builds the seccomp filter, which stops a thread at every call that is not explicitly allowed. mmap(2) stops only for code and for `mappedWrites`. */
-export function callFilter({ terminals, mappedWrites, protections, reads, stalls }: OptionalStops): {
+export function callFilter(stops: OptionalStops): {
   readonly program: Buffer;
   readonly length: number;
 } {
+  const { terminals, signalQueries, mappedWrites, protections, reads, stalls } = stops;
   const names: CallName[] = [...FREE];
   if (!mappedWrites) names.push('msync');
   if (!protections) names.push('mprotect', 'madvise');
@@ -137,6 +152,7 @@ export function callFilter({ terminals, mappedWrites, protections, reads, stalls
     [BPF_RET_K, 0, 0, RET_ENOSYS],
     [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
     ...(terminals ? [] : [...allowFromStub(reads), ...TCGETS_RULE]),
+    ...(signalQueries ? [] : SIGNAL_QUERY_RULE),
     ...(protections ? PROTECTION_RULES : []),
     ...allowed.map((call, i) => [BPF_JMP_JEQ_K, allowed.length - i + mmap.length + 2, 0, call] as const),
     [BPF_JMP_JEQ_K, mmap.length + 3, 0, CALL.rt_sigprocmask],

@@ -2,7 +2,7 @@ import { readlinkSync } from 'node:fs';
 import { findVdso, ProcessMemory } from '../../local/clock/process-memory.ts';
 import { type Limits, RLIM_INFINITY } from '../kernel/resource-limits.ts';
 import type { Credentials } from '../kernel/users/credentials.ts';
-import type { Instruction } from '../processors/processor.ts';
+import type { FastPathScope, Instruction } from '../processors/processor.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { AT_FDCWD, CALL } from './calls.ts';
 import { type ClockPatch, clockPatch } from './clock-page.ts';
@@ -24,12 +24,11 @@ export interface Command {
   readonly reads?: boolean;
   /** The user on a multi-user machine, as for `docker run --user`: a name or UID, optionally followed by `:group`. Default: root. */
   readonly user?: string | undefined;
-  /** Whether the fast path also covers real files (`Kernel.coversFiles`). */
-  readonly coversFiles?: boolean;
+  readonly fastPath?: FastPathScope;
   /** Resource limits that override the defaults. */
   readonly limits?: Limits;
   /** Additional calls that must stop. */
-  readonly stops?: Omit<OptionalStops, 'terminals'>;
+  readonly stops?: Partial<Omit<OptionalStops, 'terminals'>>;
 }
 
 /**
@@ -88,7 +87,7 @@ function prepare(
     env,
     folder,
     reads = false,
-    coversFiles = false,
+    fastPath = 'sockets',
     limits: overrides = new Map(),
     stops,
   }: Command,
@@ -102,7 +101,8 @@ function prepare(
     return result;
   };
   const { program, length } = callFilter({
-    terminals: !coversFiles,
+    terminals: fastPath === 'sockets',
+    signalQueries: true,
     mappedWrites: false,
     reads: false,
     ...stops,
@@ -202,7 +202,7 @@ export interface ProgramSetup {
   readonly seen: (path: string) => string;
   /** Null on a single-user machine. */
   readonly credentials: Credentials | null;
-  readonly coversFiles: boolean;
+  readonly fastPath: FastPathScope;
   /** Whether `cpuid` faults, so that the tracer can answer it. */
   readonly faultsCpuid: boolean;
   /** The value of AT_MINSIGSTKSZ, or null to keep that of the real CPU. */
@@ -213,7 +213,7 @@ export interface ProgramSetup {
 
 /** Sets up a new program before its first instruction: patches its clocks and code, seeds its randomness, and hides its real path. */
 export function setUpProgram(tracee: Tracee, provision: ProgramSetup): AppliedPatches {
-  const { page, clock, random, seen, credentials, coversFiles, open, waits } = provision;
+  const { page, clock, random, seen, credentials, fastPath, open, waits } = provision;
   const pid = tracee.tid;
   const stack = tracee.readRegisters().get(PROCESSOR.registers.stack);
   const vector = auxiliaryVector(pid, stack);
@@ -249,7 +249,7 @@ export function setUpProgram(tracee: Tracee, provision: ProgramSetup): AppliedPa
   const program = readlinkSync(`/proc/${pid}/exe`);
   const map: MapCode = (at, length, flags) => tracee.inject(gadget, CALL.mmap, at, length, 5, flags, -1, 0);
   const mainCode = code.find(({ path }) => path === program);
-  const hasFastPath = mainCode !== undefined && installFastPath(mainCode, map, write, coversFiles);
+  const hasFastPath = mainCode !== undefined && installFastPath(mainCode, map, write, fastPath);
   memory.close();
   const path = stack - 4096;
   const before = Buffer.from(readMemory(pid, path, page.length + 1));
@@ -257,7 +257,7 @@ export function setUpProgram(tracee: Tracee, provision: ProgramSetup): AppliedPa
   const fd = tracee.inject(gadget, CALL.openat, AT_FDCWD, path, 2, 0);
   const SHARED_FIXED = 0x11;
   // The page must be executable if the fast path for files runs its stub there (`plain-calls.ts`).
-  const access = coversFiles ? 7 : 3;
+  const access = fastPath === 'sockets' ? 3 : 7;
   const at = tracee.inject(gadget, CALL.mmap, SHARED_PAGE_ADDRESS, SHARED_BYTES, access, SHARED_FIXED, fd, 0);
   tracee.inject(gadget, CALL.close, fd);
   writeMemory(pid, path, before);

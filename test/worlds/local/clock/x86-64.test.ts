@@ -17,10 +17,11 @@ import {
 
 import { LISTING as BATCH } from '../../../../src/worlds/traced/processors/x86-64/batch-code.ts';
 import { listing as clockListing } from '../../../../src/worlds/traced/processors/x86-64/clock-code.ts';
-import { PASSING, STOPPING } from '../../../../src/worlds/traced/processors/x86-64/fast-path-code.ts';
+import { STUBS } from '../../../../src/worlds/traced/processors/x86-64/fast-path-code.ts';
 import type { PatchPoint } from '../../../../src/worlds/traced/processors/x86-64/patch-point.ts';
 import { listing as plainListing } from '../../../../src/worlds/traced/processors/x86-64/plain-call-code.ts';
 import { ATTRIBUTES, OPEN } from '../../../../src/worlds/traced/processors/x86-64/stat-cache-code.ts';
+import { GO_SLEEP, GO_WAKE } from '../../../../src/worlds/traced/processors/x86-64/trivial-call-code.ts';
 import { LISTING as VOIDSTAR } from '../../../../src/worlds/traced/processors/x86-64/voidstar-code.ts';
 
 const hasAssembler = process.arch === 'x64' && spawnSync('as', ['--version']).status === 0;
@@ -40,7 +41,7 @@ function byGnu(text: string): Buffer {
 }
 
 const atPoint = (listing: PatchPoint['listing'], behind: string) =>
-  `${listing({ at: 0, length: 8, before: 'mov eax, 281', behind, listing })}\nback:`;
+  `${listing({ at: 0, length: 8, before: 'mov eax, 281', behind, listing })}\nback:\n syscall\npast:`;
 
 /** Every base register with every size of displacement: rsp, rbp, r12 and r13 have special encodings. */
 const ADDRESSES = ['rax', 'rsp', 'rbp', 'r8', 'r12', 'r13']
@@ -51,8 +52,11 @@ test.skipIf(!hasAssembler).each([
   ['skewed clocks', `${LISTING}${SYSTEM_CALL}\nactive:\n nop\nblocks:`],
   ['libvoidstar', VOIDSTAR],
   ['virtual clocks', clockListing({ clockRead: 100, yields: true, countsTime: true, advances: true })],
-  ['the fast path', atPoint(PASSING, 'cmp rax, -4095')],
-  ['the fast path outside images', atPoint(STOPPING, 'cmp rax, -4096')],
+  ['the fast path', atPoint(STUBS.files, 'cmp rax, -4095')],
+  ['the fast path outside images', atPoint(STUBS.sockets, 'cmp rax, -4096')],
+  ['the fast path of Go', atPoint(STUBS.go, 'cmp rax, -4096')],
+  ["Go's wake-ups", atPoint(GO_WAKE, '')],
+  ["Go's sleeps", atPoint(GO_SLEEP, '')],
   ['cached openat', atPoint(OPEN, 'cmp rax, -4096')],
   ['cached newfstatat', atPoint(ATTRIBUTES, 'cmp eax, -4096')],
   ['close and dup', atPoint(plainListing, 'xor eax, eax')],

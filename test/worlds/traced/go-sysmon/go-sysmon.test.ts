@@ -31,7 +31,7 @@ describe.runIf(TRACING.isMet() && GO.isMet())('the sysmon thread of a Go server'
         machine.disk.policy = { ...machine.disk.policy, slow };
         return run(join(directory, name), activity);
       },
-      { parksSysmon: true, ...options },
+      { parksSysmon: true, fastPath: 'go', ...options },
     );
     expect(finished.code, finished.output).toBe(0);
     return finished;
@@ -66,4 +66,15 @@ describe.runIf(TRACING.isMet() && GO.isMet())('the sysmon thread of a Go server'
       expect(Number((await runGo('busy', 'syncs', options)).output)).toBeGreaterThan(80);
     },
   );
+
+  test('hands over with fewer stops on the fast path', { tags: ['needs-x64'] }, async ({ skip }) => {
+    skip(process.arch !== 'x64');
+    const slow = await runGo('busy', 'syncs', { testsPowerLoss: true, fastPath: 'files' });
+    const fast = await runGo('busy', 'syncs', { testsPowerLoss: true });
+    expect(fast.calls.length).toBeLessThan(0.75 * slow.calls.length);
+  });
+
+  test.each([1, 2])('loses no data or EOF on the fast path, with %i cores', async (cores) => {
+    expect((await runGo('busy', 'echo', { cores })).output).toBe('15150');
+  });
 });

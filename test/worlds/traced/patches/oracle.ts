@@ -10,7 +10,7 @@ import { readCode } from '../../../../src/worlds/traced/trace/instructions.ts';
 const LEAD_BYTES = 2_048;
 
 /** The instructions that a patch may start with: emulated ones, system calls, and the `mov` before one. */
-const X86_PATCHED = /^(rdtscp?|rdrand|rdseed|rdpid|syscall|mov +\$0x119,%eax)\b/;
+const X86_PATCHED = /^(rdtscp?|rdrand|rdseed|rdpid|syscall|mov +\$0x(119|ca|23),%eax)\b/;
 
 /** Each entry names the file, the address and objdump's instruction there. */
 export interface Comparison {
@@ -25,8 +25,8 @@ export interface Comparison {
 
 /** Returns the length of each patch, by offset. */
 function patchesOf(processor: Processor, code: Code): Map<number, number> {
-  const jumps = [false, true].flatMap((coversFiles) => [
-    ...(processor.fastPathPatcher(code, coversFiles)?.(-(1 << 20))?.jumps ?? []),
+  const jumps = (['sockets', 'files', 'go'] as const).flatMap((scope) => [
+    ...(processor.fastPathPatcher(code, scope)?.(-(1 << 20))?.jumps ?? []),
   ]);
   return new Map([...processor.instructions.find(code), ...jumps].map(([at, { length }]) => [at, length]));
 }

@@ -55,6 +55,7 @@ export const accept = (flags: number | null, inherit = inheritOptions): Handler 
       thread.native({ 0: fd }, CALL.close);
       throw error;
     }
+    thread.process.timeSlice.connected(fd);
     return fd;
   });
 
@@ -127,6 +128,7 @@ export const SOCKET_CALLS: HandlerTable = {
     } else if (!canReach(socket.family, to.address)) return ERRNO.EAFNOSUPPORT;
     const result = socket.connect(to);
     if (socket instanceof StreamDescription) socket.setUser(thread);
+    thread.process.timeSlice.connected(thread.int(0));
     // A blocking call that restarts after a signal waits for its earlier attempt.
     const isPending = result === ERRNO.EINPROGRESS || result === ERRNO.EALREADY;
     if (!isPending || !socket.blocks) return result;

@@ -1,7 +1,7 @@
 import { assemble, verbatim } from '../../../local/clock/arm64/assemble.ts';
 import { INSTRUCTION_BYTES } from '../../../local/clock/arm64/encodings.ts';
 import { isControl, isMovable } from '../../../local/clock/arm64/moving.ts';
-import { type Code, type FastPathPatcher, STUB_AREA_BYTES } from '../processor.ts';
+import { type Code, type FastPathPatcher, type FastPathScope, STUB_AREA_BYTES } from '../processor.ts';
 import { ANSWERED, ANSWERED_FOR_FILES, answerListing } from './answer-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { REGISTERS } from './layout.ts';
@@ -66,7 +66,9 @@ unanswered:
   ${before === null ? 'svc #0\n b behind' : 'b call'}
 `;
 
-export function fastPathPatcher(program: Code, coversFiles: boolean): FastPathPatcher | null {
+/** The calls of `trivial-calls.ts` always stop on arm64. */
+export function fastPathPatcher(program: Code, scope: FastPathScope): FastPathPatcher | null {
+  const coversFiles = scope !== 'sockets';
   const points = pointsIn(program, coversFiles);
   return points.length === 0 ? null : patcherOf(points, assemble(answerListing(coversFiles)).code);
 }

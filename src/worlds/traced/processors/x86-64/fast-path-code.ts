@@ -12,11 +12,12 @@ import {
   WORDS,
   WRITABLE,
 } from '../../trace/syscall-fast-path.ts';
-import { type Code, type FastPathPatcher, STUB_AREA_BYTES } from '../processor.ts';
+import { type Code, type FastPathPatcher, type FastPathScope, STUB_AREA_BYTES } from '../processor.ts';
 import { CALL } from './calls.ts';
 import { isJumpedTo, lengthOf, offsetsOf, type PatchPoint } from './patch-point.ts';
 import { PLAIN_CALLS, plainPoints } from './plain-call-code.ts';
 import { pathQueryPoints } from './stat-cache-code.ts';
+import { EMPTY_READS, goSchedulerPoints } from './trivial-call-code.ts';
 
 /** The offset from r11 of the save area for registers. */
 const SAVED = 4 * (WORDS.writable + WRITABLE + 1);
@@ -137,9 +138,12 @@ end:
   {disp32} jmp back
 `;
 
-/** The stub without and with the fast path for files. `STOPPING` causes a ptrace stop at every call that it cannot answer. */
-export const STOPPING = listing('');
-export const PASSING = listing(PLAIN_CALLS);
+/** The stub for each scope of the fast path. */
+export const STUBS: Readonly<Record<FastPathScope, PatchPoint['listing']>> = {
+  sockets: listing(''),
+  files: listing(PLAIN_CALLS),
+  go: listing(EMPTY_READS + PLAIN_CALLS),
+};
 
 /** The instructions with which glibc sets the call number just before the `syscall`. */
 const MOVES = [
@@ -169,22 +173,21 @@ function fastPathPoints(code: Buffer, listing: PatchPoint['listing']): PatchPoin
   return points;
 }
 
-/** Finds all bytes that look like a point to patch. With `coversFiles`, these include calls on real files and path queries. */
-function pointsIn(code: Buffer, coversFiles: boolean): PatchPoint[] {
-  if (!coversFiles) return fastPathPoints(code, STOPPING);
-  const calls = fastPathPoints(code, PASSING);
+/** Finds all bytes that look like a point to patch. */
+function pointsIn(code: Buffer, scope: FastPathScope): PatchPoint[] {
+  const goPoints = scope === 'go' ? goSchedulerPoints(code) : [];
+  const calls = fastPathPoints(code, STUBS[scope === 'go' && goPoints.length === 0 ? 'files' : scope]);
+  if (scope === 'sockets') return calls;
   const patched = new Set(calls.map(({ at }) => at));
   const filePoints = [...pathQueryPoints(code), ...plainPoints(code)];
-  return [...calls, ...filePoints.filter(({ at }) => !patched.has(at))];
+  return [...calls, ...filePoints.filter(({ at }) => !patched.has(at)), ...goPoints];
 }
 
 /** The maximum distance of a jump, in bytes. */
 const MAX_JUMP = 2 ** 30;
 
-export function fastPathPatcher(program: Code, coversFiles: boolean): FastPathPatcher | null {
-  const points = pointsIn(program.bytes, coversFiles).filter(({ at, length }) =>
-    program.canReplace(at, length),
-  );
+export function fastPathPatcher(program: Code, scope: FastPathScope): FastPathPatcher | null {
+  const points = pointsIn(program.bytes, scope).filter(({ at, length }) => program.canReplace(at, length));
   return points.length === 0 ? null : patcherOf(points);
 }
 
@@ -196,7 +199,8 @@ const patcherOf =
     const jumps = new Map<number, Uint8Array>();
     for (const point of points) {
       const at = distance + code.length;
-      const stubCode = assemble(point.listing(point), { back: point.at + point.length - at }).code;
+      const back = point.at + point.length - at;
+      const stubCode = assemble(point.listing(point), { back, past: back + lengthOf('syscall') }).code;
       if (code.length + stubCode.length > STUB_AREA_BYTES) break;
       code.push(...stubCode);
       jumps.set(

@@ -7,7 +7,7 @@ export interface PatchPoint {
   readonly length: number;
   readonly before: string;
   readonly behind: string;
-  /** Generates the stub for this point, which ends with a jump to the label `back`. */
+  /** Generates the stub for this point, which ends with a jump to the label `back`, or to `past` to skip a `syscall` there. */
   readonly listing: (point: PatchPoint) => string;
 }
 
