@@ -231,6 +231,8 @@ export interface Semantics {
   readonly frequentHandovers: boolean;
   /** Go servers stop to query a signal action, to read an empty connection and to wake a thread (`trivial-calls.ts`). */
   readonly stopsForTrivialCalls: boolean;
+  /** undici sends and parses every request of the clients' `fetch`, and reconnects after an abort (`connection-pool.ts`). */
+  readonly undiciConnections: boolean;
   /** Parts of error messages that can enter a history, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -337,6 +339,7 @@ export const NEWEST: Semantics = {
   drainsSingleQueuesOnce: false,
   frequentHandovers: false,
   stopsForTrivialCalls: false,
+  undiciConnections: false,
   wording: [],
 };
 
@@ -474,6 +477,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     drainsSingleQueuesOnce: true,
     skipsCatchUp: true,
     awaitsCrashHandlers: true,
+    undiciConnections: true,
     stopsForTrivialCalls: true,
     frequentHandovers: true,
   }),

@@ -47,6 +47,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   diverging: { command: `./diverging-server.mjs --world sim ${QUIET} --seed 1`, fences: ['readsOnce'] },
   fetching: { command: `./fetching-server.mjs --world sim ${QUIET} --seed 1`, fences: ['streamsEveryFetch'] },
+  aborting: { command: `./aborting-client.mjs --world sim ${QUIET} --seed 1`, fences: ['undiciConnections'] },
   shell: { command: `${FUNCTIONS} shell`, fences: ['ignoresShell'] },
   like: {
     command: `./like-server.mjs --workload ./like-server.mjs --world sim ${QUIET} --seed 1`,

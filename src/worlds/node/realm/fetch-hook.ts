@@ -4,14 +4,17 @@ export const UNDICI = 'internal/deps/undici/undici';
 /** The name of a registered symbol. If `process` has a function under it when undici loads, that function may replace undici's `fetch`. */
 export const FETCH_HOOK = 'momus.fetch';
 
-/** Each internal of undici that the hook receives, with the function of the bundle that loads it. */
+/** Each internal of undici that the hook receives, with the expression that loads it from the bundle. */
 const INTERNALS: Readonly<Record<string, string>> = {
-  fromInnerResponse: 'require_response',
-  makeResponse: 'require_response',
-  appendFetchMetadata: 'require_util2',
-  requestBadPort: 'require_util2',
-  getGlobalDispatcher: 'require_global2',
-  getGlobalOrigin: 'require_global',
+  Agent: 'require_agent()',
+  Client: 'require_client()',
+  buildConnector: 'require_connect()',
+  fromInnerResponse: 'require_response().fromInnerResponse',
+  makeResponse: 'require_response().makeResponse',
+  appendFetchMetadata: 'require_util2().appendFetchMetadata',
+  requestBadPort: 'require_util2().requestBadPort',
+  getGlobalDispatcher: 'require_global2().getGlobalDispatcher',
+  getGlobalOrigin: 'require_global().getGlobalOrigin',
 };
 
 const DEFINES_FETCH = 'var fetchImpl = require_fetch().fetch;';
@@ -23,10 +26,10 @@ const READS_DIRECTLY =
 
 /** Adds the hook to undici's source, and keeps its line numbers. An unknown layout is left alone, so that `fetch` has no fast path. */
 export function withFetchHook(text: string): string {
-  const loaders = [...Object.values(INTERNALS), 'require_agent'].map((loader) => `var ${loader} =`);
+  const loaders = Object.values(INTERNALS).map((expression) => `var ${expression.split('(')[0]} =`);
   if (![DEFINES_FETCH, CONSUMES_BODY, ...loaders].every((part) => text.includes(part))) return text;
-  const fields = Object.entries(INTERNALS).map(([name, loader]) => `${name}: ${loader}().${name}`);
-  const internals = `{ fetch: fetchImpl, Agent: require_agent(), ${fields.join(', ')} }`;
+  const fields = Object.entries(INTERNALS).map(([name, expression]) => `${name}: ${expression}`);
+  const internals = `{ fetch: fetchImpl, ${fields.join(', ')} }`;
   return text
     .replace(CONSUMES_BODY, `${READS_DIRECTLY} $&`)
     .replace(

@@ -40,6 +40,7 @@ import { effectOf, healAll } from '../../sim/faults/inject.ts';
 import { type HostsOfRun, scheduleHalt } from '../../sim/moments/halt.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import { worldOf } from '../../sim/world.ts';
+import type { StreamHandle } from '../bindings/network/stream-handle.ts';
 import { fixPaths, pathsOf } from '../files/program-paths.ts';
 import { hostFoldersOf } from '../files/project-folders.ts';
 import { DEFAULT_START_DATE, Host, type HostListener } from '../machine/host.ts';
@@ -49,6 +50,7 @@ import { declareSourceUrls } from '../modules/source-urls.ts';
 import { evaluateOn } from '../process/evaluate.ts';
 import { CONTROL, ControlNode } from './control-node.ts';
 import type { ControlTask, SimulationCalls } from './control-process/protocol.ts';
+import { BorrowedSocket } from './http/borrowed-socket.ts';
 import { LeaderTracker } from './leader-tracker.ts';
 import type {
   ClientMachine,
@@ -461,6 +463,8 @@ class ServersRun {
     const machine = (node: NodeId) => this.machines.get(node)!;
     return {
       task: JSON.stringify(this.task),
+      borrowSocket: (handle, listener) =>
+        new BorrowedSocket(sim, handle as StreamHandle, (response) => control.send(() => listener(response))),
       write: (node, path, content) => machine(node).write(join(HOME, path), content),
       sync: (node) => sim.machines.get(node)!.disk.syncAll?.(),
       start: (node, processes) => {

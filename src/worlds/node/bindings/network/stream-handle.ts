@@ -57,6 +57,10 @@ export abstract class StreamHandle extends NativeHandle {
     return awaitsResponse ? 'a network request' : super.awaits;
   }
 
+  get stream(): Stream | null {
+    return this.socket;
+  }
+
   get isListening(): boolean {
     return this.listener !== null;
   }

@@ -36,7 +36,8 @@ const { simulation } = createRequire(import.meta.url)('momus/simulation') as {
   readonly simulation: SimulationCalls;
 };
 const task: ControlTask = JSON.parse(simulation.task);
-if (!task.semantics.streamsEveryFetch) enableFastFetch();
+if (!task.semantics.streamsEveryFetch)
+  enableFastFetch(task.semantics.undiciConnections ? null : simulation.borrowSocket);
 const deployment = await deployedFor(task);
 writeFiles(deployment, task.nodes);
 simulation.ready(controlCalls(deployment));

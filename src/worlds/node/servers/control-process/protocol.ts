@@ -45,15 +45,50 @@ export interface PlainError {
 /** The callback of a call. It receives a JSON `PlainError`, or null and the JSON result. */
 export type Done = (error: string | null, answer?: string) => void;
 
+/** The status line and the headers of an HTTP response. */
+export interface ResponseHead {
+  readonly status: number;
+  readonly statusText: string;
+  /** Alternating lower-case names and values. */
+  readonly headers: readonly string[];
+}
+
+/** A complete HTTP response. It belongs to the simulation's realm, so the clients get only copies of its parts. */
+export interface PlainResponse extends ResponseHead {
+  readonly body: Uint8Array;
+}
+
+/** How long an `HttpSocket` waits for a response, in ms. */
+export const RESPONSE_WAIT_MS = 30_000;
+
+/** A TCP connection of the clients, on which the simulation sends requests and parses responses (`http/borrowed-socket.ts`). */
+export interface HttpSocket {
+  /** Whether the next request may follow an accepted response now. */
+  readonly isReusable: boolean;
+  /** Whether the listener was called because nothing has arrived. */
+  readonly hasTimedOut: boolean;
+  /** Returns false if the request cannot be sent at once. */
+  send(request: string): boolean;
+  /** Consumes the reported response. Returns whether the connection may stay open. */
+  accept(): boolean;
+  /** Returns the connection to its `net.Socket`, with everything that was not consumed. */
+  giveBack(): void;
+}
+
 /**
- * The simulation's functions that the control process calls. Arguments and results are strings, booleans or functions,
- * since objects and promises belong to the realm that created them.
+ * The simulation's functions that the control process calls. Arguments and results are mostly strings, booleans or
+ * functions, since objects and promises belong to the realm that created them.
  */
 export interface SimulationCalls {
   /** A `ControlTask` as JSON. */
   readonly task: string;
   /** Call once the system has loaded. */
   ready(control: ControlCalls): void;
+  /**
+   * Takes over the connection of a `net.Socket`'s handle. `listener` is called once after each `send` and `accept`: with a complete
+   * response, or with null at any other event or at a timeout.
+   */
+  borrowSocket(handle: object, listener: (response: PlainResponse | null) => void): HttpSocket;
   /** Writes and syncs a file under a node's home directory. */
   write(node: NodeId, path: string, content: string): void;
   /** Makes all of a node's files durable. */

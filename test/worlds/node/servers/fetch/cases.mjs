@@ -1,4 +1,5 @@
 // Calls `fetch` in many ways, and prints all that a client can observe.
+import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const POST = { method: 'POST', body: 'é\ud800' };
@@ -42,7 +43,7 @@ const OPTIONS = [
   ...['GET', 'HEAD', 'POST', 'post', 'PUT', 'PATCH', 'DELETE', 'TRACE'].flatMap((method) =>
     [undefined, '', 'a'].map((body) => ({ method, body })),
   ),
-  ...[Buffer.from('a'), new URLSearchParams('a=1'), 5].map((body) => ({ ...POST, body })),
+  ...['a'.repeat(5e6), Buffer.from('a'), new URLSearchParams('a=1'), 5].map((body) => ({ ...POST, body })),
   ...[
     { 'Content-Type': 'a/b', Accept: 'c/d', 'User-Agent': 'e', 'accept-encoding': 'br', 'X-A': '1' },
     { a: '1', A: '2' },
@@ -62,9 +63,40 @@ const OPTIONS = [
   { signal: {} },
 ];
 
+const OK = 'HTTP/1.1 200 OK\r\n';
+const ONE = 'content-length: 1\r\n\r\n1';
+const CHUNKED = `${OK}transfer-encoding: chunked\r\n\r\n`;
+
+/** Responses near the limits of the syntax that the fast path parses. */
+const RAW_RESPONSES = [
+  ...['', 'a:b', 'a:  b ', 'a:', 'a: é', 'a: b\r\n c', 'a b: c', 'a: 1\r\nA: 2', 'content-length: 1'].map(
+    (header) => `${OK}${header}${header && '\r\n'}${ONE}`,
+  ),
+  ...['HTTP/1.1 200', 'HTTP/1.1 200  Two words ', 'HTTP/1.1 999 Odd', 'HTTP/1.1 100 Continue'].map(
+    (line) => `${line}\r\n${ONE}`,
+  ),
+  `${OK}${ONE}2`,
+  `${OK}content-length: +1\r\n\r\n1`,
+  `${OK}transfer-encoding: chunked\r\n${ONE}`,
+  `HTTP/1.1 204 No Content\r\n${ONE}`,
+  ...[
+    '1\r\n1\r\n01\r\n2\r\n0\r\n',
+    '1;a\r\n1\r\n0\r\n',
+    '1\r\n1\r\n0\r\na: b\r\n',
+    '1\r\n12\r\n0\r\n',
+    'x\r\n',
+  ].map((chunks) => `${CHUNKED}${chunks}\r\n`),
+];
+
 function describe(error) {
   if (!(error instanceof Error)) return error;
-  return [error.constructor.name, error.name, error.code, error.message, describe(error.cause)];
+  const { constructor: type, name, code, message, errno, syscall, address, port, socket, cause } = error;
+  return [type.name, name, code, message, errno, syscall, address, port, socket?.remotePort, describe(cause)];
+}
+
+/** Converts to seconds. Rounds away the latency of a new connection, and the granularity of undici's long timers. */
+function roughly(milliseconds) {
+  return milliseconds < 5_000 ? Math.floor(milliseconds / 100) / 10 : 5 * Math.round(milliseconds / 5_000);
 }
 
 async function observe(url, init, reader = 'json', controller = undefined) {
@@ -74,14 +106,20 @@ async function observe(url, init, reader = 'json', controller = undefined) {
   try {
     response = await fetch(url, init);
     const { status, statusText, ok, type, redirected, headers } = response;
-    seen.push(response.constructor === Response, headers instanceof Headers, [...headers]);
+    seen.push(
+      response.constructor === Response,
+      headers instanceof Headers,
+      [...headers].filter(([name]) => name !== 'date'),
+    );
     seen.push(status, statusText, ok, type, redirected, response.url);
     const result = JSON.stringify(await READERS[reader](response, controller));
     seen.push(result?.length, result?.slice(-50));
   } catch (error) {
     seen.push(describe(error), response === undefined && error.stack.includes('observe'));
   }
-  console.log(JSON.stringify([...seen, response?.bodyUsed, response?.body?.locked, Date.now() - start]));
+  console.log(
+    JSON.stringify([...seen, response?.bodyUsed, response?.body?.locked, roughly(Date.now() - start)]),
+  );
 }
 
 export async function observeAll(address) {
@@ -106,6 +144,10 @@ export async function observeAll(address) {
     'HTTP/1.1 200\r\ncontent-length: 9\r\n\r\n1',
   ])
     await observe(at({ raw }));
+  for (const raw of RAW_RESPONSES) {
+    await observe(at({ raw, next: 'stay' }));
+    await sleep(100);
+  }
   for (const query of [{ next: 'reset' }, { hints: 1 }, { body: '{' }, { body: '' }, { body: '\ufeff1' }])
     await observe(at(query));
 
@@ -140,10 +182,31 @@ export async function observeAll(address) {
   controller.abort();
   await aborted;
   await sleep(100);
+  await observeKeepAlive((query) => at(query, 8083));
 }
 
-/** Counts the streams that a typical request with a redirect creates. */
+/** Makes only plain requests, so that they share one pool on both paths. */
+async function observeKeepAlive(at) {
+  const withHeader = (header) => ({ raw: `${OK}${header}\r\n${ONE}`, next: 'stay' });
+  const headers = ['a: b', 'connection: close', 'keep-alive: timeout=2', 'keep-alive: timeout=4, max=9'];
+  for (const query of [{}, { next: 'rest' }, { status: 307, to: '/' }, ...headers.map(withHeader)])
+    for (const pause of [0, 1_000, 7_000]) {
+      await observe(at(query), POST);
+      if (pause > 0) await sleep(pause);
+    }
+}
+
+/** Counts the streams that a typical request with a redirect creates, and the writes to a `net.Socket` of a request without one. */
 export async function countStreams(address) {
+  let writes = 0;
+  const { write } = Socket.prototype;
+  await sleep(5_000);
+  Socket.prototype.write = function (...args) {
+    writes++;
+    return write.apply(this, args);
+  };
+  await (await fetch(`http://${address}:8080/`, POST)).json();
+  Socket.prototype.write = write;
   let streams = 0;
   globalThis.ReadableStream = class extends ReadableStream {
     constructor(...args) {
@@ -152,5 +215,5 @@ export async function countStreams(address) {
     }
   };
   await (await fetch(`http://${address}:8080/?status=307&to=/`, POST)).json();
-  console.log('streams', streams);
+  console.log('streams', streams, 'writes', writes);
 }

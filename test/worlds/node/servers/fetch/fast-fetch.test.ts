@@ -36,12 +36,14 @@ test("clients and servers observe the same with the fast path as with undici's f
         },
       },
     );
-    return lines.slice(0, lines.findIndex((line) => line.startsWith('streams')) + 1);
+    const end = lines.findIndex((line) => line.startsWith('streams'));
+    // Concurrent requests arrive in the order of their random latencies.
+    return [...lines.slice(0, end).sort(), lines[end]!];
   };
   const expected = await observed(WITHOUT_FAST_PATH);
   const actual = await observed(NEWEST_SEMANTICS);
-  expect(expected.pop()).toMatch(/^streams [1-9]/);
-  expect(actual.pop()).toBe('streams 0');
+  expect(expected.pop()).toMatch(/^streams [1-9]\d* writes [1-9]/);
+  expect(actual.pop()).toBe('streams 0 writes 0');
   expect(actual.length).toBeGreaterThan(300);
   expect(actual).toEqual(expected);
 });

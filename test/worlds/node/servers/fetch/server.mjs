@@ -1,4 +1,4 @@
-// Responds as the query says, and prints each request and the end of each connection.
+// Responds as the query says, and prints each request. On port 8083, it also prints the life of each connection.
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,12 +6,12 @@ import { gzipSync } from 'node:zlib';
 
 async function respond(request, response) {
   const { method, url, rawHeaders, socket } = request;
-  console.log(JSON.stringify([socket.remotePort, method, url, rawHeaders, await text(request)]));
+  console.log(JSON.stringify([socket.number, method, url, rawHeaders, (await text(request)).slice(-50)]));
   const query = Object.fromEntries(new URL(url, 'http://server').searchParams);
   const { status = 200, to, gzip, raw, size = 3, next } = query;
   if (next === 'silence') return;
   if (next === 'reset') return socket.resetAndDestroy();
-  if (raw !== undefined) return socket.end(raw);
+  if (raw !== undefined) return next === 'stay' ? socket.write(raw, 'latin1') : socket.end(raw);
   if (query.hints) response.writeEarlyHints({ link: '</a>; rel=preload' });
   response.writeHead(Number(status), {
     'Content-Type': 'application/json',
@@ -28,10 +28,13 @@ async function respond(request, response) {
   if (next === 'close') socket.destroy();
 }
 
-for (const port of [8080, 8081])
-  createServer(respond)
-    .on('connection', (socket) => {
-      const { remotePort } = socket;
-      socket.on('close', () => console.log('closed', remotePort));
-    })
-    .listen(port);
+for (const port of [8080, 8081]) createServer(respond).listen(port);
+
+let connections = 0;
+createServer(respond)
+  .on('connection', (socket) => {
+    const opened = Date.now();
+    socket.number = ++connections;
+    socket.on('close', () => console.log('closed', socket.number, Math.round((Date.now() - opened) / 500)));
+  })
+  .listen(8083);

@@ -1,28 +1,45 @@
+import type { PlainResponse, ResponseHead } from '../protocol.ts';
 import { type BodySource, ResponseBody } from './response-body.ts';
 import { type Dispatcher, type Handler, UNDICI_MAJOR } from './undici.ts';
 
-/** The status line and the headers of a response. */
-export interface Head {
-  readonly status: number;
-  readonly statusText: string;
-  /** Alternating names and values. */
-  readonly rawHeaders: readonly Buffer[] | undefined;
+/** The statuses after which `fetch` may change the request, repeat it or fail. */
+const SPECIAL_STATUSES: ReadonlySet<number> = new Set([205, 301, 302, 303, 304, 401, 407, 421]);
+
+/** Whether a response needs undici's `fetch`. */
+export function isSpecial({ status, headers }: ResponseHead): boolean {
+  return (
+    SPECIAL_STATUSES.has(status) || headers.some((text, i) => i % 2 === 0 && text === 'content-encoding')
+  );
 }
 
+/** Whether a status asks to send the unchanged request to another URL. */
+export function repeatsRequest(status: number): boolean {
+  return status === 307 || status === 308;
+}
+
+/** Whether a complete response goes to the caller as it is. */
+export function isFinal(head: ResponseHead): boolean {
+  return !isSpecial(head) && !repeatsRequest(head.status);
+}
+
+/** Alternating names and values. */
+type RawHeaders = readonly (Buffer & { latin1Slice(): string })[] | undefined;
+
 /** The first argument of each callback since undici 8. */
-interface Controller extends BodySource, Pick<Head, 'rawHeaders'> {
+interface Controller extends BodySource {
+  readonly rawHeaders: RawHeaders;
   pause(): void;
 }
 
 type Callback = (this: Exchange, ...args: never[]) => unknown;
 
-/** One request on undici's dispatcher. It records the dispatcher's calls, so that undici's own `fetch` can take the response over. */
+/** One request and its response. It records a dispatcher's calls, so that undici's own `fetch` can take the response over. */
 export class Exchange implements BodySource {
   readonly body: ResponseBody = new ResponseBody(this);
-  /** Rejects with the dispatcher's error. */
-  readonly head: Promise<Head>;
-  resume!: () => void;
-  private resolve!: (head: Head) => void;
+  /** Rejects with the dispatcher's error. Null if the dispatcher gives no raw headers. */
+  readonly head: Promise<ResponseHead | null>;
+  resume: () => void = () => {};
+  private resolve!: (head: ResponseHead | null) => void;
   private reject!: (error: unknown) => void;
   private hasHead = false;
   private isAborted = false;
@@ -31,14 +48,31 @@ export class Exchange implements BodySource {
   private calls: (readonly [name: string, args: never[]])[] | null = [];
   private successor: Handler | null = null;
 
-  constructor(dispatcher: Dispatcher, options: object) {
+  constructor() {
     this.head = new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
-      const handler = Object.create(FORWARDERS);
-      handler.exchange = this;
-      dispatcher.dispatch(options, handler);
     });
+  }
+
+  /** Sends the request through undici. Returns whether the dispatcher can take another request. */
+  dispatch(dispatcher: Dispatcher, options: object): boolean {
+    const handler = Object.create(FORWARDERS);
+    handler.exchange = this;
+    try {
+      return dispatcher.dispatch(options, handler) === true;
+    } catch (error) {
+      this.reject(error);
+      return true;
+    }
+  }
+
+  /** Delivers a final response (`isFinal`) that no dispatcher has seen. */
+  onResponse(response: PlainResponse): void {
+    this.hasHead = true;
+    this.resolve(response);
+    if (response.body.length > 0) this.onData(Buffer.from(response.body));
+    this.onComplete();
   }
 
   abort(reason?: unknown): void {
@@ -68,11 +102,16 @@ export class Exchange implements BodySource {
     if (this.isAborted) this.abort();
   }
 
-  onHeaders(status: number, rawHeaders: Head['rawHeaders'], resume: () => void, statusText: string): void {
+  onHeaders(status: number, rawHeaders: RawHeaders, resume: () => void, statusText: string): void {
     if (status < 200) return;
     this.hasHead = true;
     this.resume = resume;
-    this.resolve({ status, statusText, rawHeaders });
+    const headers = Array.isArray(rawHeaders)
+      ? rawHeaders.map((bytes, i): string =>
+          i % 2 === 0 ? bytes.latin1Slice().toLowerCase() : bytes.latin1Slice(),
+        )
+      : null;
+    this.resolve(headers && { status, statusText, headers });
   }
 
   onData(chunk: Buffer): boolean {

@@ -1,14 +1,13 @@
 import { addAbortListener, setMaxListeners } from 'node:events';
 import { FETCH_HOOK } from '../../../realm/fetch-hook.ts';
-import { Exchange, type Head } from './exchange.ts';
+import type { ResponseHead } from '../protocol.ts';
+import { type BorrowSocket, ConnectionPool } from './connection-pool.ts';
+import { Exchange, isSpecial, repeatsRequest } from './exchange.ts';
 import { dispatchOptions, type PlainRequest, plainRequest, plainUrl } from './plain-request.ts';
 import { type Dispatcher, type InnerResponse, UNDICI_MAJOR, type Undici } from './undici.ts';
 
 /** The major versions of undici with which the fast path has been compared. */
 const KNOWN_VERSIONS: readonly number[] = [6, 7, 8];
-
-/** The statuses after which `fetch` may change the request, repeat it or fail. */
-const SPECIAL_STATUSES: ReadonlySet<number> = new Set([205, 301, 302, 303, 304, 401, 407, 421]);
 
 /** The headers that a redirect to another origin removes. */
 const CREDENTIALS = /authorization|cookie/i;
@@ -17,23 +16,28 @@ const MAX_REDIRECTS = 20;
 
 /**
  * Gives this process's `fetch` a fast path. Each run has a new realm, in which V8 has optimized nothing, and most of the cost of a
- * request there is in the web streams and `Request` objects that undici builds around it. The fast path omits them. Connections,
- * parsing, timeouts, network errors and the `Response` are still undici's. Call this before anything loads undici.
+ * request there is in the web streams and `Request` objects that undici builds around it. The fast path omits them, and with
+ * `borrow` also undici's dispatcher. Timeouts, network errors and the `Response` are still undici's. Call this before anything loads undici.
  */
-export function enableFastFetch(): void {
+export function enableFastFetch(borrow: BorrowSocket | null): void {
   if (KNOWN_VERSIONS.includes(UNDICI_MAJOR))
-    Object.defineProperty(process, Symbol.for(FETCH_HOOK), { value: fastFetch });
+    Object.defineProperty(process, Symbol.for(FETCH_HOOK), {
+      value: (undici: Undici) => fastFetch(undici, borrow),
+    });
 }
 
-function fastFetch(undici: Undici): Undici['fetch'] {
+function fastFetch(undici: Undici, borrow: BorrowSocket | null): Undici['fetch'] {
   if (Object.values(undici).includes(undefined)) return undici.fetch;
+  const pool = borrow && new ConnectionPool(undici, borrow);
+  let first: Dispatcher | undefined;
   return (input, init) => {
     const dispatcher = undici.getGlobalDispatcher();
+    first ??= dispatcher;
     const isDefault = dispatcher.constructor === undici.Agent && undici.getGlobalOrigin() === undefined;
     const request = isDefault ? plainRequest(undici, input, init) : null;
     return request === null
       ? undici.fetch(input, init)
-      : new PlainFetch(undici, dispatcher, request).response;
+      : new PlainFetch(undici, dispatcher, dispatcher === first ? pool : null, request).response;
   };
 }
 
@@ -42,6 +46,7 @@ class PlainFetch {
   readonly response: Promise<Response>;
   private readonly undici: Undici;
   private readonly dispatcher: Dispatcher;
+  private readonly pool: ConnectionPool | null;
   private readonly request: PlainRequest;
   private readonly urls: URL[] = [];
   private readonly exchanges: Exchange[] = [];
@@ -49,9 +54,10 @@ class PlainFetch {
   private resolve!: (response: Response | Promise<Response>) => void;
   private reject!: (error: unknown) => void;
 
-  constructor(undici: Undici, dispatcher: Dispatcher, request: PlainRequest) {
+  constructor(undici: Undici, dispatcher: Dispatcher, pool: ConnectionPool | null, request: PlainRequest) {
     this.undici = undici;
     this.dispatcher = dispatcher;
+    this.pool = pool;
     this.request = request;
     this.response = new Promise((resolve, reject) => {
       this.resolve = resolve;
@@ -66,7 +72,9 @@ class PlainFetch {
   }
 
   private send(url: URL): void {
-    const exchange = new Exchange(this.dispatcher, dispatchOptions(this.undici, this.request, url));
+    const exchange = new Exchange();
+    if (!this.pool?.send(this.request, url, exchange))
+      exchange.dispatch(this.dispatcher, dispatchOptions(this.undici, this.request, url));
     this.urls.push(url);
     this.exchanges.push(exchange);
     exchange.head.then(
@@ -75,12 +83,12 @@ class PlainFetch {
     );
   }
 
-  private onHead(exchange: Exchange, head: Head): void {
+  private onHead(exchange: Exchange, head: ResponseHead | null): void {
     if (this.request.signal?.aborted) return;
-    const inner = this.innerResponse(head);
+    const inner = head === null || isSpecial(head) ? null : this.innerResponse(head);
     const { isComplete } = exchange.body;
-    if (inner === null || (head.status === 204 && !isComplete)) this.handOver();
-    else if (head.status === 307 || head.status === 308) {
+    if (inner === null || (inner.status === 204 && !isComplete)) this.handOver();
+    else if (repeatsRequest(inner.status)) {
       const url = isComplete ? this.redirectOf(inner) : null;
       if (url === null) this.handOver();
       else this.send(url);
@@ -89,20 +97,14 @@ class PlainFetch {
       this.inner = inner;
       this.resolve(this.undici.fromInnerResponse(inner, 'immutable'));
       // Set the body last, because `fromInnerResponse` would create its stream.
-      inner.body = head.status === 204 ? null : exchange.body;
+      inner.body = inner.status === 204 ? null : exchange.body;
     }
   }
 
-  /** Returns null if the response needs undici's `fetch`. */
-  private innerResponse({ status, statusText, rawHeaders }: Head): InnerResponse | null {
-    if (SPECIAL_STATUSES.has(status) || !Array.isArray(rawHeaders)) return null;
+  private innerResponse({ status, statusText, headers }: ResponseHead): InnerResponse {
     const { urls } = this;
     const inner = this.undici.makeResponse();
-    for (let i = 0; i < rawHeaders.length; i += 2) {
-      const name = rawHeaders[i].latin1Slice().toLowerCase();
-      if (name === 'content-encoding') return null;
-      inner.headersList.append(name, rawHeaders[i + 1].latin1Slice(), true);
-    }
+    for (let i = 0; i < headers.length; i += 2) inner.headersList.append(headers[i]!, headers[i + 1]!, true);
     inner.type = urls.length > 1 && urls.some(({ origin }) => origin !== urls[0]!.origin) ? 'cors' : 'basic';
     inner.status = status;
     inner.statusText = statusText;

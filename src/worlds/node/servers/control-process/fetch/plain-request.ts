@@ -59,24 +59,12 @@ function parseUrl(undici: Undici, text: string, base?: URL): URL | null {
 }
 
 /** Returns the options that undici's `fetch` would pass to the dispatcher, to send the request to `url`. */
-export function dispatchOptions(
-  undici: Undici,
-  { method, body, headers: own }: PlainRequest,
-  url: URL,
-): object {
-  const names = Object.keys(own).map((name) => name.toLowerCase());
-  const headers = { ...own };
+export function dispatchOptions(undici: Undici, request: PlainRequest, url: URL): object {
+  const { method, body } = request;
+  const headers = headersOf(undici, request, url);
   const bytes = body === null ? null : Buffer.from(body);
-  const add = (name: string, value: string): void => {
-    if (!names.includes(name)) headers[name] = value;
-  };
-  if (bytes !== null) add('content-type', 'text/plain;charset=UTF-8');
-  add('accept', '*/*');
-  add('accept-language', '*');
-  undici.appendFetchMetadata({ mode: 'cors', urlList: [url], headersList: { set: add } });
-  add('user-agent', 'node');
-  add('accept-encoding', 'gzip, deflate');
-  if (bytes !== null || method === 'POST' || method === 'PUT') add('content-length', `${bytes?.length ?? 0}`);
+  if (bytes !== null || method === 'POST' || method === 'PUT')
+    headers['content-length'] = `${bytes?.length ?? 0}`;
   // The dispatcher writes an iterable in a microtask, like the stream of undici's `fetch`. It would write a buffer at once.
   const chunks = bytes && [bytes];
   return {
@@ -87,6 +75,32 @@ export function dispatchOptions(
     headers,
     maxRedirections: 0,
   };
+}
+
+/** Returns what undici would write to the connection. A DELETE must have no body. */
+export function requestText(undici: Undici, request: PlainRequest, url: URL): string {
+  const { method, body } = request;
+  const headers = headersOf(undici, request, url);
+  let text = `${method} ${url.pathname}${url.search} HTTP/1.1\r\nhost: ${url.host}\r\nconnection: keep-alive\r\n`;
+  for (const name of Object.keys(headers)) text += `${name}: ${headers[name]}\r\n`;
+  if (method === 'GET' || method === 'DELETE') return `${text}\r\n`;
+  return `${text}content-length: ${Buffer.byteLength(body ?? '')}\r\n\r\n${body ?? ''}`;
+}
+
+/** The caller's headers and those that `fetch` adds, except for the length. */
+function headersOf(undici: Undici, { body, headers: own }: PlainRequest, url: URL): Record<string, string> {
+  const names = Object.keys(own).map((name) => name.toLowerCase());
+  const headers = { ...own };
+  const add = (name: string, value: string): void => {
+    if (!names.includes(name)) headers[name] = value;
+  };
+  if (body !== null) add('content-type', 'text/plain;charset=UTF-8');
+  add('accept', '*/*');
+  add('accept-language', '*');
+  undici.appendFetchMetadata({ mode: 'cors', urlList: [url], headersList: { set: add } });
+  add('user-agent', 'node');
+  add('accept-encoding', 'gzip, deflate');
+  return headers;
 }
 
 function arePlainHeaders(headers: unknown): headers is Fields {

@@ -1,9 +1,21 @@
+import type { Socket } from 'node:net';
+
 /** The callbacks by which a dispatcher reports the progress of a request. Their names changed in undici 8. */
 export type Handler = Readonly<Record<string, (...args: never[]) => unknown>>;
 
 /** undici's HTTP client, with its connection pools, parser and timeouts. */
 export interface Dispatcher {
   dispatch(options: object, handler: Handler): unknown;
+}
+
+/** Opens a connection to a server, with undici's socket options and timeout. */
+export type Connector = (server: object, done: (error: unknown, socket?: Socket) => void) => unknown;
+
+/** A dispatcher with one connection. */
+export interface Client extends Dispatcher {
+  on(event: 'drain', listener: () => void): unknown;
+  once(event: 'disconnect', listener: () => void): unknown;
+  close(): Promise<void>;
 }
 
 /** The state behind a `Response`. */
@@ -24,6 +36,8 @@ export interface InnerResponse {
 export interface Undici {
   fetch(input: unknown, init?: unknown): Promise<Response>;
   readonly Agent: unknown;
+  readonly Client: new (origin: string, options: { readonly connect: Connector }) => Client;
+  buildConnector(options: object): Connector;
   getGlobalDispatcher(): Dispatcher;
   getGlobalOrigin(): URL | undefined;
   requestBadPort(request: { readonly urlList: readonly URL[] }): 'allowed' | 'blocked';
