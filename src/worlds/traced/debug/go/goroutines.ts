@@ -1,7 +1,7 @@
 // Lists the goroutines of a traced Go process with their stack traces, by reading the Go runtime's data structures
 // from the process's memory. It needs no symbols. A word is 8 bytes.
 
-import { readlinkSync } from 'node:fs';
+import { readlinkSync, statSync } from 'node:fs';
 import { type Region, regionAt } from '../../../../core/runtime/regions.ts';
 import { wordAt } from '../../disk/elf.ts';
 import type { Thread } from '../../kernel/kernel.ts';
@@ -28,6 +28,18 @@ const MAX_GOROUTINES = 1_000_000;
 const MAX_DATA_BYTES = 1 << 26;
 const MAX_FRAMES = 64;
 
+const SLICE_BYTES = 24;
+
+/** The function table of a program, and the address of `runtime.allgs`. */
+interface GoProgram {
+  readonly table: GoTable;
+  readonly allgs: number;
+}
+
+/** The programs that were examined last. Finding their parts reads many megabytes, and a server is examined before many faults. */
+const programs = new Map<string, GoProgram>();
+const CACHED_PROGRAMS = 3;
+
 type WordReader = (address: number) => number;
 
 export interface Goroutine {
@@ -43,12 +55,20 @@ export function goroutinesOf({ process, tracee }: Thread, oldest?: number): Goro
     const regions = memory.regions();
     const executable = `/proc/${tracee.tid}/exe`;
     const { start, initializedBytes, bytes } = dataSegmentOf(regions, readlinkSync(executable));
-    const functionTable = loadedGoTable(memory, memory.read(start, initializedBytes), executable, oldest);
+    const { dev, ino, ctimeNs } = statSync(executable, { bigint: true });
+    const key = [dev, ino, ctimeNs, start, oldest].join();
+    const known = programs.get(key);
+    const functionTable = known?.table ?? loadedGoTable(memory, memory.read(start, initializedBytes), oldest);
     if (functionTable === null) return null;
     const word = memory.wordReader();
-    const addresses = findGoroutineAddresses(word, regions, memory.read(start, bytes));
+    const search = (from: number, length: number) =>
+      findGoroutines(word, regions, from, memory.read(from, length));
+    const found = (known && search(known.allgs, SLICE_BYTES)) ?? search(start, bytes);
+    if (found === null) return null;
+    const { allgs, addresses } = found;
+    remember(key, { table: functionTable, allgs });
     // The first goroutine has ID 1, which identifies the right offset.
-    const idOffset = ID_OFFSETS.find((offset) => addresses.length > 0 && word(addresses[0]! + offset) === 1);
+    const idOffset = ID_OFFSETS.find((offset) => word(addresses[0]! + offset) === 1);
     if (idOffset === undefined) return null;
     const threadRegisters = [...process.threads].map((thread) =>
       registersForDebugger(thread.tracee, memory, regions),
@@ -73,6 +93,12 @@ export function goroutinesOf({ process, tracee }: Thread, oldest?: number): Goro
   }
 }
 
+function remember(key: string, program: GoProgram): void {
+  programs.delete(key);
+  programs.set(key, program);
+  if (programs.size > CACHED_PROGRAMS) programs.delete(programs.keys().next().value!);
+}
+
 /** The writable memory of the executable: its initialized data, and the zeroed variables that follow. */
 function dataSegmentOf(
   regions: readonly Region[],
@@ -89,16 +115,22 @@ function dataSegmentOf(
 }
 
 /**
- * Finds `runtime.allgs`, the slice of all goroutines, by scanning the data segment. A `g` contains its own address, so
- * the result is the longest slice whose elements all point to such a structure.
+ * Finds `runtime.allgs`, the slice of all goroutines, by scanning the `data` that was read at `start`. A `g` contains its own
+ * address, so the result is the longest slice whose elements all point to such a structure.
  */
-function findGoroutineAddresses(word: WordReader, regions: readonly Region[], data: Buffer): number[] {
+function findGoroutines(
+  word: WordReader,
+  regions: readonly Region[],
+  start: number,
+  data: Buffer,
+): { readonly allgs: number; readonly addresses: readonly number[] } | null {
   // A read that fails is slow.
   const isMapped = (address: number) => address % 8 === 0 && regionAt(regions, address) !== undefined;
   const isGoroutine = (address: number) =>
     isMapped(address) && word(address + G_OFFSETS.selfPointer) === address;
   const halves = halvesOf(data);
   let longest: number[] = [];
+  let allgs = 0;
   // A Go slice is three words: array pointer, length and capacity.
   for (let i = 0; i + 6 <= halves.length; i += 2) {
     const length = halves[i + 2]!;
@@ -108,9 +140,9 @@ function findGoroutineAddresses(word: WordReader, regions: readonly Region[], da
     const array = wordAt(data, 4 * i);
     if (!isMapped(array) || !isGoroutine(word(array))) continue;
     const addresses = Array.from({ length }, (_, element) => word(array + 8 * element));
-    if (addresses.every(isGoroutine)) longest = addresses;
+    if (addresses.every(isGoroutine)) [longest, allgs] = [addresses, start + 4 * i];
   }
-  return longest;
+  return longest.length === 0 ? null : { allgs, addresses: longest };
 }
 
 /** Walks a stack from a program counter and a stack pointer. Returns the frames, innermost first. */

@@ -1,13 +1,9 @@
-import { statSync } from 'node:fs';
 import { wordAt } from '../../disk/elf.ts';
 import { GoTable, MODULE } from '../../symbols/go-table.ts';
 import type { AddressSpace } from '../address-space.ts';
 
 /** Offsets in `runtime.moduledata` before Go 1.16: the slice of the whole table, and that of its index. */
 const OLD_MODULE = { length: 8, index: 24 };
-
-/** The table that was read last. A table has several megabytes, and the same server is examined before many faults. */
-let latest: { readonly key: string; readonly table: GoTable } | undefined;
 
 /** A view of 64-bit words as their lower and upper halves. Scanning it is many times faster than calling `wordAt`. */
 export function halvesOf(data: Buffer): Int32Array {
@@ -18,18 +14,9 @@ export function halvesOf(data: Buffer): Int32Array {
  * Reads the function table of a Go program from the memory of its process. Searches the program's data for `runtime.moduledata`, which points to
  * the table. Null unless it is a program of Go 1.`oldest` or later.
  */
-export function loadedGoTable(
-  memory: AddressSpace,
-  data: Buffer,
-  executable: string,
-  oldest = 2,
-): GoTable | null {
-  const readTable = (address: number, length: number, text: number): GoTable => {
-    const { dev, ino, ctimeNs } = statSync(executable, { bigint: true });
-    const key = [dev, ino, ctimeNs, address, length, text].join();
-    if (latest?.key !== key) latest = { key, table: new GoTable(memory.read(address, length), text) };
-    return latest.table;
-  };
+export function loadedGoTable(memory: AddressSpace, data: Buffer, oldest = 2): GoTable | null {
+  const readTable = (address: number, length: number, text: number): GoTable =>
+    new GoTable(memory.read(address, length), text);
   for (const at of candidatesIn(halvesOf(data))) {
     const header = wordAt(data, at + MODULE.header);
     const field = (offset: number) => wordAt(data, at + offset);
