@@ -61,6 +61,16 @@ const INTERPRETER = /^(?:lib)?(?:python|ruby|perl|php|node|lua|beam)/;
 /** A hash of each process's previous file operation. It distinguishes sites when the stack says little about the caller. */
 const previousOperation = new WeakMap<Process, number>();
 
+/** The sites of a process by their hashes, and the patterns of its files. */
+interface SiteCache {
+  readonly sites: Map<number, Site>;
+  readonly patterns: Map<string, string>;
+}
+
+/** The key changes with each execve(2). */
+const caches = new WeakMap<object, SiteCache>();
+const MAX_PATTERNS = 1_000;
+
 /**
  * Returns the site of the call at which a thread is stopped. Null unless the call changes a file on the disk, or exchanges data with
  * another host over TCP.
@@ -69,8 +79,9 @@ export function siteOfCall(thread: Caller, call: number): Site | null {
   const file = fileOf(thread, call);
   const transfer = file === null ? transferOf(thread, call) : null;
   if (file === null && transfer === null) return null;
+  const { sites, patterns } = cacheOf(thread.process);
   const action =
-    file === null ? { call: transfer! } : { call: CALL_NAMES.get(call)!, target: filePattern(file) };
+    file === null ? { call: transfer! } : { call: CALL_NAMES.get(call)!, target: patternOf(file, patterns) };
   const actionHash = nameHash(describeAction(action));
   const frames = callStack(thread);
   let hash = actionHash;
@@ -80,12 +91,22 @@ export function siteOfCall(thread: Caller, call: number): Site | null {
       hash = mix(hash, previousOperation.get(thread.process) ?? 0);
     previousOperation.set(thread.process, actionHash);
   }
-  const origin = originOf(frames, actionHash);
-  return newSite({ ...action, callers: callersIn(frames) }, hash, {
-    isFile: file !== null,
-    isTraced: true,
-    origin,
-  });
+  if (!sites.has(hash)) {
+    const kind = { isFile: file !== null, isTraced: true, origin: originOf(frames, actionHash) };
+    sites.set(hash, newSite({ ...action, callers: callersIn(frames) }, hash, kind));
+  }
+  return sites.get(hash)!;
+}
+
+function cacheOf({ instructions: image }: Process): SiteCache {
+  if (!caches.has(image)) caches.set(image, { sites: new Map(), patterns: new Map() });
+  return caches.get(image)!;
+}
+
+function patternOf(file: string, patterns: Map<string, string>): string {
+  if (patterns.size > MAX_PATTERNS) patterns.clear();
+  if (!patterns.has(file)) patterns.set(file, filePattern(file));
+  return patterns.get(file)!;
 }
 
 function isWrapper(frame: Frame): boolean {
