@@ -3,6 +3,7 @@ import { openState } from '../disk/open-state.ts';
 import { tryLstat } from '../disk/real-files.ts';
 import { O_ACCMODE, O_PATH } from '../kernel/files/open-flags.ts';
 import type { Thread } from '../kernel/kernel.ts';
+import { callOnFileOf } from '../trace/borrowed-file.ts';
 import { AT_FDCWD, CALL } from '../trace/calls.ts';
 
 /** Whether a descriptor is open in the real kernel. */
@@ -25,6 +26,12 @@ export function accessOf(thread: Thread, fd: number): number | null {
 /** Whether a descriptor is open, and not with O_PATH. */
 export function isUsable(thread: Thread, fd: number): boolean {
   return accessOf(thread, fd) !== null;
+}
+
+/** lseek(2) on the descriptor in a call's first argument. */
+export function seek(thread: Thread, offset: number, whence: number): number {
+  const result = callOnFileOf(thread.process.realId, thread.int(0), CALL.lseek, offset, whence);
+  return result ?? thread.native({ 1: offset, 2: whence }, CALL.lseek);
 }
 
 /** Opens a real path in the tracee. Returns the descriptor or an errno. */

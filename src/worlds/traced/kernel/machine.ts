@@ -31,6 +31,7 @@ import { WrittenFiles } from '../disk/written-files.ts';
 import type { FastPathScope } from '../processors/processor.ts';
 import { SIGNAL_FRAME_BYTES } from '../processors/x86-64/cpuid.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
+import { forgetBorrowedFiles } from '../trace/borrowed-file.ts';
 import { SharedPage } from '../trace/clock-page.ts';
 import { ALL_CLOSED, type Command, type NondeterminismSource, type ProgramSetup } from '../trace/launch.ts';
 import { SHARED_BYTES } from '../trace/shared-page-layout.ts';
@@ -411,6 +412,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.disk.close();
     outside(() => {
       forgetOpenStates();
+      forgetBorrowedFiles();
       for (const action of this.files.atEnd.splice(0)) action();
     });
   }

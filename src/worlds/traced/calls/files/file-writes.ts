@@ -18,8 +18,8 @@ import { type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/ker
 import { RLIM_INFINITY, RLIMIT_FSIZE } from '../../kernel/resource-limits.ts';
 import { SIGXFSZ, signalFrom } from '../../kernel/signals.ts';
 import { identityOf } from '../../kernel/users/credentials.ts';
-import { CALL } from '../../trace/calls.ts';
 import type { HandlerTable } from '../handler.ts';
+import { seek } from '../open-descriptor.ts';
 import { writeTo } from './bytes.ts';
 import { gather, type IoBuffer, readIovecs, singleBuffer, totalLength } from './io-buffers.ts';
 import { drawIoError } from './io-errors.ts';
@@ -166,7 +166,7 @@ export function writeFile(thread: Thread, from: readonly IoBuffer[], options: Wr
   if (done === 0 && total > 0) return ERRNO.EFAULT;
   if (done > 0) files.times.modified(file.stats);
   const SEEK_SET = 0;
-  if (options.at === null) thread.native({ 1: begin + done, 2: SEEK_SET }, CALL.lseek);
+  if (options.at === null) seek(thread, begin + done, SEEK_SET);
   if (syncs === null || done === 0) return done;
   return beginSynchronousWrite(thread, { ...file, syncs }, { fd, begin, length: done });
 }

@@ -3,13 +3,19 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { isOnPseudoFs } from '../../kernel/files/private-directories.ts';
 import type { Kernel, Thread } from '../../kernel/kernel.ts';
+import { callOnFileOf } from '../../trace/borrowed-file.ts';
 import { CALL } from '../../trace/calls.ts';
+import { addressOf } from '../../trace/libc.ts';
 import { SHARED_BYTES, SHARED_PAGE_ADDRESS } from '../../trace/shared-page-layout.ts';
+import { seek } from '../open-descriptor.ts';
 
 /** Scratch space in the shared page. The real kernel writes results there, and Momus translates them for the program. */
 const SCRATCH_OFFSET = 32_768;
 export const SCRATCH_ADDRESS = SHARED_PAGE_ADDRESS + SCRATCH_OFFSET;
 const SCRATCH_BYTES = SHARED_BYTES - SCRATCH_OFFSET;
+
+/** The equivalent of that space in this process. */
+const ownEntries = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
 
 /**
  * A snapshot of a directory's entries, sorted by name, because the real order differs between runs. Each entry gets a virtual offset of at least
@@ -56,7 +62,7 @@ export function list(thread: Thread, hasInodes: InodeRule = isOwnDirectory): num
   const { machine } = thread.process;
   const [into, capacity] = [thread.argument(1), thread.int(2)];
   const [SEEK_SET, SEEK_CUR] = [0, 1];
-  const offset = thread.native({ 1: 0, 2: SEEK_CUR }, CALL.lseek);
+  const offset = seek(thread, 0, SEEK_CUR);
   const listing = offset < FIRST_OFFSET ? makeListing(thread, hasInodes) : listingAt(machine, offset);
   if (typeof listing === 'number') return listing;
   if (listing === undefined) return 0;
@@ -69,7 +75,7 @@ export function list(thread: Thread, hasInodes: InodeRule = isOwnDirectory): num
     ? ends.length
     : ends.findIndex((end, i) => !thread.write(into + (ends[i - 1] ?? 0), bytes.subarray(ends[i - 1], end)));
   const next = first + count;
-  if (listing.begin + next !== offset) thread.native({ 1: listing.begin + next, 2: SEEK_SET }, CALL.lseek);
+  if (listing.begin + next !== offset) seek(thread, listing.begin + next, SEEK_SET);
   if (count === 0 && first < listing.entries.length) return ends.length === 0 ? ERRNO.EINVAL : ERRNO.EFAULT;
   if (next === listing.entries.length) markRead(machine, listing);
   return ends[count - 1] ?? 0;
@@ -87,10 +93,10 @@ function makeListing(thread: Thread, hasInodes: InodeRule): Listing | number {
   const listings = listingsOf(machine);
   const allEntries: Entry[] = [];
   for (;;) {
-    const length = thread.native({ 1: SCRATCH_ADDRESS, 2: SCRATCH_BYTES }, CALL.getdents64);
-    if (length < 0) return length;
-    if (length === 0) break;
-    allEntries.push(...decodeEntries(thread.copy(SCRATCH_ADDRESS, length)));
+    const bytes = readEntries(thread);
+    if (typeof bytes === 'number') return bytes;
+    if (bytes.length === 0) break;
+    allEntries.push(...decodeEntries(bytes));
   }
   const link = `/proc/${thread.tracee.tid}/fd/${thread.int(0)}`;
   const directory = outside(() => readlinkSync(link));
@@ -109,6 +115,15 @@ function makeListing(thread: Thread, hasInodes: InodeRule): Listing | number {
   const listing = { begin, entries, isRead: false };
   listings.push(listing);
   return listing;
+}
+
+/** The next entries of the real directory, or an errno. The next call may overwrite them. */
+function readEntries(thread: Thread): Buffer | number {
+  const { realId } = thread.process;
+  const read = callOnFileOf(realId, thread.int(0), CALL.getdents64, addressOf(ownEntries), SCRATCH_BYTES);
+  if (read !== null) return read < 0 ? read : ownEntries.subarray(0, read);
+  const length = thread.native({ 1: SCRATCH_ADDRESS, 2: SCRATCH_BYTES }, CALL.getdents64);
+  return length < 0 ? length : thread.copy(SCRATCH_ADDRESS, length);
 }
 
 function decodeEntries(bytes: Buffer): Entry[] {
