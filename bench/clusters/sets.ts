@@ -9,11 +9,14 @@ import { ROLE_MUTANTS } from './role-mutants.ts';
 import {
   CAUSAL_GOSSIP,
   CRASHING_RAFT,
+  ETCD,
   EXAMPLE,
   GOSSIP,
   HASHICORP_RAFT,
   type Mutant,
+  PATRONI,
   PYSYNCOBJ,
+  SEAWEEDFS,
   SHARDED,
   type Subject,
   VERSIONED,
@@ -56,7 +59,7 @@ export const ROWS: readonly Row[] = [
     { set: 'real', name: `real-${subject.name}`, budget: 300, subject },
     { set: 'real', name: `plain-${subject.name}`, budget: 300, subject, plain },
   ]),
-  ...[HASHICORP_RAFT, EXAMPLE].map(
+  ...[PATRONI, SEAWEEDFS, ETCD, HASHICORP_RAFT, EXAMPLE].map(
     (subject): Row => ({ set: 'cost', name: `cost-${subject.name}`, budget: 0, subject }),
   ),
   { set: 'repeats', name: CRASHING_RAFT.name, budget: 180, subject: CRASHING_RAFT },

@@ -85,6 +85,10 @@ export const SEAWEEDFS: Subject = {
   module: 'seaweed.mjs',
 };
 
+/** Built-in servers, which only the set `cost` uses. */
+export const ETCD: Subject = { name: 'etcd', sources: [], module: 'etcd' };
+export const PATRONI: Subject = { name: 'patroni', sources: [], module: 'postgres' };
+
 export const GOSSIP: Subject = { name: 'gossip', sources: ['servers/gossip'], module: 'gossip.mjs' };
 export const CAUSAL_GOSSIP: Subject = { ...GOSSIP, name: 'causal-gossip', module: 'causal.mjs' };
 

@@ -3,7 +3,7 @@ import type { Judgement } from './judge.ts';
 import type { Measurement } from './measure.ts';
 import { bugsIn, bugTable, untriagedIn } from './real/results.ts';
 import { type Row, type SetName, TUNED } from './sets.ts';
-import { EXAMPLE, HASHICORP_RAFT } from './subjects.ts';
+import { ETCD, EXAMPLE, HASHICORP_RAFT, PATRONI, SEAWEEDFS } from './subjects.ts';
 
 export interface Result extends Measurement {
   readonly row: Row;
@@ -43,10 +43,18 @@ const FIGURES: readonly Figure[] = [
   },
   {
     title: 'fixed specs on HashiCorp Raft',
-    aim: 'half of 0.7.0, in under 1 GB',
+    aim: '0.65 of 0.8.0, in under 1 GB',
     includes: ({ set, subject }) => set === 'cost' && subject === HASHICORP_RAFT,
     format: cost,
   },
+  ...Object.entries({ etcd: ETCD, SeaweedFS: SEAWEEDFS, Patroni: PATRONI }).map(
+    ([name, server]): Figure => ({
+      title: `fixed specs on ${name}`,
+      aim: '0.8 of 0.8.0',
+      includes: ({ set, subject }) => set === 'cost' && subject === server,
+      format: cost,
+    }),
+  ),
   {
     title: 'fixed specs on the server of init server',
     aim: 'two thirds of 0.7.0',
