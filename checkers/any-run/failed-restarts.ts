@@ -1,5 +1,7 @@
 import type { History } from '../../histories/history.ts';
+import { changesStoredData } from '../../histories/maintenance-events.ts';
 import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import { destroys } from '../../src/core/faults/kinds.ts';
 
 /** The crashes with one cause, as indices of their events. */
 interface Crashes {
@@ -31,7 +33,7 @@ export function crashBeforeRestarts<Group extends Crashes>(
   return others.length > 0 || recurs ? undefined : origin;
 }
 
-/** The node's previous crash, if the node has neither served a request nor suffered a fault between that crash and this event. */
+/** The node's previous crash, if the node has neither served a request nor suffered a fault between that crash and this event. While it is down, only faults that change its files count. */
 function unrecoveredCrash<Group extends Crashes>(
   event: number,
   all: readonly Group[],
@@ -45,9 +47,11 @@ function unrecoveredCrash<Group extends Crashes>(
     const f = history.fName(i);
     if (history.process[i] === NEMESIS && history.type[i] === INVOKE) {
       const isHit = (history.value(i) as { readonly node?: string } | null)?.node === node;
-      if (isHit && f !== 'process/start') return undefined;
+      if (isHit && f === 'process/start') restart = i;
+      else if (isHit && (restart < 0 || destroys(f, 'data') || destroys(f, 'unsynced'))) return undefined;
     }
     if (history.node(i) !== node) continue;
+    if (history.process[i] === NEMESIS && changesStoredData(history.op(i))) return undefined;
     if (history.type[i] === OK) lastServed = Math.max(lastServed, history.pair[i]!);
     if (f === 'process/restart') restart = i;
     const group = all.find(({ events }) => events.includes(i));

@@ -170,7 +170,8 @@ function writeReportFiles(
 async function extensionOf(system: string, flags: CampaignFlags): Promise<Extension> {
   if (flags.workload !== undefined) return 'leave out --workload';
   const [first] = (isPath(system) && (await undeclaredIn(system))) || [];
-  if (first !== undefined) return `add ${first.declare} to ${system}, which tests ${first.tests}`;
+  if (first !== undefined)
+    return `add ${first.declare} to ${system} if the server supports it. That tests ${first.tests}`;
   return flags.upgradeFrom === undefined
     ? 'test upgrades with --upgrade-from DIR'
     : 'try other settings with --param, or add a workload with --workload FILE';

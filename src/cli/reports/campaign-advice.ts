@@ -5,7 +5,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { printable } from '../../core/text/in-quotes.ts';
 import { MILLISECOND, MINUTE } from '../../core/world/nanos.ts';
-import { describeGaps } from '../../run/campaign/general/gaps.ts';
+import { describeGaps, faultGap } from '../../run/campaign/general/gaps.ts';
 import type { CampaignRun, Ending } from '../../run/campaign/run-campaign.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -17,6 +17,9 @@ const BUDGETS = [2, 3, 5, 10, 15, 20, 30, 45, 60, 90];
 
 /** Runs differ in cost, and a larger budget lets shortened runs finish. */
 const MARGIN = { usual: 1.25, shortened: 2 };
+
+/** This many runs show a bug with a probability of 94% if a quarter of the runs with its fault do. */
+const MIN_RUNS_PER_FAULT = 10;
 
 /** How to test more than the campaign can: a sentence in the imperative, without its full stop. */
 export type Extension = string;
@@ -42,12 +45,19 @@ export function verdictAndAdvice(
   const shortfall = isStopped || isBroken ? undefined : shortfallOf(run);
   if (failing.length > 0) {
     const count = countEntries(failing);
+    const mayRepeat =
+      count > 1 &&
+      failing.some(({ valid, isReduced, needs }) => valid === false && !isReduced && needs.length > 0);
     const them = count > 1 ? 'them' : 'it';
     const isUndecided = code === EXIT.unknown || failing.every(({ valid }) => valid === 'unknown');
     const verdict = isUndecided
       ? `${paint.yellow(`? ${counted(count, noun)} without a verdict.`)} Replay ${them} to see why.`
       : `${paint.red.bold(`✗ ${counted(count, noun)}.`)} Replay and fix ${them}, then run the campaign again.`;
-    return shortfall === undefined ? verdict : `${verdict} It was also too short: ${shortfall}`;
+    return [
+      verdict,
+      ...(mayRepeat ? ['Findings without `needs` may be one bug.'] : []),
+      ...(shortfall === undefined ? [] : [`The campaign was also too short: ${shortfall}`]),
+    ].join(' ');
   }
   if (isStopped) return paint.yellow(`? no ${noun} so far, but the campaign is unfinished.`);
   const reason = uncoveredTests(run) > 0 ? 'because of the blind spots above' : 'because no run finished';
@@ -57,6 +67,12 @@ export function verdictAndAdvice(
   const { behaviours, recentRuns, recentlyNew, hasLevelledOff } = run.tally.novelty.growth;
   const recent = `the last ${counted(recentRuns, 'run')}`;
   const kinds = `${grouped(behaviours)} kinds of log messages, errors and crash sites`;
+  const longer = `Run longer: ${budgetFlag(3 * timeOf(run))}`;
+  const rarest = run.tally.draws.rarestIn(run.tally.plan!);
+  if (hasLevelledOff && rarest !== undefined && rarest.runs < MIN_RUNS_PER_FAULT) {
+    const [fault] = describeGaps([faultGap(rarest.card)]);
+    return `${verdict}${but} too short for rare bugs: only ${counted(rarest.runs, 'run')} tested ${printable(fault!)}. ${longer}`;
+  }
   if (hasLevelledOff)
     return (
       `${verdict}${and} ${recentlyNew === 0 ? 'nothing' : 'almost nothing'} new in ${recent}. ` +
@@ -68,7 +84,7 @@ export function verdictAndAdvice(
       : recentlyNew < behaviours
         ? `: ${recent} added ${grouped(recentlyNew)} of ${kinds}`
         : '';
-  return `${verdict}${but} still reaching new behaviour${evidence}. Run longer: ${budgetFlag(3 * timeOf(run))}`;
+  return `${verdict}${but} still reaching new behaviour${evidence}. ${longer}`;
 }
 
 /** Says what a longer campaign would test, and how long that takes. Undefined if more time would close no gap. */

@@ -13,18 +13,20 @@ const FAULTS = [...new Set(FAMILIES.flatMap(({ faults = [] }) => faults))];
 type Column = readonly string[];
 
 /**
- * Formats how often each fault has hit each role in a general campaign. A 0 is a gap, and a dash a combination that the survey does not
- * need. The faults that do not fit the width follow as totals.
+ * Formats how often each fault has hit each role in a general campaign. A dash is a combination that the plan does not
+ * have. The faults that do not fit the width follow as totals.
  */
 export function faultTable({ coverage, plan }: Tally, { paint, width }: Style): string {
   const [struck = {}] = coverage.struck.values();
-  const declared = [...new Set(plan?.cards.flatMap((name) => cardNamed(name).role ?? []))];
+  const cards = plan?.cards.map(cardNamed) ?? [];
+  const declared = [...new Set(cards.flatMap(({ role }) => role ?? []))];
   const roles = declared.length > 0 ? declared : [undefined];
-  const gaps = coverage.gaps().flatMap(({ card }) => card ?? []);
   const cellOf = (fault: string, role: string | undefined): string => {
     const count = struck[hitCounter(fault, role)];
-    const isGap = gaps.some((card) => card.family.faults?.[0] === fault && (card.role ?? role) === role);
-    return count !== undefined ? grouped(count) : isGap ? paint.yellow('0') : '-';
+    const isPlanned = cards.some(
+      (card) => card.family.faults?.includes(fault) && (card.role ?? role) === role,
+    );
+    return count !== undefined ? grouped(count) : isPlanned ? paint.yellow('0') : '-';
   };
   const columns: Column[] = [['', 'faults', ...roles.map((role) => sanitizeName(role ?? 'all nodes'))]];
   const totals: string[] = [];

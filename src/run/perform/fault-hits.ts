@@ -1,6 +1,10 @@
 import { type FaultSpan, faultsOf, hadEffect } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
-import { MAINTENANCE_DONE, VERSION_CHANGED } from '../../../histories/maintenance-events.ts';
+import {
+  MAINTENANCE_DONE,
+  MAINTENANCE_FAILED,
+  VERSION_CHANGED,
+} from '../../../histories/maintenance-events.ts';
 import { MEMBER_JOINED, MEMBER_LEFT } from '../../../histories/member-events.ts';
 import { faultOfOp, type NodeId } from '../../core/faults/fault.ts';
 import { findFaultDeclaration, KINDS } from '../../core/faults/kinds.ts';
@@ -70,9 +74,10 @@ function changeAt(i: number, history: History, { operations, procedures }: Decla
   const hit = (fault: string): Hit => [fault, [history.node(i) ?? '']];
   if (f === MEMBER_LEFT || f === MEMBER_JOINED) return hit(CHANGES.members.finding[1]);
   if (f === VERSION_CHANGED) return hit(CHANGES.upgrade.finding[1]);
-  if (f !== MAINTENANCE_DONE) return undefined;
+  if (f !== MAINTENANCE_DONE && f !== MAINTENANCE_FAILED) return undefined;
   const { operation } = history.value(i) as { readonly operation: string };
+  // An operation also fails if it crashes the server.
   if (operations.includes(operation)) return hit(KINDS['maintenance/run'].label);
-  if (!Array.isArray(procedures[operation])) return undefined;
+  if (f === MAINTENANCE_FAILED || !Array.isArray(procedures[operation])) return undefined;
   return hit(operation === WIPE ? CHANGES.wipe.finding[1] : KINDS['maintenance/procedure'].label);
 }

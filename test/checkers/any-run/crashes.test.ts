@@ -207,6 +207,11 @@ test.each([
   expect(check(FIRST, ...events).notes).toEqual([expect.stringMatching(/^another crash: .*bad config$/)]);
 });
 
+test('a fault that hits a node while it is down does not separate its crash from the failed restarts', () => {
+  const { anomalies } = check(FIRST, ...pair('nemesis', 'disk/eio', 'info'), RESTART, AGAIN, RESTART, AGAIN);
+  expect(anomalies[1]).toMatchObject({ restartAfter: 0 });
+});
+
 test('a crash with the exit code 0 says so', () => {
   expect(check(exit('bad slot', 0)).anomalies[0]!.message).toBe(
     'n1 crashed once: db exited with code 0: bad slot',

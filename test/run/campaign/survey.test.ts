@@ -152,7 +152,7 @@ test.each([1, 4])(
     expect(faults).not.toContain('lose-unsynced etcd');
     expect(new Set(specs.map(({ workload }) => workload))).toEqual(new Set(['set', 'register']));
     expect(untested).toEqual([]);
-    expect(summary).not.toMatch(/not tested|too short| 0 +[\d-]/);
+    expect(summary).not.toMatch(/not tested|too short/);
   },
 );
 
@@ -203,7 +203,16 @@ test('after the survey, the advice depends on whether the last runs have shown a
   );
   expect(growing.summary.split('\n').length).toBeLessThanOrEqual(20);
   expect(growing.phases).toEqual(['measuring the failover time', 'trying each fault once', 'searching']);
-  const flat = await campaignOn(system, { runs: 30, behaviours: (n) => [Math.min(n, 15)] });
+  const shallow = await campaignOn(system, { runs: 30, behaviours: () => [1] });
+  expect(shallow.verdict).toMatch(
+    /^✓ no finding, but too short for rare bugs: only \d runs? tested .* on \w+\. Run longer/,
+  );
+  const everyFault = Object.assign({}, ...shallow.specs.map(hitsOf));
+  const flat = await campaignOn(system, {
+    runs: 30,
+    result: () => ({ struck: everyFault }),
+    behaviours: (n) => [Math.min(n, 15)],
+  });
   expect(flat.verdict).toMatch(/^✓ no finding, and nothing new in the last 10 runs\. .* add members\.$/);
 });
 

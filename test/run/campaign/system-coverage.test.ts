@@ -63,7 +63,7 @@ test('each fault counts once, under its name in findings, for the role that it h
   inject('maintenance/upgrade', { node: 'db1', version: 'current' }, 'was dead');
   inject('members/leave', { node: 'db1' });
   observe('maintenance/done', 'db1', { operation: 'restart' });
-  observe('maintenance/done', 'db1', { operation: 'compact' });
+  observe('maintenance/failed', 'db1', { operation: 'compact' });
   const topology = [
     { name: 'db', role: 'db', nodes: ['db1', 'db2'] },
     { name: 'web', role: 'web', nodes: ['web1'] },

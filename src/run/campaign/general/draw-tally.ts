@@ -24,6 +24,8 @@ export class DrawTally {
   /** The number of runs with each card, and the cards that have had an effect. */
   private readonly dealt = new Map<string, number>();
   private readonly effective = new Set<string>();
+  /** The number of runs that have had each counter of `FaultCounts`. */
+  private readonly runsWith = new Map<string, number>();
 
   add({ parts, struck, took = 0, isRepeat }: RunSummary): void {
     if (parts === undefined) return;
@@ -41,6 +43,8 @@ export class DrawTally {
       if (struck && hasStruck(cardNamed(card), struck)) this.effective.add(card);
     }
     if (struck === undefined) return;
+    for (const counter of Object.keys(struck))
+      this.runsWith.set(counter, (this.runsWith.get(counter) ?? 0) + 1);
     const active = FAMILIES.filter(
       ({ name }) => parts.families.includes(name) && hasStruck(cardNamed(name), struck),
     );
@@ -59,6 +63,18 @@ export class DrawTally {
       .filter((name) => !this.effective.has(name))
       .map(cardNamed)
       .filter((card) => !(ownsFaults(card) && hasStruck(card, struck)));
+  }
+
+  /** The fault of a plan that has struck in the fewest runs, apart from those that never have. */
+  rarestIn({ cards }: Plan): { readonly card: Card; readonly runs: number } | undefined {
+    const runsOf = ({ family: { faults = [] }, role }: Card) =>
+      Math.max(...faults.map((fault) => this.runsWith.get(hitCounter(fault, role)) ?? 0));
+    return cards
+      .map(cardNamed)
+      .filter(ownsFaults)
+      .map((card) => ({ card, runs: runsOf(card) }))
+      .filter(({ runs }) => runs > 0)
+      .sort((a, b) => a.runs - b.runs)[0];
   }
 
   /** The number of pairs that a plan permits, and the pairs that have not shared a run. */

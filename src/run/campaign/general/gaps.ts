@@ -39,7 +39,7 @@ export function faultGaps(untested: readonly Card[], plan: Plan): Gap[] {
   }));
 }
 
-function faultGap(card: Card): Gap {
+export function faultGap(card: Card): Gap {
   const { family, role } = card;
   const subject = [family.name.replaceAll(' ', '-'), ...(role === undefined ? [] : [role])].join('/');
   return { name: `untested:${subject}`, label: family.label ?? family.name, card };
