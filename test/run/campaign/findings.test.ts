@@ -162,6 +162,9 @@ describe('crashes', () => {
     expect(findingsOf([loop]).all).toMatchObject([
       { id: first, summary: 'bad slot', count: 1, failedRestarts: ['bad config'], also: [restarts] },
     ]);
+    // A fault during a restart may hide the link in one run.
+    const unlinked = causes([], [crash('bad slot'), crash('bad config')]);
+    expect(findingsOf([loop, unlinked]).all).toMatchObject([{ id: first, summary: 'bad slot', count: 2 }]);
     expect(statuses(findingsOf([loop, causes([], [crash('bad config')])]))).toEqual([
       'new crashed 1',
       'new crashed 2',

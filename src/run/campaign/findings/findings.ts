@@ -119,8 +119,9 @@ export class Findings {
   private readonly causes = new Map<string, Cause>();
   /** The former IDs of each crash. Earlier releases named a crash without a message by its last output, which varies between runs. */
   private readonly formerCrashIds = new Map<string, Set<string>>();
-  /** For each cause, what `restartsAfter` was in its runs. */
-  private readonly restartOrigins = new Map<string, Set<string | undefined>>();
+  /** For each cause, the crashes whose failed restarts it has been, and the causes that all its runs have had. */
+  private readonly restartOrigins = new Map<string, Set<string>>();
+  private readonly companions = new Map<string, readonly string[]>();
   private cached: readonly Finding[] | undefined;
 
   constructor(known: readonly KnownFinding[] = []) {
@@ -145,10 +146,13 @@ export class Findings {
       };
       this.groups.set(keyOf(cause, spec), group);
       this.causes.set(cause.id, cause);
-      this.restartOrigins.set(
-        cause.id,
-        (this.restartOrigins.get(cause.id) ?? new Set()).add(cause.restartsAfter),
-      );
+      if (cause.restartsAfter !== undefined)
+        this.restartOrigins.set(
+          cause.id,
+          (this.restartOrigins.get(cause.id) ?? new Set()).add(cause.restartsAfter),
+        );
+      const ids = causes.map(({ id }) => id);
+      this.companions.set(cause.id, this.companions.get(cause.id)?.filter((id) => ids.includes(id)) ?? ids);
       // The kills of a native run are steps of its client.
       if (!line.native) group.faultLists.set(JSON.stringify(effectiveFaults(cause)), effectiveFaults(cause));
       if (cause.kind === 'crashed' && cause.formerIds)
@@ -285,8 +289,10 @@ export class Findings {
    * an error that the known-findings file lists separately, or does not list under that crash.
    */
   private crashBefore({ id, documented }: Cause): string | undefined {
-    const [origin, ...others] = this.restartOrigins.get(id)!;
-    const crash = others.length === 0 && origin !== undefined ? this.causes.get(origin) : undefined;
+    const [origin, ...others] = this.restartOrigins.get(id) ?? [];
+    const isOnlyOrigin =
+      origin !== undefined && others.length === 0 && this.companions.get(id)!.includes(origin);
+    const crash = isOnlyOrigin ? this.causes.get(origin) : undefined;
     if (crash === undefined || documented !== undefined || this.entryOf(id)) return undefined;
     const finding = this.findingOf(crash);
     return this.entryOf(finding) === this.knownById.get(id) ? finding : undefined;
@@ -333,8 +339,7 @@ export class Findings {
     const entry = groups[0]!.fastest.valid === 'crashed' ? undefined : this.entryOf(id);
     const uncovered = entry === undefined ? [] : untriaged(entry, all);
     const shown = uncovered.length > 0 ? uncovered : all;
-    const isRestart = ({ group }: GroupSighting) =>
-      group.cause.restartsAfter !== undefined && this.crashBefore(group.cause) === id;
+    const isRestart = ({ group }: GroupSighting) => this.crashBefore(group.cause) === id;
     const primary = shown.filter((one) => one.group.cause.follows === undefined && !isRestart(one));
     const counted = primary.length > 0 ? primary : shown;
     const restarts = shown.filter((one) => isRestart(one) && !counted.includes(one));
