@@ -42,9 +42,7 @@ export function exitCodeOf(run: CampaignRun, isUpdated: boolean): number {
   if (failing.some(isCertain)) return EXIT.invalid;
   const crashes = failing.filter(({ valid }) => valid === 'crashed');
   if (crashes.length > 0) return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
-  // A known crash during the boot leaves nothing tested.
-  const isUntested = tally.total.runs === 0 || (run.isGeneral && hasTestedNothing(run));
-  return failing.length > 0 || isUntested || untestedIn(run) > 0 || uncoveredTests(run) > 0
+  return failing.length > 0 || tally.total.runs === 0 || untestedIn(run) > 0 || uncoveredTests(run) > 0
     ? EXIT.unknown
     : EXIT.valid;
 }
@@ -55,7 +53,10 @@ export function hasTestedNothing({ tally: { total } }: CampaignRun): boolean {
 }
 
 /** Counts the strict tests of a campaign file that have no run. Any other campaign may only sample its tests. */
-export function untestedIn({ cells, tally }: CampaignRun): number {
+export function untestedIn(run: CampaignRun): number {
+  const { cells, tally } = run;
+  // A known crash during the boot leaves all tests of a general campaign untested.
+  if (run.isGeneral && hasTestedNothing(run)) return cells.size;
   return [...cells].filter(
     ([id, { draw, resolved }]) =>
       resolved.spec.strict && draw === undefined && tally.cells.get(id)!.runs === 0,
