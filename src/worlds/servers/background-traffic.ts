@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiRequest, isRejection } from '../../../histories/compared-operations.ts';
+import { isInternalError } from '../../../histories/internal-errors.ts';
+import { internalErrorIn } from '../../core/errors/error-table.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { onAbort } from '../../core/runtime/on-abort.ts';
@@ -29,7 +31,7 @@ const REPETITION = { share: 1 / 16, times: 4_096, bytes: 512 * 1_024, ms: 2_000 
 /**
  * Returns an operation in which a few clients send the requests of the workload `compare` beside another workload. Responses are not
  * checked. **The requests must not change that workload's data.** The operation fails if a request has no response, or all are rejected. Faults cut most
- * episodes short, so the error has `isPartial` if some requests have succeeded.
+ * episodes short, so the error has `isPartial` if some requests have succeeded. An internal error of the server ends the operation at once.
  */
 export function backgroundTraffic({ api, newClient }: TrafficSource): MaintenanceOperation {
   if (typeof api?.requests !== 'function' || api.commands === undefined || typeof newClient !== 'function')
@@ -54,11 +56,11 @@ export function backgroundTraffic({ api, newClient }: TrafficSource): Maintenanc
       const send = async (client: Client, value: ApiRequest): Promise<void> => {
         signal.throwIfAborted();
         const completion: Completion = await Promise.resolve(client.invoke({ f: 'request', value })).catch(
-          (error) => ({ type: 'info', error: thrownBy(error).error }),
+          (error) => ({ type: 'info', error: internalErrorIn(error) ?? thrownBy(error).error }),
         );
-        const { type, value: response, error = type } = completion;
-        if (type !== 'ok') throw new Error(`${error}, in the request ${describe(value, api)}`);
-        if (!isRejection(response)) responses.set(value.command, response);
+        const error = errorOf(completion);
+        if (error !== undefined) throw new Error(`${error}, in the request ${describe(value, api)}`);
+        if (!isRejection(completion.value)) responses.set(value.command, completion.value);
       };
       const work = async (process: number): Promise<void> => {
         const context = { process, nodes, random: random.fork(`${process}`), timeout: 5 * SECOND };
@@ -84,12 +86,27 @@ export function backgroundTraffic({ api, newClient }: TrafficSource): Maintenanc
           await close();
         }
       };
-      const results = await Promise.allSettled(Array.from({ length: CLIENTS }, (_, i) => work(i)));
-      const failure = results.find((result) => result.status === 'rejected');
-      if (responses.size === 0) throw failure?.reason ?? new Error('the server rejected every request');
-      if (failure) throw Object.assign(failure.reason, { isPartial: true });
+      // The history records one error, and the other clients may wait until the operation times out.
+      const unlessInternal = (error: unknown): Error => {
+        const internal = internalErrorIn(error);
+        if (internal === undefined) return error as Error;
+        remaining = 0;
+        throw new Error(internal);
+      };
+      const clients = Array.from({ length: CLIENTS }, (_, i) => work(i).catch(unlessInternal));
+      const failure = (await Promise.all(clients)).find((result) => result !== undefined);
+      if (responses.size === 0) throw failure ?? new Error('the server rejected every request');
+      if (failure) throw Object.assign(failure, { isPartial: true });
     },
   };
+}
+
+/** Returns the error of a request without a response, or the text of a rejection that means an internal error. */
+function errorOf({ type, value, error = type }: Completion): string | undefined {
+  if (type !== 'ok') return error;
+  if (!isRejection(value)) return undefined;
+  const texts = Object.values(value as object).filter((field) => typeof field === 'string');
+  return texts.find(isInternalError);
 }
 
 function describe(request: ApiRequest, { format = JSON.stringify }: TrafficSource['api']): string {

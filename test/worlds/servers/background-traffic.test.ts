@@ -70,6 +70,28 @@ test('traffic that the server always rejects has not succeeded', async () => {
   expect(finished(noticed, 'maintenance/failed')[0]!.reason).toContain('rejected every request');
 });
 
+test.each([
+  ['a completion', "({ type: 'fail', error: 'XX001: bad page' })"],
+  ['a rejection', "({ type: 'ok', value: { _error: 'malformed or corrupt message' } })"],
+  ['the code of an exception', "Promise.reject(Object.assign(new Error('bad page'), { code: 'XX001' }))"],
+])('an internal error in %s fails the run, whatever the other clients get', async (_, internal) => {
+  const corrupt = keyValueSystem({
+    imports: `import { backgroundTraffic } from '${SERVERS}';`,
+    more: `maintenance: {
+      requests: backgroundTraffic({
+        api: { commands: ['note'], *requests() { for (;;) yield { command: 'note' }; } },
+        newClient: ({ process }) => ({
+          async open() {},
+          invoke: async () => [() => ({ type: 'info', error: 'timeout' }), () => new Promise(() => {}), () => ${internal}][process](),
+          async close() {},
+        }),
+      }),
+    },`,
+  });
+  const { found } = await runServers(corrupt, TRAFFIC, { timeLimit: 1e9, rate: 5 });
+  expect(found).toEqual(['internal-error']);
+});
+
 test('some episodes repeat one request', async () => {
   const leaking = system(
     'if (value[0] === "x" && (values[value] = (values[value] ?? 0) + 1) > 500) throw new Error("leak")',
