@@ -89,6 +89,7 @@ export async function campaign(
   const executor = await executorOf(flags, planned);
   const run = new CampaignRun(planned, store, flags.fresh ?? false, knownFindings);
   if (!flags.json) terminal.out(`${wrap(intro(run, executor), terminal.width)}\n`);
+  for (const variant of planned.omitted ?? []) terminal.err(`not testing ${variant}`);
   const ending = await runWithLiveView(run, executor, terminal).finally(() => executor.close());
   const isInterrupted = ending === 'interrupted';
   const writePages = (options: PageOptions) =>

@@ -46,19 +46,29 @@ export async function readGeneralCampaign(system: string, flags: CampaignFlags):
   const count = flags.seeds === undefined ? undefined : readCount(flags.seeds, '--seeds');
   const defaultBudget = count === undefined ? DEFAULT_BUDGET : undefined;
   const named = [{ system }, ...(flags.workload ?? []).map((workload) => ({ system, workload }))];
+  const parameters = parametersIn(flags.param ?? []);
   const campaign = generalCampaign(await registryWithAll(named), {
     system,
-    parameters: parametersIn(flags.param ?? []),
+    parameters,
     workloads: flags.workload,
     upgradeFrom: flags.upgradeFrom,
     seeds: count === undefined ? endless(first) : seedRange(first, first + count - 1),
     time: flags.budget === undefined ? defaultBudget : parseDuration(flags.budget, '--budget'),
   });
-  const whyOmitted = (cell: Cell) => whyTooOld(cell) ?? whyNoUpgrade(cell, flags.upgradeFrom);
-  const cells = campaign.cells.filter((cell) => !whyOmitted(cell));
-  if (cells.length === 0) throw new UsageError(`${system}: ${whyOmitted(campaign.cells[0]!)}`);
+  const reasons = campaign.cells.map((cell) => whyTooOld(cell) ?? whyNoUpgrade(cell, flags.upgradeFrom));
+  const cells = campaign.cells.filter((_, i) => !reasons[i]);
+  if (cells.length === 0) throw new UsageError(`${system}: ${reasons[0]}`);
   if (flags.upgradeFrom !== undefined) requireUpgrade(cells, flags.upgradeFrom);
-  return { ...campaign, cells };
+  const omitted = campaign.cells.flatMap((cell, i) =>
+    reasons[i] ? `${variantOf(cell, parameters)}: ${reasons[i]}` : [],
+  );
+  return { ...campaign, cells, omitted: [...new Set(omitted)] };
+}
+
+/** Names a cell's variant by the parameters that the user has not given. */
+function variantOf({ resolved: { spec } }: Cell, given: object): string {
+  const parameters = Object.entries(spec.systemParameters).filter(([name]) => !Object.hasOwn(given, name));
+  return parameters.map((pair) => pair.join('=')).join(' ') || 'the default variant';
 }
 
 function whyNoUpgrade({ resolved: test }: Cell, upgradeFrom: string | undefined): string | undefined {

@@ -11,6 +11,8 @@ export interface Campaign {
   readonly stop: StopRule;
   /** `valid`: no run may fail. `bugs-found`: each cell with a bug must have a failing run, and all other cells must pass. */
   readonly expect: 'valid' | 'bugs-found';
+  /** The variants that a general campaign cannot run with the installed versions, each with the reason. */
+  readonly omitted?: readonly string[] | undefined;
 }
 
 /** One test of a campaign. */
