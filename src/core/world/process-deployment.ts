@@ -301,7 +301,7 @@ export interface ServerBinary {
   readonly binary: string;
   /** Companion executables, relative to its directory, so that they have the same version. */
   readonly beside?: readonly string[];
-  /** The program that needs this file. The file is required only with Debian's build of that program. */
+  /** The program that needs this file, or that runs this program. A file is required only with Debian's build of that program. */
   readonly neededBy?: string;
   /** The directory of the installation to take it from. Momus sets it from the parameter `version`. */
   readonly installedIn?: string;

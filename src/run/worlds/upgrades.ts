@@ -95,10 +95,14 @@ function locate(name: string, given: string, test: SystemTest, deployment: Proce
   const isUnchanged = (node: NodeId): boolean => {
     const processes = sampleProcesses(deployment, node, nodes);
     const programs = processes.map(({ command }) => command[0]);
-    const named = requires.map(({ binary }) => binary).filter((binary) => !isAbsolute(binary));
+    const named = requires.filter(({ binary }) => !isAbsolute(binary));
     // A wrapper finds the required programs on its PATH.
-    const isDirect = programs.length > 0 && programs.every((program) => named.includes(program));
-    const items = [...programs, ...(isDirect ? [] : named), ...processes.flatMap(pathsIn)];
+    const isDirect =
+      programs.length > 0 && programs.every((program) => named.some(({ binary }) => binary === program));
+    const indirect = named.filter(
+      ({ neededBy }) => !isDirect || programs.some((program) => program === neededBy),
+    );
+    const items = [...programs, ...indirect.map(({ binary }) => binary), ...processes.flatMap(pathsIn)];
     for (const item of items) if (!sought.has(item)) compare(item);
     return !items.some((item) => differs.get(item));
   };

@@ -8,7 +8,7 @@ import { resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts'
 import { problemWithMaintenance } from '../../../src/core/world/maintenance-rules.ts';
 import { deployed } from '../../../src/run/campaign/general/cluster.ts';
 import { registry } from '../../../src/run/registry.ts';
-import { whyUnsupported } from '../../../src/run/worlds/upgrades.ts';
+import { versionsOf, whyUnsupported } from '../../../src/run/worlds/upgrades.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { runStore } from './run-store.ts';
 
@@ -138,4 +138,24 @@ test.each([
   expect(whyUnsupported(etcd, deployed(etcd).deployment, old!)?.split(': ').at(-1) ?? 'supported').toContain(
     reason,
   );
+});
+
+test('a release may change only a program that the node does not start itself, as under Patroni', () => {
+  const [upgradeFrom, installedIn] = ['old', 'new'].map((name) => {
+    const directory = temporary(`supervised-${name}`);
+    mkdirSync(join(directory, 'bin'), { recursive: true });
+    writeFileSync(join(directory, 'bin/kv'), `#!/bin/sh\necho ${name}`, { mode: 0o755 });
+    return directory;
+  });
+  const spec = resolveSpec({ system: 'etcd', upgradeFrom, seed: 1 }, registry) as SystemTest;
+  const withRequirement = (neededBy?: string) => ({
+    ...deployed(spec).deployment,
+    requires: [
+      { binary: 'kv', package: 'kv', installedIn: installedIn!, ...(neededBy && { neededBy }) },
+      { binary: 'env', package: 'coreutils' },
+    ],
+    processes: () => [{ name: 'supervisor', command: ['env', 'kv'] as const }],
+  });
+  expect(versionsOf(spec, withRequirement('env'))![0]!.unchanged).toEqual([]);
+  expect(() => versionsOf(spec, withRequirement())).toThrow('has no env');
 });

@@ -35,7 +35,7 @@ const ELECTION_TIMEOUT = 90;
 export function patroniDeployment(options: ClusterOptions, synchronous: boolean): ProcessDeployment {
   return {
     requires: [
-      POSTGRES,
+      { ...POSTGRES, neededBy: 'patroni' },
       { binary: 'patroni', package: 'patroni', version: ['patroni', '--version'] },
       { binary: '/usr/lib/python3/dist-packages/etcd', neededBy: 'patroni', package: 'python3-etcd' },
       ETCD,
