@@ -39,7 +39,8 @@ const WAYS = [
   ['lock', 'acquire lock1', 'held', 'every acquire with the key "lock1" failed'],
   ['lock', 'release .* n2', 'unavailable', 'n2 never recovered'],
   ['lease', 'renew', 'unavailable', 'every renew failed'],
-  ['lease', 'revoke [0-9]*[147] ', 'unavailable', 'every revoke with the key'],
+  // These are 5 % of the operations. The sample of a short run can miss a smaller share.
+  ['lease', 'revoke [0-9]*[13579] ', 'unavailable', 'every revoke with the key'],
   ['kafka', 'poll .*log2', 'unavailable', 'every poll with the key "log2" failed'],
 ] as const;
 
