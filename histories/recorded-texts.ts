@@ -89,3 +89,6 @@ export function parseUnsupportedUse(text: string): {
 
 /** In the error of a failed start, this text precedes the list of the system calls that were refused. */
 export const REFUSED_CALLS = 'system calls that Momus had refused: ';
+
+/** Nearly every program tries these calls, and has a fallback for them. */
+export const ROUTINE_PROBES: readonly string[] = ['clone3', 'rseq', 'statx'];

@@ -1,6 +1,6 @@
 import { crashSignalOf, type ExcuseFields } from '../../../histories/excuses.ts';
 import type { History } from '../../../histories/history.ts';
-import { parseDiagnosis, REFUSED_CALLS } from '../../../histories/recorded-texts.ts';
+import { parseDiagnosis, REFUSED_CALLS, ROUTINE_PROBES } from '../../../histories/recorded-texts.ts';
 import { failedCheckIn } from '../ledger/failed-checks.ts';
 
 /** The failed checks that mean a bug. Many servers reject their configuration with any other panic or exception. */
@@ -8,9 +8,6 @@ const BUG = /assert|is not true|Guru Meditation|Check failed|invariant|runtime e
 
 /** SIGABRT is absent, because it also follows a panic or an uncaught exception. */
 const CRASH_SIGNALS: readonly (string | undefined)[] = ['SIGSEGV', 'SIGBUS', 'SIGFPE'];
-
-/** Nearly every program tries these calls, and has a fallback for them. */
-const ROUTINE_PROBES: readonly string[] = ['clone3', 'rseq', 'statx'];
 
 interface Exit extends ExcuseFields {
   readonly code?: number | null;

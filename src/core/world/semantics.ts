@@ -235,8 +235,12 @@ export interface Semantics {
   readonly lacksSemaphores: boolean;
   /** Extended attributes are not supported, and a copy of a data directory does not look for them. */
   readonly lacksXattrs: boolean;
-  /** The error of a failed command does not name the system calls that Momus has refused on its node. */
+  /** The error of a failed command does not name the system calls that Momus has refused on its node, and that of a failed start names even `clone3`. */
   readonly omitsRefusals: boolean;
+  /** A program that is executed by its real path, which a wrapper may contain, gets only the end of that path as its name. */
+  readonly cutsRealPaths: boolean;
+  /** The start of a restarted server uses the budget of system calls (`call-budget.ts`). */
+  readonly chargesRestarts: boolean;
   /** Go servers stop to query a signal action, to read an empty connection and to wake a thread (`trivial-calls.ts`). */
   readonly stopsForTrivialCalls: boolean;
   /** undici sends and parses every request of the clients' `fetch`, and reconnects after an abort (`connection-pool.ts`). */
@@ -353,6 +357,8 @@ export const NEWEST: Semantics = {
   lacksSemaphores: false,
   lacksXattrs: false,
   omitsRefusals: false,
+  cutsRealPaths: false,
+  chargesRestarts: false,
   stopsForTrivialCalls: false,
   undiciConnections: false,
   wording: [],
@@ -500,6 +506,8 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     lacksSemaphores: true,
     lacksXattrs: true,
     omitsRefusals: true,
+    cutsRealPaths: true,
+    chargesRestarts: true,
   }),
 ];
 

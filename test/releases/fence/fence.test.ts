@@ -1,6 +1,8 @@
 // @module-tag slow
 // @module-tag randomized
 // @module-tag gate
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { NEWEST, NEWEST_SEMANTICS, type Semantics, semanticsOf } from '../../../src/core/world/semantics.ts';
 import { IS_GATE } from '../../suite/tags.ts';
@@ -17,6 +19,15 @@ test('every field of Semantics is fenced by a stored run', () => {
   expect([...fenced].sort(), 'see the opening comment of semantics.ts').toEqual(FIELDS.toSorted());
   // Galera runs only in the nightly tier, so it may fence only the field that affects no other server.
   expect(SCENARIOS.galera!.fences).toEqual(['simpleGalera']);
+});
+
+test('every scenario with installed programs belongs to a test file', () => {
+  const files = readdirSync(import.meta.dirname).filter((name) => name.endsWith('.test.ts'));
+  const calls = files.flatMap(
+    (name) => readFileSync(join(import.meta.dirname, name), 'utf8').match(/^describeFence\([^;]*/gm) ?? [],
+  );
+  const unlisted = Object.keys(SCENARIOS).filter((name) => !calls.some((call) => call.includes(`'${name}'`)));
+  expect(unlisted.filter((name) => !PORTABLE.includes(name))).toEqual([]);
 });
 
 // Few stored runs have version 2, 3 or 4, but saved regressions do.

@@ -12,6 +12,7 @@ type Machine = Readonly<Record<string, unknown>>;
 /** The Debian packages of the programs whose stored runs are known to replay on other CPUs and with other Debian revisions. */
 const PACKAGES: Readonly<Record<string, string>> = {
   '/usr/bin/dash': 'dash',
+  '/usr/bin/ls': 'coreutils',
   '/usr/bin/sleep': 'coreutils',
   '/usr/bin/perl': 'perl-base',
   '/usr/bin/etcd': 'etcd-server',

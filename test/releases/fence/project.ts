@@ -8,13 +8,20 @@ const PACKAGES = join(import.meta.dirname, '../../../node_modules');
 const FREESTANDING = ['-nostdlib', '-ffreestanding', '-fno-stack-protector'];
 
 /** How a command of Momus is started. */
-export interface Launch extends Pick<Scenario, 'env'> {
+export interface Launch extends Pick<Scenario, 'env' | 'wrapped'> {
   /** A command that runs its further arguments. */
   readonly prefix?: readonly string[];
 }
 
 /** Runs a command of the Momus that is installed in a project, and returns its output. Throws unless it ends with a verdict. */
-export function momusIn(project: string, args: readonly string[], { env, prefix = [] }: Launch = {}): string {
+export function momusIn(
+  project: string,
+  args: readonly string[],
+  { env, prefix = [], wrapped }: Launch = {},
+): string {
+  // A project may be a copy, so its path is known only now.
+  if (wrapped !== undefined)
+    writeFileSync(join(project, 'wrapper.sh'), `exec '${join(project, wrapped)}' 2>/dev/null\n`);
   const main = join(project, 'node_modules/momus/dist/src/cli/main.js');
   const [program, ...words] = [...prefix, process.execPath, main, ...args];
   const { status, stdout, stderr } = spawnSync(program!, words, {

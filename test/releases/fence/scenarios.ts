@@ -20,6 +20,8 @@ export interface Scenario {
     | 'handler';
   /** The name of a shared library to build from the same source. */
   readonly library?: string;
+  /** A script that the generated `wrapper.sh` executes by its real path. */
+  readonly wrapped?: string;
   /** Environment variables of Momus. */
   readonly env?: Readonly<Record<string, string>>;
   /** The installed programs that the run traces, and the libraries that they load at run time. */
@@ -30,6 +32,8 @@ const SHORT = '--concurrency 1 --rate 10 --time-limit 1s --recovery 0 --settle 1
 const QUIET = `${SHORT} --nemesis none`;
 const PROGRAMS = './programs.test.mjs --seed 1 --test';
 const FUNCTIONS = './functions.test.mjs --seed 1 --test';
+/** Makes a run equal on machines with and without `cpuid_fault`. */
+const NATIVE_CPU = { MOMUS_CPUID: 'native' };
 
 /** The scenarios by name. */
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
@@ -209,12 +213,27 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     installed: ['perl', 'sh'],
   },
   loading: { command: './loading.test.mjs --seed 1', fences: ['fixedReadyTimeout'], installed: ['perl'] },
+  wrapper: {
+    command: './wrapper.test.mjs --seed 1',
+    fences: ['cutsRealPaths'],
+    wrapped: 'wrapped.sh',
+    env: NATIVE_CPU,
+    installed: ['sh'],
+  },
   'free-bind': { command: './free-bind.test.mjs --seed 1', fences: ['lacksFreeBind'], installed: ['perl'] },
   'failed-maintenance': {
     command: `./failed-maintenance.mjs --world virtual ${SHORT} --seed 1 --nemesis maintenance:kinds=operation,interval=200ms`,
     fences: ['lacksSemaphores', 'lacksXattrs', 'omitsRefusals'],
     needs: 'probe',
+    env: NATIVE_CPU,
     installed: ['perl', 'sh', 'ls'],
+  },
+  'busy-start': {
+    command: `./busy-start.mjs --world virtual ${SHORT} --seed 1 --nemesis kill:interval=200ms,duration=100ms`,
+    fences: ['chargesRestarts'],
+    needs: 'probe',
+    env: { ...NATIVE_CPU, MOMUS_MAX_CALLS: '2500' },
+    installed: ['perl'],
   },
   'slow-start': {
     command: './slow-start.test.mjs --world virtual --seed 4',

@@ -49,6 +49,7 @@ import { diskOf } from './machine-disk.ts';
 import type { MachineOptions, Pace, SimulationContext } from './machine-options.ts';
 import { endAll } from './orphans.ts';
 import { EXIT_CANNOT_RUN, type LinuxProcess, type ProcessKernel } from './process.ts';
+import { startName } from './program-names.ts';
 import type { Limits } from './resource-limits.ts';
 import { type RunState, runStateOf } from './run-state.ts';
 import { SemaphoreSets } from './semaphores.ts';
@@ -251,7 +252,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
       page: page.path,
       clock: { clockRead: pace.clockRead, yields: true, countsTime: true, advances: true },
       random: this.randomBytes(16),
-      seen: (path) => files.seen(path),
+      seen: (path) => startName(path, files.seen(path), semantics),
       credentials: files.owners === null && files.host === null ? null : credentials,
       faultsCpuid: this.cpuid !== null,
       signalFrameBytes: this.cpuid === null ? null : SIGNAL_FRAME_BYTES,

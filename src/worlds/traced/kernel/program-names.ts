@@ -1,6 +1,7 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
+import type { Semantics } from '../../../core/world/semantics.ts';
 
 /** The file name of a thread's executable, with symbolic links resolved. */
 export function executableOf(tid: number): string {
@@ -24,4 +25,12 @@ export function startedAs(tid: number): { readonly program: string; readonly scr
 
 function argumentsOf(tid: number): string[] {
   return outside(() => readFileSync(`/proc/${tid}/cmdline`, 'utf8')).split('\0');
+}
+
+/**
+ * Returns the name that a program sees for the path that the real kernel has executed. That is its virtual path, unless the caller
+ * gave the real path itself, as the wrapper scripts of a conda prefix do.
+ */
+export function startName(executed: string, virtual: string, { cutsRealPaths }: Semantics): string {
+  return cutsRealPaths || executed.startsWith('//') || executed.endsWith(virtual) ? virtual : executed;
 }

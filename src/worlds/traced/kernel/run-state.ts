@@ -2,9 +2,9 @@ import { unsupportedUseText } from '../../../../histories/recorded-texts.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
 import { inputsOf, RunInputs } from '../../servers/run-inputs.ts';
 import type { SpinLoopPauses } from '../trace/instructions.ts';
-import { CallBudget } from './time/call-budget.ts';
+import { CallBudget, type CallingProcess } from './time/call-budget.ts';
 import { ComputeLimit } from './time/compute-limit.ts';
-import { type BusyProcess, StallNotice } from './time/stall-notice.ts';
+import { StallNotice } from './time/stall-notice.ts';
 
 /** The part of a process that a blind spot mentions. */
 interface NamedProcess {
@@ -47,23 +47,23 @@ export class RunState {
 
   constructor(semantics: Semantics, inputs = new RunInputs()) {
     this.inputs = inputs;
-    this.budget = new CallBudget(semantics.unlimitedCalls);
+    this.budget = new CallBudget(semantics);
     this.computeLimit = new ComputeLimit(semantics);
   }
 
   /** Lets programs make any number of system calls. */
   removeCallBudget(): void {
-    this.budget = new CallBudget(true);
+    this.budget = new CallBudget({ unlimitedCalls: true, chargesRestarts: false });
   }
 
   /** Counts a system call. Throws if it exceeds the budget. `place` describes where the caller is. */
-  countCall(process: BusyProcess & { readonly realId: number }, place: () => string): void {
+  countCall(process: CallingProcess & { readonly realId: number }, place: () => string): void {
     this.systemCalls++;
     if (this.budget.count(process, this.isBooting)) this.stall.sample(process, place);
   }
 
   /** Counts the work of a successful write. See `CallBudget.countWrite`. */
-  countWrite(process: BusyProcess, bytes: number, clockReads: number): void {
+  countWrite(process: CallingProcess, bytes: number, clockReads: number): void {
     this.budget.countWrite(process, this.isBooting, bytes, clockReads);
   }
 

@@ -198,7 +198,7 @@ export interface ProgramSetup {
   readonly clock: ClockRules;
   /** The 16 bytes for AT_RANDOM. */
   readonly random: Uint8Array;
-  /** Translates a real path to its virtual path, which must be a suffix of it. */
+  /** Translates an executed path to the name that the program sees. Unless the path is padded with slashes, the name must be a suffix of it. */
   readonly seen: (path: string) => string;
   /** Null on a single-user machine. */
   readonly credentials: Credentials | null;
@@ -298,8 +298,8 @@ function wordAt(pid: number, at: number): number {
 }
 
 /**
- * Hides the real path of the executable, which the kernel passes in AT_EXECFN and as a script's argument. The virtual path is a
- * suffix of the real path, so it is enough to advance the pointers.
+ * Hides the real path of the executable, which the kernel passes in AT_EXECFN and as a script's argument. It advances the pointers to
+ * the name at the end of the path.
  */
 function hideRealPath(
   pid: number,

@@ -5,6 +5,7 @@ import { UsageError } from '../../../../core/errors/usage-error.ts';
 import { printNotice } from '../../../../core/runtime/notice.ts';
 import { grouped } from '../../../../core/text/counts.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { BusyProcess } from './stall-notice.ts';
 
 /** This many system calls per second of virtual time use no budget. At this rate a run is already several times slower than real time. */
@@ -42,6 +43,11 @@ export function maxCalls(given: string | undefined): number {
   );
 }
 
+/** A process, and the command that it belongs to. */
+export interface CallingProcess extends BusyProcess {
+  readonly job: object;
+}
+
 interface Caller {
   readonly program: string;
   readonly host: string;
@@ -53,6 +59,7 @@ export class CallBudget {
   private readonly base: number;
   private isBooting = false;
   private readonly isUnlimited: boolean;
+  private readonly chargesRestarts: boolean;
   private untilSample = SAMPLE_INTERVAL;
   /** The time at which the budget was last full, and the calls since. */
   private since: Nanos = 0;
@@ -60,29 +67,45 @@ export class CallBudget {
   /** The calls since the budget was last full, by program and host. */
   private readonly callers = new Map<string, Caller>();
   private hasNotified = false;
+  /** The calls of each host during the boot, and the free calls that each command has left. */
+  private readonly bootCalls = new Map<string, number>();
+  private readonly allowances = new WeakMap<object, number>();
 
-  /** `MOMUS_MAX_CALLS` overrides the budget. With `isUnlimited`, exceeding it does not end the run. */
-  constructor(isUnlimited: boolean) {
+  /** `MOMUS_MAX_CALLS` overrides the budget. With `unlimitedCalls`, exceeding it does not end the run. */
+  constructor({ unlimitedCalls, chargesRestarts }: Pick<Semantics, 'unlimitedCalls' | 'chargesRestarts'>) {
     this.base = maxCalls(outside(() => process.env.MOMUS_MAX_CALLS));
-    this.isUnlimited = isUnlimited;
+    this.isUnlimited = unlimitedCalls;
+    this.chargesRestarts = chargesRestarts;
   }
 
   /** Counts a system call. Throws a `LivelockError` if it exceeds the budget, or a `StartError` during the boot. Returns whether the call was sampled. */
-  count(caller: BusyProcess, isBooting: boolean): boolean {
+  count(caller: CallingProcess, isBooting: boolean): boolean {
     if (--this.untilSample > 0) return false;
     this.sample(caller, isBooting);
     return true;
   }
 
   /** Counts the further work of a successful write. Throws as `count` does. */
-  countWrite(caller: BusyProcess, isBooting: boolean, bytes: number, clockReads: number): void {
+  countWrite(caller: CallingProcess, isBooting: boolean, bytes: number, clockReads: number): void {
     this.untilSample -= Math.floor(bytes / BYTES_PER_CALL + Math.min(clockReads, MAX_READS) / READS_PER_CALL);
     if (this.untilSample <= 0) this.sample(caller, isBooting);
   }
 
-  private sample({ program, machine: { id, now } }: BusyProcess, isBooting: boolean): void {
+  /** A command that starts after the boot, such as a restarted server, may first make as many calls as its host's boot did. */
+  private isFree({ job, machine: { id } }: CallingProcess, calls: number, isBooting: boolean): boolean {
+    const bootCalls = this.bootCalls.get(id) ?? 0;
+    if (isBooting) this.bootCalls.set(id, bootCalls + calls);
+    const left = isBooting ? 0 : (this.allowances.get(job) ?? bootCalls) - calls;
+    this.allowances.set(job, left);
+    return left > 0 && !this.chargesRestarts;
+  }
+
+  private sample(process: CallingProcess, isBooting: boolean): void {
+    const { program, machine } = process;
+    const { id, now } = machine;
     const calls = SAMPLE_INTERVAL - this.untilSample;
     this.untilSample = SAMPLE_INTERVAL;
+    if (this.isFree(process, calls, isBooting)) return;
     if (this.excessAt(now) < 0 || isBooting !== this.isBooting) {
       this.isBooting = isBooting;
       this.since = now;
