@@ -121,21 +121,25 @@ test.each([
 });
 
 test.each([
-  ['3.5.16', 'needs 3.5.20 or later'],
-  ['3.4.30', 'one minor version at a time'],
-  ['3.5.20', 'supported'],
-])('an upgrade of etcd %s to 3.6: %s', (from, reason) => {
-  const [old, version] = [from, '3.6.4'].map((number) => {
-    const directory = temporary(`etcd-${number}`);
+  ['etcd', '3.5.16', '3.6.4', 'needs 3.5.20 or later'],
+  ['etcd', '3.4.30', '3.6.4', 'one minor version at a time'],
+  ['etcd', '3.5.20', '3.6.4', 'supported'],
+  ['mysql', '8.0.33', '9.6.0', 'upgrade to 8.4 first'],
+  ['mysql', '8.0.33', '8.4.2', 'supported'],
+  ['mysql', '8.4.2', '9.6.0', 'supported'],
+])('an upgrade of %s from %s to %s: %s', (system, from, to, reason) => {
+  const [old, version] = [from, to].map((number) => {
+    const directory = temporary(`${system}-${number}`);
     mkdirSync(join(directory, 'bin'), { recursive: true });
-    writeFileSync(join(directory, 'bin/etcd'), `#!/bin/sh\necho etcd Version: ${number}`, { mode: 0o755 });
+    for (const program of ['etcd', 'mysqld'])
+      writeFileSync(join(directory, 'bin', program), `#!/bin/sh\necho Version: ${number}`, { mode: 0o755 });
     return directory;
   });
-  const etcd = resolveSpec(
-    { system: 'etcd', systemParameters: { version: version! }, seed: 1 },
+  const spec = resolveSpec(
+    { system, systemParameters: { version: version! }, seed: 1 },
     registry,
   ) as SystemTest;
-  expect(whyUnsupported(etcd, deployed(etcd).deployment, old!)?.split(': ').at(-1) ?? 'supported').toContain(
+  expect(whyUnsupported(spec, deployed(spec).deployment, old!)?.split(': ').at(-1) ?? 'supported').toContain(
     reason,
   );
 });

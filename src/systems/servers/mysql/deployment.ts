@@ -20,6 +20,7 @@ import {
   type ProcessDeployment,
   SECOND,
   type ServerBinary,
+  type UpgradeRules,
 } from '../toolkit.ts';
 import { INIT_FILE, openSession } from './connection.ts';
 import { GENERATED_SQL } from './generated-sql.ts';
@@ -32,6 +33,13 @@ const MYSQLD: ServerBinary = {
   package: 'mysql-server',
   source: 'conda-forge',
   version: ['mysqld', '--version'],
+};
+
+/** InnoDB rejects an unclean redo log of an older format. A new major version accepts only the data of the previous LTS release. */
+const UPGRADE: UpgradeRules = {
+  needsCleanStop: true,
+  whyUnsupported: ([major, minor = 0], [next = 0]) =>
+    major === 8 && minor < 4 && next > 8 ? 'upgrade to 8.4 first' : undefined,
 };
 
 /** Flags for both the initialization and the server. The `loose` prefix makes versions that lack a flag ignore it. */
@@ -74,7 +82,7 @@ export function mysqlDeployment(options: DeployOptions): ProcessDeployment {
       requests: backgroundTraffic(sqlComparison(GENERATED_SQL, { connect: (node) => openSession(node) })),
     },
     // InnoDB rejects an unclean redo log of an older format. Since 8.0.16 the server upgrades its system tables itself.
-    upgrade: { needsCleanStop: true },
+    upgrade: UPGRADE,
     integrity: { 'check-table': checkTables(openSession, ALL_TABLES) },
     newClient: (context) => new SqlClient(context, driver),
   };
