@@ -17,13 +17,15 @@ async function replacedBy(
   input: Omit<SpecInput, 'seed'> & { readonly system: string },
   more: readonly ScriptedFault[] = [],
 ) {
-  const start = { at: 1e9, node: `n${input.nodes}` };
+  // A script's times include the boot, and a backup before the first write would be empty.
+  const at = input.system === 'mongodb' ? 4e9 : 1e9;
+  const start = { at, node: `n${input.nodes}` };
   const faults: ScriptedFault[] = [
     operation === 'wipe'
       ? { ...start, kind: 'maintenance/wipe' }
       : { ...start, kind: 'maintenance/procedure', operation },
-    { at: 1.05e9, kind: 'process/kill', node: 'n1' },
-    { at: 1.5e9, kind: 'process/start', node: 'n1' },
+    { at: at + 0.05e9, kind: 'process/kill', node: 'n1' },
+    { at: at + 0.5e9, kind: 'process/start', node: 'n1' },
     ...more,
   ];
   const common = {
