@@ -93,6 +93,7 @@ export const system = {
       { binary: 'weed', package: 'seaweedfs', source: 'conda-forge' },
       { binary: 'etcd', package: 'etcd-server' },
     ],
+    mayEnd: [{ says: /failed to initialize store for etcd/, because: 'a filer needs etcd when it starts' }],
     startsWithin: 90e9,
     defaults: { rate: 5, timeLimit: 20e9, settle: 10e9 },
     files: (node, nodes) =>
