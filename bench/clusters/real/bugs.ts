@@ -67,14 +67,22 @@ export const REAL_BUGS: readonly RealBug[] = [
     'no restart: the commit index is past the log after a disk error': {
       anomaly: /advances commit index to \d+ but last log index/,
     },
+    'no restart: the log has a gap after a full disk': { anomaly: /skips past expected index/ },
+    'a server that restarts while it joins never becomes a member': {
+      anomaly: /^membership-stuck: .*never joined.*step ready|server does not belong to cluster/,
+      faults: [MEMBERSHIP],
+    },
   }),
   ...of('seaweedfs', {
     'acknowledged files are lost in a power loss': {
       anomaly: /^(lost|missing|invisible-write|never-recovered: .*read chunk)/,
       faults: [POWER_LOSS],
     },
+    'the masters elect no leader again': { anomaly: /^unresponsive: (master|volume)/ },
+    'the masters stop with different topology IDs': { anomaly: /^crashed: master/ },
   }),
   ...of('hashicorp-raft', {
+    'panic after a follower installs an older snapshot': { anomaly: /panic: log not found/ },
     '#697: a follower installs the same snapshot endlessly': { anomaly: /^livelock/ },
     'VerifyLeader succeeds on a former leader': { anomaly: /^stale/ },
     'no request succeeds again': { anomaly: /^never-recovered/ },
