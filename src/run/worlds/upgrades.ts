@@ -13,6 +13,7 @@ import { CURRENT, EMBEDDED_PATHS, PREVIOUS, type Version } from '../../core/worl
 import { counterpartOf, hasOtherCode } from '../../worlds/local/programs/counterparts.ts';
 import { requirePrograms } from '../../worlds/local/programs/missing.ts';
 import { commandsWith, installedIn } from '../../worlds/local/programs/required.ts';
+import { condaVersionOf } from '../../worlds/local/programs/version.ts';
 import { rejectHiddenServers } from '../../worlds/traced/hidden-servers.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
 import { upgradeTargetsOf } from '../perform/fault-kinds.ts';
@@ -61,7 +62,9 @@ export function whyUnsupported(
 ): string | undefined {
   const check = maintenanceRules?.upgrade?.whyUnsupported;
   if (check === undefined || requires.length === 0) return undefined;
-  const versions = [installedIn(resolve(upgradeFrom), requires)[0]!, requires[0]!].map(versionOf);
+  const versions = [installedIn(resolve(upgradeFrom), requires)[0]!, requires[0]!].map(
+    (program) => versionOf(program) || condaVersionOf(program),
+  );
   const [from, to] = versions.map((version) => version.match(/\d+/g)?.map(Number));
   const reason = from && to && check(from, to);
   return (

@@ -127,11 +127,17 @@ test.each([
   ['mysql', '8.0.33', '9.6.0', 'upgrade to 8.4 first'],
   ['mysql', '8.0.33', '8.4.2', 'supported'],
   ['mysql', '8.4.2', '9.6.0', 'supported'],
+  ['rabbitmq', '3.10.8', '4.2.5', 'skips a release series'],
+  ['rabbitmq', '3.10.8', '3.12.13', 'skips a release series'],
+  ['rabbitmq', '3.12.13', '3.13.7', 'supported'],
+  ['rabbitmq', '3.13.7', '4.2.5', 'supported'],
 ])('an upgrade of %s from %s to %s: %s', (system, from, to, reason) => {
   const [old, version] = [from, to].map((number) => {
     const directory = temporary(`${system}-${number}`);
     mkdirSync(join(directory, 'bin'), { recursive: true });
-    for (const program of ['etcd', 'mysqld'])
+    mkdirSync(join(directory, 'conda-meta'), { recursive: true });
+    writeFileSync(join(directory, `conda-meta/rabbitmq-server-${number}-h1_0.json`), '');
+    for (const program of ['etcd', 'mysqld', 'rabbitmq-server'])
       writeFileSync(join(directory, 'bin', program), `#!/bin/sh\necho Version: ${number}`, { mode: 0o755 });
     return directory;
   });

@@ -80,10 +80,20 @@ export function rabbitmqDeployment({ parameters }: DeployOptions): ProcessDeploy
     maintenance: maintenanceOf(queue),
     upgrade: {
       finalize: ({ nodes, cluster }) => rabbitmqctl(nodes[0]!, cluster, 'enable_feature_flag', 'all'),
+      whyUnsupported: whySkipsSeries,
     },
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     newClient: (context) => new RabbitClient(context),
   };
+}
+
+/** A release requires the feature flags of the preceding series. Only 4.0 to 4.2 accept several series. */
+function whySkipsSeries(
+  [major = 0, minor = 0]: readonly number[],
+  [next = 0, nextMinor = 0]: readonly number[],
+): string | undefined {
+  const [from, to] = [100 * major + minor, 100 * next + nextMinor];
+  return to <= from + 1 || (from >= 313 && to <= 402) ? undefined : 'it skips a release series';
 }
 
 function environment(node: NodeLocation): Record<string, string> {

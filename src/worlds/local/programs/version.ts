@@ -1,3 +1,5 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { isDistributionFile } from '../../servers/program-folders.ts';
 import { locateBinary, programIn } from './required.ts';
@@ -15,6 +17,16 @@ export function versionCommand(required: ServerBinary): readonly string[] | null
   }
   // biome-ignore lint/suspicious/noTemplateCurlyInString: dpkg expands this format
   return isDistributionFile(path) ? ['dpkg-query', '--show', '--showformat=${Version}', name] : null;
+}
+
+/** Returns the version of a program's package in its conda prefix, or an empty string. */
+export function condaVersionOf(required: ServerBinary): string {
+  const path = locateBinary(required);
+  const records = path && join(dirname(dirname(path)), 'conda-meta');
+  if (!records || !existsSync(records)) return '';
+  // Each record is named NAME-VERSION-BUILD.json.
+  const packages = readdirSync(records).map((file) => /^(.+)-([^-]+)-[^-]+$/.exec(file));
+  return packages.find((match) => match?.[1] === required.package)?.[2] ?? '';
 }
 
 /** Extracts the version from the output of a version command. Returns null if there is none. */
