@@ -35,7 +35,10 @@ const MYSQLD: ServerBinary = {
   version: ['mysqld', '--version'],
 };
 
-/** InnoDB rejects an unclean redo log of an older format. A new major version accepts only the data of the previous LTS release. */
+/**
+ * InnoDB rejects an unclean redo log of an older format, and a new major version accepts only the data of the previous LTS release.
+ * There is no final step: since 8.0.16 the server upgrades its system tables itself.
+ */
 const UPGRADE: UpgradeRules = {
   needsCleanStop: true,
   whyUnsupported: ([major, minor = 0], [next = 0]) =>
@@ -81,7 +84,6 @@ export function mysqlDeployment(options: DeployOptions): ProcessDeployment {
       ...maintenanceOf(openSession),
       requests: backgroundTraffic(sqlComparison(GENERATED_SQL, { connect: (node) => openSession(node) })),
     },
-    // InnoDB rejects an unclean redo log of an older format. Since 8.0.16 the server upgrades its system tables itself.
     upgrade: UPGRADE,
     integrity: { 'check-table': checkTables(openSession, ALL_TABLES) },
     newClient: (context) => new SqlClient(context, driver),
