@@ -23,8 +23,8 @@ export function aimedFaults(
   options: NemesisOptions,
   { isVirtual, isSteered, random }: Aiming,
 ): Generator {
-  const { parameters, semantics, calls } = options;
-  const byDefault = isVirtual && !isSteered && semantics?.timedFaults !== true;
+  const { parameters, calls } = options;
+  const byDefault = isVirtual && !isSteered;
   const faults = nemesis.generator({ ...options, calls: byDefault ? calls : undefined });
   return aimedAtEvents(faults, { name: nemesis.name, parameters, byDefault, random, calls });
 }

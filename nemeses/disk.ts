@@ -64,15 +64,8 @@ export const disk = episodic({
   episodes: diskEpisodes,
 });
 
-interface Severity extends Pick<Strength, 'partial'> {
-  /** The nodes whose data may be corrupted. */
-  readonly corruptible: readonly NodeId[];
-  /** Draws whether a second fault overlaps with a fault. */
-  overlaps(): boolean;
-}
-
 function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof parameters>): Episodes {
-  const { mayFail: nodes, primaries, random, semantics, group } = options;
+  const { mayFail: nodes, primaries, random, group } = options;
   const { kinds, targets, duration, spread, eio, share, slow, overlap, files } = values;
   const feasibleTargets = feasibleChoices(targets, nodes.length, nodesForTarget, 'nemesis disk: targets');
   const troubles = feasibleChoices(kinds, nodes.length, () => 1, 'nemesis disk: kinds')
@@ -86,21 +79,15 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
   // These choices use a separate stream, so that they do not change a seed's times and targets.
   const extraRandom = random.fork('harsh');
   const corruptibleCount = group?.tolerates ?? Math.max(1, minority((options.aim ?? options.nodes).length));
-  const { corruptible, partial, overlaps }: Severity = semantics?.simpleDiskFaults
-    ? { corruptible: nodes, partial: () => 'prefix', overlaps: () => false }
-    : {
-        corruptible:
-          targets.length === TARGETS.length ? extraRandom.shuffle(nodes).slice(0, corruptibleCount) : nodes,
-        partial: () => (extraRandom.chance(0.75) ? 'subset' : 'prefix'),
-        overlaps: () => extraRandom.chance(overlap),
-      };
+  const corruptible =
+    targets.length === TARGETS.length ? extraRandom.shuffle(nodes).slice(0, corruptibleCount) : nodes;
 
   const strength = (stream: RandomStream): Strength => ({
     eio,
     share,
     files,
     slow: spread === 1 ? slow : lasting(stream, { duration: slow, spread }),
-    partial,
+    partial: () => (extraRandom.chance(0.75) ? 'subset' : 'prefix'),
   });
 
   /** Injects the fault on the chosen nodes that are up, and returns those nodes. */
@@ -128,7 +115,9 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
   /** Chooses a fault to overlap with this fault, if any. A power loss pairs with a condition (errors, a full disk or a slow disk). */
   function partnerOf({ type }: DiskFaultDefinition): DiskFaultDefinition | null {
     const candidates = troubles.filter((other) => other.type !== type && other.type !== 'corruption');
-    return type !== 'corruption' && candidates.length > 0 && overlaps() ? extraRandom.pick(candidates) : null;
+    return type !== 'corruption' && candidates.length > 0 && extraRandom.chance(overlap)
+      ? extraRandom.pick(candidates)
+      : null;
   }
 
   return {

@@ -83,14 +83,11 @@ export const maintenance = episodic({
       throw new UsageError('nemesis maintenance: this system declares no maintenance operations');
     const processes = trackProcesses();
     const retries = new Retries(random, processes);
-    const upgrades =
-      kinds.some((kind) => kind in UPGRADES) && !options.semantics?.simpleUpgrades
-        ? new Upgrades(options, processes, kinds, version)
-        : undefined;
+    const upgrades = kinds.some((kind) => kind in UPGRADES)
+      ? new Upgrades(options, processes, kinds, version)
+      : undefined;
     const declared = Object.keys(options.maintenanceRules?.procedures ?? {}).filter((name) => name !== WIPE);
     const procedures = new ProcedureEpisodes(options, processes, kinds, selectOperations(names, declared));
-    // Under the old semantics, an upgrade goes through the nodes without waiting for them.
-    let upgraded = 0;
     return {
       observe(event) {
         processes.observe(event);
@@ -113,8 +110,7 @@ export const maintenance = episodic({
         if (typeof choice === 'object' && 'retried' in choice)
           return yield* retries.episode(node, choice.retried, lasting(random, { duration, spread }));
         if (typeof choice !== 'string') yield { kind: 'maintenance/run', node, ...choice };
-        else if (choice === 'restart') yield { kind: 'maintenance/restart', node };
-        else yield { kind: 'maintenance/upgrade', node: nodes[upgraded++ % nodes.length]!, version };
+        else yield { kind: 'maintenance/restart', node };
         // After a maintenance operation, wait only if `interval` is nearly zero, since no time would pass otherwise.
         if (typeof choice === 'string' || interval < MILLISECOND)
           yield { wait: lasting(random, { duration, spread }) };

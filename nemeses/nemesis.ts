@@ -7,7 +7,6 @@ import type { MemberRules } from '../src/core/world/member-rules.ts';
 import type { Nanos } from '../src/core/world/nanos.ts';
 import type { AnyParameterValues, Parameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
-import type { Semantics } from '../src/core/world/semantics.ts';
 import type { Sites, TriedSites } from '../src/core/world/sites.ts';
 import type { SystemModel } from '../src/core/world/system-model.ts';
 import type { NodeGroup, Topology } from '../src/core/world/topology.ts';
@@ -60,8 +59,6 @@ export interface NemesisOptions {
   /** The model that faults must keep within. */
   readonly model: SystemModel;
   readonly parameters: AnyParameterValues;
-  /** The behaviour of the run's version of the semantics. Default: the newest. */
-  readonly semantics?: Semantics | undefined;
 }
 
 /**

@@ -101,11 +101,7 @@ function trials(options: NemesisOptions, { kinds, interval, longest }: Values): 
   const faults: SiteFault[] = kinds.map((kind) => KINDS[kind as Kind][0]);
   const possible = faults.filter((kind) => kind !== 'network/cut' || nodes.length > 1);
   const withoutDiskErrors = possible.filter((kind) => !isDiskError(kind));
-  const chooser = new SiteChooser(
-    options.sites?.tried ?? {},
-    random.fork('sites'),
-    options.semantics?.ignoresSiteOrigins,
-  );
+  const chooser = new SiteChooser(options.sites?.tried ?? {}, random.fork('sites'));
   const processes = trackProcesses();
   const period = Math.max(MILLISECOND, interval);
 

@@ -187,17 +187,6 @@ test('files are removed by removeFile and removeTree, since rmSync follows links
   ]);
 });
 
-test('only legacy modules read the flags that select an old disk model, Compose reader or set of handlers', () => {
-  const readers = SOURCES.filter(({ code }) =>
-    /\b(forgivingDisk|coarseDisk|legacyCompose|looseCompose|showsHost|lacksAio|fixedSetupMachine)\b/.test(
-      code,
-    ),
-  );
-  expect(readers.map(({ path }) => path).filter((path) => !path.includes('/legacy-'))).toEqual([
-    'src/core/world/semantics.ts',
-  ]);
-});
-
 test('there are no import cycles, including type imports', () => {
   const files = new Map(ALL.map((file) => [file.path, file]));
   const state = new Map<string, 'open' | 'done'>();

@@ -6,12 +6,12 @@ import { pathToFileURL } from 'node:url';
 const [checkout, file] = process.argv.slice(2);
 const load = (path: string) => import(pathToFileURL(join(checkout!, 'dist/src', path)).href);
 const { RunPool }: typeof import('../../src/run/pool/run-pool.ts') = await load('run/pool/run-pool.js');
-const { NEWEST_SEMANTICS: semantics } = await load('core/world/semantics.js');
 
 const pool = new RunPool({ threads: 1 });
 for (const line of readFileSync(file!, 'utf8').trimEnd().split('\n')) {
   const result = await pool.runOne(
-    { ...JSON.parse(line), semantics },
+    // An older checkout would imitate the release of the stamp.
+    { ...JSON.parse(line), semantics: undefined },
     { bringsLogs: true, skipsSnapshots: true },
   );
   if (result.state !== 'judged') throw new Error(JSON.stringify(result));

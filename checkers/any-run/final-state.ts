@@ -20,8 +20,6 @@ export interface FinalStateOptions {
   readonly lenient?: boolean | undefined;
   /** Whether all faults were healed before the final reads, so that the system must recover. */
   readonly isHealed?: boolean | undefined;
-  /** The excuses by which the run has decided how long to retry. */
-  readonly Excuses?: typeof OutageExcuses;
 }
 
 /** Matches errors that say that the data is missing, rather than that the server is unreachable. */
@@ -34,21 +32,13 @@ export const MAX_OUTAGE: Nanos = 120e9;
 /** The functions that take messages out of a queue. */
 export const DELIVERIES: ReadonlySet<string> = new Set(['dequeue', 'drain']);
 
-/** The errors of operations that got no response. */
-const NO_RESPONSE = /time(d )?out|no answer|no-connection/i;
-
 /**
  * Judges failed final reads, because a system that lost all its data or never recovered would pass every other checker.
  * Failures for `MAX_OUTAGE` are a violation of liveness: *never-delivered* for a queue with undelivered messages, and
  * otherwise *never-recovered*. If all final reads failed, but for a shorter time or with an excuse, the verdict is `unknown`.
  * If a node was killed permanently, the remaining nodes may be right not to respond, so the failed reads are only a blind spot.
  */
-export function finalState({
-  finalReads,
-  lenient = false,
-  isHealed = false,
-  Excuses = OutageExcuses,
-}: FinalStateOptions): Checker {
+export function finalState({ finalReads, lenient = false, isHealed = false }: FinalStateOptions): Checker {
   return {
     name: 'final-state',
     about: 'finds systems that never recovered, and answers unknown if every final read failed',
@@ -57,7 +47,7 @@ export function finalState({
       const verdict = { checker: 'final-state', anomalies: [], counts: { reads: reads.length }, vacuous: [] };
       const lastAnswer = reads.findLast((read) => isAnswered(history, read));
       const trailing = reads.filter((read) => lastAnswer === undefined || read > history.pair[lastAnswer]!);
-      const excuses = () => new Excuses().read(history);
+      const excuses = () => new OutageExcuses().read(history);
       const missing = trailing.length > 0 ? readsOfMissingKeys(history) : undefined;
       const mayBeDeleted = missing !== undefined && trailing.every((read) => missing.get(read) === false);
       const outage = isHealed && !mayBeDeleted ? lastingOutage(history, trailing, excuses) : undefined;
@@ -121,11 +111,10 @@ function lastingOutage(
   const errors = new CommonErrors();
   for (const read of failed) errors.add(history, read);
   if (isClientsFault(errors)) return undefined;
-  const { reason, mayReject, clockSkew } = excuses();
+  const { reason, clockSkew } = excuses();
   if (duration < MAX_OUTAGE + clockSkew) return undefined;
   const { lastSuccess, acknowledgedWrites } = successesBefore(history, first);
-  const isRejected = !errors.sorted.some(([error]) => NO_RESPONSE.test(error) || DATA_MISSING.test(error));
-  if (reason !== undefined || lastSuccess === undefined || (mayReject && isRejected)) return undefined;
+  if (reason !== undefined || lastSuccess === undefined) return undefined;
   const ops = [first, last].map((read) => Math.max(read, history.pair[read]!));
   const evidence = `${count(failed.length, 'operation')} failed in a row over ${formatTime(duration)} without any fault; ${errors.describe()}`;
   const undelivered = DELIVERIES.has(history.fName(last)) ? countUndelivered(history) : 0;

@@ -10,7 +10,7 @@ import { type Nanos, NEMESIS, type Op } from '../../histories/op.ts';
 import { destroys, explains } from '../../src/core/faults/kinds.ts';
 import { ClockSkew } from './clock-skew.ts';
 
-export const DAMAGED_FILES = 'a fault has damaged files';
+const DAMAGED_FILES = 'a fault has damaged files';
 export const NOT_REJOINED = 'a node has not rejoined the cluster';
 
 /** Tracks the effects of faults that outlast healing, and so may explain an outage of a correct system. */
@@ -23,7 +23,7 @@ export class OutageExcuses {
   readonly possiblyRemoved = new Set<string | undefined>();
   /** Whether a disk has failed or been full. */
   hadDiskErrors = false;
-  protected lasting: string | undefined;
+  private lasting: string | undefined;
   private readonly clocks = new ClockSkew();
   private injecting: Op | undefined;
 
@@ -49,11 +49,6 @@ export class OutageExcuses {
     return this.clocks.spread;
   }
 
-  /** Whether servers may reject all requests for ever, as long as they respond. */
-  get mayReject(): boolean {
-    return false;
-  }
-
   /** Why the system need not respond at all, if there is a reason. */
   get reason(): string | undefined {
     return this.gone.size > 0 ? 'a node has crashed permanently' : this.reasonBesidesCrashes;
@@ -65,7 +60,7 @@ export class OutageExcuses {
   }
 
   /** A fault that was rejected, or that hit nothing, excuses nothing. */
-  protected observeFault(event: Op): void {
+  private observeFault(event: Op): void {
     const { injecting } = this;
     if (event.type === 'invoke') this.injecting = event;
     if (event.type === 'invoke' || injecting?.f !== event.f) return;

@@ -85,11 +85,8 @@ export class SiteChooser {
   private readonly counts = new Map<string, Counts>();
   private readonly tried: TriedSites;
   private readonly random: RandomStream;
-  private readonly ignoresOrigins: boolean;
 
-  /** `ignoresOrigins` is `Semantics.ignoresSiteOrigins`. */
-  constructor(tried: TriedSites, random: RandomStream, ignoresOrigins = false) {
-    this.ignoresOrigins = ignoresOrigins;
+  constructor(tried: TriedSites, random: RandomStream) {
     this.tried = tried;
     this.random = random;
   }
@@ -148,7 +145,7 @@ export class SiteChooser {
     const { id } = site;
     let state = this.sites.get(id);
     if (state === undefined) {
-      const origin = this.ignoresOrigins ? undefined : site.origin;
+      const { origin } = site;
       state = {
         trials: this.countsOf(id),
         groups: groupKeysOf(site).map((key) => this.countsOf(key)),

@@ -3,7 +3,6 @@ import type { ResolvedSpec } from '../core/spec/resolve.ts';
 import { shortNemesis, shortParameters, shortWorkload } from '../core/spec/short-form.ts';
 import { counted, grouped } from '../core/text/counts.ts';
 import { formatDuration } from '../core/world/nanos.ts';
-import { NEWEST_SEMANTICS } from '../core/world/semantics.ts';
 import { sanitizeName, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
@@ -11,18 +10,9 @@ import type { Style } from './style.ts';
 export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width }: Style): string {
   const { spec } = resolved;
   const sabotage = spec.sabotage === undefined ? [] : [`sabotaged on purpose: ${spec.sabotage}`];
-  const semantics =
-    (spec.semantics ?? NEWEST_SEMANTICS) < NEWEST_SEMANTICS ? [`semantics ${spec.semantics}`] : [];
   const parameters = shortParameters(resolved).map((parameter) => `param ${parameter}`);
   if (resolved.kind === 'function') {
-    const details = [
-      spec.workload,
-      ...parameters,
-      `${worldName(spec)} world`,
-      seeds,
-      ...semantics,
-      ...sabotage,
-    ];
+    const details = [spec.workload, ...parameters, `${worldName(spec)} world`, seeds, ...sabotage];
     return `${paint.bold(sanitizeName(spec.system))}\n${wrapBetween(details.map(sanitizeName), width)}`;
   }
   const bugs = spec.bugs.length === 0 ? '' : ` with ${spec.bugs.join(' and ')}`;
@@ -37,7 +27,6 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
     ...(spec.failover === undefined ? [] : [`failover ${formatDuration(spec.failover)}`]),
     formatDuration(spec.timeLimit),
     seeds,
-    ...semantics,
     ...sabotage,
   ];
   return `${paint.bold(sanitizeName(`${spec.system}${bugs}`))}\n${paint.dim(wrapBetween(details.map(sanitizeName), width))}`;

@@ -1,4 +1,4 @@
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Validity, Verdict } from '../../checkers/checker.ts';
 import { hasFingerprint } from '../../histories/fingerprint.ts';
 import type { History } from '../../histories/history.ts';
@@ -7,15 +7,12 @@ import { newerVersionError } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
 import { chosenWorld } from '../core/spec/auto-world.ts';
 import { readSpecFile } from '../core/spec/file/read-spec.ts';
-import type { YamlFile } from '../core/spec/file/yaml-file.ts';
 import type { Inevitability } from '../core/spec/inevitability.ts';
 import { anomalyKinds, type Outcome } from '../core/spec/outcome.ts';
 import { functionTestSpec } from '../core/spec/resolve-function-test.ts';
-import type { SpecInput } from '../core/spec/schema.ts';
+import { earlierRelease, FIRST_SEMANTICS } from '../core/spec/semantics.ts';
 import type { TestSpec } from '../core/spec/test-spec.ts';
 import type { DataTrail } from '../core/world/data-trail.ts';
-import { FIRST_SEMANTICS, impliedSettings } from '../core/world/semantics.ts';
-import { isSimulated } from '../core/world/world.ts';
 import { ensureFile, textIn } from './plain-file.ts';
 import {
   HISTORY_FILE,
@@ -86,6 +83,11 @@ export function openRun(folder: string): RecordedRun {
   };
 }
 
+/** Names the release that recorded a run, unless this release repeats its runs exactly. */
+export function earlierReleaseOf(run: RecordedRun): string | undefined {
+  return earlierRelease(run.spec().semantics, run.record?.momus);
+}
+
 /** Whether a stored history is unchanged since its run was stored. */
 export function isIntactHistory(history: History, record: RunManifest | undefined): boolean {
   return record !== undefined && hasFingerprint(history, record.redactedFingerprint ?? record.fingerprint);
@@ -94,22 +96,12 @@ export function isIntactHistory(history: History, record: RunManifest | undefine
 /** Reads a stored spec. A function test's spec omits some settings, which are filled in here. */
 function specIn(file: string): TestSpec {
   ensureFile(file);
-  const { anomalies, ...data } = readStoredSpec(file).data;
+  const { anomalies, semantics = FIRST_SEMANTICS, ...data } = readSpecFile(file).data;
   const { system, seed, workload } = data;
   if (system === undefined || seed === undefined || workload === undefined)
     throw new UsageError(`${file}: is not the spec of a run: it lacks a system, a workload or a seed`);
-  const spec = { ...data, world: chosenWorld(data.world) ?? 'sim' } as TestSpec;
+  const spec = { ...data, semantics, world: chosenWorld(data.world) ?? 'sim' } as TestSpec;
   return data.nodes === undefined ? functionTestSpec(spec) : spec;
-}
-
-/** Reads a spec file. For a run stored by an early release, adds the settings that the release implied but did not record. */
-export function readStoredSpec(file: string): YamlFile<SpecInput> {
-  const { data, ...rest } = readSpecFile(file);
-  const isFunctionTest = data.nodes === undefined;
-  const mayImply = isFunctionTest && data.semantics === FIRST_SEMANTICS && basename(file) === SPEC_FILE;
-  const record = mayImply ? manifestIn(dirname(file)) : undefined;
-  if (record === undefined || !isSimulated(chosenWorld(data.world) ?? 'sim')) return { data, ...rest };
-  return { data: { ...impliedSettings(record), ...data }, ...rest };
 }
 
 /** Reads the manifest of a run; undefined when the run was cut short. */

@@ -42,8 +42,6 @@ export interface RunManifest {
   readonly commit?: string | undefined;
   readonly node: string;
   readonly platform?: Outcome['platform'];
-  /** Marks a run in which a logger's clock reads took no virtual time. Absent in runs of the earliest releases. */
-  readonly looks?: 'free';
   readonly counts: Readonly<Record<string, number>>;
   /** The replay command, if the spec is not enough because the system is an object in a test file. */
   readonly replay?: string | undefined;
@@ -235,10 +233,9 @@ function makeFolder(runs: string, id: string): { path: string; id: string } {
 
 function writeOutcome(path: string, id: string, outcome: KeptOutcome): void {
   const { valid, verdicts, beyond, endedBy, output, redactedFingerprint, ...others } = outcome;
-  const { spec, fingerprint, platform, counts, replay, faults, servers, programs, files } = others;
+  const { fingerprint, platform, counts, replay, faults, servers, programs, files } = others;
   const versions = { momus: VERSION, commit: COMMIT, node: process.version, platform, programs };
-  const looks = spec.looks === undefined && ({ looks: 'free' } as const);
-  const record: RunManifest = { id, fingerprint, ...versions, ...looks, counts, replay, faults, servers };
+  const record: RunManifest = { id, fingerprint, ...versions, counts, replay, faults, servers };
   writeAtomically(join(path, VERDICT_FILE), asJson({ valid, beyond, endedBy, output, verdicts }));
   // A run that is stored again keeps the failure rate of its batch.
   const { rate } = JSON.parse(textIn(join(path, RUN_FILE)) ?? '{}') as Partial<RunManifest>;

@@ -77,14 +77,6 @@ test('spec files tell auto from sim, and JSON output calls both sim', async () =
   expect((await momus('replay', auto.run)).text).toContain('plain · auto world · seed');
 });
 
-test('an error message that enters the history keeps its wording under the older semantics', async () => {
-  const { run, momus } = project();
-  expect(JSON.stringify(await run('refused'))).not.toContain('--world virtual');
-  const older = await run('refused', '--semantics', '1');
-  expect(JSON.stringify(older)).toContain('programs on hosts have it in the virtual world (--world virtual)');
-  expect(JSON.parse((await momus('replay', older.run, '--json')).out)).toMatchObject({ same: true });
-});
-
 describe.runIf(canTrace)('with traced programs', () => {
   test('--world auto equals no flag, and save measures with few runs', async () => {
     const { folder, run, momus, specOf } = project();
@@ -110,12 +102,11 @@ describe.runIf(canTrace)('with traced programs', () => {
       expect(JSON.parse((await momus('replay', id, '--json')).out)).toMatchObject({ same: true });
   });
 
-  test('the virtual world has the hosts of auto, except under the older semantics', async () => {
+  test('the virtual world has the hosts of auto', async () => {
     const { momus } = project();
     const home = async (...flags: string[]) =>
       /HOME (\S+)/.exec((await momus('test', 'it.test.mjs', '-t', 'home', ...flags)).text)?.[1];
     expect(await home()).toBe('/home');
     expect(await home('--world', 'virtual')).toBe('/home');
-    expect(await home('--world', 'virtual', '--semantics', '1')).toBe('/node/home');
   });
 });

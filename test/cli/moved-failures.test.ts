@@ -196,7 +196,7 @@ test('a random fault of a run that was not shrunk finds its call', LONG, async (
   const project = new Project();
   // The nemesis aims only at a host that has made calls.
   project.edit('a.test.mjs', 'const ended', "await get('api/visit'); const ended");
-  await project.save(await project.fail('--seed', '1', '--runs', '60', '--bail', '--semantics', '7'));
+  await project.save(await project.fail('--seed', '1', '--runs', '60', '--bail'));
   project.move();
   await project.expectRegress(1, 'has job at a new position');
 });

@@ -173,7 +173,7 @@ test.each([
        ${body};
      });`;
   const recorded = { failed: 20, runs: 20, cost: '0.1s', recipe: {} };
-  const spec = { system: 'a.test.mjs', seed: 1, semantics: 10, anomalies: ['holds'], recorded };
+  const spec = { system: 'a.test.mjs', seed: 1, semantics: SEMANTICS, anomalies: ['holds'], recorded };
   const directory = project({
     'ok.cjs': `require('node:http').createServer((_, res) => res.end()).listen(3000);`,
     'a.test.mjs': source,

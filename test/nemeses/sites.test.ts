@@ -67,17 +67,13 @@ test('each source line comes before its other call stacks, and dependencies come
   const dependency = at('write db in bolt.commit', 1, 'bolt', true);
   const [first, secondStack] = [at('write log in save', 2, 'save'), at('write log in save', 3, 'save')];
   const otherLine = at('write snap in trim', 4, 'trim');
-  const orderOf = (ignoresOrigins: boolean) => {
-    const chooser = new SiteChooser({}, randomOf(1), ignoresOrigins);
-    const order = new Set<Site>();
-    for (let threshold = 0; threshold < 10; threshold++)
-      for (const site of [dependency, first, secondStack, otherLine])
-        if (!order.has(site) && chooser.visit(site, 'n1', 0, { ...KILL, threshold, isStarting: true }))
-          order.add(site);
-    return [...order];
-  };
-  expect(orderOf(false)).toEqual([first, otherLine, secondStack, dependency]);
-  expect(orderOf(true)).toEqual([dependency, first, otherLine, secondStack]);
+  const chooser = new SiteChooser({}, randomOf(1));
+  const order = new Set<Site>();
+  for (let threshold = 0; threshold < 10; threshold++)
+    for (const site of [dependency, first, secondStack, otherLine])
+      if (!order.has(site) && chooser.visit(site, 'n1', 0, { ...KILL, threshold, isStarting: true }))
+        order.add(site);
+  expect([...order]).toEqual([first, otherLine, secondStack, dependency]);
 });
 
 test('a node that is starting gets only one trial at the similar sites of one function', () => {

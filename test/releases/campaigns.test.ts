@@ -1,48 +1,73 @@
 // @module-tag slow
 // @module-tag gate
 // The files that campaigns of earlier releases keep for later campaigns.
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { parseSite } from '../../src/core/world/sites.ts';
 import { SiteTables } from '../../src/run/explore/site-tables.ts';
 import { registry } from '../../src/run/registry.ts';
+import { POSTGRES, REDIS, TRACING } from '../suite/requirements.ts';
+import { nightlyUnless } from '../suite/tags.ts';
 import { keepWarm, textAt } from '../suite/warm-commands.ts';
-import { copyOf } from './copy-of.ts';
+import { copyOf, RELEASES, STORES } from './copy-of.ts';
 
 keepWarm();
 
-describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'])('release %s', (release) => {
-  test.each([
-    ['small', '1098e4cf'],
-    ['written', 'f77d8576'],
-  ])('the known-findings file still covers the finding of the campaign %s', async (name, id) => {
-    const flags = ['--known', 'known.yaml', '--no-report', '--threads', '1'];
-    const { code, text } = await textAt(copyOf(release), 'campaign', `${name}.campaign.yaml`, ...flags);
-    expect({ code, text }).toEqual({ code: 0, text: expect.stringContaining(`known findings ${id}`) });
-  });
+/** Each campaign file, with the IDs of the findings that it must reach, and the programs that it needs. */
+const CAMPAIGNS = [
+  { name: 'small', ids: ['1098e4cf'], isQuick: true },
+  { name: 'written', ids: ['f77d8576'], isQuick: true },
+  { name: 'gossip', ids: ['bc25215c'] },
+  { name: 'primary', ids: ['1979afc9', '7a20bcf7'] },
+  { name: 'files', ids: ['c1635ce3', '408301f2'] },
+  { name: 'postgres', ids: ['52a65574', '3891565f'], needs: [TRACING, POSTGRES] },
+  { name: 'redis', ids: ['715e90e8', '0c319332'], needs: [TRACING, REDIS] },
+];
 
-  test('the table of sites informs new runs, and keeps its trials when it is saved again', () => {
-    const store = join(copyOf(release), 'store');
-    const read = (): Record<string, { trials: object }> =>
-      JSON.parse(readFileSync(join(store, 'sites/etcd.json'), 'utf8')).sites;
-    const trialsIn = (sites: ReturnType<typeof read>) =>
-      Object.entries(sites).map(([name, { trials }]) => [name, trials]);
-    const stored = read();
-    const tried = Object.keys(stored).filter((name) => Object.keys(stored[name]!.trials).length > 0);
-    expect(tried).not.toEqual([]);
+describe.each(RELEASES.filter((release) => existsSync(join(STORES, release, 'known.yaml'))))(
+  'release %s',
+  (release) => {
+    for (const { name, ids, isQuick = false, needs = [] } of CAMPAIGNS) {
+      const campaign = `${name}.campaign.yaml`;
+      if (!existsSync(join(STORES, release, campaign))) continue;
+      test.runIf(needs.every(({ isMet }) => isMet()))(
+        `the known-findings file still covers the campaign ${name}`,
+        {
+          timeout: 600_000,
+          ...nightlyUnless(isQuick || (release === RELEASES.at(-1) && needs.length === 0)),
+        },
+        async () => {
+          const flags = ['--known', 'known.yaml', '--no-report', '--threads', '1'];
+          const { code, text } = await textAt(copyOf(release), 'campaign', campaign, ...flags);
+          expect(code, text).toBe(0);
+          for (const id of ids) expect(text.split('known findings not seen')[0]).toContain(id);
+        },
+      );
+    }
 
-    const { spec } = resolveSpec(
-      { system: 'etcd', world: 'virtual', nemeses: [{ name: 'sites', parameters: {} }], seed: 1 },
-      registry,
-    );
-    const tables = new SiteTables(store);
-    const { triedSites } = tables.inform(spec);
-    expect(tried.filter((name) => !/[1-9]/.test(triedSites![parseSite(name).id]!))).toEqual([]);
-    tables.add(spec, []);
-    rmSync(join(store, 'sites/etcd.json'));
-    tables.save();
-    expect(trialsIn(read())).toEqual(trialsIn(stored));
-  });
-});
+    test('the table of sites informs new runs, and keeps its trials when it is saved again', () => {
+      const store = join(copyOf(release), 'store');
+      const read = (): Record<string, { trials: object }> =>
+        JSON.parse(readFileSync(join(store, 'sites/etcd.json'), 'utf8')).sites;
+      const trialsIn = (sites: ReturnType<typeof read>) =>
+        Object.entries(sites).map(([name, { trials }]) => [name, trials]);
+      const stored = read();
+      const tried = Object.keys(stored).filter((name) => Object.keys(stored[name]!.trials).length > 0);
+      expect(tried).not.toEqual([]);
+
+      const { spec } = resolveSpec(
+        { system: 'etcd', world: 'virtual', nemeses: [{ name: 'sites', parameters: {} }], seed: 1 },
+        registry,
+      );
+      const tables = new SiteTables(store);
+      const { triedSites } = tables.inform(spec);
+      expect(tried.filter((name) => !/[1-9]/.test(triedSites![parseSite(name).id]!))).toEqual([]);
+      tables.add(spec, []);
+      rmSync(join(store, 'sites/etcd.json'));
+      tables.save();
+      expect(trialsIn(read())).toEqual(trialsIn(stored));
+    });
+  },
+);

@@ -1,6 +1,6 @@
 // Makes the store of a release for `stores.test.ts`, by running that release, built in RELEASE:
 //
-//     npx tsx test/releases/make-store.mjs RELEASE/dist/src/cli/main.js FOLDER
+//     node test/releases/make-store.mjs RELEASE/dist/src/cli/main.js FOLDER
 //
 // FOLDER is outside of this repository, with RELEASE as `momus` in its node_modules, and holds the `written.test.mjs` of the release.
 // For traced runs it also holds `traced.test.mjs` and `append.c`; these need gcc and etcd. For trials and the workload `compare` it holds
@@ -18,8 +18,6 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { machineFor } from './fence/machine.ts';
-import { WALLETS } from './wallets.ts';
 
 const [momus, folder] = process.argv.slice(2).map((path) => resolve(path));
 const SMALL = [
@@ -104,11 +102,10 @@ if (execFileSync(process.execPath, [momus, 'campaign', '--help'], { encoding: 'u
 
 // Trials and the workload `compare` came with 0.5.0.
 if (existsSync(join(folder, 'wallet.test.mjs'))) {
-  for (const [name, scenario] of Object.entries(WALLETS)) {
+  for (const name of ['files', 'postgres', 'redis']) {
     run(undefined, 'test', './wallet.test.mjs', '--test', name, '--seed', '1', ...STORE);
     for (const id of readdirSync(join(folder, 'store/runs')))
       if (id.startsWith(`wallet.test-${name}-`)) run(undefined, 'save', id, `trials/${name}`, ...STORE);
-    writeFileSync(join(folder, 'trials', name, 'machine.json'), `${JSON.stringify(machineFor(scenario))}\n`);
     const campaign = `${name}.campaign.yaml`;
     writeFileSync(
       join(folder, campaign),

@@ -3,7 +3,6 @@
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { encodeEvent } from '../../histories/encode.ts';
@@ -21,10 +20,9 @@ import { momus, momusWithPages } from '../cli/momus.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { IS_GATE, nightlyUnless } from '../suite/tags.ts';
 import { keepWarm, momusAt } from '../suite/warm-commands.ts';
-import { copyOf } from './copy-of.ts';
+import { copyOf, RELEASES, STORES } from './copy-of.ts';
 import { shapeOf } from './shape-of.ts';
 
-const STORES = fileURLToPath(new URL('stores/', import.meta.url));
 const FAILED = 'raft-stale-leader-read-3';
 
 keepWarm();
@@ -50,8 +48,6 @@ function firstFingerprint(history: History): string {
 
 /** The shape of a campaign's JSON output, by the text of the campaign file. Releases with the same file share one campaign. */
 const campaignShapes = new Map<string, Set<string>>();
-
-const RELEASES = readdirSync(STORES);
 
 describe.each(RELEASES)('what %s has stored', (release) => {
   // CI compares the JSON output with the first and the last release. The gate and the nightly tier compare it with all.

@@ -3,7 +3,6 @@ import { historyOf } from '../../histories/builder.ts';
 import { fingerprint } from '../../histories/fingerprint.ts';
 import type { History } from '../../histories/history.ts';
 import type { OpEvent } from '../../histories/op.ts';
-import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { compareRuns } from '../../src/run/stored-runs/compare-runs.ts';
 
 const read = (time: number, value: unknown): OpEvent => ({
@@ -57,53 +56,4 @@ test('a whole run is not the same as its beginning', async () => {
 test('a run that was cut short is the same as far as it goes', async () => {
   expect(await compare(two, three, false)).toEqual({ same: true, events: 2, cutShort: true });
   expect(await compare(other, three, false)).toMatchObject({ same: false, difference: { index: 1 } });
-});
-
-describe('a run whose events differ only after its final reads', () => {
-  const ofNemesis = (type: 'invoke' | 'info', f: string, value: unknown = null): OpEvent => ({
-    time: 0,
-    process: 'nemesis',
-    type,
-    f,
-    value,
-  });
-  const historyWith = (time: number, ...more: OpEvent[]) =>
-    historyOf([
-      ofNemesis('invoke', 'heal'),
-      ofNemesis('info', 'heal'),
-      read(0, 'a'),
-      { ...ofNemesis('info', 'cluster/unrecovered'), time },
-      ...more,
-    ]);
-  const failing = (subtype: string) => ({
-    valid: false,
-    verdicts: [
-      {
-        checker: 'responsiveness',
-        valid: false,
-        anomalies: [{ kind: 'never-recovered', subtype, message: '', ops: [] }],
-        counts: {},
-        vacuous: [],
-      },
-    ],
-  });
-  function compareWith(semantics: number, subtype: string, ...more: OpEvent[]) {
-    const [recorded, replayed] = [historyWith(1), historyWith(2, ...more)];
-    const record = { id: 'x', fingerprint: fingerprint(recorded), momus: '0', node: '0', counts: {} };
-    const run = { record, history: async () => recorded, ...failing('on some nodes') };
-    return compareRuns(run, replayed, fingerprint(replayed), {
-      spec: { system: 'store', semantics } as TestSpec,
-      ...failing(subtype),
-    });
-  }
-
-  test('is the same run if an earlier release stored it', async () => {
-    expect(await compareWith(10, 'on some nodes')).toMatchObject({ same: true, untilFinalReads: true });
-  });
-
-  test('differs under the current semantics, with another finding, or with a further operation', async () => {
-    expect((await compareWith(11, 'on some nodes')).same).toBe(false);
-    expect((await compareWith(10, 'for some keys')).same).toBe(false);
-    expect((await compareWith(10, 'on some nodes', read(3, 'b'))).same).toBe(false);
-  });
 });

@@ -78,7 +78,6 @@ test("a campaign's settings apply to function tests, except the time limit", asy
     ...specOf(''),
     interleave: 7,
     fileSystem: 'btrfs',
-    semantics: 6,
     strict: true,
   });
 });

@@ -83,12 +83,10 @@ test('a total outage is a violation with fewSuccesses too', async () => {
   expect((await run('time > 1.5', { fewSuccesses: true })).found).toEqual(['never-recovered']);
 });
 
-test('writes may take 100 seconds to work again, and the check leaves the history unchanged', async () => {
+test('writes may take 100 seconds to work again', async () => {
   const rejects = `${NO_WRITES} && time < 100`;
-  const { fingerprint } = await run(rejects, { semantics: 8 });
   expect(await run(rejects, { liveness: ['progress'] })).toMatchObject({
     valid: true,
-    fingerprint,
     guarantees: { progress: true },
   });
 });

@@ -114,7 +114,7 @@ test('npm test runs the golden fingerprints, and the gate adds the portable stor
   expect(pathsIn('gate')).toEqual(
     expect.arrayContaining([
       ...pathsIn('quick'),
-      'test/releases/fence/fence.test.ts',
+      'test/releases/replay.test.ts',
       'test/releases/stores.test.ts',
     ]),
   );

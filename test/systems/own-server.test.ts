@@ -58,7 +58,7 @@ test('every function that a system serves has a contract with valid shapes', () 
 });
 
 test("etcd's watch results have the documented shapes", async () => {
-  const file = join(ROOT, 'test/releases/fence/runs/0.3.0/etcd-watch/history.jsonl');
+  const file = join(ROOT, 'test/systems/etcd-watch.jsonl');
   const { history } = await readHistory(file, { processes: 'any', tuples: false });
   expect(wrongResult('watch', history)).toBeUndefined();
 });

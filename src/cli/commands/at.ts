@@ -6,6 +6,7 @@ import { judgedRun, readMoment } from '../../run/past/moment.ts';
 import type { Difference } from '../../run/stored-runs/compare-runs.ts';
 import { Store } from '../../store/store.ts';
 import type { AtFlags } from '../flags/flags.ts';
+import { recordedByText } from '../reports/earlier-release.ts';
 import { printOutput } from '../terminal/program-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { TypedInput } from '../terminal/typed-input.ts';
@@ -22,7 +23,7 @@ export async function at(
   if (expression !== undefined && command.length > 0)
     throw new UsageError('--eval: cannot be combined with a command');
   const [program, ...args] = command;
-  const { resolved, recorded } = await openSimulated(run, new Store(store));
+  const { resolved, recorded, recordedBy } = await openSimulated(run, new Store(store));
   const history = await recorded?.history();
   const at = await readMoment(moment, 'moment', () => judgedRun(resolved, recorded));
   const { paintErr, err } = terminal;
@@ -40,7 +41,7 @@ export async function at(
     {
       onReached(difference) {
         if (difference !== undefined && isDivergence(difference))
-          err(differenceText(difference, run, terminal));
+          err(differenceText(difference, run, recordedBy, terminal));
       },
       onNote: (text) => err(paintErr.yellow(text)),
       onOutput: printOutput,
@@ -59,11 +60,13 @@ export async function at(
 function differenceText(
   { index, recorded = 'has ended', replayed = 'has ended' }: Difference,
   run: string,
+  recordedBy: string | undefined,
   { paintErr, width }: Terminal,
 ): string {
   const [before, after] = cutToDifference(recorded, replayed, width - 14);
+  const cause = recordedBy ? recordedByText(recordedBy) : `momus replay ${run} shows the differences`;
   return [
-    `${paintErr.red.bold('✗ this is not the stored run')}: momus replay ${run} shows the differences. The following output is from a different run`,
+    `${paintErr.red.bold('✗ this is not the stored run')}: ${cause}. The following output is from a different run`,
     `    ${run} diverges at event ${index}`,
     `    ${paintErr.dim('recorded')}  ${before}`,
     `    ${paintErr.dim('replayed')}  ${after}`,

@@ -6,8 +6,11 @@ import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { recipeFor } from '../../core/spec/recipe.ts';
 import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
+import { earlierRelease } from '../../core/spec/semantics.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { wrap } from '../../report/layout.ts';
+import { commandForRun } from '../../report/record/commands.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
 import { RunBudget } from '../../run/pool/run-budget.ts';
 import { finishShrinking } from '../../run/regress/finish-shrinking.ts';
@@ -33,6 +36,7 @@ import { readBudget } from '../flags/budget.ts';
 import type { SaveFlags } from '../flags/flags.ts';
 import { poolOf } from '../flags/threads.ts';
 import { measurementLines } from '../reports/confidence.ts';
+import { vanishedText } from '../reports/earlier-release.ts';
 import { warnOfNewerRun } from '../reports/newer-run.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
@@ -80,14 +84,14 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   };
   // Save the test first, because the user may kill the slow steps.
   if (isNew) write(saved);
-  // Crash points and interleavings are searched systematically, so they need no rate.
+  const recordedBy = earlierRelease(saved.past.semantics);
+  const isOutdated = recordedBy !== undefined && saved.past.anomalies.length > 0;
   const needsRate =
-    (isNew || (flags.runs ?? flags.budget) !== undefined) &&
+    (isNew || isOutdated || (flags.runs ?? flags.budget) !== undefined) &&
     saved.past.anomalies.length > 0 &&
-    spec.trial === undefined &&
-    !isCrashState(spec);
+    hasRate(spec);
   const { result: stillFails, interrupted } =
-    needsRate && runs !== 0 && isSimulated(spec.world)
+    (needsRate || isOutdated) && runs !== 0 && isSimulated(spec.world)
       ? await showingProgress({ pool, runs, budget: new RunBudget(time) }, terminal, (options) =>
           refine(saved, shrunk === undefined && runs === undefined, options, write),
         )
@@ -101,22 +105,34 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
     terminal.out(`${isNew ? 'saved in' : stillFails ? 'updated' : 'already saved in'} ${file}`);
     const lines = [
       ...(shrunk === undefined ? [] : ['it is the test that momus shrink found for this run']),
-      ...(stillFails === false
-        ? ['the run no longer shows its bug; measure it on a commit where it does']
-        : []),
+      ...(stillFails === false ? [noBugText(recordedBy, file, terminal)] : []),
       ...(stillFails && (known.errors?.length ?? 0) > 1
         ? [
             `the run has ${known.errors!.length} different errors; only the failure at the top of the file was shrunk and measured`,
           ]
         : []),
-      ...(needsRate ? measurementLines(saved.past) : []),
+      ...(needsRate && !earlierRelease(saved.past.semantics) ? measurementLines(saved.past) : []),
     ];
     for (const line of lines) terminal.out(terminal.paint.dim(wrap(line, terminal.width, '  ')));
   }
   return interrupted ? EXIT.interrupted : EXIT.valid;
 }
 
-/** Shrinks and measures a regression, and writes it after each step. Returns false if its run no longer shows the bug. */
+/** Crash points and interleavings are searched systematically, so they need no rate. */
+function hasRate(spec: TestSpec): boolean {
+  return spec.trial === undefined && !isCrashState(spec);
+}
+
+function noBugText(recordedBy: string | undefined, file: string, { momus }: Terminal): string {
+  const text = 'the run no longer shows its bug';
+  if (recordedBy === undefined) return `${text}; measure it on a commit where it does`;
+  return `${text}${vanishedText(recordedBy, commandForRun('replay', { momus, run: file }))}`;
+}
+
+/**
+ * Shrinks and measures a regression, and writes it after each step. The file gets this release's stamp with its new rate. Returns
+ * false if its run no longer shows the bug.
+ */
 async function refine(
   { resolved, past }: SavedTest,
   shrinks: boolean,
@@ -130,6 +146,11 @@ async function refine(
     past: { ...past, errors: errorsOf(focusedOn(failed.outcome, past)) },
     failure: failed.outcome,
   };
+  const { semantics } = resolved.spec;
+  if (!hasRate(resolved.spec)) {
+    write({ ...saved, past: { ...saved.past, semantics } });
+    return true;
+  }
   const small = shrinks && past.source === undefined && (await finishShrinking(failed, saved.past, options));
   if (small) {
     const outcome = focusedOn(small.run.outcome, saved.past);
@@ -137,6 +158,7 @@ async function refine(
     saved = {
       resolved: resolveSpec(spec, await registryWith(spec)),
       past: {
+        semantics: past.semantics,
         anomalies: anomalyKinds(outcome),
         errors: errorsOf(outcome),
         ...positionsIn(small.history, spec),
@@ -145,7 +167,7 @@ async function refine(
         cost: past.cost,
         served: past.served,
         afterRestart: past.afterRestart,
-        source: digestOf(resolved.spec),
+        source: digestOf(resolved.spec, past),
       },
       failure: outcome,
     };
@@ -153,7 +175,7 @@ async function refine(
   }
   const measured = await measureBug(saved.resolved, saved.past, options);
   const isCutShort = options.pool.signal.aborted && (measured?.rate?.runs ?? 0) <= (past.rate?.runs ?? 0);
-  if (!isCutShort) write({ ...saved, past: { ...saved.past, ...measured } });
+  if (!isCutShort) write({ ...saved, past: { ...saved.past, ...(measured && { ...measured, semantics }) } });
   return true;
 }
 

@@ -1,5 +1,4 @@
 import { dirname, join } from 'node:path';
-import type { Validity } from '../../../checkers/checker.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { counted } from '../../core/text/counts.ts';
 import { inevitableText } from '../../report/inevitable.ts';
@@ -16,6 +15,7 @@ import { EXIT, exitCode } from '../exit-codes.ts';
 import { readBudget } from '../flags/budget.ts';
 import type { WhyFlags } from '../flags/flags.ts';
 import { poolOf, snapshotPoolOf } from '../flags/threads.ts';
+import { notRepeatedError, vanishedText } from '../reports/earlier-release.ts';
 import { warnOfNewerRun } from '../reports/newer-run.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -32,7 +32,7 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   const time = readBudget(flags.budget);
   expectSearch();
   const store = new Store(flags.store);
-  const { resolved, recorded } = await openSimulated(run, store);
+  const { resolved, recorded, recordedBy } = await openSimulated(run, store);
   if (resolved.spec.trial !== undefined)
     throw new UsageError(
       `${run}: is a trial of --interleave, which names the call that causes the failure; its report lists the calls in order`,
@@ -40,12 +40,16 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   warnOfNewerRun(store, run, terminal);
   const replayed = await replay(resolved, recorded);
   const { outcome, history, readyAt, needsWholeRun, turns, repeats, isFromSnapshot } = replayed;
-  requireSameFailure(
-    run,
-    outcome.valid,
-    repeats,
-    commandForRun('replay', { momus, run, store: store.named }),
-  );
+  const replayCommand = commandForRun('replay', { momus, run, store: store.named });
+  if (!repeats && recordedBy !== undefined) throw notRepeatedError(run, recordedBy, recorded!);
+  if (!repeats)
+    throw new UsageError(
+      `${run}: does not replay, so its cause cannot be analysed: the program has changed since the run, or isn't deterministic; ${replayCommand} shows the difference`,
+    );
+  if (outcome.valid !== false)
+    throw new UsageError(
+      `${run}: ${outcome.valid === true ? 'is valid' : 'has no verdict'}, so there is no failure${recorded ? '' : vanishedText(recordedBy, replayCommand)}`,
+    );
 
   const folder = recorded && dirname(recorded.specFile);
   const trail = replayed.trail();
@@ -84,19 +88,4 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
     else if (!flags.json) out(`  ${paint.dim('report')}  ${file}`);
   }
   return exitCode(outcome.valid);
-}
-
-/** Throws a `UsageError` if the replay differs from the recorded run, or has no failure. */
-function requireSameFailure(
-  run: string,
-  valid: Validity | undefined,
-  repeats: boolean,
-  replay: string,
-): void {
-  if (!repeats)
-    throw new UsageError(
-      `${run}: does not replay, so its cause cannot be analysed: the program has changed since the run, or isn't deterministic; ${replay} shows the difference`,
-    );
-  if (valid !== false)
-    throw new UsageError(`${run}: ${valid === true ? 'is valid' : 'has no verdict'}, so there is no failure`);
 }

@@ -26,8 +26,9 @@ function percent(level: number): string {
 }
 
 /** States what a pass means. */
-export function confidenceText({ level, rate, fixedLoad }: Confidence): string {
+export function confidenceText({ level, rate, measuredBy, fixedLoad }: Confidence): string {
   if (!rate?.failed) return 'confidence unknown';
+  if (measuredBy) return `confidence unknown: ${measuredBy} measured the bug's rate`;
   return `${percent(level)} confidence${fixedLoad ? ' for this load' : ''}`;
 }
 
@@ -44,6 +45,7 @@ export function confidenceSpots(confidence: Confidence | undefined, isSimulated:
 function shortfallOf({
   level,
   rate,
+  measuredBy,
   counted: conclusive,
   inconclusive,
   missing = [],
@@ -56,14 +58,16 @@ function shortfallOf({
   if (rate.failed === 0)
     return `the bug showed in none of ${counted(rate.runs, 'new run')} when it was saved; ${remedy} TIME with a larger budget`;
   return [
-    `the old bug would have shown with only ${percent(level)} confidence`,
+    measuredBy
+      ? `these runs are too few for the rate that ${measuredBy} measured`
+      : `the old bug would have shown with only ${percent(level)} confidence`,
     inconclusive > 0 &&
       `${grouped(inconclusive)} of ${counted(conclusive + inconclusive, 'new run')} did not count (unknown, vacuous, with too few successful operations, none after a restart, or another violation)`,
     missing.length > 0
       ? `after a restart, the closest run lacked ${missing.map((one) => JSON.stringify(one)).join(', ')} (a rejected request is no response); lengthen the test, or delete these steps from afterRestart in the file if the bug did not need them`
       : sufficientRuns === undefined
         ? 'fix that first'
-        : `${WANTED} needs --runs ${sufficientRuns}`,
+        : `${measuredBy ? 'that rate' : WANTED} needs --runs ${sufficientRuns}`,
   ]
     .filter(Boolean)
     .join('; ');

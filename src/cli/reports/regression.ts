@@ -118,7 +118,9 @@ function withoutBug(
   });
   const remarks = remarkLines({ accepted: [...ofRuns.accepted, ...accepted] });
   const evidence = {
-    ...(confidence && { confidence: confidence.rate?.failed ? confidence.level : null }),
+    ...(confidence && {
+      confidence: confidence.rate?.failed && !confidence.measuredBy ? confidence.level : null,
+    }),
     ...(spots.length > 0 && blindSpotFields(spots)),
     ...(remarks.length > 0 && { remarks }),
   };

@@ -29,8 +29,6 @@ export interface InterpreterOptions extends Pick<ClientThreadOptions, 'onConnect
   readonly timeout: Nanos;
   readonly random: RandomStream;
   readonly onEvent?: EventListener | undefined;
-  /** As in `Semantics`. */
-  readonly delaysObservations?: boolean | undefined;
 }
 
 /**
@@ -69,21 +67,11 @@ export class Interpreter {
   private advancing = false;
   /** Observations not yet recorded. */
   private readonly observations: Observation[] = [];
-  private readonly delaysObservations: boolean;
   /** Whether observations are recorded outside of `play`: after its first call, unless it has failed. */
   private isRecording = false;
   private cancelFlush: Cancel | undefined;
 
-  constructor({
-    world,
-    concurrency,
-    timeout,
-    random,
-    onEvent,
-    onConnectionError,
-    delaysObservations = false,
-  }: InterpreterOptions) {
-    this.delaysObservations = delaysObservations;
+  constructor({ world, concurrency, timeout, random, onEvent, onConnectionError }: InterpreterOptions) {
     this.world = world;
     this.random = random;
     this.onEvent = onEvent;
@@ -154,10 +142,9 @@ export class Interpreter {
     const flush = (): void => this.update(() => this.recordObservations());
     if (this.advancing) {
       // Avoid re-entry. The immediate effects of a fault follow its completion, unless the fault takes time.
-      if (this.busy.has('nemesis') && !this.delaysObservations)
-        this.cancelFlush ??= this.world.after(0, flush);
+      if (this.busy.has('nemesis')) this.cancelFlush ??= this.world.after(0, flush);
     } else if (this.playing !== null) flush();
-    else if (this.isRecording && !this.delaysObservations) this.recordObservations();
+    else if (this.isRecording) this.recordObservations();
   }
 
   /** Applies a state change, then starts any operations that are ready. An error in either step rejects `play`. */
@@ -291,7 +278,6 @@ export class Interpreter {
 
   /** Records observations of the world as `info` events of the nemesis. They complete no invocation. */
   private recordObservations(): void {
-    if (this.delaysObservations && this.busy.has('nemesis')) return;
     this.cancelFlush?.();
     this.cancelFlush = undefined;
     for (const { f, node, value, error } of this.observations.splice(0))

@@ -64,8 +64,6 @@ export interface TestPlan {
   readonly random: RandomStream;
   /** Receives each event. If it returns `stop`, the run heals the world and skips the remaining phases. */
   readonly onEvent?: EventListener | undefined;
-  /** As in `Semantics`. */
-  readonly delaysObservations?: boolean | undefined;
   readonly onConnectionError?: ConnectionErrorListener | undefined;
   /** Replaces `generatorOf` for this plan. */
   readonly generator?: ((wake: () => void) => Generator) | undefined;

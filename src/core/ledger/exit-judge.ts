@@ -29,10 +29,8 @@ export interface Circumstances {
   readonly isAwaited?: boolean | undefined;
   /** Reasons that only the world knows. They excuse no memory error. */
   readonly others?: readonly (Excuse | false | undefined)[] | undefined;
-  /** Whether a failed assertion or a panic is judged like any other stop (`Semantics.broadExitExcuses`). */
+  /** Whether a failed assertion or a panic is judged like any other stop. */
   readonly ignoresFailedChecks?: boolean | undefined;
-  /** As in `Semantics`. */
-  readonly excusesCleanExits?: boolean | undefined;
 }
 
 /** A stop whose message does not name the disk error follows from that error only if it comes within this time. */
@@ -80,7 +78,7 @@ export function isDeliberate(exit: Exit): boolean {
 function followsFromDiskError(
   exit: Exit,
   age: Nanos | null,
-  { disk = {}, ignoresFailedChecks, excusesCleanExits }: Circumstances,
+  { disk = {}, ignoresFailedChecks }: Circumstances,
 ): Causation {
   const { error, log = [], thrown } = exit;
   const isRecent = age !== null && age <= MAX_REACTION_TIME;
@@ -92,7 +90,7 @@ function followsFromDiskError(
   if (check !== undefined && isRecent)
     return FATAL_LEVEL.test(error) && namesDiskError(error) ? 'yes' : concernsDisk(check, disk);
   if (!isStopOnError(exit, isRecent)) return 'no';
-  return exit.code === 0 && !excusesCleanExits && ![error, ...log].some(namesDiskError) ? 'possibly' : 'yes';
+  return exit.code === 0 && ![error, ...log].some(namesDiskError) ? 'possibly' : 'yes';
 }
 
 /** Judges an exit by its last message, and by whether a call has just failed. */

@@ -62,6 +62,8 @@ export interface Positions {
 
 /** Facts about a failed run, as a baseline for comparing a changed program. */
 export interface PastFailure extends Positions {
+  /** The stamp of the release that recorded the failure and measured its rate. */
+  readonly semantics?: number | undefined;
   /** The distinct kinds of anomaly that the run showed. */
   readonly anomalies: readonly string[];
   /** The normalized errors of its crashes and failed assertions. */

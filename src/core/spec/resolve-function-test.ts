@@ -11,7 +11,6 @@ import { DEFAULT_TRIALS } from '../world/interleaving.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { Parameters } from '../world/parameters.ts';
 import type { Branch, Seed } from '../world/random.ts';
-import { NEWEST_SEMANTICS } from '../world/semantics.ts';
 import type { SystemModel } from '../world/system-model.ts';
 import { AUTO, isSimulated } from '../world/world.ts';
 import { mergeAccept } from './accept.ts';
@@ -19,6 +18,7 @@ import { chosenWorld } from './auto-world.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
+import { SEMANTICS } from './semantics.ts';
 import { ALL_SETTINGS, SETTINGS } from './settings/settings.ts';
 import type { SpecErrors } from './spec-errors.ts';
 import { type Choices, choicesOf, type RunSettings, SPEC_DEFAULTS, type TestSpec } from './test-spec.ts';
@@ -108,7 +108,6 @@ export function resolveFunctionTest(
     interleave,
     trial: input.trial,
     world,
-    semantics: input.semantics,
     sharedStarts: input.sharedStarts,
     images: input.images,
     variables: input.variables,
@@ -171,7 +170,7 @@ export function functionTestSpec({
   interleave,
   trial,
   world,
-  semantics = NEWEST_SEMANTICS,
+  semantics = SEMANTICS,
   sharedStarts,
   images,
   variables,

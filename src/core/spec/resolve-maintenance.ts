@@ -1,7 +1,6 @@
 import type { Deployed } from '../world/deploy.ts';
 import { type MaintenanceRules, upgradeRulesOf } from '../world/maintenance-rules.ts';
 import { MILLISECOND } from '../world/nanos.ts';
-import { semanticsOf } from '../world/semantics.ts';
 import { COMPARE } from '../world/server-api.ts';
 import type { Topology } from '../world/topology.ts';
 import { CURRENT, PREVIOUS } from '../world/versions.ts';
@@ -40,8 +39,7 @@ export function resolveMaintenance(
 ): MaintenanceRules {
   const { deployed, world, topology, workload } = test;
   const deployment = deployed?.kind === 'servers' ? deployed.deployment : undefined;
-  const semantics = semanticsOf({ semantics: input.semantics });
-  const upgrade = upgradeRulesOf(deployment, semantics);
+  const upgrade = upgradeRulesOf(deployment);
   const rules: MaintenanceRules = {
     hasPrevious: Boolean(input.upgradeFrom),
     permitsRollback: upgrade.permitsRollback === true,
@@ -56,7 +54,6 @@ export function resolveMaintenance(
     if (world === 'running') reject('is not supported on remote hosts');
     if (workload?.workload.name === COMPARE)
       reject('does not support the workload compare; use --param reference-version');
-    if (semantics.simpleUpgrades) reject('needs newer semantics');
   }
   for (const [i, fault] of ((input.script as Script | undefined)?.faults ?? []).entries()) {
     const reject = (reason: string): void =>

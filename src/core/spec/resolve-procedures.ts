@@ -6,7 +6,6 @@ import { destroys } from '../faults/kinds.ts';
 import { type MaintenanceRules, WIPE } from '../world/maintenance-rules.ts';
 import { own } from '../world/own.ts';
 import type { Procedure, ProcessDeployment } from '../world/process-deployment.ts';
-import { semanticsOf } from '../world/semantics.ts';
 import { COMPARE } from '../world/server-api.ts';
 import { nodesIn, type Topology } from '../world/topology.ts';
 import type { ResolvedNemesis } from './resolve-nemeses.ts';
@@ -91,7 +90,6 @@ export function validateProcedures(
     nemeses.some(({ parameters }) => parameters.restart === false);
   if (killsForever || kinds.some((kind) => kind === 'members/leave' || destroys(kind, 'data')))
     reject('cannot be combined with permanent kills, membership changes or corruption');
-  if (semanticsOf(spec).simpleUpgrades) reject('need newer semantics');
   if (!Object.values(rules.procedures).some(Array.isArray)) reject('are not permitted in this test');
   if (!mistakes.none) mistakes.throwAll();
 }

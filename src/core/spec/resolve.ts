@@ -10,7 +10,6 @@ import { SECOND } from '../world/nanos.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
 import type { Seed } from '../world/random.ts';
-import { NEWEST_SEMANTICS, semanticsOf } from '../world/semantics.ts';
 import { COMPARE, type ServerApi } from '../world/server-api.ts';
 import { installationOf } from '../world/server-parameters.ts';
 import { type Guarantee, type System, worldsOf } from '../world/system.ts';
@@ -31,6 +30,7 @@ import { describeExcessByzantine, type ResolvedNemesis, resolveNemeses } from '.
 import { validateProcedures } from './resolve-procedures.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
+import { SEMANTICS } from './semantics.ts';
 import { SpecErrors } from './spec-errors.ts';
 import {
   choicesOf,
@@ -46,7 +46,6 @@ import {
   rejectVirtualTimeSettings,
   validateHosts,
   validateMachineSettings,
-  validateSemantics,
 } from './validate-machine.ts';
 import { validateRoles } from './validate-roles.ts';
 import { validateScript } from './validate-script.ts';
@@ -114,7 +113,6 @@ export function resolveSpec(
   locate: LocateSetting = () => undefined,
 ): ResolvedSpec {
   const mistakes = new SpecErrors(locate);
-  validateSemantics(input, mistakes);
   const file = own(registry.functionTests ?? {}, input.system);
   if (file !== undefined) return resolveFunctionTest(input, file, mistakes);
   const system = mistakes.named('system', input.system, registry.systems, ['system']);
@@ -247,7 +245,7 @@ export function resolveSpec(
     ...(input.triedSites && input.script === undefined && { triedSites: input.triedSites }),
     ...(input.crash && { crash: input.crash }),
     world,
-    semantics: input.semantics ?? NEWEST_SEMANTICS,
+    semantics: SEMANTICS,
     ...choicesOf(input),
     ...mergeAccept(input.accept),
     ...(input.hosts && { hosts: input.hosts }),
@@ -271,8 +269,7 @@ export function resolveSpec(
     assumes,
     servers,
     liveness,
-    mustRecover:
-      !semanticsOf(spec).skipsRecovery && (deployed.kind === 'servers' || liveness.some(asksForRecovery)),
+    mustRecover: deployed.kind === 'servers' || liveness.some(asksForRecovery),
     bears,
     operations,
     maintenanceRules,
@@ -417,8 +414,6 @@ function resolveWorkload(
         input.workloadParameters ?? {},
         `workload ${workload.name}`,
       ),
-      ...(semanticsOf({ semantics: input.semantics }).simpleWorkloads && { legacyOperations: true }),
-      ...(semanticsOf({ semantics: input.semantics }).fixedRegisters && { fixedRegisters: true }),
     };
     workload.generator(workloadOptions);
     return { workload, workloadOptions };

@@ -2,7 +2,6 @@ import { defaultTimeLimit, worldOfTest } from '../world/function-tests.ts';
 import { DEFAULT_TRIALS } from '../world/interleaving.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues, Parameters } from '../world/parameters.ts';
-import { NEWEST_SEMANTICS } from '../world/semantics.ts';
 import { worldsOf } from '../world/system.ts';
 import { withPlaces } from './nemesis-parameters.ts';
 import { formatNemesis, formatPlain } from './nemesis-text.ts';
@@ -67,7 +66,6 @@ function functionArguments(test: FunctionTest): string[] {
       ...(declared.accept && { accept: declared.accept }),
       model: spec.model,
       timeLimit,
-      semantics: NEWEST_SEMANTICS,
       ...(defaultWorld && { world: defaultWorld }),
     }),
   ];
@@ -86,7 +84,6 @@ function systemArguments(test: SystemTest): string[] {
       ...defaults,
       model: assumes,
       world: worldsOf(system)[0],
-      semantics: NEWEST_SEMANTICS,
     }),
   ];
 }

@@ -53,7 +53,7 @@ export interface TestSpec extends RunSettings, Choices {
    */
   readonly written?: true;
   readonly world: WorldKind;
-  /** Version of the simulation's semantics. Default: the newest. `resolveSpec` always sets it. */
+  /** The semantics version of the release that ran the spec. It selects no behaviour. */
   readonly semantics?: number;
   /** Addresses of the hosts on which servers are started; only in the running world. */
   readonly hosts?: readonly string[];

@@ -1,17 +1,10 @@
 import type { Deployed } from '../world/deploy.ts';
-import { unsupportedSemantics } from '../world/semantics.ts';
 import type { System } from '../world/system.ts';
 import type { SystemModel } from '../world/system-model.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
 import type { SpecInput } from './schema.ts';
 import type { SpecErrors } from './spec-errors.ts';
 import { LINUX_DEFAULTS } from './test-spec.ts';
-
-/** Rejects a version of the semantics that this release does not have. */
-export function validateSemantics({ semantics }: SpecInput, mistakes: SpecErrors): void {
-  const problem = semantics === undefined ? undefined : unsupportedSemantics(semantics);
-  if (problem !== undefined) mistakes.add(['semantics'], `semantics: ${problem}`);
-}
 
 /** Rejects settings that need virtual time or traced programs if the run lacks them. `mayTrace` is true if it can trace programs. */
 export function rejectVirtualTimeSettings(

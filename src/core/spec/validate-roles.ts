@@ -1,6 +1,5 @@
 import type { NodeId } from '../faults/fault.ts';
 import type { Promised } from '../world/liveness.ts';
-import { semanticsOf } from '../world/semantics.ts';
 import { COMPARE } from '../world/server-api.ts';
 import type { Guarantee, System } from '../world/system.ts';
 import { groupOf, type Topology, toleratesLoss } from '../world/topology.ts';
@@ -21,7 +20,7 @@ interface TestWithRoles {
 /** Rejects the features that assume equal nodes, and the steps of a script that the roles rule out. */
 export function validateRoles(
   { system, topology, workload, safety, liveness, isTolerant }: TestWithRoles,
-  { script, semantics }: SpecInput,
+  { script }: SpecInput,
   mistakes: SpecErrors,
 ): void {
   const reject = (field: string, what: string): void =>
@@ -30,8 +29,6 @@ export function validateRoles(
   if (workload === COMPARE || workload === 'cap') reject('workload', `the workload ${workload}`);
   if (declares('availability')) reject('system', 'the guarantee availability');
   if ((system.nodeNames ?? system.firstNode) !== undefined) reject('system', 'nodeNames or firstNode');
-  if (mistakes.none && semanticsOf({ semantics }).untestedExcuses)
-    reject('semantics', `semantics ${semantics}`);
   if (declares('majority-progress') && !isTolerant)
     mistakes.add(
       ['system'],

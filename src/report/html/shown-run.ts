@@ -5,7 +5,6 @@ import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { shortNemeses, shortWorkload, testArguments } from '../../core/spec/short-form.ts';
 import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
 import { formatDuration } from '../../core/world/nanos.ts';
-import { NEWEST_SEMANTICS } from '../../core/world/semantics.ts';
 import { formatModel } from '../../core/world/system-model.ts';
 import { hasRoles } from '../../core/world/topology.ts';
 import { isSimulated } from '../../core/world/world.ts';
@@ -15,6 +14,8 @@ import type { PageData } from './page.ts';
 
 /** The command with which the user invokes Momus, and the id of the run if it was stored. */
 export interface Origin {
+  /** Whether the run's seed may give another run in this release. */
+  readonly isOfEarlierRelease?: boolean;
   readonly momus: string;
   readonly run: string | undefined;
   /** Versions, by component name. */
@@ -71,14 +72,15 @@ function factsOf(resolved: ResolvedSpec): Fact[] {
 }
 
 /** Commands that replay or shrink the run. A scripted or steered run has no short command line, so it needs its id. */
-function commandsOf(resolved: ResolvedSpec, { valid }: Outcome, { momus, run }: Origin): Command[] {
+function commandsOf(
+  resolved: ResolvedSpec,
+  { valid }: Outcome,
+  { momus, run, isOfEarlierRelease }: Origin,
+): Command[] {
   const { spec } = resolved;
   const commands: Command[] = [];
-  // A page outlives the release that wrote it, so its command specifies `--semantics` even if that is the newest version today.
-  const version =
-    isSimulated(spec.world) && spec.semantics === NEWEST_SEMANTICS ? ['--semantics', spec.semantics] : [];
-  if (!hasNonFlagSettings(spec))
-    commands.push(['Run it again, anywhere', [momus, ...testArguments(resolved), ...version].join(' ')]);
+  if (!hasNonFlagSettings(spec) && !isOfEarlierRelease)
+    commands.push(['Run it again, anywhere', [momus, ...testArguments(resolved)].join(' ')]);
   else if (run !== undefined) commands.push(['Run it again', commandForRun('replay', { momus, run })]);
   if (valid === false && run !== undefined && isSimulated(spec.world) && spec.trial === undefined)
     commands.push(

@@ -1,7 +1,6 @@
 import { availability } from '../../../checkers/any-run/availability.ts';
 import { crashes, UNSEEN_CHILDREN } from '../../../checkers/any-run/crashes.ts';
 import { finalState } from '../../../checkers/any-run/final-state.ts';
-import { LegacyOutageExcuses } from '../../../checkers/any-run/legacy-outage-excuses.ts';
 import { progress } from '../../../checkers/any-run/progress.ts';
 import { repetition, tracingLimits } from '../../../checkers/any-run/repetition.ts';
 import { serverErrors } from '../../../checkers/any-run/server-errors.ts';
@@ -32,7 +31,6 @@ import { deploy } from '../../core/world/deploy.ts';
 import { LIVENESS } from '../../core/world/liveness.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import type { SiteVisits } from '../../core/world/sites.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { platformOf } from '../../worlds/traced/platform.ts';
@@ -129,12 +127,7 @@ export function checkersOf(resolved: SystemTest): Checker[] {
     ...(resolved.servers ? [serverErrors({ hasErrorCodes: true })] : []),
     ...(spec.world === 'virtual' ? [repetition()] : []),
     successes({ least: minSuccessRate(resolved), lenient, finalReads }),
-    finalState({
-      finalReads,
-      lenient,
-      isHealed: !lenient || resolved.mustRecover,
-      ...(semanticsOf(spec).untestedExcuses && { Excuses: LegacyOutageExcuses }),
-    }),
+    finalState({ finalReads, lenient, isHealed: !lenient || resolved.mustRecover }),
     evidence(resolved, declared),
     vacuity(),
   ];
@@ -152,8 +145,7 @@ function minSuccessRate({ spec, servers }: SystemTest): number {
   // Churn leaves a correct cluster without a leader for most of the run.
   if (nemeses.some(({ name }) => name === 'churn')) return LEAST_SHARE_UNDER_CHURN;
   // So do combined faults that each outlast a failover, as a campaign draws them.
-  if (failover !== undefined && nemeses.length > 1 && !semanticsOf(spec).untestedExcuses)
-    return LEAST_SHARE_UNDER_CHURN;
+  if (failover !== undefined && nemeses.length > 1) return LEAST_SHARE_UNDER_CHURN;
   return servers ? LEAST_SHARE_OF_SERVERS : LEAST_SHARE;
 }
 
@@ -229,10 +221,14 @@ export function progressChecker({ workloadOptions, nemeses, spec, mustRecover }:
     ({ property, isUnbounded }) => property === 'progress' && !isUnbounded,
   );
   const faultsExpected = nemeses.length > 0 && spec.script === undefined;
-  const hasRecoveryCheck = mustRecover && !semanticsOf(spec).untestedExcuses;
   return deadline === undefined
     ? []
-    : [{ ...progress({ ...deadline, faultsExpected, hasRecoveryCheck }), guarantees: ['progress'] }];
+    : [
+        {
+          ...progress({ ...deadline, faultsExpected, hasRecoveryCheck: mustRecover }),
+          guarantees: ['progress'],
+        },
+      ];
 }
 
 /** The availability checker, if the system guarantees availability. The `cap` workload has its own. */

@@ -6,7 +6,6 @@ import { formatTime } from '../../../checkers/history/describe.ts';
 import type { History } from '../../../histories/history.ts';
 import { OK } from '../../../histories/op.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import { finalOperations } from './evidence.ts';
 import { ReplicaReads } from './replica-reads.ts';
 
@@ -31,7 +30,6 @@ export function mayBeLag({ kind }: Anomaly): boolean {
 
 /** Whether replicas or a queue still lagged when Momus stopped waiting out a clock jump, which may have delayed their timers. */
 export function mayConvergeLater(spec: TestSpec, history: History): boolean {
-  if (semanticsOf(spec).readsOnce) return false;
   const reads = finalOperations(history, spec);
   const waited = reads.length === 0 ? 0 : history.time[reads.at(-1)!]! - history.time[reads[0]!]!;
   if (waited < MAX_OUTAGE) return false;

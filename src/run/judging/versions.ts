@@ -12,7 +12,6 @@ import {
 } from '../../../histories/maintenance-events.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import { nodesIn, testedGroupsIn } from '../../core/world/topology.ts';
 import { PREVIOUS } from '../../core/world/versions.ts';
 import { upgradeTargetsOf } from '../perform/fault-kinds.ts';
@@ -99,7 +98,6 @@ export function withVersionsNamed(verdict: Verdict, test: SystemTest, history: H
 }
 
 function hasVersions(test: SystemTest, history: History): boolean {
-  if (semanticsOf(test.spec).simpleUpgrades) return false;
   return (
     test.spec.upgradeFrom !== undefined ||
     upgradeTargetsOf(test).length > 0 ||

@@ -10,7 +10,7 @@ import type { PageMaker } from '../../report/html/page.ts';
 import { worldEvents } from '../../report/html/recorded.ts';
 import { shownRun } from '../../report/html/shown-run.ts';
 import { textIn } from '../../store/plain-file.ts';
-import { openRun, type RecordedRun } from '../../store/recorded-run.ts';
+import { earlierReleaseOf, openRun, type RecordedRun } from '../../store/recorded-run.ts';
 import { VERDICT_FILE, writeTrail } from '../../store/run-folder.ts';
 import { recordedHappenings } from '../../worlds/local/record/happenings.ts';
 import { inputsIn } from '../interleave/inputs.ts';
@@ -23,7 +23,7 @@ import { type PackedRun, pageFor } from './packed-run.ts';
 
 /**
  * Packs a stored run for a page. Throws a `UsageError` if the run was cut short, or if it does not replay. With
- * `orRecorded`, a run that does not replay is shown from its recorded events instead. With `follows`, the replay also traces
+ * `orRecorded`, or if an earlier release recorded it, a run that does not replay is shown from its recorded events instead. With `follows`, the replay also traces
  * a value that the run lost.
  */
 export async function storedRun(
@@ -36,6 +36,7 @@ export async function storedRun(
   if (recorded.record === undefined)
     throw new UsageError(`${folder}: the run was cut short, so nothing was checked`);
   const resolved = await resolveStoredSpec(recorded.specFile);
+  const release = earlierReleaseOf(recorded);
   const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);
   const following = mayFollow ? followLostValue(recorded.verdicts, await recorded.history()) : undefined;
   // The messages between the servers are not worth the cost of repeating a livelock.
@@ -46,7 +47,7 @@ export async function storedRun(
       : undefined;
   const trail = replayed && following?.trail();
   if (trail !== undefined) writeTrail(folder, trail);
-  if (replayed === undefined && resolved.spec.world === 'sim' && !orRecorded)
+  if (replayed === undefined && resolved.spec.world === 'sim' && !orRecorded && !release)
     throw new UsageError(
       'the run did not replay: the system is not deterministic, or has changed since the run',
     );
@@ -63,7 +64,12 @@ export async function storedRun(
     ['momus', version],
     ['node', node],
   ] as const;
-  const shown = shownRun(resolved, outcome, history, { momus, run: basename(folder), versions });
+  const shown = shownRun(resolved, outcome, history, {
+    momus,
+    run: basename(folder),
+    versions,
+    isOfEarlierRelease: release !== undefined,
+  });
   return {
     title: shown.title,
     packed: page.pack({ ...shown, why: recorded.why, trail: trail ?? recorded.trail }),

@@ -1,8 +1,6 @@
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import type { Op } from '../../../histories/op.ts';
-import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { printable } from '../../core/text/in-quotes.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import { CORRUPTION, type IntegrityResult, type World } from '../../core/world/world.ts';
 import type { Monitor } from './monitor.ts';
 
@@ -11,15 +9,17 @@ import type { Monitor } from './monitor.ts';
  * The results of the final checks are not part of the history. `retry` repeats them if a check could not be completed, for example
  * because a replica was still catching up.
  */
-export function integrityOf(
-  { checkIntegrity }: World,
-  spec: TestSpec,
-): Required<Pick<Monitor, 'afterFinale' | 'onEvent'>> & { retry(): Promise<void>; verdicts(): Verdict[] } {
+export function integrityOf({
+  checkIntegrity,
+}: World): Required<Pick<Monitor, 'afterFinale' | 'onEvent'>> & {
+  retry(): Promise<void>;
+  verdicts(): Verdict[];
+} {
   let results: readonly IntegrityResult[] | undefined;
   const corruptions: Op[] = [];
   return {
     async afterFinale() {
-      if (!semanticsOf(spec).skipsIntegrity) results = await checkIntegrity?.();
+      results = await checkIntegrity?.();
     },
     async retry() {
       if (!results?.some(({ error }) => error !== undefined)) return;

@@ -12,7 +12,6 @@ import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Variation } from '../../core/spec/variation.ts';
 import { type RandomStream, randomOf } from '../../core/world/random.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import { NO_STEERING } from '../../core/world/steering.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
 import type { RunSpecRequest, SnapshotUse, SpecResult } from '../../worlds/hosts/worker-process/protocol.ts';
@@ -115,7 +114,7 @@ function performWithLedger(
   listeners: PerformListeners,
   options: RunOptions,
 ): Promise<UnjudgedRun> {
-  const ledger = new ProgramLedger(semanticsOf(resolved.spec));
+  const ledger = new ProgramLedger();
   return performHere(resolved, listeners, ledger, options).finally(() => ledger.close());
 }
 
@@ -130,7 +129,7 @@ async function performHere(
   const { world: bare, random, coverage, boot } = await worldFor(resolved, listeners, ledger, resumable);
   const { world: sabotaged, saboteur } = sabotagedWorld(bare, sabotageOf(spec));
 
-  const integrity = integrityOf(bare, spec);
+  const integrity = integrityOf(bare);
   const liveness = livenessOf(resolved, bare, variation, integrity.retry);
   const { state } = liveness;
   const clients = new ClientProblems();
@@ -139,7 +138,7 @@ async function performHere(
     ledger,
     integrity,
     clients,
-    resolved.servers && !state.semantics.trustsLosses ? new LateWrites(state) : {},
+    resolved.servers ? new LateWrites(state) : {},
     ...liveness.monitors,
     upgradeWatch(resolved, bare),
     groupRecorder(resolved.topology, (observation) => state.report(observation)),
@@ -222,7 +221,7 @@ async function worldFor(
 /** Creates the online checks that end a run early: all checkers with `failFast`, otherwise the check for crash loops, unless `WindDown` handles them. */
 function failFastOf(resolved: SystemTest, ledger: ProgramLedger): FailFast {
   if (resolved.spec.failFast) return new FailFast([...checkersOf(resolved), ledger.assertionCheck]);
-  const endsLoops = resolved.servers && !windsDown(resolved) && !semanticsOf(resolved.spec).endlessCrashLoops;
+  const endsLoops = resolved.servers && !windsDown(resolved);
   return new FailFast(endsLoops ? [{ name: 'crashes', online: watchCrashLoops }] : []);
 }
 

@@ -18,7 +18,6 @@ import { LogMatcher } from '../../core/ledger/log-matcher.ts';
 import { MAX_LINE } from '../../core/text/line-reader.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
-import type { Semantics } from '../../core/world/semantics.ts';
 import { REFERENCE } from '../../core/world/server-api.ts';
 import { groupOf, type Topology } from '../../core/world/topology.ts';
 import { isSimulated, type Observation, type World } from '../../core/world/world.ts';
@@ -52,14 +51,9 @@ export class ProgramLedger implements Monitor {
   /** The index of the first event after an assertion was violated. A run from a snapshot checks its earlier events again. */
   private violatedAt: number | undefined;
   /** A longer line ends the run, which can no longer pass. */
-  private readonly maxLine: number;
   private hasLongLine = false;
   /** The node of the latest kill of a single process. */
   private struck: NodeId = '';
-
-  constructor({ lossyOutput }: Semantics) {
-    this.maxLine = lossyOutput ? Number.POSITIVE_INFINITY : MAX_LINE;
-  }
 
   /** Reports a violated assertion across nodes at the next event of the history. */
   readonly assertionCheck: Pick<Checker, 'name' | 'online'> = {
@@ -147,7 +141,7 @@ export class ProgramLedger implements Monitor {
   }
 
   private addLine(node: NodeId, line: string): void {
-    this.hasLongLine ||= line.length > this.maxLine;
+    this.hasLongLine ||= line.length > MAX_LINE;
     if (!this.writers.has(node)) this.writers.set(node, {});
     const writer = this.writers.get(node)!;
     const message = this.recorder.read(writer, 'a program', line);

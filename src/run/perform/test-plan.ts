@@ -3,7 +3,7 @@ import type { NemesisOptions } from '../../../nemeses/nemesis.ts';
 import { duringBursts } from '../../../nemeses/shared/during-bursts.ts';
 import { countingChanges } from '../../../nemeses/shared/progress.ts';
 import { movingSessions } from '../../../workloads/guarantees/moving-sessions.ts';
-import { guessTraits, showsProgress } from '../../../workloads/operations/traits.ts';
+import { showsProgress } from '../../../workloads/operations/traits.ts';
 import type { TestPlan } from '../../core/controller/run-test.ts';
 import { type Steerer, steererOf } from '../../core/controller/steering/steerer.ts';
 import type { Cues } from '../../core/coverage/coverage.ts';
@@ -19,7 +19,6 @@ import type { SystemTest } from '../../core/spec/resolve.ts';
 import { nemesisMoves, type Script } from '../../core/spec/script.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import { sitesOf } from '../../core/world/sites.ts';
 import { combineModels } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
@@ -53,7 +52,7 @@ export function planFor(
   const scripted = operations && any(timeline(operations), sleep(timeLimit + timeout + recovery));
   const clients = countingChanges(
     continuedLater(resolved, scripted, liveness?.state),
-    semanticsOf(spec).guessesChanges ? (f) => !guessTraits(f).readOnly : showsProgress(spec.workload),
+    showsProgress(spec.workload),
   );
   const moving = movingSessions(workload, workloadOptions);
   const load = new LoadControl();
@@ -71,13 +70,11 @@ export function planFor(
   const backlog = backlogOf(workload.name, hasNoDeadline);
   const retriesFinale =
     liveness !== undefined &&
-    (resolved.mustRecover || (isSimulated(spec.world) && spec.fewSuccesses !== true)) &&
-    !semanticsOf(spec).missesHangs;
+    (resolved.mustRecover || (isSimulated(spec.world) && spec.fewSuccesses !== true));
   return {
     world,
     concurrency,
     timeLimit,
-    delaysObservations: semanticsOf(spec).delaysObservations,
     endsFaults: windsDown(resolved) ? watchFailure() : undefined,
     recovery,
     settle,
@@ -143,7 +140,6 @@ function drawnFaults(
       operations,
       memberRules,
       maintenanceRules,
-      semantics: semanticsOf(spec),
       primaries: () => world.primaries(),
       ...clients,
       failover: spec.failover,

@@ -2,6 +2,7 @@ import type { LoadLength } from '../../core/function-test/run/load-meter.ts';
 import { tracesPrograms } from '../../core/spec/auto-world.ts';
 import { type FailureRate, type PastFailure, runsToConfirm } from '../../core/spec/past-failure.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { earlierRelease } from '../../core/spec/semantics.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { MICROSECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { isSimulated } from '../../core/world/world.ts';
@@ -38,6 +39,8 @@ export interface Confidence {
   readonly fixedLoad?: keyof LoadLength | undefined;
   /** How often the recipe showed the bug when it was saved. */
   readonly rate: FailureRate | undefined;
+  /** The release that measured `rate`, if its runs differ from today's. `level` then sizes the search, but is no probability. */
+  readonly measuredBy: string | undefined;
   /** The value of `--runs` that would give the wanted confidence, if there is one. */
   readonly sufficientRuns: number | undefined;
 }
@@ -253,6 +256,7 @@ class BugFinder {
       inconclusive: draws.length - counted,
       missing: this.load.missing,
       rate,
+      measuredBy: earlierRelease(this.past.semantics),
       sufficientRuns: Number.isFinite(needed) ? needed + MIN_SCRIPTS : undefined,
     };
   }

@@ -1,6 +1,5 @@
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { BranchPoints, RandomStream, type Seed } from '../../core/world/random.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import type { World } from '../../core/world/world.ts';
 
 /** The number of consecutive seeds that start a slow system in the same way. */
@@ -19,7 +18,7 @@ export function bootSeedOf({
   servers,
 }: Pick<SystemTest, 'spec' | 'system' | 'servers'>): string {
   const runSeed = String(spec.seed);
-  if (!servers || spec.world !== 'virtual' || semanticsOf(spec).separateBoots) return runSeed;
+  if (!servers || spec.world !== 'virtual') return runSeed;
   const seed = runSeed.replace(/(?<=.)(\/\d+)+$/, '');
   const [, prefix, digits] = /^(|.+-)([1-9]\d{0,14})$/.exec(seed) ?? [];
   if (system.slowStart !== true || prefix === undefined) return seed;

@@ -1,7 +1,6 @@
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import { startupSeedOf } from '../../core/world/startup-seed.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { SnapshotUse } from '../../worlds/hosts/worker-process/protocol.ts';
@@ -35,8 +34,7 @@ export function snapshotUseOf(
   if (resolved.kind === 'function') return searchUse ?? startupUseOf(spec, lastSeed);
   if (!resolved.servers || spec.world !== 'virtual') return undefined;
   if (spec.crash?.survey) return 'none';
-  const sharesBoot = resolved.system.slowStart === true && !semanticsOf(spec).separateBoots;
-  return searchUse ?? (sharesBoot ? 'boot' : undefined);
+  return searchUse ?? (resolved.system.slowStart === true ? 'boot' : undefined);
 }
 
 /** Decides how a seed of a function test uses snapshots outside a search. `lastSeed` is the last seed of its batch. */

@@ -1,12 +1,7 @@
-import { healingOf } from '../../../checkers/history/final-reads.ts';
 import { comparableEvent, hasFingerprint, isSameEvent } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
-import { NEMESIS } from '../../../histories/op.ts';
-import type { Outcome } from '../../core/spec/outcome.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import { hadOtherRecoveryCheck } from '../../core/world/semantics.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
-import { symptomsOf } from '../campaign/findings/symptoms.ts';
 
 /** The comparison of a replay with the recorded run. */
 export type Comparison =
@@ -15,8 +10,6 @@ export type Comparison =
       readonly same: true;
       readonly events: number;
       readonly cutShort: boolean;
-      /** Set if only the events up to the final reads are equal, and the findings: an earlier release checked recovery in another way. */
-      readonly untilFinalReads?: true;
       /** The stored fingerprint, if it matches the stored history. An earlier release may have computed it in another way. */
       readonly fingerprint?: string;
     }
@@ -31,50 +24,22 @@ export interface Difference {
 
 /** Compares two runs by their fingerprints where possible, else event by event. Throws a `HistoryFileError` for a bad history. */
 export async function compareRuns(
-  recorded: Pick<RecordedRun, 'record' | 'history'> & Partial<Pick<RecordedRun, 'valid' | 'verdicts'>>,
+  recorded: Pick<RecordedRun, 'record' | 'history'>,
   replayed: History,
   fingerprint: string,
-  outcome?: Pick<Outcome, 'spec' | 'valid' | 'verdicts'>,
 ): Promise<Comparison> {
   const cutShort = recorded.record === undefined;
   if (recorded.record?.fingerprint === fingerprint)
     return { same: true, events: replayed.length, cutShort, fingerprint };
   const history = await recorded.history();
   const index = firstDifference(history, replayed);
-  const isEqual = index === history.length && (cutShort || index === replayed.length);
-  const untilFinalReads =
-    !isEqual &&
-    outcome !== undefined &&
-    hadOtherRecoveryCheck(outcome.spec) &&
-    [history, replayed].every((events) => followsFinalReads(events, index)) &&
-    recorded.valid === outcome.valid &&
-    findingsOf(outcome.spec, recorded.verdicts) === findingsOf(outcome.spec, outcome.verdicts);
-  if (isEqual || untilFinalReads) {
+  if (index === history.length && (cutShort || index === replayed.length)) {
     const stored = recorded.record?.fingerprint;
     const isIntact = stored !== undefined && hasFingerprint(history, stored);
-    return {
-      same: true,
-      events: index,
-      cutShort,
-      ...(untilFinalReads && { untilFinalReads }),
-      ...(isIntact && { fingerprint: stored }),
-    };
+    return { same: true, events: index, cutShort, ...(isIntact && { fingerprint: stored }) };
   }
   const difference = { index, recorded: eventAt(history, index), replayed: eventAt(replayed, index) };
   return { same: false, difference };
-}
-
-/** Whether the clients of a healed run have finished before an event. */
-function followsFinalReads(history: History, index: number): boolean {
-  const { index: healed } = healingOf(history);
-  const later = history.process.subarray(index, history.length);
-  return healed >= 0 && healed < index && later.every((process) => process === NEMESIS);
-}
-
-/** The symptoms that identify a run's findings, without their consequences. */
-function findingsOf(spec: Outcome['spec'], verdicts: Outcome['verdicts'] = []): string {
-  const keys = symptomsOf({ spec, verdicts }).flatMap(({ key, follows }) => (follows ? [] : key));
-  return keys.sort().join();
 }
 
 /** The index of the first event at which two histories differ, or the shorter length if one is a prefix. */

@@ -12,13 +12,15 @@ import { resolveStoredSpec } from './resolve-stored-spec.ts';
 /** The failure of a stored run, for comparison with runs of a changed program. */
 export async function pastFailureOf(run: RecordedRun): Promise<PastFailure> {
   const { anomalies, record } = run;
-  if (anomalies.length === 0) return { anomalies };
   const spec = run.spec();
+  const { semantics } = spec;
+  if (anomalies.length === 0) return { anomalies, semantics };
   const history = await run.history();
   const symptoms = keptSymptomsOf(run);
   const own = symptoms.length === 0 ? run : withoutOtherCrashes({ verdicts: run.verdicts }, symptoms);
   const hasCrash = own === run || anomaliesIn(own.verdicts).some(({ anomaly }) => anomaly.kind === 'crashed');
   const past = {
+    semantics,
     anomalies: anomalies.filter((kind) => hasCrash || kind !== 'crashed'),
     errors: errorsOf(own),
     rate: record?.rate,

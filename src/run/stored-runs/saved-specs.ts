@@ -23,8 +23,11 @@ export function savedSpecs(dir: string): string[] {
 }
 
 /** Identifies a spec in the file of the test to which it was shrunk. */
-export function digestOf(spec: TestSpec): string {
-  return `sha256:${createHash('sha256').update(formatSpec(spec)).digest('hex').slice(0, 12)}`;
+export function digestOf(spec: TestSpec, { semantics }: PastFailure): string {
+  return `sha256:${createHash('sha256')
+    .update(formatSpec(spec, { anomalies: [], semantics }))
+    .digest('hex')
+    .slice(0, 12)}`;
 }
 
 /**
@@ -35,15 +38,21 @@ export function chooseFile(
   dir: string,
   name: string,
   spec: TestSpec,
-  { anomalies }: PastFailure,
+  past: PastFailure,
   origin: string,
 ): { readonly file: string; readonly isNew: boolean } {
-  const forms = [formatRegression, formatSpec].map((format) => format(spec, { anomalies }));
+  const { anomalies } = past;
+  const forms = [formatRegression, formatSpec].map((format) => withoutStamp(format(spec, { anomalies })));
   for (let n = 1; ; n++) {
     const file = join(dir, `${n === 1 ? name : `${name}-${n}`}.yaml`);
     if (!existsSync(file)) return { file, isNew: true };
-    const text = readFileSync(file, 'utf8').replace(/^(#.*\n)+/, '');
-    const isSame = text.includes(digestOf(spec)) || forms.some((form) => isSameSpec(text, form));
+    const text = withoutStamp(readFileSync(file, 'utf8').replace(/^(#.*\n)+/, ''));
+    const isSame = text.includes(digestOf(spec, past)) || forms.some((form) => isSameSpec(text, form));
     if (isSame || resolve(file) === resolve(origin)) return { file, isNew: false };
   }
+}
+
+/** A test stays the same when another release saves it. */
+function withoutStamp(text: string): string {
+  return text.replace(/^semantics: \d+\n/m, '');
 }

@@ -43,7 +43,7 @@ export async function replay(resolved: ResolvedSpec, recorded: RecordedRun | und
     const run = await runJudgedInThread(resolved, { ...listeners, snapshots });
     const repeats =
       recorded?.record === undefined ||
-      (await compareRuns(recorded, run.history, run.outcome.fingerprint, run.outcome)).same;
+      (await compareRuns(recorded, run.history, run.outcome.fingerprint)).same;
     return { ...run, turns, trail: () => following?.trail(), repeats };
   };
   if (resolved.kind === 'function') return attempt(snapshotUseOf(resolved, true));

@@ -5,7 +5,6 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { tracksElections } from '../../core/spec/test-spec.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import { requirePackages } from '../../worlds/local/npm-packages.ts';
 import type { ServersOptions } from '../../worlds/node/servers/servers-world.ts';
 import { simWorld } from '../../worlds/sim/world.ts';
@@ -26,7 +25,6 @@ export const simulatedPrograms: WorldMaker<'programs'> = (deployment, setting) =
     coverage,
     states,
     halt,
-    semantics: semanticsOf(resolved.spec),
     fileSystem: resolved.spec.fileSystem,
     ...(onHappening === undefined ? {} : { onHappening: wrapAsHostCode(onHappening) }),
   });
@@ -52,17 +50,15 @@ export function serversOptions(
     random,
     changesMembers,
     versions,
-    semantics: semanticsOf(spec),
     fileSystem: spec.fileSystem,
     syncsAtStart: spec.syncAtStart,
     module: moduleOf(resolved),
     isOfUser: !Object.values(registry.systems).includes(system),
     system: system.name,
-    workload: (!semanticsOf(spec).deploysWorkloadPath && resolved.workload.like) || spec.workload,
+    workload: resolved.workload.like ?? spec.workload,
     results: resultRulesOf(resolved.workload, resolved.workloadOptions.guarantees),
     bugs: spec.bugs,
     parameters: systemParameters,
-    watchesLeaders: spec.nemeses.length > 0 || !semanticsOf(spec).unwatchedLeaders,
     tracksElections: tracksElections(spec),
     timeout: spec.timeout,
     steady: spec.script?.steady,

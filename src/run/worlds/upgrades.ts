@@ -7,7 +7,6 @@ import { nodesOf, type SystemTest } from '../../core/spec/resolve.ts';
 import { inQuotes } from '../../core/text/in-quotes.ts';
 import type { ProcessDeployment, ServerProcess } from '../../core/world/process-deployment.ts';
 import { sampleProcesses } from '../../core/world/sample-processes.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import { nodesIn, testedGroupsIn } from '../../core/world/topology.ts';
 import { CURRENT, EMBEDDED_PATHS, PREVIOUS, type Version } from '../../core/world/versions.ts';
 import { counterpartOf, hasOtherCode } from '../../worlds/local/programs/counterparts.ts';
@@ -19,11 +18,8 @@ import { versionOf } from '../../worlds/traced/platform.ts';
 import { upgradeTargetsOf } from '../perform/fault-kinds.ts';
 import { isPath } from '../user-files/user-module.ts';
 
-/**
- * Locates the versions that a test runs. Throws a `UsageError` if a version is not installed, or if no upgrade would change any code.
- * Returns undefined for the old semantics, in which an upgrade replaces only the programs that `requires` lists by name.
- */
-export function versionsOf(test: SystemTest, deployment: ProcessDeployment): Version[] | undefined {
+/** Locates the versions that a test runs. Throws a `UsageError` if a version is not installed, or if no upgrade would change any code. */
+export function versionsOf(test: SystemTest, deployment: ProcessDeployment): Version[] {
   const { upgradeFrom } = test.spec;
   const directories = upgradeFrom === undefined ? upgradeTargetsOf(test) : [];
   const relative = directories.find((directory) => directory !== '' && !isAbsolute(directory));
@@ -31,10 +27,6 @@ export function versionsOf(test: SystemTest, deployment: ProcessDeployment): Ver
     throw new UsageError(
       `version: expected the absolute path of an installation, but got ${inQuotes(relative)}`,
     );
-  if (semanticsOf(test.spec).simpleUpgrades) {
-    for (const directory of directories) requirePrograms(installedIn(directory, deployment.requires));
-    return undefined;
-  }
   const versions =
     upgradeFrom === undefined
       ? directories.map((directory) => locate(directory, directory, test, deployment))

@@ -1,5 +1,4 @@
 import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
-import { semanticsOf } from '../../core/world/semantics.ts';
 import { requirePrograms } from '../../worlds/local/programs/missing.ts';
 import { schedulingOf } from '../../worlds/traced/schedule/scheduling.ts';
 import { requireTracingSupport } from '../../worlds/traced/support.ts';
@@ -28,7 +27,6 @@ export const virtualMessages: WorldMaker<'messages'> = async (deployment, settin
     random,
     folder,
     halt,
-    semantics: semanticsOf(resolved.spec),
     fileSystem: resolved.spec.fileSystem,
     steady: script?.steady,
     scheduling: schedulingOf(resolved.spec),

@@ -5,7 +5,7 @@ import { inShell } from '../../cli/in-shell.ts';
 import { projectWith } from '../../worlds/hosts/project-with.ts';
 
 const fixture = (name: string): string =>
-  readFileSync(new URL(`../../releases/fence/project/${name}`, import.meta.url), 'utf8');
+  readFileSync(new URL(`../../worlds/node/servers/fixtures/${name}`, import.meta.url), 'utf8');
 
 const FLAGS = '--world sim --seed 1 --time-limit 4s --settle 0 --rate 10 --few-successes --no-report';
 const DISK = 'disk:kinds=eio,interval=1s,duration=500ms';

@@ -27,7 +27,6 @@ test('other systems share a boot only with the seeds that shrinking derives', ()
   expect(bootSeeds([2, 'week-2', '7/3', '7/3/1', '/3'], false)).toEqual(['2', 'week-2', '7', '7', '/3']);
 });
 
-test('runs of earlier releases and simulated servers boot from their own seeds', () => {
-  expect(bootSeeds([2, '7/3'], true, { semantics: 2 })).toEqual(['2', '7/3']);
+test('simulated servers boot from their own seeds', () => {
   expect(bootSeeds([2, '7/3'], true, { world: 'sim' })).toEqual(['2', '7/3']);
 });

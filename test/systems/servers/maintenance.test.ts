@@ -85,7 +85,7 @@ test('a finding of an integrity check is a violation, and a rejection is a blind
 });
 
 test('corruption that an operation reports is a violation, even if the run ends before its integrity checks', async () => {
-  const integrity = integrityOf({} as never, etcd({}).spec);
+  const integrity = integrityOf({} as never);
   expect(integrity.verdicts()).toEqual([]);
   const maintainer = new Maintainer({
     cluster: {

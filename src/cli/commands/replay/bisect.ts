@@ -58,7 +58,8 @@ export async function bisect(run: string, flags: ReplayFlags, terminal: Terminal
       },
     );
     const isMasked =
-      ((result.confidence ?? 0) < WANTED_CONFIDENCE || result.blindSpotNames?.includes('low-confidence')) &&
+      ((search.confidence?.level ?? 0) < WANTED_CONFIDENCE ||
+        result.blindSpotNames?.includes('low-confidence')) &&
       search.attempts.some((one) => isInvalid(one.result));
     if (isMasked || result.state !== 'passed') {
       const reason = isMasked

@@ -5,6 +5,7 @@ import { grouped } from '../../../core/text/counts.ts';
 import { cutToDifference } from '../../../report/layout.ts';
 import type { Comparison } from '../../../run/stored-runs/compare-runs.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
+import { recordedByText } from '../../reports/earlier-release.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { runEnvironmentOf, whatChanged } from './what-changed.ts';
 
@@ -12,6 +13,8 @@ import { runEnvironmentOf, whatChanged } from './what-changed.ts';
 interface Replayed extends Outcome {
   /** Whether two runs of the current program are identical. */
   readonly repeats: boolean;
+  /** See `OpenedRun`. */
+  readonly recordedBy: string | undefined;
 }
 
 /** Describes whether a replay matches the recorded run and, if not, where they first diverge and why. */
@@ -22,11 +25,9 @@ export function comparisonText(
   replay: Replayed,
   { momus, paint, width }: Terminal,
 ): string {
-  const { repeats } = replay;
+  const { repeats, recordedBy } = replay;
   if (compared.same && compared.events === 0)
     return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares the full trace`;
-  if (compared.same && compared.untilFinalReads)
-    return `  ${paint.green('✓')} the same run up to its final reads (${grouped(compared.events)} events), with the same verdict; the release that stored it checked recovery in another way`;
   if (compared.same) {
     const cutShortText = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
     const hash = compared.fingerprint === undefined ? '' : `, fingerprint ${compared.fingerprint}`;
@@ -35,9 +36,11 @@ export function comparisonText(
   }
   const { index, recorded = 'has ended', replayed = 'has ended' } = compared.difference;
   const [before, after] = cutToDifference(recorded, replayed, width - 14);
-  const circumstances = runEnvironmentOf(replay);
+  const cause = recordedBy
+    ? recordedByText(recordedBy)
+    : whatChanged(record, runEnvironmentOf(replay), resolved.kind === 'function' || resolved.servers);
   const explanation = repeats
-    ? `${paint.yellow.bold('! not the same run')}: ${whatChanged(record, circumstances, resolved.kind === 'function' || resolved.servers)}`
+    ? `${paint.yellow.bold('! not the same run')}: ${cause}`
     : `${paint.red.bold('✗ not deterministic')}: two runs of the program as it is now differ as well; ${momus} test --spec ${quoted(specFile)} --verify-determinism shows where`;
   return [
     `  ${explanation}`,

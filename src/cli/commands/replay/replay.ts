@@ -19,11 +19,11 @@ import { isCrashState } from '../../../run/regress/saved-crash.ts';
 import { isUnconfirmed } from '../../../run/snapshots/confirm.ts';
 import { compareRuns } from '../../../run/stored-runs/compare-runs.ts';
 import { pastFailureOf } from '../../../run/stored-runs/past-failure-of.ts';
-import { isFile } from '../../../store/plain-file.ts';
-import { openRun, type RecordedRun } from '../../../store/recorded-run.ts';
+import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT, exitCode } from '../../exit-codes.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
+import { notRepeatedError, recordedByText } from '../../reports/earlier-release.ts';
 import { warnOfNewerRun } from '../../reports/newer-run.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import { withRunProgress } from '../../terminal/progress.ts';
@@ -38,7 +38,7 @@ import { gdbServer } from './gdb.ts';
 import { inspector } from './inspect.ts';
 import { findMovedFailure } from './moved-failure.ts';
 import { hasFinding, type Nearby, nearbyAmong, nearbyText, searchNearby } from './nearby.ts';
-import { openSaved } from './open-spec.ts';
+import { type OpenedRun, openRunOrFile } from './open-spec.ts';
 import { replayPage, showRecorded } from './replay-page.ts';
 import { changesBetween, runEnvironmentOf } from './what-changed.ts';
 
@@ -46,15 +46,16 @@ import { changesBetween, runEnvironmentOf } from './what-changed.ts';
 export async function replay(run: string, flags: ReplayFlags, terminal: Terminal): Promise<number> {
   checkDebuggerFlags(flags);
   const store = new Store(flags.store);
-  const recorded = isFile(run) ? undefined : openRun(store.find(run));
+  const opened = await openRunOrFile(run, store);
+  const { resolved, past, recorded, recordedBy } = opened;
   // An unconfirmed trial lacks some of its serial runs, so its history cannot be compared.
   if (recorded !== undefined && isUnconfirmed(recorded)) return replay(recorded.specFile, flags, terminal);
-  const { resolved, past } = await openSaved(recorded?.specFile ?? run);
   if (!isSimulated(resolved.spec.world)) {
     if (flags.report !== undefined) return showRecorded(recorded, flags.report, terminal);
     return runAgain(resolved, run, recorded, flags, terminal);
   }
   warnOfNewerRun(store, run, terminal);
+  if (debuggerFlagIn(flags) !== undefined) await requireSameRun(run, opened);
   const extra = extraRunLimits(flags, resolved);
   const log = eventLog(resolved, flags, terminal);
   const page = replayPage(resolved, recorded, run, flags, terminal);
@@ -90,7 +91,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   log?.end();
   await inspected?.end();
   const judged = summarizeVerdicts(fresh.verdicts, history);
-  const compared = recorded && (await compareRuns(recorded, history, fresh.fingerprint, fresh));
+  const compared = recorded && (await compareRuns(recorded, history, fresh.fingerprint));
   // An identical replay keeps the fingerprint under which the run was stored.
   const outcome = compared?.same
     ? { ...fresh, fingerprint: compared.fingerprint ?? fresh.fingerprint }
@@ -99,8 +100,11 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     const observed = { history, messages, nodes: nodesOf(resolved) };
     writeFileSync(flags.diagram, diagramOf(outcome.spec, judged, observed));
   }
-  const passesNow =
-    (recorded ?? past).anomalies.length > 0 && outcome.valid === true && compared?.same !== true;
+  const hasFailed = (recorded ?? past).anomalies.length > 0;
+  const passesNow = hasFailed && outcome.valid === true && compared?.same !== true;
+  // A spec file has no history to compare.
+  const mayDiffer = compared ? !compared.same : recordedBy !== undefined;
+  const isFindingGone = hasFailed && mayDiffer && !hasFinding(anomalyKinds(outcome), recorded ?? past);
   const repeats = passesNow || compared?.same === false ? await isDeterministic(resolved, outcome) : true;
   // Write no page if the replay diverged, because it would be mistaken for the stored run's page.
   const report = compared?.same === false ? undefined : page?.write(outcome, history);
@@ -111,8 +115,10 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   if (!flags.json) {
     out(`${formatRunVerdicts(record, terminal)}\n\n${runFacts(record, terminal)}`);
     if (recorded !== undefined)
-      out(comparisonText(compared!, recorded, resolved, { repeats, ...outcome }, terminal));
+      out(comparisonText(compared!, recorded, resolved, { repeats, recordedBy, ...outcome }, terminal));
     else if (!repeats) out(`  ${paint.red.bold('✗ not deterministic')}: a second run differs`);
+    else if (isFindingGone)
+      out(`  ${paint.yellow.bold('! not the saved failure')}: ${recordedByText(recordedBy!)}`);
     if (report !== undefined) out(`  ${paint.dim('report')}  ${report}`);
     else if (page !== undefined)
       terminal.err(
@@ -122,10 +128,6 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   // A log, page, diagram or debugger concerns only this run, so skip the other seeds.
   const isInspected =
     log !== undefined || page !== undefined || flags.diagram !== undefined || inspected !== undefined;
-  const isFindingGone =
-    compared?.same === false &&
-    recorded!.anomalies.length > 0 &&
-    !hasFinding(anomalyKinds(outcome), recorded!);
   const failure =
     recorded !== undefined && (passesNow || isFindingGone) ? await pastFailureOf(recorded) : past;
   const changes =
@@ -136,23 +138,22 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
           resolved.kind === 'function' || resolved.servers,
         )
       : undefined;
-  // If only the kernel or the CPU differs, a pass cannot be the result of a fix.
   const isOtherMachine = changes?.software.length === 0 && changes.machine.length > 0;
+  // A failure can vanish without a fix under another release of Momus, or on another kernel or CPU.
+  const hasVanished = passesNow && (isOtherMachine || recordedBy !== undefined);
+  const mayBeFixed = passesNow && !hasVanished;
   // In a changed program, the numbers of a crash state may mean a crash that the test is not expected to survive.
   const searchesCrashes =
-    isCrashState(resolved.spec) &&
-    !isOtherMachine &&
-    (passesNow || (compared?.same === false && recorded!.anomalies.length > 0));
+    isCrashState(resolved.spec) && !isOtherMachine && (passesNow || (hasFailed && mayDiffer));
   const mayRunMore = repeats && extra.most > 0 && !isInspected && !searchesCrashes;
   const search = { extra, store, terminal };
-  const fix =
-    passesNow && mayRunMore && !isOtherMachine ? await confirmFix(resolved, failure, search) : undefined;
+  const fix = mayBeFixed && mayRunMore ? await confirmFix(resolved, failure, search) : undefined;
   let nearby: Nearby | undefined;
   if (fix !== undefined && fix.confirmation.failed > 0)
     nearby = nearbyAmong(fix.results, failure, resolved, search);
   else if (fix === undefined && isFindingGone && mayRunMore)
     nearby = await searchNearby(resolved, failure, search);
-  const seemsFixed = passesNow && !isOtherMachine && (fix === undefined || fix.code === EXIT.valid);
+  const seemsFixed = mayBeFixed && (fix === undefined || fix.code === EXIT.valid);
   const moved =
     (searchesCrashes || seemsFixed) && repeats && !isInspected
       ? await findMovedFailure(resolved, failure, { runs: fix?.results.length ?? 0, store, terminal })
@@ -163,7 +164,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
       same: compared?.same ?? null,
       // If the run was cut short, only its recorded prefix was compared.
       ...(isPrefixOnly && { cutShort: true, events: compared.events }),
-      ...(compared?.same === true && compared.untilFinalReads && { untilFinalReads: true }),
+      recordedBy,
       repeats,
       ...(compared?.same === false && compared),
       ...(changes && { changes: [...changes.software, ...changes.machine] }),
@@ -177,11 +178,19 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     out(`  ${paint.yellow('!')} one seed that passes proves little; ${record.commands.replay} tries others`);
   if (nearby !== undefined && !flags.json) out(`\n${nearbyText(nearby, failure, terminal)}`);
   if (moved !== undefined && !flags.json) out(`\n${moved.text}`);
-  if (moved !== undefined) return moved.code;
+  if (moved !== undefined) return hasVanished && moved.code === EXIT.valid ? EXIT.unknown : moved.code;
   if (fix !== undefined) return fix.code;
   if (nearby?.replay) return exitCode(false);
-  const isInconclusive = !repeats || (passesNow && (isInspected || isOtherMachine));
+  const isInconclusive = !repeats || hasVanished || (passesNow && isInspected);
   return exitCode(isInconclusive ? together([outcome.valid, 'unknown']) : outcome.valid);
+}
+
+/** Throws a `UsageError` if a stored run of an earlier release differs today, since a debugger would then show another run. */
+async function requireSameRun(run: string, { resolved, recorded, recordedBy }: OpenedRun): Promise<void> {
+  if (recorded?.record === undefined || recordedBy === undefined) return;
+  const performed = await performTest(resolved);
+  const { same } = await compareRuns(recorded, performed.history, fingerprintOf(performed));
+  if (!same) throw notRepeatedError(run, recordedBy, recorded);
 }
 
 /** Whether the current program is deterministic: a second run has the same fingerprint. */

@@ -4,7 +4,6 @@ import type { Outcome } from '../../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
-import { anomaliesIn, isError } from '../../../run/shrink/same-failure.ts';
 import type { ShrinkRunOptions } from '../../../run/shrink/shrink-run.ts';
 import { historyOf } from '../../../run/shrink/trial-runs.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
@@ -20,10 +19,14 @@ export interface StoredFailure {
   readonly replay: ShrinkRunOptions['replay'];
 }
 
-/** Replays the named run. Throws a `UsageError` unless it fails. */
-export async function replayedFailure(run: string, resolved: ResolvedSpec): Promise<ReplayedFailure> {
+/** Replays the named run. Throws a `UsageError` unless it fails; `hint` ends its message. */
+export async function replayedFailure(
+  run: string,
+  resolved: ResolvedSpec,
+  hint = '',
+): Promise<ReplayedFailure> {
   const replayed = await runJudgedInThread(resolved);
-  requireFailure(run, replayed.outcome);
+  requireFailure(run, replayed.outcome, hint);
   return replayed;
 }
 
@@ -41,10 +44,7 @@ export async function storedFailure(
   const { kind, spec } = resolved;
   if (kind !== 'system' || spec.world !== 'virtual' || spec.script?.operations !== undefined)
     return undefined;
-  const first = recorded && anomaliesIn(recorded.verdicts)[0]?.anomaly;
-  if (recorded?.record === undefined || first === undefined) return undefined;
-  // Releases up to 0.3.0 did not store the error that identifies a crash, so their runs must be replayed.
-  if (isError(first.kind) && first.error === undefined) return undefined;
+  if (recorded?.record === undefined || recorded.anomalies.length === 0) return undefined;
   const { verdicts, record } = recorded;
   // If the history is damaged, the caller replays the run to get a new one.
   const history = await recorded.history().catch(() => undefined);
@@ -61,9 +61,9 @@ export async function storedFailure(
   return { outcome: { spec, verdicts }, history, replay };
 }
 
-function requireFailure(run: string, { valid }: Outcome): void {
+function requireFailure(run: string, { valid }: Outcome, hint = ''): void {
   if (valid !== false)
     throw new UsageError(
-      `${run}: ${valid === true ? 'is valid' : 'has no verdict'}, so there is nothing to shrink`,
+      `${run}: ${valid === true ? 'is valid' : 'has no verdict'}, so there is nothing to shrink${hint}`,
     );
 }

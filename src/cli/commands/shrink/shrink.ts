@@ -32,6 +32,7 @@ import { EXIT, exitCode } from '../../exit-codes.ts';
 import { readBudget } from '../../flags/budget.ts';
 import type { ShrinkFlags } from '../../flags/flags.ts';
 import { poolOf } from '../../flags/threads.ts';
+import { vanishedText } from '../../reports/earlier-release.ts';
 import { reportFile } from '../../reports/report-file.ts';
 import { reportPage } from '../../reports/report-page.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
@@ -50,7 +51,8 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const { momus, paint, out } = terminal;
   const time = readBudget(flags.budget);
   expectSearch();
-  const { resolved, recorded, past: saved } = await openRunOrFile(run, new Store(flags.store));
+  const store = new Store(flags.store);
+  const { resolved, recorded, recordedBy, past: saved } = await openRunOrFile(run, store);
   if (!isSimulated(resolved.spec.world))
     throw new UsageError(
       `${run}: runs of the ${resolved.spec.world} world can't be shrunk, since they are not deterministic`,
@@ -65,8 +67,12 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   // Use the workers of this thread, which hold the snapshots, so that the final run gets a warm worker.
   const snapshots = snapshotUseOf(resolved, true) && 'none';
   const pool = poolOf(flags.threads, snapshots !== undefined);
-  const failed =
-    (await storedFailure(run, resolved, recorded, pool)) ?? (await replayedFailure(run, resolved));
+  const stored = recordedBy === undefined ? await storedFailure(run, resolved, recorded, pool) : undefined;
+  const hint =
+    (recorded ?? saved).anomalies.length > 0
+      ? vanishedText(recordedBy, commandForRun('replay', { momus, run, store: store.named }))
+      : '';
+  const failed = stored ?? (await replayedFailure(run, resolved, hint));
   const original = recipeTestOf(resolved, {
     recipe: recorded ? await storedRecipeOf(recorded) : saved.recipe,
   });

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { NEWEST_SEMANTICS } from '../../world/semantics.ts';
 import { plainSpec } from '../file/format.ts';
 import type { Cell } from './campaign.ts';
 
@@ -13,9 +12,7 @@ export function plainCell({ resolved, explored }: Test): Readonly<Record<string,
 
 /** Returns a short ID for a test, ignoring its seed. Equal tests get equal IDs in every process and on every machine. */
 export function cellId(test: Test): string {
-  const cell = plainCell(test);
-  // Leave out the newest semantics version, so that the cells of a campaign file keep their IDs across releases.
-  // This is safe because runs from a different build are never resumed.
-  const hashed = cell.semantics === NEWEST_SEMANTICS ? { ...cell, semantics: undefined } : cell;
-  return createHash('sha256').update(JSON.stringify(hashed)).digest('hex').slice(0, 10);
+  // Cells keep their IDs across releases. This is safe because runs from a different build are never resumed.
+  const { semantics: _, ...cell } = plainCell(test);
+  return createHash('sha256').update(JSON.stringify(cell)).digest('hex').slice(0, 10);
 }

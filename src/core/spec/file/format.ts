@@ -3,7 +3,6 @@ import { STORED_VERSIONS } from '../../../../histories/stored-version.ts';
 import { printable } from '../../../../histories/text/printable.ts';
 import { withTimes } from '../../faults/times.ts';
 import { MICROSECOND, type Nanos, SECOND } from '../../world/nanos.ts';
-import { FIRST_SEMANTICS } from '../../world/semantics.ts';
 import { AUTO } from '../../world/world.ts';
 import { isAuto } from '../auto-world.ts';
 import type { PastFailure } from '../past-failure.ts';
@@ -87,22 +86,22 @@ function formatNanos(at: Nanos): string {
 
 /** Formats a spec as YAML that parses to the same spec, with the recorded details of its failed run. */
 export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }): string {
-  const { anomalies, ...recorded } = past;
+  const { anomalies, semantics, ...recorded } = past;
   const anomalyField = anomalies.length === 0 ? {} : { anomalies };
-  const plain = stringify({ ...storedForm(spec), ...anomalyField }, YAML_OPTIONS);
+  const plain = stringify({ ...storedForm(spec, semantics), ...anomalyField }, YAML_OPTIONS);
   return `${VERSION_LINE}${STORED_VERSIONS.spec}\n${plain}${recordedBlock(recorded)}`;
 }
 
 /** Like `formatSpec`, for a file that people review: it begins with what fails, and has one line for each operation and fault. */
 export function formatRegression(
   spec: TestSpec,
-  { anomalies, ...recorded }: PastFailure,
+  { anomalies, semantics, ...recorded }: PastFailure,
   message = '',
 ): string {
   const summary = printable(message.trim().split('\n', 1)[0]!);
   const lines = summary.match(/\S.{0,99}(?=\s|$)|\S{100}/g) ?? [];
   const comment = lines.slice(0, MAX_COMMENT_LINES).map((line) => `# ${line}\n`);
-  const { script, ...settings } = storedForm(spec);
+  const { script, ...settings } = storedForm(spec, semantics);
   const plain = compactYaml({ ...(anomalies.length > 0 && { anomalies }), ...settings, script });
   return `${VERSION_LINE}${STORED_VERSIONS.spec}\n${comment.join('')}${plain}${recordedBlock(recorded)}`;
 }
@@ -110,10 +109,10 @@ export function formatRegression(
 const MAX_COMMENT_LINES = 5;
 const YAML_OPTIONS = { lineWidth: 0, aliasDuplicateObjects: false };
 
-function storedForm(spec: TestSpec): Record<string, unknown> {
+function storedForm(spec: TestSpec, semantics = spec.semantics): Record<string, unknown> {
   // Only the YAML form says `world: auto`. JSON output keeps `world: sim`, because other programs parse it.
   const auto = isAuto(spec) && { world: AUTO, traced: spec.traced };
-  return { ...plainSpec(withPortablePaths(spec)), ...auto };
+  return { ...plainSpec(withPortablePaths(spec)), ...auto, semantics };
 }
 
 /** Formats data with one line for each item of a list, since there may be hundreds. */
@@ -139,7 +138,7 @@ export function specVersion(text: string): number | undefined {
   return version === undefined ? undefined : Number(version);
 }
 
-/** Whether two spec files describe the same spec, ignoring recorded details and differences between releases. */
+/** Whether two spec files describe the same spec, ignoring recorded details. */
 export function isSameSpec(first: string, second: string): boolean {
   return normalize(first) === normalize(second);
 }
@@ -147,12 +146,7 @@ export function isSameSpec(first: string, second: string): boolean {
 function normalize(text: string): string {
   const from = text.startsWith(VERSION_LINE) ? text.indexOf('\n') + 1 : 0;
   const to = text.indexOf(`\n${RECORDED}`);
-  // Earlier releases recorded no version of the semantics, and called the `auto` world `sim`.
-  const spec = text
-    .slice(from, to < 0 ? undefined : to + 1)
-    .replace(`\nsemantics: ${FIRST_SEMANTICS}\n`, '\n')
-    .replace('\ntraced: []\n', '\n');
-  return spec.includes('\nsemantics: ') ? spec : spec.replace(`\nworld: ${AUTO}\n`, '\nworld: sim\n');
+  return text.slice(from, to < 0 ? undefined : to + 1).replace('\ntraced: []\n', '\n');
 }
 
 /** Formats the block of recorded details, or nothing if there are none. */
@@ -163,7 +157,7 @@ function recordedBlock({
   script,
   faults,
   ...others
-}: Omit<PastFailure, 'anomalies'>): string {
+}: Omit<PastFailure, 'anomalies' | 'semantics'>): string {
   const recorded = {
     ...rate,
     cost: cost && formatNanos(cost),

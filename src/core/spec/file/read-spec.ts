@@ -1,11 +1,10 @@
 import { newerVersionError } from '../../../../histories/stored-version.ts';
 import { UsageError } from '../../errors/usage-error.ts';
-import { NEWEST_SEMANTICS, unsupportedSemantics } from '../../world/semantics.ts';
 import { type SpecInput, specSchema } from '../schema.ts';
+import { unsupportedSemantics } from '../semantics.ts';
 import { specVersion } from './format.ts';
 import { withLocalPaths } from './project-paths.ts';
 import { readText } from './read-text.ts';
-import { withStoredSemantics } from './unversioned-spec.ts';
 import { readYaml, rewordZodMessage, type YamlFile } from './yaml-file.ts';
 
 /** Reads a spec file. Throws a `UsageError` with `file:line:column` for each mistake. */
@@ -14,11 +13,11 @@ export function readSpecFile(file: string): YamlFile<SpecInput> {
   const tooNew = newerVersionError('spec', { formatVersion: specVersion(text) });
   if (tooNew !== undefined) throw new UsageError(`${file}: ${tooNew}`);
   // A newer release may also have written settings that the schema rejects, so the version is checked first.
-  const version = Number(/^semantics: (\d+)$/m.exec(text)?.[1]);
-  if (version > NEWEST_SEMANTICS)
-    throw new UsageError(`${file}: semantics: ${unsupportedSemantics(version)}`);
+  const stamp = /^semantics: (\d+)$/m.exec(text)?.[1];
+  const unsupported = stamp && unsupportedSemantics(Number(stamp));
+  if (unsupported) throw new UsageError(`${file}: semantics: ${unsupported}`);
   const yaml = readYaml(specSchema, text, file);
-  return { ...yaml, data: withLocalPaths(withStoredSemantics(yaml.data, file, text), file) };
+  return { ...yaml, data: withLocalPaths(yaml.data, file) };
 }
 
 /**

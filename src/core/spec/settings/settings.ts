@@ -1,10 +1,10 @@
 import { DEFAULT_TRIALS } from '../../world/interleaving.ts';
 import { formatDuration, SECOND } from '../../world/nanos.ts';
 import { own } from '../../world/own.ts';
-import { unsupportedSemantics } from '../../world/semantics.ts';
 import { NETWORK_MODELS, NODE_MODELS, TIMING_MODELS } from '../../world/system-model.ts';
 import { AUTO, WORLD_KINDS } from '../../world/world.ts';
 import { parseNemeses, parseNemesis } from '../nemesis-text.ts';
+import { unsupportedSemantics } from '../semantics.ts';
 import type { SchemaParts, Setting } from './setting.ts';
 import { numberIn, parametersIn, reasonsIn, seedIn } from './typed-text.ts';
 
@@ -285,7 +285,7 @@ export const SETTINGS = {
     help: 'where the test runs: auto (Momus chooses); sim (all simulated); virtual (all traced, in virtual time); linux (real time); running (your hosts)',
     usually: 'auto',
   },
-  /** Version of the simulation's semantics (`semantics.ts`). Every resolved spec has it. */
+  /** The stamp of the release that recorded the spec. It selects nothing: `resolveSpec` replaces it. */
   semantics: {
     type: ({ z }) =>
       z.number().refine((version) => unsupportedSemantics(version) === undefined, {
@@ -293,10 +293,6 @@ export const SETTINGS = {
       }),
     inCampaigns: true,
     inFunctions: true,
-    flag: '--semantics <n>',
-    help: "version of the simulation's semantics, to reproduce a seed from an earlier release",
-    usually: 'the newest',
-    read: numberIn,
   },
   /** Addresses of the hosts on which Momus starts a system of servers, one for each node. */
   hosts: {
@@ -361,8 +357,8 @@ export const SETTINGS = {
   },
   /** Lengthens the load of a function test in virtual time; see `Stretch`. `momus regress` looks for a delayed bug with it. */
   stretch: { type: ({ z }) => z.int().min(1).max(100), default: 1, inFunctions: true },
-  /** Distinguishes the releases within version 1 of the semantics. Only `semantics.ts` reads it. */
-  looks: { type: ({ oneOf }) => oneOf(['free', 'timed']), default: 'free', inFunctions: true },
+  /** Ignored. Specs of the first releases have it. */
+  looks: { type: ({ oneOf }) => oneOf(['free', 'timed']), inFunctions: true },
   /**
    * The programs of a function test that are traced instead of simulated: none, a list, or every program that the simulator
    * cannot run faithfully. A stored spec lists their names, so that its run is the same on other machines.

@@ -6,7 +6,6 @@ import { plainSpec } from '../../../core/spec/file/format.ts';
 import { specSchema } from '../../../core/spec/schema.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Seed } from '../../../core/world/random.ts';
-import { FIRST_SEMANTICS } from '../../../core/world/semantics.ts';
 import { MAX_BEHAVIOURS } from '../../judging/behaviours.ts';
 import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
 
@@ -194,14 +193,7 @@ export function readChunk(data: unknown): Chunk {
   const parsed = chunkSchema.safeParse(data);
   if (!parsed.success) throw new UsageError(`invalid job: ${firstIssue(parsed.error)}`);
   // Only the spec's shape is checked here. The thread that runs the spec resolves its names.
-  // The first releases sent no version.
-  return {
-    ...parsed.data,
-    spec: {
-      ...parsed.data.spec,
-      semantics: parsed.data.spec.semantics ?? FIRST_SEMANTICS,
-    } as unknown as TestSpec,
-  };
+  return { ...parsed.data, spec: parsed.data.spec as unknown as TestSpec };
 }
 
 /** Parses a worker's response. Throws a `UsageError` if it is invalid or does not match `chunk`. */

@@ -6,7 +6,6 @@ import { claimsConvergence, guaranteesFor } from '../../../../workloads/guarante
 import type { SystemTest } from '../../../core/spec/resolve.ts';
 import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
-import { semanticsOf } from '../../../core/world/semantics.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import { mayBeLag } from '../../judging/late-replicas.ts';
 import { isPath } from '../../user-files/user-module.ts';
@@ -23,9 +22,9 @@ export function convergenceBound(
   defaultBound: (waited: Nanos) => Nanos,
 ): ((waited: Nanos) => Nanos) | undefined {
   const guarantees = guaranteesFor(workload.like ?? workload.name, workloadOptions.guarantees);
-  if (semanticsOf(spec).readsOnce || claimsLinearizability(guarantees)) return undefined;
+  if (claimsLinearizability(guarantees)) return undefined;
   // Even a single queue can hold elements back, as with a delay or a visibility timeout.
-  const mayHoldBack = workload.name === 'queue' && !semanticsOf(spec).drainsSingleQueuesOnce;
+  const mayHoldBack = workload.name === 'queue';
   if (spec.nodes === 1 && !mayHoldBack && !claimsConvergence(workloadOptions)) return undefined;
   // Maelstrom's workloads define their own deadline, which is the settle time.
   if (system.name === 'maelstrom') return undefined;

@@ -42,7 +42,7 @@ export function withFinalRetries(
         DONE,
       );
     // Late retries are far apart, and may all have missed the one node that serves them.
-    lastTries ??= state.semantics.untestedExcuses ? [] : outage.onEachNode;
+    lastTries ??= outage.onEachNode;
     if (lastTries.length > 0) return phases(once(lastTries.shift()!), DONE);
     if (state.excuses.reason !== undefined) return null;
     if (retryStatus === 'undecided') doubts.addClockExcuse('the final reads kept failing');
@@ -83,7 +83,7 @@ export function withFinalRetries(
 
   const isEarlyEmptyPoll = (event: Op, clients: number): boolean => {
     const isPoll = event.type === 'ok' && event.f === 'poll';
-    if (!isPoll || status === 'pending' || state.semantics.untestedExcuses || !backlog?.any) return false;
+    if (!isPoll || status === 'pending' || !backlog?.any) return false;
     emptyPolls = polledNothing(event) ? emptyPolls + 1 : 0;
     return emptyPolls > 0 && emptyPolls < MAX_EMPTY_POLLS * clients;
   };
@@ -96,9 +96,7 @@ export function withFinalRetries(
       return phases(
         chain(retry),
         lazily(() => (outage.operations.length === 0 ? second : DONE)),
-        lazily(() =>
-          outage.operations.length === 0 && !state.semantics.untestedExcuses ? awaitBacklog() : DONE,
-        ),
+        lazily(() => (outage.operations.length === 0 ? awaitBacklog() : DONE)),
       );
     return awaitBacklog();
   };

@@ -96,17 +96,13 @@ export class Outages {
 
   /** Why a correct system may fail operations now. */
   excuseFor({ failures }: Failures, nodes?: readonly NodeId[]): string | undefined {
-    const { excuses, world, test, liveServers, hasCrashed, semantics } = this.liveness.state;
+    const { excuses, world, test, liveServers, hasCrashed } = this.liveness.state;
     if (failures.filter(({ error }) => isClientProgramError(error)).length > failures.length / 2)
       return 'the client program failed';
-    if (excuses.mayReject) return 'a disk has failed or been full';
     if (test.spec.timeout < SECOND && failures.some(({ error }) => /time|deadline|abort/i.test(error)))
       return 'clients time out in less than a second';
     // A crash is a violation by itself. A server that keeps exiting with an excuse has not recovered.
-    if (
-      (hasCrashed || semantics.untestedExcuses) &&
-      liveServers.some((node) => world.health?.isUp(node) === false)
-    )
+    if (hasCrashed && liveServers.some((node) => world.health?.isUp(node) === false))
       return 'a server has exited';
     const mayBeRemoved = nodes?.every((node) => excuses.possiblyRemoved.has(node));
     return excuses.reasonBesidesCrashes ?? (mayBeRemoved ? POSSIBLY_REMOVED : undefined);
@@ -151,10 +147,7 @@ export class Outages {
 
   /** Whether an excuse lets the run pass. If Momus only lacks knowledge of the membership, the run is `unknown`. */
   private isCertain(excuse: string): boolean {
-    return (
-      this.liveness.state.semantics.untestedExcuses ||
-      (excuse !== POSSIBLY_REMOVED && excuse !== NOT_REJOINED)
-    );
+    return excuse !== POSSIBLY_REMOVED && excuse !== NOT_REJOINED;
   }
 
   /** Whether this is the first update whose errors have read like those of a full store for the whole bound. */

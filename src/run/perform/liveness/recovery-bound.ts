@@ -41,7 +41,7 @@ export type Wait = 'readiness' | 'reads' | 'operations' | 'effects' | 'membershi
 export class RecoveryBound implements Monitor {
   readonly restarts: Restarts;
   readonly lines = new RepeatedLines();
-  protected readonly state: RunState;
+  private readonly state: RunState;
   private readonly meter = new WorkMeter();
   private eventsBeforeExtraWait: number | undefined;
 
@@ -77,7 +77,7 @@ export class RecoveryBound implements Monitor {
   }
 
   onObservation({ f, node = '', value }: Observation): void {
-    if (f === PROGRAM_OUTPUT && this.countsLines) this.lines.add(node, value as string);
+    if (f === PROGRAM_OUTPUT && this.state.haveFaultsEnded) this.lines.add(node, value as string);
   }
 
   onEvent({ process, type, error }: Op): void {
@@ -136,11 +136,7 @@ export class RecoveryBound implements Monitor {
     return Math.max(limit + timeLimit + recovery + settle, ...test.liveness.map(({ within }) => within));
   }
 
-  protected get countsLines(): boolean {
-    return this.state.haveFaultsEnded;
-  }
-
-  protected awaitsRestart({ began, until, nodes }: Outage, after = RESTART_AFTER): boolean {
+  private awaitsRestart({ began, until, nodes }: Outage, after = RESTART_AFTER): boolean {
     const { state, restarts } = this;
     if (state.failedDisks.size === 0) return false;
     if (until - began.time >= after && until - restarts.endedAt >= RESTART_AFTER)

@@ -1,6 +1,6 @@
 import { crashes } from '../../../../checkers/any-run/crashes.ts';
 import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
-import type { OutageExcuses } from '../../../../checkers/any-run/outage-excuses.ts';
+import { OutageExcuses } from '../../../../checkers/any-run/outage-excuses.ts';
 import { RESTART } from '../../../../histories/fault-events.ts';
 import { PROCEDURE_STEP } from '../../../../histories/maintenance-events.ts';
 import { MEMBER_LEFT, MEMBER_UNCONFIRMED } from '../../../../histories/member-events.ts';
@@ -15,7 +15,6 @@ import type { Variation } from '../../../core/spec/variation.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import { type RandomStream, randomOf } from '../../../core/world/random.ts';
-import { type Semantics, semanticsOf } from '../../../core/world/semantics.ts';
 import { hasRoles, toleratesLoss } from '../../../core/world/topology.ts';
 import type { Observation, World } from '../../../core/world/world.ts';
 import type { Monitor } from '../monitor.ts';
@@ -42,7 +41,6 @@ export interface NodeState {
 /** The state of a run: its phase, the faults in effect, their lasting effects, and what each node has served. It is the first monitor. */
 export class RunState implements Monitor {
   readonly world: World;
-  readonly semantics: Semantics;
   /** How this run differs from a plain run of its test, if it is a repetition. */
   readonly variation: Variation;
   /** Resuming a snapshot replaces the test with another one of the same system and workload. */
@@ -50,7 +48,7 @@ export class RunState implements Monitor {
   phase: Phase = 'before';
   /** The number of faults, repairs and exits so far. */
   disruptions = 0;
-  readonly excuses: OutageExcuses;
+  readonly excuses = new OutageExcuses();
   /** The nodes that have had disk errors, and may still need a restart. */
   readonly failedDisks = new Set<NodeId>();
   readonly nodes = new Map<NodeId, NodeState>();
@@ -83,17 +81,14 @@ export class RunState implements Monitor {
   private readonly invocations = new Map<Op['process'], Op>();
   private readonly crashes = crashes().online!();
 
-  constructor(test: SystemTest, world: World, variation: Variation, excuses: OutageExcuses) {
+  constructor(test: SystemTest, world: World, variation: Variation) {
     const kinds = new OperationKinds(test);
     this.test = test;
     this.world = world;
     this.variation = variation;
-    this.excuses = excuses;
-    this.semantics = semanticsOf(test.spec);
     this.baseline = new Baseline(kinds, variation.duties);
     this.holds = new Holds(kinds);
-    if (world.health && !this.semantics.erasesDeadlocks)
-      this.lockSuspects = new LockSuspects(world.health, () => world.now());
+    if (world.health) this.lockSuspects = new LockSuspects(world.health, () => world.now());
     for (const node of world.nodes)
       this.nodes.set(node, { answeredAt: 0, hasWorked: false, waitingSince: null });
   }
@@ -158,7 +153,7 @@ export class RunState implements Monitor {
     if (f === PROGRAM_OUTPUT) return;
     this.hasCrashed ||= this.crashes.observe(this.eventOf(observation)) !== null;
     // A removal must end a probe at once.
-    if (!this.semantics.sequentialMembers && (f === MEMBER_LEFT || f === MEMBER_UNCONFIRMED)) this.disrupt();
+    if (f === MEMBER_LEFT || f === MEMBER_UNCONFIRMED) this.disrupt();
   }
 
   onEvent(event: Op): void {

@@ -24,7 +24,7 @@ const IDLE: Nanos = 10 * SECOND;
 const FIRST_PAUSE: Nanos = 20 * MILLISECOND;
 
 /** The beginning of a node's silence. It lasts until the node answers, or the run has a further disruption. */
-export interface Silence {
+interface Silence {
   readonly began: Reading;
   readonly disruptions: number;
   readonly sample?: ReturnType<ServerHealth['sample']>;
@@ -35,7 +35,7 @@ export interface Silence {
  * before a fault restarts a node, and at the end of the run. The first such server is recorded in the history, with its stacks.
  */
 export class StuckWatch implements Monitor {
-  protected readonly state: RunState;
+  private readonly state: RunState;
   private readonly liveness: Liveness;
   private readonly health: ServerHealth;
   /** The nodes that were not ready after healing, with `NodeState.answeredAt` as it was then. A probe continues from there. */
@@ -48,9 +48,8 @@ export class StuckWatch implements Monitor {
   }
 
   onEvent({ f, node = '' }: Op): void {
-    const { nodes, semantics } = this.state;
-    if (f !== 'process/not-ready' || !nodes.has(node) || semantics.waitsAfterFailure || !this.isFaultFree)
-      return;
+    const { nodes } = this.state;
+    if (f !== 'process/not-ready' || !nodes.has(node) || !this.isFaultFree) return;
     const { answeredAt } = nodes.get(node)!;
     this.unready.set(node, { ...this.newSilence(), sample: this.health.sample(node), answeredAt });
   }
@@ -72,14 +71,12 @@ export class StuckWatch implements Monitor {
   }
 
   /** Whether nothing explains a silence. `before` is the kind of the waiting fault, or undefined at the end of the run. */
-  protected isUnexplained(silence: Silence, before: string | undefined): boolean {
+  private isUnexplained(silence: Silence, before: string | undefined): boolean {
     const { hasCrashed, excuses } = this.state;
     // At the end, a server that keeps exiting with an excuse has not recovered either.
-    return before === undefined && !hasCrashed ? excuses.reason === undefined : this.isUndisturbed(silence);
-  }
-
-  protected isUndisturbed({ disruptions }: Silence): boolean {
-    return this.isFaultFree && disruptions === this.state.disruptions;
+    return before === undefined && !hasCrashed
+      ? excuses.reason === undefined
+      : this.isFaultFree && silence.disruptions === this.state.disruptions;
   }
 
   private get isFaultFree(): boolean {
@@ -168,7 +165,7 @@ export class StuckWatch implements Monitor {
       if (activity.hasWorked || !mustRespond()) break;
       // Such a node may wait for an operator: after a disk error, or for the deployment's `recover` step.
       const awaitsOperator = before !== undefined && (health.needsRecovery || state.failedDisks.size > 0);
-      if ((awaitsOperator || excuses.mayReject) && world.now() - probedAt < PROBE_TIMEOUT) break;
+      if (awaitsOperator && world.now() - probedAt < PROBE_TIMEOUT) break;
       const waited = world.now() - silence.began.time;
       const status = bound.statusOf({ ...silence, until: world.now(), nodes: [node] }, 'readiness');
       if (status === 'overdue' && !health.isUp(node))

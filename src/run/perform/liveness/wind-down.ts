@@ -7,7 +7,6 @@ import type { SystemTest } from '../../../core/spec/resolve.ts';
 import { claimsLinearizability } from '../../../core/world/claims-linearizability.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
-import { semanticsOf } from '../../../core/world/semantics.ts';
 import { toleratesLoss } from '../../../core/world/topology.ts';
 import { isSimulated, type Observation } from '../../../core/world/world.ts';
 import type { UnjudgedRun } from '../../judging/judge.ts';
@@ -19,7 +18,7 @@ const GRACE: Nanos = 10 * SECOND;
 
 /** Whether a test's runs end early once they have certainly failed. */
 export function windsDown({ servers, spec }: SystemTest): boolean {
-  return servers && isSimulated(spec.world) && !semanticsOf(spec).waitsAfterFailure;
+  return servers && isSimulated(spec.world);
 }
 
 /** Returns a function that receives each event, and says whether the event shows a failure after which further faults are wasted. */

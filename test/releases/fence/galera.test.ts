@@ -1,6 +1,0 @@
-// @module-tag slow
-// @module-tag randomized
-// @module-tag nightly
-import { describeFence } from './describe-fence.ts';
-
-describeFence(['galera', 'galera-conflicts']);

@@ -1,3 +1,0 @@
-import { stdout } from 'node:process';
-
-stdout.write(typeof module);

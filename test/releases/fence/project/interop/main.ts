@@ -1,3 +1,0 @@
-import path from 'node:path';
-
-process.stdout.write(typeof path);

@@ -1,5 +1,0 @@
-import { test } from 'momus/test';
-
-test('loader', async ({ host, record }) => {
-  await record('size', null, async () => (await host('box').run('./loader')).stdout);
-});

@@ -1,8 +1,0 @@
-# formatVersion: 1
-system: ./programs.test.mjs
-workload: reading
-seed: 1
-timeLimit: 1h
-world: auto
-semantics: 8
-traced: []

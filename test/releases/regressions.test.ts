@@ -1,0 +1,43 @@
+// @module-tag slow
+// The regression files of every release. Each commit runs those of the last release, and the oldest file of each format.
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { POSTGRES, REDIS, type Requirement, TRACING } from '../suite/requirements.ts';
+import { nightlyUnless } from '../suite/tags.ts';
+import { jsonAt, keepWarm, momusAt } from '../suite/warm-commands.ts';
+import { copyOf, RELEASES, STORES } from './copy-of.ts';
+
+keepWarm();
+
+/** The directories of regression files besides `saved`, with the programs that they need. */
+const SUITES: Readonly<Record<string, readonly Requirement[]>> = {
+  clusters: [],
+  primary: [],
+  operations: [],
+  measured: [],
+  'trials/files': [],
+  'trials/postgres': [TRACING, POSTGRES],
+  'trials/redis': [TRACING, REDIS],
+};
+
+describe.each(Object.entries(SUITES))('the failures in %s', { timeout: 600_000 }, (suite, needs) => {
+  const releases = RELEASES.filter((release) => existsSync(join(STORES, release, suite)));
+  for (const release of releases) {
+    const isOldestFormat = release === releases[0] && ['clusters', 'trials/files'].includes(suite);
+    test.runIf(needs.every(({ isMet }) => isMet()))(
+      `of ${release} still fail`,
+      nightlyUnless(isOldestFormat || release === releases.at(-1)),
+      async () => {
+        const results = await jsonAt(copyOf(release), 'regress', suite, '--known', '--threads', '1');
+        const stillFails = { state: 'passed', found: expect.stringMatching(/^still fails/) };
+        expect(results).toMatchObject(readdirSync(join(STORES, release, suite)).map(() => stillFails));
+      },
+    );
+  }
+});
+
+test('a red suite of 0.9.0 stays red', async () => {
+  const { exitCode } = await momusAt(copyOf('0.9.0'), 'regress', 'measured', '--threads', '1');
+  expect(exitCode).toBe(1);
+});
