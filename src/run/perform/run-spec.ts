@@ -1,13 +1,11 @@
 import type { History } from '../../../histories/history.ts';
-import { adaptLegacyListeners, type EarlierListeners } from '../../core/runtime/legacy-listeners.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
-import { allOf } from '../../core/world/happening.ts';
 import { judge } from '../judging/judge.ts';
 import { type PerformListeners, performTest } from './perform-test.ts';
 
 /** Callbacks through which `runSpec` reports a run in progress. */
-export type RunListeners = PerformListeners & EarlierListeners;
+export type RunListeners = PerformListeners;
 
 /**
  * Runs one test in this thread and checks its history. Throws a `UsageError` if the world does not support a
@@ -15,9 +13,8 @@ export type RunListeners = PerformListeners & EarlierListeners;
  */
 export async function runSpec(
   resolved: ResolvedSpec,
-  { onStep, onTravel, ...listeners }: RunListeners = {},
+  listeners: RunListeners = {},
 ): Promise<{ readonly outcome: Outcome; readonly history: History }> {
-  const onHappening = allOf([listeners.onHappening, adaptLegacyListeners({ onStep, onTravel })]);
-  const performed = await performTest(resolved, { ...listeners, onHappening });
+  const performed = await performTest(resolved, listeners);
   return { outcome: judge(resolved, performed), history: performed.history };
 }

@@ -4,13 +4,8 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Aim } from '../../core/faults/aim.ts';
 import type { Fault, FaultKind, NodeId } from '../../core/faults/fault.ts';
 import { checkFaultSupport, FIXED_MEMBERS, NO_MAINTENANCE } from '../../core/faults/worlds.ts';
-import {
-  adaptLegacyListeners,
-  type EarlierListeners,
-  type TraceEvent,
-} from '../../core/runtime/legacy-listeners.ts';
 import type { Halt } from '../../core/world/halt.ts';
-import { allOf } from '../../core/world/happening.ts';
+import { allOf, CONSOLE_LEVELS, type HappeningListener } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { SimDeployment } from '../../core/world/system.ts';
 import type { Artifacts, Observation, TracedArtifacts, World } from '../../core/world/world.ts';
@@ -25,8 +20,10 @@ import { runSimulation } from './run.ts';
 import { Simulation } from './simulation.ts';
 import type { SimulationOptions } from './simulation-options.ts';
 
+type TraceEvent = TracedArtifacts['trace'][number];
+
 /** Options of `simWorld`. */
-export interface SimOptions extends Omit<SimulationOptions, 'coverage'>, EarlierListeners {
+export interface SimOptions extends Omit<SimulationOptions, 'coverage'> {
   readonly deployment: SimDeployment;
   readonly nodes: readonly NodeId[];
   /** Collects the events that actors pass to `context.trace`, for `Artifacts`. */
@@ -45,11 +42,7 @@ export interface SimWorld extends World {
 export function simWorld(options: SimOptions): SimWorld {
   const { deployment, nodes } = options;
   const trace: TraceEvent[] = [];
-  const legacyListener = adaptLegacyListeners({
-    ...options,
-    onTrace: options.trace ? (event) => trace.push(event) : undefined,
-  });
-  const onHappening = allOf([options.onHappening, legacyListener && wrapAsHostCode(legacyListener)]);
+  const onHappening = allOf([options.onHappening, options.trace ? collectInto(trace) : undefined]);
   const coverage = options.coverage === true ? new Coverage() : options.coverage || undefined;
   const sim = new Simulation({ ...options, coverage, ...(onHappening && { onHappening }) });
   scheduleHalt({ sim }, options.halt);
@@ -76,6 +69,18 @@ export function simWorld(options: SimOptions): SimWorld {
         listener(observation);
       }),
   };
+}
+
+/** Returns a listener that appends the events of `context.trace` to `trace`. */
+function collectInto(trace: TraceEvent[]): HappeningListener {
+  // Setting a listener captures the actors' console output, so forward it to the real console.
+  const print = Object.fromEntries(CONSOLE_LEVELS.map((level) => [level, console[level]]));
+  return wrapAsHostCode((happening) => {
+    if (happening.what === 'console') print[happening.level]!(happening.text);
+    if (happening.what !== 'trace') return;
+    const { time, node, event } = happening;
+    trace.push({ time, node, event });
+  });
 }
 
 export interface SimulatedNodes extends Pick<World, 'nodes' | 'client'> {
