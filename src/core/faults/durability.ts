@@ -23,7 +23,7 @@ export interface Durability {
    */
   readonly syncedNames: 'journal' | 'own' | 'entries';
   /** The syncs that commit the whole journal, even if the synced file has not changed. */
-  readonly commitsAll: 'any fsync' | 'directories' | 'none';
+  readonly commitsAll: 'directories' | 'none';
   /** Whether fdatasync covers a file's renames, links and attributes. It always covers the file's creation. */
   readonly datasyncCoversNames: boolean;
   /** Whether a crash can leave a file under both its old and its new name after a move to another directory. */
@@ -54,9 +54,9 @@ export interface Durability {
    * The guarantee of the two write-backs above: the part of the file that reaches the disk before the rename, or
    * before any later name change.
    */
-  readonly flushOrders: 'data' | 'size' | 'nothing';
-  /** The behaviour of a full disk. If null, every write fails and all other calls succeed. */
-  readonly space: SpaceRules | null;
+  readonly flushOrders: 'size' | 'nothing';
+  /** The behaviour of a full disk. */
+  readonly space: SpaceRules;
 }
 
 /** Calls that need space for metadata. `replace` is a rename over another file; `grow` is a truncation to a larger size. */

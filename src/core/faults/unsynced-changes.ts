@@ -120,8 +120,7 @@ export class UnsyncedChanges<File> {
     if (!this.files.has(file) || !(cause === 'replace' ? flushOnReplace : flushOnRewrite)) return;
     const entry = { flushed: file, upTo: this.lastNumber, number: this.lastNumber, time: now };
     this.journal.advance(now, this.lastNumber);
-    if (flushOrders === 'data') this.journal.add(entry);
-    else this.journal.addRunning({ ...entry, time: now + WRITE_BACK_TIME });
+    this.journal.addRunning({ ...entry, time: now + WRITE_BACK_TIME });
     if (flushOrders === 'size')
       this.journal.add({
         ...entry,
@@ -207,9 +206,7 @@ export class UnsyncedChanges<File> {
     invariant(dirty !== undefined || !oldest || !isCovered(oldest), 'fsync makes earlier writes durable');
     const { syncedNames, commitsAll, datasyncCoversNames } = this.rules;
     if (syncedNames !== 'journal') this.journal.commitOwn(file, upTo, syncedNames === 'own');
-    else if (commitsAll === 'any fsync') {
-      if (!dataOnly || resized > 0 || this.journal.mentions(file)) this.journal.commit(isCovered);
-    } else if (commitsAll === 'directories' && isDirectory)
+    else if (commitsAll === 'directories' && isDirectory)
       this.journal.commit(({ number }) => number <= after(upTo));
     else {
       // Commit only what this file needs, as if a periodic commit had just happened. Later changes of other files stay unsynced.
@@ -259,7 +256,7 @@ export class UnsyncedChanges<File> {
   /** Returns the files and bytes that a power loss could lose now. */
   unsyncedData(now = 0): FileRanges[] {
     this.writeBack(now);
-    return this.unsyncedRanges();
+    return mergeFiles(this.lostRanges(planPrefix(this, 0)));
   }
 
   /** Lists the states that a power loss could leave now. The `unseen` changes are not recorded yet, and apply only to this call. */
@@ -332,21 +329,13 @@ export class UnsyncedChanges<File> {
     const { journalEvery, dataAfter } = this.rules;
     const committed = lastTick(journalEvery, phase, now);
     const flushed = lastTick(FLUSHER_INTERVAL, phase, now);
-    this.nextWriteBack = Math.min(flushed + FLUSHER_INTERVAL, this.commitAfter(committed));
+    const nextCommit = Number.isFinite(journalEvery) ? committed + journalEvery : Infinity;
+    this.nextWriteBack = Math.min(flushed + FLUSHER_INTERVAL, nextCommit);
     this.journal.advance(now, this.lastNumber);
     this.journal.commit(({ time }) => time <= committed);
     const isExpired = ({ time }: Stamp) => time <= flushed - dataAfter;
     for (const [file, { changes }] of this.files)
       if (changes.length === 0 || isExpired(changes[0]!)) this.settle(file, isExpired);
-  }
-
-  /** Returns the time of the journal commit that follows the commit at `time`. */
-  protected commitAfter(time: number): number {
-    return Number.isFinite(this.rules.journalEvery) ? time + this.rules.journalEvery : Infinity;
-  }
-
-  protected unsyncedRanges(): FileRanges[] {
-    return mergeFiles(this.lostRanges(planPrefix(this, 0)));
   }
 
   /** Returns the names and bytes that a plan loses. */

@@ -14,7 +14,7 @@ import {
   mergeFiles,
 } from '../../core/faults/storage/disk-event.ts';
 import { DiskSpace } from '../../core/faults/storage/disk-space.ts';
-import { type PowerLoss, UnsyncedChanges, type UnsyncedOptions } from '../../core/faults/unsynced-changes.ts';
+import { type PowerLoss, UnsyncedChanges } from '../../core/faults/unsynced-changes.ts';
 import { type Disk, DiskError } from '../../core/world/node-program.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { type DiskSync, DiskSyncs } from './disk-syncs.ts';
@@ -183,10 +183,12 @@ export class SimDisk implements MachineDisk {
   }
 
   /** Flips a bit of synced data in a matching file, keeping the text valid. Returns null if no file matches. */
-  flipBit(pattern: string): { file: string; at: number } | Damage | null {
-    const flipped = this.flipRandomBit(pattern);
-    if (flipped === null) return null;
-    const { file, at } = flipped;
+  flipBit(pattern: string): Damage | null {
+    const files = this.filesMatching(pattern);
+    if (files.length === 0) return null;
+    const [file, text] = this.random.pick(files);
+    const at = this.random.int(text.length);
+    this.replace(file, flipBit(text, at, this.random));
     this.notify({ call: 'lost', file, ranges: [[at, at + 1]] });
     return { file, at, ranges: [[at, at + 1]] };
   }
@@ -220,23 +222,6 @@ export class SimDisk implements MachineDisk {
     return [];
   }
 
-  protected flipRandomBit(pattern: string): { file: string; at: number } | null {
-    const files = this.filesMatching(pattern);
-    if (files.length === 0) return null;
-    const [file, text] = this.random.pick(files);
-    const at = this.random.int(text.length);
-    this.replace(file, flipBit(text, at, this.random));
-    return { file, at };
-  }
-
-  protected matches(file: string, pattern: string): boolean {
-    return matchesFile(file, pattern);
-  }
-
-  protected newModel(options: UnsyncedOptions<TextBytes>): UnsyncedChanges<TextBytes> {
-    return new UnsyncedChanges(options);
-  }
-
   private keepPrefix(fate: UnsyncedFate): PowerLoss {
     const unsynced = this.unsynced.length;
     const { sabotage } = this.policy;
@@ -262,7 +247,7 @@ export class SimDisk implements MachineDisk {
   /** Returns the shared disk model with the unsynced changes, and a function that reads its files. */
   private model(): { readonly model: UnsyncedChanges<TextBytes>; files(): Files } {
     const rulesWithoutTimers = { ...this.rules, journalEvery: Infinity, dataAfter: Infinity };
-    const model = this.newModel({ rules: rulesWithoutTimers, nameOf: () => '' });
+    const model = new UnsyncedChanges<TextBytes>({ rules: rulesWithoutTimers, nameOf: () => '' });
     return { model, files: replayOn(model, this.platter, this.unsynced) };
   }
 
@@ -306,7 +291,7 @@ export class SimDisk implements MachineDisk {
 
   private filesMatching(pattern: string): [file: string, text: string][] {
     return [...this.platter]
-      .filter(([file, text]) => this.matches(file, pattern) && text.length > 0)
+      .filter(([file, text]) => matchesFile(file, pattern) && text.length > 0)
       .sort(([a], [b]) => (a < b ? -1 : 1));
   }
 

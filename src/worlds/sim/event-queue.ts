@@ -41,8 +41,6 @@ export class EventQueue {
   order = 0;
 
   size = 0;
-  /** Disables the assertions that time never goes backwards (`Semantics.pastEvents`). */
-  allowsPast = false;
   private pushed = 0;
   /** The time to which `advance` last moved the clock. */
   private clockTime = 0;
@@ -66,12 +64,7 @@ export class EventQueue {
   }
 
   push(time: number, kind: number, a: number, b: number, payload: unknown): void {
-    invariant(
-      time >= this.clockTime || this.allowsPast,
-      'no event is scheduled in the past',
-      time,
-      this.clockTime,
-    );
+    invariant(time >= this.clockTime, 'no event is scheduled in the past', time, this.clockTime);
     if (this.size === this.heap.length) this.grow();
     const slot = this.freeSlots[this.size]!;
     this.times[slot] = time;
@@ -108,7 +101,7 @@ export class EventQueue {
 
   /** Moves the clock from `now` to the time of the popped event, and returns that time. */
   advance(now: number): number {
-    invariant(this.time >= now || this.allowsPast, 'no event turns the clock back', this.time, now);
+    invariant(this.time >= now, 'no event turns the clock back', this.time, now);
     this.clockTime = this.time;
     return this.time;
   }
@@ -122,12 +115,7 @@ export class EventQueue {
       const slot = heap[i]!;
       const time = newTime(kinds[slot]!, operandsA[slot]!, operandsB[slot]!);
       if (time === undefined || times[slot]! <= time) continue;
-      invariant(
-        time >= this.clockTime || this.allowsPast,
-        'no event is moved into the past',
-        time,
-        this.clockTime,
-      );
+      invariant(time >= this.clockTime, 'no event is moved into the past', time, this.clockTime);
       times[slot] = time;
     }
     for (let i = (size >> 1) - 1; i >= 0; i--) this.siftDown(heap[i]!, i);

@@ -212,8 +212,8 @@ export class NodeProcess implements NodeContext<unknown> {
   /** Whether this event fires the timer. If the deadline has been postponed, the event is requeued. */
   expires(timer: Timer, version: number): boolean {
     if (timer.version !== version) return false;
-    const { now, queue } = this.sim;
-    invariant(timer.queuedAt <= now || queue.allowsPast, 'no timer event arrives early', now, timer.queuedAt);
+    const { now } = this.sim;
+    invariant(timer.queuedAt <= now, 'no timer event arrives early', now, timer.queuedAt);
     timer.queuedAt = -1;
     if (timer.armed && timer.deadline > now && this.alive) {
       this.enqueue(timer);
@@ -226,10 +226,10 @@ export class NodeProcess implements NodeContext<unknown> {
 
   /** Adjusts the deadlines of timers after the clock's rate has changed. `previousPpm` is the previous drift in ppm. */
   retime(previousPpm: number): void {
-    const { now, queue } = this.sim;
+    const { now } = this.sim;
     for (const timer of this.timers.values()) {
       // The timer of a paused node may be overdue. It then fires when the node resumes.
-      if (!timer.armed || (timer.deadline < now && !queue.allowsPast)) continue;
+      if (!timer.armed || timer.deadline < now) continue;
       const remaining = Math.round((timer.deadline - now) * (1 + previousPpm / 1e6));
       timer.deadline = now + trueDuration(this.node.clock, remaining);
       this.enqueue(timer);

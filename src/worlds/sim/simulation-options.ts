@@ -4,7 +4,6 @@ import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { HappeningListener } from '../../core/world/happening.ts';
 import type { RandomStream } from '../../core/world/random.ts';
-import type { Semantics } from '../../core/world/semantics.ts';
 import type { SimDeployment } from '../../core/world/system.ts';
 
 export interface SimulationOptions {
@@ -16,8 +15,7 @@ export interface SimulationOptions {
   readonly ntp?: ClockCorrection;
   /** Whether a message's delay and loss depend only on its link and time, and not on earlier messages (`StatelessRandomSource`). */
   readonly steady?: boolean;
-  /** The version of the simulator's behaviour, for replaying older runs. Default: the newest. */
-  readonly semantics?: Semantics | undefined;
+  readonly semantics?: unknown;
   /** The file system of all disks. By default, actors use ext4 and every other machine picks a file system at random. */
   readonly fileSystem?: FileSystemKind | undefined;
   /** Receives coverage features of actors and of system calls, which guide a search. */

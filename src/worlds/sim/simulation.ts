@@ -1,6 +1,6 @@
 import { endOfProcess } from '../../core/errors/process-end.ts';
 import { type ClockCorrection, correctClock, driftClock, trueClock } from '../../core/faults/clock.ts';
-import type { FileSystemKind } from '../../core/faults/durability.ts';
+import { DURABILITY, type FileSystemKind } from '../../core/faults/durability.ts';
 import type { Link, NodeId } from '../../core/faults/fault.ts';
 import { noteValues } from '../../core/faults/lie.ts';
 import { release } from '../../core/faults/link.ts';
@@ -13,6 +13,7 @@ import type { Observation } from '../../core/world/world.ts';
 import { ActorRunner } from './actor-runner.ts';
 import { SimClient } from './client.ts';
 import { SimCoverage } from './coverage/sim-coverage.ts';
+import { SimDisk } from './disk.ts';
 import {
   type Alarm,
   ANSWER,
@@ -25,7 +26,6 @@ import {
   WAKE,
 } from './event-queue.ts';
 import { ClientCuts } from './faults/client-cuts.ts';
-import { simDiskFor } from './legacy-disk.ts';
 import { Machines } from './machines.ts';
 import { Stops } from './moments/stops.ts';
 import { Network } from './network.ts';
@@ -75,7 +75,7 @@ export class Simulation {
   readonly machines: Machines = new Machines(this);
   readonly indexOf: ReadonlyMap<NodeId, number>;
   readonly random: RandomStream;
-  readonly semantics: Semantics;
+  readonly semantics: Semantics = NEWEST;
   readonly fileSystem: FileSystemKind | undefined;
   readonly network: Network;
   readonly clientLinks: RandomSource;
@@ -95,8 +95,6 @@ export class Simulation {
     const { nodes = [], onHappening, states = false, random } = options;
     this.options = options;
     this.random = random;
-    this.semantics = options.semantics ?? NEWEST;
-    this.queue.allowsPast = this.semantics.pastEvents;
     this.fileSystem = options.fileSystem;
     for (const { at } of random.branch?.points ?? []) this.branches.add(at, () => random.branch!.reach());
     this.nodeIds = nodes;
@@ -109,7 +107,7 @@ export class Simulation {
     this.liars = this.random.fork('liars');
     this.nodes = nodes.map((id, i) => {
       const random = this.random.fork(`disk/${id}`);
-      const disk = simDiskFor(this.semantics, this.fileSystem ?? 'ext4', random, randomSourceOf(random, 1));
+      const disk = new SimDisk(random, randomSourceOf(random, 1), DURABILITY[this.fileSystem ?? 'ext4']);
       return new SimNode(id, i, trueClock(EPOCH), disk);
     });
     for (const node of this.nodes) this.machines.set(node.id, new ActorRunner(this, node));
@@ -170,7 +168,7 @@ export class Simulation {
 
   /** Schedules `act` as an event within a machine, now or later. It must not settle the simulator's promises: no microtasks follow. */
   at(time: Nanos, act: () => void): Alarm {
-    return this.schedule(this.semantics.pastEvents ? time : Math.max(time, this.now), CALL, act);
+    return this.schedule(Math.max(time, this.now), CALL, act);
   }
 
   private schedule(time: Nanos, kind: number, wake: () => void): Alarm {

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import type { PathView } from '../../core/runtime/path-view.ts';
 import { LINE_VARIABLES } from '../../core/world/program-lines.ts';
 import type { RandomStream } from '../../core/world/random.ts';
-import type { Semantics } from '../../core/world/semantics.ts';
 import { SYSTEM_FOLDERS } from '../servers/program-folders.ts';
 import { SHELL_PROGRAMS } from './kernel/files/host-files.ts';
 import { type Scheduling, seeksRaces } from './schedule/scheduling.ts';
@@ -12,9 +11,7 @@ import { type Scheduling, seeksRaces } from './schedule/scheduling.ts';
 export const ENVIRONMENT = { LANG: 'C.UTF-8', TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1' } as const;
 
 /** The variables of every traced node of a spec test. The size of the environment affects a program's timing. */
-export function environmentOf({ omitsLineVariables }: Semantics): Readonly<Record<string, string>> {
-  return omitsLineVariables ? ENVIRONMENT : { ...ENVIRONMENT, ...LINE_VARIABLES };
-}
+export const NODE_ENVIRONMENT: Readonly<Record<string, string>> = { ...ENVIRONMENT, ...LINE_VARIABLES };
 
 /**
  * The shares of the runs that set GOMAXPROCS to 2. That allows more interleavings, but takes twice as many ptrace stops. The usual share is
@@ -24,15 +21,13 @@ const PARALLEL_GO = { usual: 1 / 16, forRaces: 1 / 4 };
 
 /** The environment of a traced server. `run` is the RNG of the whole simulation, so that all nodes make the same choice. */
 export function serverEnvironmentOf(
-  semantics: Semantics,
   run: RandomStream,
   scheduling: Scheduling,
 ): Readonly<Record<string, string>> {
-  if (semantics.serialGo || (scheduling.cores ?? 1) > 1) return environmentOf(semantics);
+  if ((scheduling.cores ?? 1) > 1) return NODE_ENVIRONMENT;
   const draw = run.fork('cores').float();
-  const isForRaces = semantics.frequentHandovers || seeksRaces(scheduling);
-  const isParallel = isForRaces ? draw < PARALLEL_GO.forRaces : draw >= 1 - PARALLEL_GO.usual;
-  return { ...environmentOf(semantics), GOMAXPROCS: isParallel ? '2' : '1' };
+  const isParallel = seeksRaces(scheduling) ? draw < PARALLEL_GO.forRaces : draw >= 1 - PARALLEL_GO.usual;
+  return { ...NODE_ENVIRONMENT, GOMAXPROCS: isParallel ? '2' : '1' };
 }
 
 /** Returns a PATH that finds the same programs as `directories`, but whose text does not depend on the user's shell. */

@@ -15,7 +15,7 @@ import type { Simulation } from '../sim/simulation.ts';
 import type { NetworkStack } from '../sim/sockets/network-stack.ts';
 import { blindSpotReporters } from './blind-spot-reporters.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
-import { environmentOf, portablePath } from './environment.ts';
+import { NODE_ENVIRONMENT, portablePath } from './environment.ts';
 import { crashFramesOf, type Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import { resetModes } from './run-folder.ts';
@@ -77,7 +77,7 @@ export class MessageNode {
     for (const path of [location.data, location.home])
       outside(() => mkdirSync(this.machine.files.real(path), { recursive: true }));
     // Remove the effect of the user's umask. These nodes run in the user's own process, so Momus cannot set the umask.
-    if (this.machine.files.host !== null) outside(() => resetModes(folder));
+    outside(() => resetModes(folder));
   }
 
   get alive(): boolean {
@@ -123,10 +123,10 @@ export class MessageNode {
       onEnd: (code) => this.exited(code, crashFramesOf(job, code)),
     };
     this.input = input;
-    const { PATH: shellPath = '', HOME = '/' } = process.env;
+    const { HOME = '/' } = process.env;
     const { host } = this.machine.files;
-    const PATH = host === null ? shellPath : outside(() => portablePath(searchPath(), host.view));
-    const environment = { ...environmentOf(sim.semantics), PATH, HOME, ...env };
+    const PATH = outside(() => portablePath(searchPath(), host.view));
+    const environment = { ...NODE_ENVIRONMENT, PATH, HOME, ...env };
     this.machine.run({ path, args: command, env: environment, folder: process.cwd() }, job);
     onStart();
   }
@@ -139,7 +139,6 @@ export class MessageNode {
     const { error, ...end } = unexpectedExit(
       { process: NODE, code, signal: null, frames },
       this.log.of(NODE),
-      sim.semantics,
     );
     sim.wakeAt(sim.now, () => sim.observer({ f: 'process/exit', node: location.id, value: end, error }));
     sim.at(sim.now + SUPERVISOR_DELAY, () => this.machine.start());

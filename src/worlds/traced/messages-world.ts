@@ -11,7 +11,6 @@ import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { formatDuration, MILLISECOND } from '../../core/world/nanos.ts';
 import type { NodeLocation } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
-import type { Semantics } from '../../core/world/semantics.ts';
 import type { ServerListener, World } from '../../core/world/world.ts';
 import { searchPath } from '../local/programs/search-path.ts';
 import { DEFAULT_START_DATE } from '../node/machine/host.ts';
@@ -32,7 +31,7 @@ export interface MessagesOptions {
   readonly deployment: MessageDeployment;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
-  readonly semantics: Semantics;
+  readonly semantics?: unknown;
   readonly fileSystem?: FileSystemKind | undefined;
   /** Whether a message's delay and loss depend only on its link and time, and not on earlier messages. */
   readonly steady?: boolean | undefined;
@@ -48,10 +47,10 @@ const POLL_INTERVAL = 10 * MILLISECOND;
 
 /** The world of traced programs that communicate over stdin and stdout. It runs in virtual time, and the seed determines everything. */
 export function virtualMessagesWorld(options: MessagesOptions): World {
-  const { deployment, random, semantics, fileSystem, steady = false, onHappening } = options;
+  const { deployment, random, fileSystem, steady = false, onHappening } = options;
   const folder = newRunFolder();
   const unpinCpu = pinToCore();
-  const sim = new Simulation({ random, steady, semantics, fileSystem, ...(onHappening && { onHappening }) });
+  const sim = new Simulation({ random, steady, fileSystem, ...(onHappening && { onHappening }) });
   const { inputs, counts: limits } = runStateOf(sim);
   inputs.entry = process.cwd();
   inputs.searchPath = searchPath();
@@ -156,8 +155,7 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
       network.healAll();
       const dead = [...nodes].filter(([, { alive, gone }]) => !alive && !gone);
       await world.healAll();
-      if (!sim.semantics.delaysObservations)
-        for (const [node] of dead) sim.observer({ f: RESTART, node, value: null });
+      for (const [node] of dead) sim.observer({ f: RESTART, node, value: null });
       for (const why of await awaitGreetings()) sim.observer({ f: 'process/not-ready', value: why });
     },
     async start() {

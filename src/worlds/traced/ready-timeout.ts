@@ -29,7 +29,7 @@ export class ReadyTimeout {
   }
 
   onOpen(path: string): void {
-    if (this.opened === null || this.opened.has(path) || this.sim.semantics.fixedReadyTimeout) return;
+    if (this.opened === null || this.opened.has(path)) return;
     this.opened.add(path);
     this.loadingUntil = this.sim.now + LOADING_GAP;
   }

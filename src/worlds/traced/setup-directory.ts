@@ -3,9 +3,10 @@ import { createHash } from 'node:crypto';
 import { lstatSync, lutimesSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
+import { visibleCpu } from '../../core/runtime/cpu-model.ts';
 import { MINUTE } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
-import type { Semantics } from '../../core/world/semantics.ts';
+import { NEWEST_SEMANTICS } from '../../core/world/semantics.ts';
 import { DEFAULT_START_DATE } from '../node/machine/host.ts';
 import { createLan } from '../node/machine/lan-in.ts';
 import { cachedDirectory, FALLBACK_CACHE } from '../servers/cached-directory.ts';
@@ -14,13 +15,12 @@ import type { Lan } from '../sim/sockets/lan.ts';
 import { placePooledCopy } from './disk/copy-pool.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
 import { VirtualKernel } from './kernel/machine.ts';
-import { setupMachineFor } from './legacy-setup.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import { requireOriginalProcess } from './snapshot/copy.ts';
 import type { Command } from './trace/launch.ts';
 
 /** A machine of a run that receives a cached directory. */
-export type SetupTarget = Pick<VirtualKernel, 'files' | 'semantics'>;
+export type SetupTarget = Pick<VirtualKernel, 'files'>;
 
 /**
  * Gives a machine the directory that a setup command creates, such as a database's initial files. The command is slow, so it runs once per program
@@ -30,7 +30,7 @@ export type SetupTarget = Pick<VirtualKernel, 'files' | 'semantics'>;
 export function placeSetupDirectory(
   folder: string,
   command: Omit<Command, 'folder'>,
-  { files, semantics: runSemantics }: SetupTarget,
+  { files }: SetupTarget,
   needs: readonly string[] = [],
 ): void {
   requireOriginalProcess();
@@ -39,12 +39,11 @@ export function placeSetupDirectory(
     return [file, size, mtimeMs];
   });
   const { path, args, env } = command;
-  const { semantics, key } = setupMachineFor(runSemantics, 'command');
   const name = createHash('sha256')
-    .update(JSON.stringify([folder, path, args, env, versions, ...key]))
+    .update(JSON.stringify([folder, path, args, env, versions, ...isolatedMachineKey()]))
     .digest('hex');
   const cached = cachedDirectory(join(FALLBACK_CACHE, `made-${name.slice(0, 16)}`), (into) =>
-    runSetup(folder, command, into, semantics),
+    runSetup(folder, command, into),
   );
   const target = files.real(folder);
   mkdirSync(dirname(target), { recursive: true });
@@ -60,13 +59,18 @@ export interface AloneOptions {
   readonly neighbours?: readonly string[];
 }
 
+/** The part of a cache key that identifies the behaviour of `isolatedMachine`. All releases share the cache. */
+export function isolatedMachineKey(): readonly unknown[] {
+  return [visibleCpu(), NEWEST_SEMANTICS];
+}
+
 /** Creates a deterministic machine in its own simulation. `folder` is the real directory for its files. */
 export function isolatedMachine(
   folder: string,
-  semantics: Semantics,
+  _semantics?: unknown,
   { root, date = DEFAULT_START_DATE, name = 'alone', neighbours = [name] }: AloneOptions = {},
 ): { readonly machine: VirtualKernel; readonly sim: Simulation; readonly lan: Lan } {
-  const sim = new Simulation({ random: randomOf(1), semantics });
+  const sim = new Simulation({ random: randomOf(1) });
   const lan = createLan(sim);
   const networks = new Map(
     neighbours.map((neighbour) => [neighbour, lan.join(neighbour, sim.join(neighbour))]),
@@ -80,6 +84,8 @@ export function isolatedMachine(
     random: sim.random.fork(name),
     date,
     restart() {},
+    // The cache cannot store extended attributes.
+    refusesXattrs: true,
   });
   // Creating a database is one long burst of work. The caller limits its virtual time instead.
   machine.runState.removeCallBudget();
@@ -89,14 +95,9 @@ export function isolatedMachine(
 /** The maximum virtual time of a setup command. */
 const TIMEOUT = 10 * MINUTE;
 
-function runSetup(
-  folder: string,
-  command: Omit<Command, 'folder'>,
-  into: string,
-  semantics: Semantics,
-): void {
+function runSetup(folder: string, command: Omit<Command, 'folder'>, into: string): void {
   const runDirectory = newRunFolder();
-  const { machine, sim } = isolatedMachine(runDirectory, semantics);
+  const { machine, sim } = isolatedMachine(runDirectory);
   let output = '';
   let exitCode: number | undefined;
   const { HOME = '/node', TMPDIR = HOME } = command.env;

@@ -35,7 +35,7 @@ export class TracedClients implements ClientMachine {
     this.options = options;
     this.findCommand = findCommand;
     this.log = new ServerLog(logs);
-    this.environment = serverEnvironmentOf(sim.semantics, sim.random, kernelOptions);
+    this.environment = serverEnvironmentOf(sim.random, kernelOptions);
     this.machine = new VirtualKernel(sim, {
       name: CLIENTS,
       network,
@@ -69,7 +69,7 @@ export class TracedClients implements ClientMachine {
       const name = paths.real(command[0]!);
       const path = locateProgram(name, directory, (program) => findCommand(program).file);
       const { PATH } = findCommand(name.includes('/') ? path : name);
-      machine.files.host?.view.addProgram(path);
+      machine.files.host.view.addProgram(path);
       const variables = { ...this.environment, PATH, HOME, TMPDIR: HOME, ...env };
       machine.run(
         { path, args: command, env: variables, folder: machine.files.real(paths.seen(directory)) },

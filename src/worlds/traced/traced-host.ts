@@ -61,7 +61,7 @@ const MAX_FAULT_DELAY: Nanos = 20 * MILLISECOND;
 const CONTAINER_ENDED: Excuse = { kind: 'sibling-exited', text: 'the program of its container has ended' };
 
 /** Matches the average pace of simulated programs. */
-export const PACE: Pace = { clockRead: 1_000, call: 2_000, jitter: 6_000 };
+const PACE: Pace = { clockRead: 1_000, call: 2_000, jitter: 6_000 };
 
 /**
  * The pace in containers. A clock read takes 1,003 ns instead of 1,000, because MySQL and MariaDB calibrate a timer by reading it
@@ -112,8 +112,11 @@ export class TracedHost implements Machine {
       random: random.fork('traced'),
       host: host.files,
       ...kernelOptions,
-      ...this.paceOptions(kernelOptions.root),
-      ...this.sharingOptions(),
+      pace: kernelOptions.root === undefined ? PACE : CONTAINER_PACE,
+      // Do not share the files of an image, because simulated programs would not find their modules in it.
+      sharesFiles: kernelOptions.root === undefined,
+      newNumber: () => host.newPid(),
+      signalOthers: (to, signal) => this.signalSimulated(to, signal),
       restart: () => {
         for (const program of this.interrupted.splice(0)) this.run(program);
       },
@@ -125,22 +128,8 @@ export class TracedHost implements Machine {
     this.disk = allDisks(() => this.machines.map(({ disk }) => disk), host.disk);
   }
 
-  protected paceOptions(root: MachineRoot | undefined): Pick<MachineOptions, 'pace'> {
-    return { pace: root === undefined ? PACE : CONTAINER_PACE };
-  }
-
-  /** The options with which the kernel shares files, PIDs and signals with the simulated processes. */
-  protected sharingOptions(): Partial<MachineOptions> {
-    return {
-      // Do not share the files of an image, because simulated programs would not find their modules in it.
-      sharesFiles: this.kernelOptions.root === undefined,
-      newNumber: () => this.host.newPid(),
-      signalOthers: (to, signal) => this.signalSimulated(to, signal),
-    };
-  }
-
   /** Lets the simulated processes see the files of the traced programs, and signal them. */
-  protected connectToHost(): void {
+  private connectToHost(): void {
     const { host, linux } = this;
     host.neighbours = {
       signal: (to, signal) => this.signalTraced(to, signal),
@@ -151,11 +140,6 @@ export class TracedHost implements Machine {
     linux.clock = host.clock;
     linux.paused = host.paused;
     linux.disk.policy = host.disk.policy;
-  }
-
-  /** Whether any running process makes calls that `strikeAfter` counts. */
-  protected get makesCalls(): boolean {
-    return this.running.size + this.host.running.size > 0;
   }
 
   /** Adds a container with its own files and processes. It shares the host's network and faults. */
@@ -170,7 +154,7 @@ export class TracedHost implements Machine {
       network: host.network.shared(),
       random: host.random.fork(`container/${name}`),
       restart() {},
-      ...this.paceOptions(root),
+      pace: CONTAINER_PACE,
     });
     added.clock = linux.clock;
     added.paused = linux.paused;
@@ -258,7 +242,6 @@ export class TracedHost implements Machine {
       onListening: () =>
         void (ready === undefined ? reportReady() : this.watches.get(running)?.onListening()),
       onChildCrash: (death) => {
-        if (sim.semantics.missesCrashes) return;
         this.childCrashes.add(death, {
           name: job.name,
           output: () => printed,
@@ -271,9 +254,8 @@ export class TracedHost implements Machine {
         const { error, formerError, frames, log } = unexpectedExit(
           { process: job.name, code, signal: null, frames: crashFramesOf(job, code) },
           printed,
-          this.sim.semantics,
         );
-        const refused = refusedTo(job, sim.semantics);
+        const refused = refusedTo(job);
         const restartDelay = program.restartAfter?.({ code, error, log }) ?? null;
         if (restartDelay === null) {
           this.running.delete(running);
@@ -334,7 +316,7 @@ export class TracedHost implements Machine {
     const hadSimulated = this.host.start();
     const hadTraced = this.interrupted.length > 0 && this.linux.start();
     // A program that exited after a disk fault is restarted while the others still run.
-    const exited = this.gone || this.sim.semantics.simpleDiskFaults ? [] : this.interrupted.splice(0);
+    const exited = this.gone ? [] : this.interrupted.splice(0);
     for (const program of exited) this.run(program);
     return hadSimulated || hadTraced || exited.length > 0;
   }
@@ -357,7 +339,7 @@ export class TracedHost implements Machine {
   }
 
   strikeAfter(calls: number, inject: () => void): boolean {
-    if (!this.makesCalls) return false;
+    if (this.running.size + this.host.running.size === 0) return false;
     this.pendingFault?.();
     const strike = () => {
       if (this.pendingFault !== strike) return;

@@ -6,7 +6,6 @@ import { StartError } from '../../core/errors/start-error.ts';
 import type { FailedCalls } from '../../core/ledger/disk-fault-log.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
 import { lineObservation } from '../../core/world/program-lines.ts';
-import type { Semantics } from '../../core/world/semantics.ts';
 import type { FindCommand } from '../local/programs/required.ts';
 import { pathsOf } from '../node/files/program-paths.ts';
 import type { EndedCommand } from '../node/servers/control-process/protocol.ts';
@@ -24,8 +23,6 @@ import { crashFramesOf, type Job, refusedTo } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
 import { signalFrom } from './kernel/signals.ts';
-import { isFoldedIntoExit, seesChildCrash } from './legacy-crashes.ts';
-import type { FastPathScope } from './processors/processor.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import { placeSetupDirectory } from './setup-directory.ts';
 import { SingleProcessFaults } from './single-process-faults.ts';
@@ -70,7 +67,7 @@ export class TracedServers implements NodeServers {
     const { sim, location, network, random, date, logs, restart, listener } = options;
     this.options = options;
     this.findCommand = findCommand;
-    this.environment = serverEnvironmentOf(sim.semantics, sim.random, kernelOptions);
+    this.environment = serverEnvironmentOf(sim.random, kernelOptions);
     this.log = new ServerLog(logs);
     this.childCrashes = new ChildCrashes(sim);
     this.machine = new VirtualKernel(sim, {
@@ -80,8 +77,8 @@ export class TracedServers implements NodeServers {
       date,
       restart,
       dataDirectory: location.data,
-      fastPath: fastPathOf(sim.semantics),
-      parksSysmon: !sim.semantics.wakesIdleGo,
+      fastPath: 'go',
+      parksSysmon: true,
       ...kernelOptions,
       ...blindSpotReporters(sim, location.id),
       onKill: () => {
@@ -118,7 +115,7 @@ export class TracedServers implements NodeServers {
     const file = this.machine.files.real(path);
     outside(() => {
       mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, this.machine.files.host?.view.seenIn(content) ?? content);
+      writeFileSync(file, this.machine.files.host.view.seenIn(content));
     });
   }
 
@@ -127,7 +124,7 @@ export class TracedServers implements NodeServers {
   }
 
   start(processes: readonly ServerProcess[]): void {
-    const { listener, location, network, sim } = this.options;
+    const { listener, location, network } = this.options;
     this.childCrashes.flush();
     network.regainPower();
     this.singleFaults.end();
@@ -145,7 +142,7 @@ export class TracedServers implements NodeServers {
           this.servers.delete(job);
           const wasAsked = this.stopping.delete(job);
           this.orphans.noteExit(code, this.stopping.size === 0);
-          if ((wasAsked && sim.semantics.missesCrashes) || this.singleFaults.killed.has(job)) return;
+          if (this.singleFaults.killed.has(job)) return;
           exitCode = code;
           listener.onExit(location.id, {
             process: name,
@@ -153,18 +150,15 @@ export class TracedServers implements NodeServers {
             wasAsked,
             ...(this.singleFaults.explainsExit && { followsKill: true }),
             frames: crashFramesOf(job, code),
-            refused: refusedTo(job, sim.semantics),
+            refused: refusedTo(job),
           });
         },
         onChildCrash: (death) => {
-          if (!seesChildCrash(sim.semantics, job, death)) return;
           this.childCrashes.add(death, {
             name,
             output: () => this.log.of(name),
             exitCode: () => exitCode,
-            report: (crash) => {
-              if (!isFoldedIntoExit(sim.semantics, crash)) listener.onChildCrash(location.id, crash);
-            },
+            report: (crash) => listener.onChildCrash(location.id, crash),
           });
         },
       };
@@ -209,15 +203,14 @@ export class TracedServers implements NodeServers {
   }
 
   terminate(signal: number): void {
-    if (!this.options.sim.semantics.killsSlowShutdowns) this.orphans.begin(signal);
+    this.orphans.begin(signal);
     for (const job of this.servers) {
       this.stopping.add(job);
       job.isStopping = true;
       this.machine.at(this.machine.now, () => {
         if (job.isOver) return;
         // A program that has not begun has no signal handler.
-        if (job.process === undefined && !this.options.sim.semantics.killsSlowShutdowns)
-          this.machine.jobEnded(job, 128 + signal, null);
+        if (job.process === undefined) this.machine.jobEnded(job, 128 + signal, null);
         else outside(() => job.process?.signals.receive(signalFrom(null, signal)));
       });
     }
@@ -270,7 +263,7 @@ export class TracedServers implements NodeServers {
     const { machine } = this;
     const { sim, location } = this.options;
     job.onLine = (line) => sim.observer(lineObservation(location.id, line));
-    if (!sim.semantics.omitsRefusals) job.onRefusal = (what) => this.refused.add(what);
+    job.onRefusal = (what) => this.refused.add(what);
     machine.run({ ...this.commandOf(command, env, version), folder: machine.files.real(folder) }, job);
   }
 
@@ -285,7 +278,7 @@ export class TracedServers implements NodeServers {
     );
     if (path === null) throw new StartError(`${args[0]} is not on this machine`);
     const { home } = this.options.location;
-    outside(() => this.machine.files.host?.view.addProgram(path));
+    outside(() => this.machine.files.host.view.addProgram(path));
     return {
       path,
       args,
@@ -299,8 +292,4 @@ function inputOf(text: string): ChannelEnd {
   const channel = new ByteChannel({ writers: 0 });
   channel.put(Buffer.from(text));
   return new ChannelEnd(channel, null);
-}
-
-function fastPathOf({ stopsForFiles, stopsForTrivialCalls }: Semantics): FastPathScope {
-  return stopsForFiles ? 'sockets' : stopsForTrivialCalls ? 'files' : 'go';
 }

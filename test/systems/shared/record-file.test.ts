@@ -1,14 +1,12 @@
 import { expect, test } from 'vitest';
 import { DURABILITY, FILE_SYSTEMS, type FileSystemKind } from '../../../src/core/faults/durability.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
-import { semanticsOf } from '../../../src/core/world/semantics.ts';
 import {
   appendRecord,
   readRecords,
   replaceRecords,
 } from '../../../src/systems/algorithms/shared/record-file.ts';
 import { SimDisk } from '../../../src/worlds/sim/disk.ts';
-import { simDiskFor } from '../../../src/worlds/sim/legacy-disk.ts';
 
 function stop(reason: string): never {
   throw new Error(reason);
@@ -38,14 +36,10 @@ test.each(FILE_SYSTEMS)(
   },
 );
 
-test('a zeroed sector stops the node only under the semantics of 0.3.0', () => {
-  const read = (semantics: number) => {
-    const disk = simDiskFor(semanticsOf({ semantics }), 'ext4', randomOf(1)).forActor(() => {});
-    disk.write('log', `${'\0'.repeat(512)}\n{}\n`);
-    return readRecords({ disk, stop }, 'log');
-  };
-  expect(read(6)).toEqual([]);
-  expect(() => read(5)).toThrow('record 1: damaged');
+test('a zeroed sector ends the records, and does not stop the node', () => {
+  const { disk } = diskWith('ext4', 1, []);
+  disk.write('log', `${'\0'.repeat(512)}\n{}\n`);
+  expect(readRecords({ disk, stop }, 'log')).toEqual([]);
 });
 
 test('a single zero byte in a record stops the node', () => {

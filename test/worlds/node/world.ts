@@ -4,7 +4,6 @@ import { type DiskPolicy, HEALTHY_DISK } from '../../../src/core/faults/disk.ts'
 import type { Nanos } from '../../../src/core/world/nanos.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import { type RandomStream, randomOf, type Seed } from '../../../src/core/world/random.ts';
-import { NEWEST } from '../../../src/core/world/semantics.ts';
 import { FileSystem } from '../../../src/worlds/node/files/file-system.ts';
 import { HostFolder } from '../../../src/worlds/node/files/host-folder.ts';
 import { layOut } from '../../../src/worlds/node/files/layout.ts';
@@ -109,7 +108,6 @@ export function runPrograms<Name extends string>(
       upcoming: Number.POSITIVE_INFINITY,
       step() {},
       isOver: false,
-      semantics: NEWEST,
       stepWithin: next,
       spawn() {
         throw new Error('these machines start no children');

@@ -67,14 +67,13 @@ test('aimed faults strike at the same moments as a script', async () => {
   );
 });
 
-test('kill aims some faults by default, but not under earlier semantics or with on=time', async () => {
-  const aimed = async (nemesis: string, more?: SpecInput) => {
-    const { history, outcome } = await run(`${nemesis}interval=100ms,duration=10ms`, more);
+test('kill aims some faults by default, but not with on=time', async () => {
+  const aimed = async (nemesis: string) => {
+    const { history, outcome } = await run(`${nemesis}interval=100ms,duration=10ms`);
     const kills = scriptOf(history, outcome.spec).faults.filter(({ kind }) => kind === 'process/kill');
     return new Set(kills.map(({ on }) => on !== undefined));
   };
   expect(await aimed('kill:')).toEqual(new Set([true, false]));
-  expect(await aimed('kill:', { semantics: 2 })).toEqual(new Set([false]));
   expect(await aimed('kill:on=time,')).toEqual(new Set([false]));
 });
 

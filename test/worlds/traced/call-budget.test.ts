@@ -1,5 +1,4 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { NEWEST } from '../../../src/core/world/semantics.ts';
 import { CallBudget } from '../../../src/worlds/traced/kernel/time/call-budget.ts';
 
 vi.mock('../../../src/core/runtime/notice.ts');
@@ -10,7 +9,7 @@ const job = {};
 test('writes after much computation use the budget, and the run names the program', () => {
   vi.stubEnv('MOMUS_MAX_CALLS', '10000');
   const write = (clockReads: number) => {
-    const budget = new CallBudget(NEWEST);
+    const budget = new CallBudget();
     for (let i = 0; i < 500; i++)
       budget.countWrite({ program: 'db', job, machine: { id: 'n2', now: i * 2e5 } }, false, 45, clockReads);
   };
@@ -22,7 +21,7 @@ test('writes after much computation use the budget, and the run names the progra
 
 test('booting servers have a larger budget, and the workload starts with a full one', () => {
   vi.stubEnv('MOMUS_MAX_CALLS', '10000');
-  const budget = new CallBudget(NEWEST);
+  const budget = new CallBudget();
   const make = (calls: number, isBooting: boolean) => {
     for (let i = 0; i < calls; i++)
       budget.count({ program: 'db', job, machine: { id: 'n1', now: 0 } }, isBooting);
@@ -34,7 +33,7 @@ test('booting servers have a larger budget, and the workload starts with a full 
 
 test('each restart of a server may repeat the work of its boot, but no more', () => {
   vi.stubEnv('MOMUS_MAX_CALLS', '10000');
-  const budget = new CallBudget(NEWEST);
+  const budget = new CallBudget();
   const start = (calls: number, id: string, isBooting = false) => {
     const process = { program: 'db', job: {}, machine: { id, now: 0 } };
     for (let i = 0; i < calls; i++) budget.count(process, isBooting);

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
-import { NEWEST } from '../../../src/core/world/semantics.ts';
 import { ComputeLimit } from '../../../src/worlds/traced/kernel/time/compute-limit.ts';
 import { StallNotice } from '../../../src/worlds/traced/kernel/time/stall-notice.ts';
 
@@ -23,7 +22,7 @@ test('ten CPU seconds without progress name the busiest program and its place, o
 });
 
 test('the notice names the preemption limit only while a thread waits for it', () => {
-  const limit = new ComputeLimit(NEWEST);
+  const limit = new ComputeLimit();
   expect(noticesOf(1_000, 0, false, limit.adviceAfter(10))[0]).toMatch(/after 30 s.*MOMUS_PREEMPT_AFTER=2/);
   expect(limit.adviceAfter(1)).toBeUndefined();
   limit.preempts(30);

@@ -37,17 +37,13 @@ const blocksIn = (bytes: number): number => Math.ceil(bytes / BLOCK);
  * Sizes, lengths and the offset `at` are in bytes. `from` and `to` are block numbers, with `to` exclusive.
  */
 export class DiskSpace<File> {
-  /**
-   * The file system's behaviour when it is full. Null selects a simple model, in which every write to a full disk
-   * fails.
-   */
-  private readonly rules: SpaceRules | null;
+  private readonly rules: SpaceRules;
   private readonly random: Rng;
   private readonly layouts = new Map<File, Layout>();
   private isFull = false;
   private currentPeriod: FullPeriod | null = null;
 
-  constructor(rules: SpaceRules | null, random: Rng) {
+  constructor(rules: SpaceRules, random: Rng) {
     this.rules = rules;
     this.random = random;
   }
@@ -60,7 +56,7 @@ export class DiskSpace<File> {
   /** Returns how many leading bytes of a write at offset `at` fit on the disk. */
   admit(file: File, fileSize: number, at: number, length: number): number {
     if (!this.isFull) return length;
-    if (this.rules === null || length === 0) return 0;
+    if (length === 0) return 0;
     const layout = this.layouts.get(file);
     for (let block = Math.floor(at / BLOCK); block < blocksIn(at + length); block++) {
       if (layout?.reserved.has(block)) continue;
@@ -74,12 +70,12 @@ export class DiskSpace<File> {
 
   /** Whether a write of `length` bytes fails with ENOSPC. `admittedBytes` is the result of `admit`. */
   writeFails(length: number, admittedBytes: number): boolean {
-    return this.isFull && admittedBytes === 0 && (length > 0 || this.rules === null);
+    return this.isFull && admittedBytes === 0 && length > 0;
   }
 
   /** Whether a call that needs room for metadata fails with ENOSPC. */
   callFails(call: SpaceCall): boolean {
-    if (!this.isFull || this.rules === null) return false;
+    if (!this.isFull) return false;
     if (this.rules.mayFail.includes(call))
       return this.random.float() < this.fullPeriod.metadataFailureProbability;
     // A directory that does not fit into its inode needs a block.
@@ -88,7 +84,6 @@ export class DiskSpace<File> {
 
   /** Reserves the blocks of a range, as `fallocate` does. Returns false if that fails with ENOSPC. */
   allocate(file: File, fileSize: number, at: number, length: number): boolean {
-    if (this.rules === null) return !this.isFull;
     const [from, to] = [Math.floor(at / BLOCK), blocksIn(at + length)];
     const { holes, reserved } = this.layoutOf(file);
     const firstBlockPastEnd = Math.min(to, Math.max(from, blocksIn(fileSize)));
@@ -108,7 +103,7 @@ export class DiskSpace<File> {
   /** Returns the size of a file after `allocate` has failed for a range that begins at offset `at`. */
   sizeAfterFailedAllocate(fileSize: number, at: number, length: number): number {
     const endOfBlocks = blocksIn(fileSize) * BLOCK;
-    if (this.rules?.growsOnFailedAllocate !== true || at >= endOfBlocks) return fileSize;
+    if (!this.rules.growsOnFailedAllocate || at >= endOfBlocks) return fileSize;
     return Math.max(fileSize, Math.min(endOfBlocks, at + length));
   }
 
@@ -117,7 +112,6 @@ export class DiskSpace<File> {
     file: File,
     { at, length, sizeBefore, sizeAfter }: Omit<DataChange, 'file' | 'before' | 'undo'>,
   ): void {
-    if (this.rules === null) return;
     const [oldEndBlock, firstWrittenBlock] = [
       blocksIn(sizeBefore),
       length === 0 ? blocksIn(at) : Math.floor(at / BLOCK),
@@ -139,7 +133,6 @@ export class DiskSpace<File> {
 
   /** Records that the whole blocks of a range have become a hole. */
   punched(file: File, fileSize: number, at: number, length: number): void {
-    if (this.rules === null) return;
     const [from, to] = [blocksIn(at), Math.floor((at + length) / BLOCK)];
     this.deallocate(file, from, to, fileSize);
     this.layoutOf(file).holes.add(from, Math.min(to, blocksIn(fileSize)));
@@ -194,7 +187,7 @@ export class DiskSpace<File> {
   }
 
   private countFreedBlocks(file: File, from: number, to: number): void {
-    if (!this.isFull || this.rules === null || from >= to) return;
+    if (!this.isFull || from >= to) return;
     this.fullPeriod.freedBlocks += to - from - (this.layouts.get(file)?.holes.count(from, to) ?? 0);
   }
 

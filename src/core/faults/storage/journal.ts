@@ -117,12 +117,6 @@ export class Journal<File> {
     return this.entries.findLast(isMatch)?.number ?? 0;
   }
 
-  mentions(file: File): boolean {
-    return this.entries.some((entry) =>
-      'change' in entry ? entry.change.files.includes(file) : entry.flushed === file,
-    );
-  }
-
   /** Makes the leading entries durable. */
   commit(isDurable: (stamp: Stamp) => boolean): void {
     this.finish(takeWhile(this.entries, isDurable));

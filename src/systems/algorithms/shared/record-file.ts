@@ -1,4 +1,3 @@
-import { COARSE_DISK } from '../../../core/faults/storage/legacy-durability.ts';
 import type { Disk, NodeContext } from '../../../core/world/node-program.ts';
 
 /**
@@ -20,7 +19,7 @@ export function readRecords<R extends object>(
       records.push(JSON.parse(line) as R);
     } catch {
       if (i === lines.length - 1) break;
-      if (!(COARSE_DISK in disk) && hasUnwrittenSector(lines.slice(0, i + 1).join('\n'))) break;
+      if (hasUnwrittenSector(lines.slice(0, i + 1).join('\n'))) break;
       stop(`${file}, record ${i + 1}: damaged, and not by a torn write`);
     }
   }

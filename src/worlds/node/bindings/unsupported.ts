@@ -1,10 +1,9 @@
 import { UNSUPPORTED_API } from '../../../../histories/recorded-texts.ts';
-import { worded } from '../../../core/world/semantics.ts';
 import type { Binding } from '../realm/internals.ts';
 import type { Owner } from './owner.ts';
 
 /** The parts of a process needed to report an unsupported feature. */
-type ReportingProcess = Pick<Owner, 'realm' | 'refused' | 'kernel'>;
+type ReportingProcess = Pick<Owner, 'realm' | 'refused'>;
 
 /**
  * An `isMissed` callback for features that many programs only probe while loading. The feature counts as needed only if
@@ -20,7 +19,7 @@ export function unsupportedFeatureError(
 ): Error {
   owner.refused(feature, isMissed);
   const message = `${feature} ${UNSUPPORTED_API}; programs on hosts have it when they are traced (on Linux, unless the world is sim)`;
-  return new owner.realm.global.Error(worded(message, owner.kernel.semantics));
+  return new owner.realm.global.Error(message);
 }
 
 /** Creates a class whose constructor throws an unsupported-feature error. */

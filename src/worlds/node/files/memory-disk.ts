@@ -1,16 +1,11 @@
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
-import { DURABILITY, type Durability, type FileSystemKind } from '../../../core/faults/durability.ts';
+import { DURABILITY, type FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import { type Damage, matchesFile } from '../../../core/faults/storage/corruption.ts';
 import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
 import { type DiskObservers, type FileRanges, notify } from '../../../core/faults/storage/disk-event.ts';
 import { DiskSpace } from '../../../core/faults/storage/disk-space.ts';
-import {
-  type PowerLoss,
-  type SyncScope,
-  UnsyncedChanges,
-  type UnsyncedOptions,
-} from '../../../core/faults/unsynced-changes.ts';
+import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { type DiskSync, DiskSyncs } from '../../sim/disk-syncs.ts';
@@ -27,8 +22,6 @@ export interface MemoryDiskOptions {
   /** Returns the simulator time. */
   now(): Nanos;
   readonly kind?: FileSystemKind;
-  /** Default: the rules of `kind`. */
-  readonly rules?: Durability;
   /** Source of randomness for syncs. */
   readonly randomSource?: RandomSource;
   /** Called with changes, syncs and losses, for the trace of the run. */
@@ -64,9 +57,9 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
   constructor(options: Options) {
     this.options = options;
     this.kind = options.kind ?? 'ext4';
-    const rules = options.rules ?? DURABILITY[this.kind];
+    const rules = DURABILITY[this.kind];
     this.space = new DiskSpace(rules.space, options.random);
-    this.unsynced = this.newModel({
+    this.unsynced = new UnsyncedChanges({
       rules,
       space: this.space,
       nameOf: (inode) => this.nameOf(inode),
@@ -113,7 +106,9 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     if (fails) this.syncErrors.set(inode, (this.syncErrors.get(inode) ?? 0) + 1);
     if (this.outer !== null) this.outer.finishSync(inode, sync, fails);
     else {
-      this.applySync(sync);
+      this.unsynced.writeBack(this.options.now());
+      if (fails) this.unsynced.failSync(inode, sync, this.options.random);
+      else this.unsynced.sync(inode, { ...sync, isDirectory: isDirectory(inode) });
       notify(this.observers, () => ({ call: 'synced', file: this.nameOf(inode), failed: fails }));
     }
     this.options.onEvent?.({ what: 'synced', tag: this.nameOf(inode), ...(fails ? { error: 'EIO' } : {}) });
@@ -164,7 +159,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return this.unsynced.maybeEvict(this.options.random);
   }
 
-  flipBit(pattern: string): { readonly file: string; readonly at: number } | null {
+  flipBit(pattern: string): Damage | null {
     return this.corrupt('bit-flip', pattern);
   }
 
@@ -186,25 +181,13 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return project === undefined ? path : real.slice(project.path.length + 1);
   }
 
-  protected newModel(options: UnsyncedOptions<Inode>): UnsyncedChanges<Inode> {
-    return new UnsyncedChanges(options);
-  }
-
-  /** Applies a completed sync to this disk's own files. */
-  protected applySync(sync: FileSync): void {
-    const { inode, fails } = sync;
-    this.unsynced.writeBack(this.options.now());
-    if (fails) this.unsynced.failSync(inode, sync, this.options.random);
-    else this.unsynced.sync(inode, { ...sync, isDirectory: isDirectory(inode) });
-  }
-
   /** Formats the path of a file, or of the entry `name` in a directory, for reports. */
   protected nameOf(inode: Inode, name?: string): string {
     return this.shown(name === undefined ? pathOf(inode) : `${pathOf(inode)}/${name}`.replace('//', '/'));
   }
 
   /** Lists the regular files sorted by path, except unchanged files of the real disk. */
-  protected files(): { readonly file: string; readonly inode: Inode }[] {
+  private files(): { readonly file: string; readonly inode: Inode }[] {
     const found: { file: string; inode: Inode }[] = [];
     if (this.outer !== null) return found;
     const walk = (directory: Inode, path: string): void => {

@@ -20,7 +20,7 @@ const PLACEHOLDERS = 3;
 export class ProgramPaths {
   /** The real directories that programs can see, outermost first. */
   readonly folders: readonly HostFolder[];
-  /** Null if programs see real paths (`Semantics.showsHost`). */
+  /** Null in a simulation that has not called `fixPaths`, whose programs see real paths. */
   readonly view: PathView | null;
   /** Maps real paths to fixed paths, for nested directories that have their own fixed path, such as `node_modules/momus`. */
   private readonly nestedMounts = new Map<string, string>();

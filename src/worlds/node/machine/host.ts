@@ -5,7 +5,6 @@ import type { FailedCalls } from '../../../core/ledger/disk-fault-log.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { LINES_FILE } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import { type Survivals, survivalsOf } from '../../servers/survived-refusals.ts';
 import type { ChildCrash } from '../../servers/unexpected-exit.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
@@ -14,10 +13,9 @@ import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import { type Steps, stepWithin } from '../../sim/step-within.ts';
 import type { Tracer } from '../../sim/trace/tracer.ts';
 import type { OutputStream } from '../bindings/owner.ts';
-import type { FileSystem } from '../files/file-system.ts';
+import { FileSystem } from '../files/file-system.ts';
 import type { HostFolder } from '../files/host-folder.ts';
 import { layOut } from '../files/layout.ts';
-import { fileSystemFor } from '../files/legacy-disk.ts';
 import { isRunning } from '../process/current-process.ts';
 import { Process } from '../process/process.ts';
 import type { ProcessEnd, ProcessObserver, Refusal } from '../process/process-end.ts';
@@ -50,7 +48,6 @@ export interface HostContext extends Steps, HostTurns {
   readonly epoch: Nanos;
   at(time: Nanos, act: () => void): Alarm;
   readonly upcoming: Nanos;
-  readonly semantics: Semantics;
   /** The file system of all machines. By default, each machine picks one at random. */
   readonly fileSystem?: FileSystemKind | undefined;
   readonly machines?: { beforeCall(): void };
@@ -153,7 +150,7 @@ export class Host implements Machine, Kernel {
     this.restart = options.restart;
     this.clock = trueClock(sim.epoch);
     this.date = options.date - sim.epoch / 1e6;
-    this.files = fileSystemFor(sim.semantics, {
+    this.files = new FileSystem({
       kind: sim.fileSystem ?? drawFileSystem(this.random),
       random: this.random.fork('disk'),
       now: () => sim.now,
@@ -201,10 +198,6 @@ export class Host implements Machine, Kernel {
 
   get survivals(): Survivals {
     return survivalsOf(this.sim);
-  }
-
-  get semantics(): Semantics {
-    return this.sim.semantics;
   }
 
   get now(): Nanos {

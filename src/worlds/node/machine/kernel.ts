@@ -2,7 +2,6 @@ import type { ClockState } from '../../../core/faults/clock.ts';
 import type { Latency } from '../../../core/faults/latency.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Survivals } from '../../servers/survived-refusals.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
@@ -22,7 +21,6 @@ export interface Kernel {
   /** The simulator time. */
   readonly now: Nanos;
   readonly clock: ClockState;
-  readonly semantics: Semantics;
   /** The date that corresponds to 0 on the machine's wall clock, in ms since the epoch. */
   readonly date: number;
   readonly random: RandomStream;

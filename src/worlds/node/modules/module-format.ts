@@ -1,32 +1,23 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import { compilerOptionsOf, hasTsconfig } from './tsconfig.ts';
 
 /**
- * How a process compiles TypeScript: to the module format that each file's `project` asks for, or so that all files keep their ES `modules`
- * syntax. `legacy` is like `modules`, but strips types even if the project's options for class fields need a compiler.
- * `mixed` is like `project`, but a file with `import.meta` stays an ES module. `interop` is like `project`, but adds the default
- * imports that the project's runner provides.
+ * How a process compiles TypeScript. `interop` compiles each file to the module format of its project, and adds the default imports that
+ * the project's runner provides. With `modules`, all files keep their ES module syntax.
  */
-export type TypeScriptMode = 'interop' | 'project' | 'mixed' | 'modules' | 'legacy';
+export type TypeScriptMode = 'interop' | 'modules' | 'mixed';
 
 /** Whether a mode compiles the files of a CommonJS project to CommonJS. */
 export function followsProject(mode: TypeScriptMode): boolean {
-  return mode === 'interop' || mode === 'project' || mode === 'mixed';
+  return mode === 'interop';
 }
 
-export function typescriptModeOf({
-  typescriptAsModules,
-  mixedTypeScript,
-  lacksDefaultImports,
-}: Semantics): TypeScriptMode {
-  if (typescriptAsModules) return 'legacy';
-  if (mixedTypeScript) return 'mixed';
-  return lacksDefaultImports ? 'project' : 'interop';
+export function typescriptModeOf(_semantics: unknown): TypeScriptMode {
+  return 'interop';
 }
 
-/** The export condition that passes the mode to the hooks of a real process. Child processes and threads inherit it with the other flags. Without one, the mode is `mixed`. */
+/** The export condition that passes the mode to the hooks of a real process. Child processes and threads inherit it with the other flags. */
 export function modeCondition(mode: TypeScriptMode): string {
   return `momus-typescript-${mode}`;
 }

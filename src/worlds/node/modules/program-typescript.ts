@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { Owner } from '../bindings/owner.ts';
 import { MODULE_SYNTAX } from './commonjs-projects.ts';
 import { TypeScriptMistake } from './compilers.ts';
-import { followsProject, type TypeScriptMode, typescriptModeOf } from './module-format.ts';
+import { followsProject, type TypeScriptMode } from './module-format.ts';
 import { compileTypeScript, isTypeScript, modeOfProgram } from './typescript.ts';
 import { type Files, REAL_FILES } from './typescript-imports.ts';
 
@@ -20,7 +20,7 @@ export function javascriptIn(owner: Owner, file: string, text: string): string {
   const { paths } = kernel.files;
   const mode = modeOf(owner);
   // A loader of the program, such as ts-node, has compiled the file already.
-  if (mode !== 'legacy' && text.includes(INLINE_MAP)) return text;
+  if (text.includes(INLINE_MAP)) return text;
   let code: string;
   try {
     ({ code } = compileTypeScript(paths.real(file), text, mode));
@@ -66,12 +66,10 @@ export function javascriptExtensionIn(owner: Owner, files: Files, url: string, e
 
 function modeOf(owner: Owner): TypeScriptMode {
   const { kernel, program } = owner;
-  const mode = typescriptModeOf(kernel.semantics);
-  if (mode === 'legacy') return mode;
   if (program.keepsModules) return 'modules';
   if (!modes.has(owner)) {
     const main = kernel.files.paths.real(program.file);
-    modes.set(owner, isTypeScript(main) ? modeOfProgram(main, REAL_FILES.read(main) ?? '', mode) : mode);
+    modes.set(owner, isTypeScript(main) ? modeOfProgram(main, REAL_FILES.read(main) ?? '') : 'interop');
   }
   return modes.get(owner)!;
 }

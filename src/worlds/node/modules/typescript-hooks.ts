@@ -21,10 +21,9 @@ interface Loaded {
   readonly source?: string;
 }
 
-const MODE: TypeScriptMode =
-  (['interop', 'project', 'modules', 'legacy'] as const).find((mode) =>
-    process.execArgv.includes(`--conditions=${modeCondition(mode)}`),
-  ) ?? 'mixed';
+const MODE: TypeScriptMode = process.execArgv.includes(`--conditions=${modeCondition('modules')}`)
+  ? 'modules'
+  : 'interop';
 
 /** Whether the hooks run in their own thread, where they do not see `require`. */
 let isOffThread = false;

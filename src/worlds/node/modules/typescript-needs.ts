@@ -16,9 +16,9 @@ export function typescriptNeedsOf(main: string, mode: TypeScriptMode): TypeScrip
   let needs: TypeScriptNeeds = 'stripping';
   for (const file of files) {
     const text = REAL_FILES.read(file) ?? '';
-    const tool = mode === 'legacy' ? undefined : commonJsToolOf(file);
+    const tool = commonJsToolOf(file);
     if (needsMetadata(file, text) || tool === 'tsc' || mode === 'modules') return 'compiler';
-    if (tool === 'tsx' || (mode !== 'legacy' && assignsClassFields(file, text))) needs = 'runner';
+    if (tool === 'tsx' || assignsClassFields(file, text)) needs = 'runner';
     if (needs === 'stripping' && (!canStrip(file, text) || commonJsVariablesOf(file, text).length > 0))
       needs = 'runner';
     for (const [, , specifier = ''] of text.replace(TYPE_IMPORT, '').matchAll(IMPORT)) {

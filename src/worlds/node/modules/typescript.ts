@@ -47,19 +47,24 @@ export interface Compiled {
 /** This thread's cache of compiled files, keyed by path, mode and content hash. */
 const codeCache = new Map<string, Compiled>();
 
+/** This thread's cache of `modeOfProgram`, keyed by path and content hash. */
+const modeCache = new Map<string, TypeScriptMode>();
+
+const hashOf = (text: string): string => createHash('sha256').update(text).digest('base64');
+
 /**
  * Converts a program's TypeScript file to JavaScript. Stripping types, where that suffices, preserves lines and columns. Otherwise
  * a compiler is used, which appends a source map. Throws a `UsageError` if a compiler is needed but not installed.
  */
 export function compileTypeScript(file: string, text: string, mode: TypeScriptMode): Compiled {
-  const key = `${file}\0${mode}\0${createHash('sha256').update(text).digest('base64')}`;
+  const key = `${file}\0${mode}\0${hashOf(text)}`;
   let compiled = codeCache.get(key);
   if (compiled === undefined) {
     const problem = followsProject(mode) ? tsconfigProblem(file) : undefined;
     if (problem !== undefined) throw new UsageError(problem);
-    let commonJs = followsProject(mode) ? toProjectFormat(file, text, mode) : undefined;
-    if (mode === 'interop') commonJs &&= withDefaultImports(file, text, commonJs);
-    compiled = { code: commonJs ?? toModule(file, text, mode), isCommonJs: commonJs !== undefined };
+    let commonJs = followsProject(mode) ? toProjectFormat(file, text) : undefined;
+    commonJs &&= withDefaultImports(file, text, commonJs);
+    compiled = { code: commonJs ?? toModule(file, text), isCommonJs: commonJs !== undefined };
     codeCache.set(key, compiled);
   }
   return compiled;
@@ -69,28 +74,32 @@ export function compileTypeScript(file: string, text: string, mode: TypeScriptMo
  * The mode of a program with this main file. If the main file of a CommonJS project has a top-level `await` or `import.meta`, all files
  * keep their ES module syntax, so that default imports between them work.
  */
-export function modeOfProgram(main: string, text: string, mode: TypeScriptMode = 'interop'): TypeScriptMode {
-  if (
-    !followsProject(mode) ||
-    !isTypeScript(main) ||
-    commonJsToolOf(main) === undefined ||
-    !MODULE_ONLY.test(text)
-  )
-    return mode;
+export function modeOfProgram(main: string, text: string, _mode?: TypeScriptMode): TypeScriptMode {
+  if (!isTypeScript(main) || !MODULE_ONLY.test(text)) return 'interop';
+  const key = `${main}\0${hashOf(text)}`;
   try {
-    return compileTypeScript(main, text, 'mixed').isCommonJs ? mode : 'modules';
+    if (!modeCache.has(key)) modeCache.set(key, needsModules(main, text) ? 'modules' : 'interop');
+    return modeCache.get(key)!;
   } catch {
     // Loading the file reports the error.
-    return mode;
+    return 'interop';
   }
 }
 
+/** Whether the main file of a CommonJS project only works as an ES module. Throws if it does not compile as one. */
+function needsModules(main: string, text: string): boolean {
+  const tool = commonJsToolOf(main);
+  if (tool === undefined || tsconfigProblem(main) !== undefined) return false;
+  const hasImportMeta = tool === 'tsx' && text.includes(IMPORT_META);
+  if (!hasImportMeta && toCommonJs(main, text, tool) !== undefined) return false;
+  compileTypeScript(main, text, 'modules');
+  return true;
+}
+
 /** Returns undefined if the project does not ask for CommonJS, or if the file only works as an ES module. */
-function toProjectFormat(file: string, text: string, mode: TypeScriptMode): string | undefined {
+function toProjectFormat(file: string, text: string): string | undefined {
   const tool = commonJsToolOf(file);
   if (tool === undefined) return undefined;
-  if (mode === 'mixed')
-    return tool === 'tsx' && text.includes(IMPORT_META) ? undefined : toCommonJs(file, text, tool);
   const replaced = replaceImportMeta(file, text);
   if (replaced === text) return toCommonJs(file, text, tool);
   // tsc rejects `import.meta` in CommonJS, so such a project runs under tsx. Only its compiler renames a file's own `require`.
@@ -127,8 +136,8 @@ function isFunctionBody(code: string): boolean {
   }
 }
 
-function toModule(file: string, text: string, mode: TypeScriptMode): string {
-  const mayStrip = mode === 'legacy' || !assignsClassFields(file, text) || !compilerFor(file, false);
+function toModule(file: string, text: string): string {
+  const mayStrip = !assignsClassFields(file, text) || !compilerFor(file, false);
   return asInCommonJs(file, text, (mayStrip ? withoutTypes(file, text) : undefined) ?? compile(file, text));
 }
 

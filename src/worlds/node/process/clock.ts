@@ -32,10 +32,7 @@ export class ProcessClock implements OwnerClock {
 
   monotonic(): Nanos {
     const time = this.read();
-    this.lastHighRes =
-      this.isRunning() && !this.kernel.semantics.timedLogging
-        ? Math.max(this.lastHighRes + READ_COST, time)
-        : time;
+    this.lastHighRes = this.isRunning() ? Math.max(this.lastHighRes + READ_COST, time) : time;
     return monotonicAt(this.kernel.clock, this.lastHighRes) - this.startedAt;
   }
 
@@ -58,7 +55,7 @@ export class ProcessClock implements OwnerClock {
   }
 
   isFreeCall(): boolean {
-    return !this.kernel.semantics.timedLogging && ++this.reads <= MAX_FREE_CALLS;
+    return ++this.reads <= MAX_FREE_CALLS;
   }
 
   /** Call after each event of the process. */

@@ -18,7 +18,7 @@ function isReportedIn(output: string): boolean {
   return output.includes(UNSUPPORTED_API);
 }
 
-type Context = Pick<Kernel, 'now' | 'semantics' | 'survivals'>;
+type Context = Pick<Kernel, 'now' | 'survivals'>;
 
 /** Decides whether a process really needed an unsupported feature that it used. Many programs only probe for features. */
 export class UnsupportedFeatures {
@@ -34,12 +34,12 @@ export class UnsupportedFeatures {
   private readonly output = new FinalOutput();
   private readonly kernel: Context;
   private readonly program: string;
-  private readonly watch: SurvivalWatch | null;
+  private readonly watch: SurvivalWatch;
 
   constructor(listener: ProcessListener, kernel: Context, program: string) {
     this.kernel = kernel;
     this.program = program;
-    this.watch = kernel.semantics.broadExitExcuses ? null : new SurvivalWatch(kernel.survivals);
+    this.watch = new SurvivalWatch(kernel.survivals);
     this.listener = {
       ...listener,
       onOutput: (stream, text, exact) => {
@@ -53,11 +53,11 @@ export class UnsupportedFeatures {
       onListening: () => {
         this.hasLoaded = true;
         this.uses.tolerate();
-        this.watch?.onServing(kernel.now);
+        this.watch.onServing(kernel.now);
         listener.onListening();
       },
       onExit: (end) => {
-        if (end.code === 0) this.watch?.onSuccess();
+        if (end.code === 0) this.watch.onSuccess();
         if (this.hasProbed && this.mayLackFeature(end)) {
           const error = end.error === undefined ? `exit code ${end.code}` : thrownBy(end.error).error;
           listener.onRefused?.({ feature: this.lastFeature, error });
@@ -89,12 +89,12 @@ export class UnsupportedFeatures {
 
   private addUse(use: UnsupportedUse): void {
     this.uses.add(use, { time: this.kernel.now });
-    this.watch?.onRefusal(this.program, use.what, this.kernel.now);
+    this.watch.onRefusal(this.program, use.what, this.kernel.now);
   }
 
   /** Call after each event. */
   settle(): void {
-    if (!this.uses.isEmpty) this.watch?.onActivity(this.kernel.now);
+    if (!this.uses.isEmpty) this.watch.onActivity(this.kernel.now);
     if (this.pendingChecks.length === 0) return;
     const checks = this.pendingChecks;
     this.pendingChecks = [];
@@ -118,11 +118,7 @@ export class UnsupportedFeatures {
     if (error !== undefined)
       return isReportedIn(thrownBy(error).error) ? { ...end, unsupported: cause } : end;
     this.listener.onOutput('stderr', diagnosisLine(cause, 'the simulator'));
-    const exit = unexpectedExit(
-      { process: '', code, signal: null },
-      this.output.since(0),
-      this.kernel.semantics,
-    );
+    const exit = unexpectedExit({ process: '', code, signal: null }, this.output.since(0));
     return { ...end, unsupported: cause, printed: { error: exit.error, log: exit.log } };
   }
 

@@ -17,7 +17,6 @@ import { nodeScript } from '../../../core/world/node-script.ts';
 import type { NodeLocation, ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import { lineObservation, PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import { STOP_SIGNALS } from '../../../core/world/stop-rules.ts';
 import { placementOf } from '../../../core/world/topology.ts';
 import type { Version } from '../../../core/world/versions.ts';
@@ -28,7 +27,6 @@ import type {
   ServerListener,
   World,
 } from '../../../core/world/world.ts';
-import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { logLevelOf } from '../../servers/log-level.ts';
 import { launchedIn } from '../../servers/node-versions.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
@@ -69,7 +67,7 @@ export interface ServersOptions
   readonly isOfUser?: boolean;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
-  readonly semantics: Semantics;
+  readonly semantics?: unknown;
   readonly fileSystem?: FileSystemKind | undefined;
   /** Whether all disks are synced once the servers are ready. */
   readonly syncsAtStart?: boolean | undefined;
@@ -137,14 +135,13 @@ class ServersRun {
       random,
       steady,
       coverage: options.coverage,
-      semantics: options.semantics,
       fileSystem: options.fileSystem,
       ...(onHappening && { onHappening }),
     });
     this.sim = sim;
     if (options.isOfUser) inputsOf(sim).entry = module;
-    const view = portableInputsOf(sim)?.paths ?? null;
-    this.portable = (text) => view?.seenIn(text) ?? text;
+    const view = inputsOf(sim).paths;
+    this.portable = (text) => view.seenIn(text);
     this.control = new ControlNode(sim, this.portable);
     const lan = createLan(sim);
     if (options.tracksElections) lan.onPayload = (from, to) => this.tracker?.noteMessage(from, to);
@@ -159,7 +156,7 @@ class ServersRun {
     }));
     const { versions = [] } = options;
     for (const { directory } of versions)
-      if (directory && view?.seen(directory) === directory) view.add('release', directory);
+      if (directory && view.seen(directory) === directory) view.add('release', directory);
     const scripts = [undefined, ...versions].flatMap((version) =>
       programsOf(deployment, this.locations, version),
     );
@@ -253,8 +250,7 @@ class ServersRun {
   private health(): ServerHealth {
     const { startsWithin, recover, caughtUp } = this.options.deployment;
     const machine = (node: NodeId) => this.machines.get(node)!;
-    const { killsSlowShutdowns } = this.sim.semantics;
-    const isStopping = (node: NodeId) => machine(node).isStopping && !killsSlowShutdowns;
+    const isStopping = (node: NodeId) => machine(node).isStopping;
     return {
       startsWithin,
       needsRecovery: recover !== undefined,
@@ -278,7 +274,6 @@ class ServersRun {
       }),
       runDeferred: async () => (await this.control.ask((remote, done) => remote.runDeferred(done))) === true,
       retestShutdowns: async () =>
-        !killsSlowShutdowns &&
         (await this.control.ask((remote, done) => remote.retestShutdowns(done))) === true,
     };
   }
@@ -286,7 +281,6 @@ class ServersRun {
   /** Runs `body`, and then waits until the crashes of its last moments have been reported. */
   private async untilExitsAreReported<T>(body: () => Promise<T>): Promise<T> {
     const result = await body();
-    if (this.sim.semantics.missesCrashes) return result;
     for (const machine of this.machines.values()) machine.flush?.();
     // The control process handles calls in order.
     if (this.lastExitAt === this.sim.now) await this.control.ask((_, done) => done(null, 'null'));
@@ -362,13 +356,12 @@ class ServersRun {
       versions: this.options.versions?.map((version) => ({ ...paths.seenIn(version), name: version.name })),
       watchesLeaders: watchesLeaders && !this.options.tracksElections,
       // Built-in servers keep the delay, because their published seeds and results depend on it.
-      pollsAtOnce: this.options.isOfUser === true && !this.sim.semantics.unwatchedLeaders,
+      pollsAtOnce: this.options.isOfUser === true,
       changesMembers,
       isTraced: this.options.machine !== undefined,
       timeout,
       seed,
       nodes: this.locations,
-      semantics: this.sim.semantics,
     };
   }
 

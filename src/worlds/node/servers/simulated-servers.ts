@@ -120,10 +120,6 @@ export class SimulatedServers implements NodeServers {
 
   terminate(signal: number): void {
     const { host } = this;
-    if (host.semantics.killsSlowShutdowns) {
-      this.kill();
-      return;
-    }
     this.isTerminated = true;
     this.orphans.begin(signal);
     for (const running of this.servers.keys())

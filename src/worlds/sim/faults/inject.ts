@@ -161,8 +161,7 @@ function losePower(sim: Simulation, machine: Machine, fault: FaultOf<'disk/lose-
     const value = machine.disk.losePower(fault.fate, fault.state);
     // The next fault may trigger this delayed power loss. Report the loss in a separate event, so that it does not come between that
     // fault's invocation and completion.
-    if (isDelayed && !sim.semantics.simpleDiskFaults)
-      sim.at(sim.now, () => sim.observer({ f: LATE_LOSS, node: machine.id, value }));
+    if (isDelayed) sim.at(sim.now, () => sim.observer({ f: LATE_LOSS, node: machine.id, value }));
     return value;
   });
   isDelayed = true;
@@ -172,13 +171,13 @@ function losePower(sim: Simulation, machine: Machine, fault: FaultOf<'disk/lose-
 /** Injects a fatal fault immediately or, with `afterCalls`, once the program has made that many more file system calls. */
 function injectFatal<T>(
   machine: Machine,
-  { machines, semantics }: Simulation,
+  { machines }: Simulation,
   { afterCalls }: { readonly afterCalls?: number },
   inject: () => T,
 ): T | 'soon' {
   const fatal = () => {
     machines.noteKill(machine.id);
-    return semantics.partialKills ? inject() : machines.atomically(inject);
+    return machines.atomically(inject);
   };
   return afterCalls !== undefined && machine.strikeAfter?.(afterCalls, fatal) ? 'soon' : fatal();
 }

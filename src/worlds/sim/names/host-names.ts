@@ -34,10 +34,8 @@ export class HostNames {
   private readonly byAddress = new Map<string, NamedHost>();
   private readonly mappings = new Map<string, readonly NameMapping[]>();
   private readonly random: RandomStream;
-  private readonly loopbacks: readonly string[];
 
-  constructor(random: RandomStream, prefersIpv6 = false) {
-    this.loopbacks = prefersIpv6 ? LOOPBACKS.toReversed() : LOOPBACKS;
+  constructor(random: RandomStream) {
     this.random = random;
   }
 
@@ -56,7 +54,7 @@ export class HostNames {
 
   /** Resolves a name for the machine `requester`. The addresses are shuffled at each lookup. An unknown name gives an empty list. */
   lookup(name: string, requester: NodeId): readonly string[] {
-    if (isLocal(name)) return this.loopbacks;
+    if (isLocal(name)) return LOOPBACKS;
     const addresses = this.hostsOf(name, requester).map(({ address }) => address);
     return addresses.length > 1 ? this.random.shuffle(addresses) : addresses;
   }

@@ -17,7 +17,7 @@ export class Lan implements Neighbours {
 
   constructor(surroundings: NetworkContext) {
     this.wires = new PacketTransport(surroundings);
-    this.names = new HostNames(surroundings.random.fork('names'), surroundings.semantics?.ipv6Localhost);
+    this.names = new HostNames(surroundings.random.fork('names'));
   }
 
   /** Sets the listener for all packets. */

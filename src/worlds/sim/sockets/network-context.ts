@@ -2,7 +2,6 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { LinkPolicy } from '../../../core/faults/link.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Alarm } from '../event-queue.ts';
 
 /** The part of a simulation that the network uses. */
@@ -11,8 +10,6 @@ export interface NetworkContext {
   readonly now: Nanos;
   readonly random: RandomStream;
   readonly network: Links;
-  /** Default: the newest. */
-  readonly semantics?: Semantics;
   /** Schedules `act`. The returned alarm can cancel it. */
   at(time: Nanos, act: () => void): Alarm;
 }

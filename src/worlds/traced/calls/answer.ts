@@ -98,7 +98,7 @@ export function answerCall(thread: Thread): Outcome {
     if (thread.mustFail && !FAIL_AT_COMPLETION.has(thread.call)) return ERRNO.EIO;
     checkArguments(thread);
     checkPermissions(thread);
-    const handler = thread.process.machine.handlers.get(thread.call) ?? missed;
+    const handler = HANDLERS.get(thread.call) ?? missed;
     const outcome = withWatchers(thread, handler);
     if (isOptionalRefusal(thread, handler, outcome))
       thread.process.unsupported.add(thread, nameOfCall(thread), outcome, false);

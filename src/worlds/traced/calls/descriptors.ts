@@ -66,8 +66,8 @@ function onDuplicated(thread: Thread, result: number, closesOnExec: boolean): nu
   return result;
 }
 
-export const CLOSE_RANGE_CLOEXEC = 4;
-export const FIOASYNC = 0x5452;
+const CLOSE_RANGE_CLOEXEC = 4;
+const FIOASYNC = 0x5452;
 
 export const DESCRIPTOR_CALLS: HandlerTable = {
   pipe: pipe(null),

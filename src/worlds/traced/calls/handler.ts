@@ -6,8 +6,3 @@ export type Handler = (thread: Thread) => Outcome;
 
 /** Handlers by system call name. `answer.ts` collects all such tables. */
 export type HandlerTable = Readonly<Partial<Record<TracedCall, Handler>>>;
-
-/** Handlers that replace those of the same calls. Each may delegate to the handler that it replaces. */
-export type OverrideTable = Readonly<
-  Partial<Record<TracedCall, (thread: Thread, replaced: Handler) => Outcome>>
->;

@@ -1,6 +1,5 @@
 import { ERRNO } from '../kernel/errno.ts';
 import { KERNEL } from '../kernel/files/synthetic.ts';
-import type { Thread } from '../kernel/kernel.ts';
 import type { TracedCall } from '../trace/filter.ts';
 import type { HandlerTable } from './handler.ts';
 import { forbidden, missed, missedAsForbidden, probed, unknown } from './unsupported.ts';
@@ -24,15 +23,6 @@ const PRIVILEGED = [
   ...(['vhangup', 'fanotify_init', 'open_by_handle_at', 'migrate_pages', 'move_pages'] as const),
 ] as const satisfies readonly TracedCall[];
 
-/** Lets the real kernel answer uname(2), and replaces the host name. */
-export function unameWithHostname(thread: Thread): number {
-  const result = thread.native();
-  const name = Buffer.alloc(UTSNAME_FIELD_BYTES);
-  name.write(thread.process.machine.hostname);
-  thread.put(thread.argument(0) + UTSNAME_FIELD_BYTES, name);
-  return result;
-}
-
 /** Calls whose results would depend on the real machine, on randomness, or on the user who runs Momus. */
 export const MACHINE_CALLS: HandlerTable = {
   getrandom(thread) {
@@ -48,11 +38,13 @@ export const MACHINE_CALLS: HandlerTable = {
     return length;
   },
   uname(thread) {
-    const result = unameWithHostname(thread);
-    const kernel = Buffer.alloc(2 * UTSNAME_FIELD_BYTES);
-    kernel.write(KERNEL.release);
-    kernel.write(KERNEL.version, UTSNAME_FIELD_BYTES);
-    thread.put(thread.argument(0) + 2 * UTSNAME_FIELD_BYTES, kernel);
+    const result = thread.native();
+    // The fields `nodename`, `release` and `version` follow `sysname`.
+    const values = [thread.process.machine.hostname, KERNEL.release, KERNEL.version];
+    const fields = Buffer.alloc(values.length * UTSNAME_FIELD_BYTES);
+    for (const [i, value] of values.entries())
+      fields.write(value, i * UTSNAME_FIELD_BYTES, UTSNAME_FIELD_BYTES);
+    thread.put(thread.argument(0) + UTSNAME_FIELD_BYTES, fields);
     return result;
   },
   sysinfo(thread) {

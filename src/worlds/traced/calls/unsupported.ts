@@ -36,7 +36,7 @@ export function miss(thread: Thread, feature: string, errno: number): number {
   return thread.process.unsupported.add(thread, feature, errno, true);
 }
 
-/** Like `miss`, but records no event, because a new event would change the fingerprints of stored runs. Use this for new cases. */
+/** Like `miss`, but records no event, so it does not change the fingerprint of a run. Use this for new cases. */
 export function unsupported(thread: Thread, feature: string, errno: number): number {
   const { process } = thread;
   process.machine.runState.noteUnsupported(process, feature);

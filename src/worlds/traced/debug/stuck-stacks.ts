@@ -72,17 +72,15 @@ function waitsForLock({ functions }: Task): boolean {
   return functions.some((name) => LOCK_FUNCTION.test(name));
 }
 
-function tasksOf({ processes, semantics }: VirtualKernel): Task[] {
-  const oldestGo = semantics.erasesDeadlocks ? 18 : undefined;
+function tasksOf({ processes }: VirtualKernel): Task[] {
   const started = [...processes.values()].filter(({ isNew }) => !isNew);
-  return outside(() => started.flatMap((process) => tasksOfProcess(process, oldestGo)));
+  return outside(() => started.flatMap(tasksOfProcess));
 }
 
-function tasksOfProcess({ threads, program, id: pid }: LinuxProcess, oldestGo: number | undefined): Task[] {
+function tasksOfProcess({ threads, program, id: pid }: LinuxProcess): Task[] {
   const process = `${program} (pid ${pid})`;
   const [first] = threads;
-  const goroutines =
-    first === undefined || globalThis.process.arch !== 'x64' ? null : goroutinesOf(first, oldestGo);
+  const goroutines = first === undefined || globalThis.process.arch !== 'x64' ? null : goroutinesOf(first);
   if (goroutines !== null)
     return goroutines.flatMap(({ id, state, frames: all }) => {
       const frames = all.filter(({ name }) => !name.startsWith('runtime.')).slice(0, MAX_FRAMES);

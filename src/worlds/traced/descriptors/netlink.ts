@@ -90,7 +90,7 @@ export class NetlinkSocket extends Description implements Socket {
   }
 
   /** The messages for the addresses of a family. Any other family selects all addresses. */
-  protected addressesOf(family: number | undefined): Buffer[] {
+  private addressesOf(family: number | undefined): Buffer[] {
     const ipv4 = this.devices.map(addressMessage);
     if (family === AF_INET) return ipv4;
     return [...(family === AF_INET6 ? [] : ipv4), ipv6LoopbackMessage()];

@@ -1,7 +1,6 @@
 import { replaceInvalidBytes, Utf8Decoder } from '../../../../histories/text/utf8.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import { Description, POLLIN, POLLOUT } from './description.ts';
@@ -125,11 +124,10 @@ export class Output extends Description {
   /** The text of the latest write. */
   latest = '';
   private readonly onText: (text: string, exact?: string) => void;
-  private readonly decoder: Utf8Decoder | null;
+  private readonly decoder = new Utf8Decoder();
 
-  constructor(onText: Output['onText'], { lossyOutput }: Semantics, isRead = false) {
+  constructor(onText: Output['onText'], isRead = false) {
     super();
-    this.decoder = lossyOutput ? null : new Utf8Decoder();
     this.onText = onText;
     this.isRead = isRead;
   }
@@ -139,13 +137,12 @@ export class Output extends Description {
   }
 
   write(bytes: Uint8Array): number {
-    if (this.decoder === null) this.onText(Buffer.from(bytes).toString());
-    else this.print(this.decoder.write(bytes));
+    this.print(this.decoder.write(bytes));
     return bytes.length;
   }
 
   protected close(): void {
-    const rest = this.decoder?.end();
+    const rest = this.decoder.end();
     if (rest) this.print(rest);
   }
 

@@ -1,18 +1,14 @@
 import { fstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
-import { DURABILITY, type Durability, type FileSystemKind } from '../../../core/faults/durability.ts';
+import { DURABILITY, type FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import { type Damage, matchesFile } from '../../../core/faults/storage/corruption.ts';
 import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
 import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
 import type { ByteRange, DiskObservers, FileRanges } from '../../../core/faults/storage/disk-event.ts';
 import { DiskSpace } from '../../../core/faults/storage/disk-space.ts';
-import {
-  type PowerLoss,
-  UnsyncedChanges,
-  type UnsyncedOptions,
-} from '../../../core/faults/unsynced-changes.ts';
+import { type PowerLoss, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import { removeTree } from '../../../core/runtime/remove.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
@@ -33,8 +29,6 @@ export interface VolatileFilesOptions extends VolatileNamesOptions {
   readonly memory: string;
   /** The file system to model. */
   readonly fileSystem: FileSystemKind;
-  /** Default: the rules of `fileSystem`. */
-  readonly rules?: Durability;
   readonly random: RandomStream;
   readonly links: ProcLinks;
   readonly observers?: DiskObservers | undefined;
@@ -65,11 +59,12 @@ export abstract class TrackedDisk implements MachineDisk {
   private currentPolicy: DiskPolicy = HEALTHY_DISK;
 
   constructor(options: VolatileFilesOptions) {
-    const { fileSystem, rules = DURABILITY[fileSystem], random, observers = new Set() } = options;
+    const { fileSystem, random, observers = new Set() } = options;
+    const rules = DURABILITY[fileSystem];
     this.options = options;
     this.observers = observers;
     this.space = new DiskSpace(rules.space, random);
-    this.unsynced = this.newModel({
+    this.unsynced = new UnsyncedChanges({
       rules,
       space: this.space,
       nameOf: (id) => options.shown(this.tracked.get(id)!.realPath),
@@ -123,7 +118,7 @@ export abstract class TrackedDisk implements MachineDisk {
     });
   }
 
-  losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem?: FileSystemKind } {
+  losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem: FileSystemKind } {
     const { memory, random, fileSystem, now, onPowerLoss } = this.options;
     return outside(() => {
       // Empty the directory instead of recreating it, because snapshots need its inode to stay the same.
@@ -145,7 +140,7 @@ export abstract class TrackedDisk implements MachineDisk {
     });
   }
 
-  flipBit(pattern: string): { readonly file: string; readonly at: number } | null {
+  flipBit(pattern: string): Damage | null {
     return this.corrupt('bit-flip', pattern);
   }
 
@@ -169,10 +164,6 @@ export abstract class TrackedDisk implements MachineDisk {
       this.closeCleanFiles();
       return damage;
     });
-  }
-
-  protected newModel(options: UnsyncedOptions<string>): UnsyncedChanges<string> {
-    return new UnsyncedChanges(options);
   }
 
   protected stamp(): Stamp {

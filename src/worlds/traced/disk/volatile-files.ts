@@ -20,8 +20,6 @@ const MIN_MAPPED_LIMIT = 64;
 
 /** Records the file operations of traced programs in the disk model, so that a power loss can undo them. */
 export class VolatileFiles extends TrackedDisk {
-  /** Whether writes through shared mappings need a sync. If so, a call that creates a writable mapping must report it to `mapped`. */
-  readonly tracksMappings: boolean = true;
   private readonly directories: readonly string[];
   private readonly names: VolatileNames;
   private maxMapped = MIN_MAPPED_LIMIT;
@@ -67,7 +65,8 @@ export class VolatileFiles extends TrackedDisk {
     const file = this.track(id, path, stats.size);
     this.collectMappedWrites(id, [at, at + bytes.length]);
     this.unsynced.addData(this.stamp(), id, writeBytes(file, bytes, at));
-    if (this.rewritten.has(id)) this.rewriting(id, isOpen);
+    // The write-back of a file that was truncated to zero starts when the writer closes it.
+    if (isOpen !== undefined && this.rewritten.has(id)) this.rewriters.set(id, isOpen);
     notify(this.observers, () => ({ call: 'write', file: this.shown(path, stats), at, bytes }));
   }
 
@@ -228,11 +227,6 @@ export class VolatileFiles extends TrackedDisk {
     }
     this.closeCleanFiles();
     notify(this.observers, () => ({ call: 'synced', file: this.shown(path, stats), failed }));
-  }
-
-  /** Notes a write to a file that was truncated to zero. Its write-back starts when the writer closes it. */
-  protected rewriting(id: string, isOpen: (() => boolean) | undefined): void {
-    if (isOpen !== undefined) this.rewriters.set(id, isOpen);
   }
 
   private shown(path: string, stats: Stats): string {

@@ -8,7 +8,6 @@ import { type Command, launch, type NondeterminismSource } from '../trace/launch
 import type { MachineFiles } from './files/machine-files.ts';
 import { isBelow } from './files/paths.ts';
 import type { Job } from './job.ts';
-import { stopsFor } from './legacy-process-setup.ts';
 import { LinuxProcess, type ProcessKernel } from './process.ts';
 import { enforcedBy } from './resource-limits.ts';
 import { accountOn } from './users/accounts.ts';
@@ -35,13 +34,11 @@ export function firstProcess(
   const env = account === null ? command.env : { HOME: account.home, ...command.env };
   const limits = enforcedBy('kernel', machine.limits);
   const { disk, scheduler } = machine;
-  const stops = stopsFor(machine.semantics, {
-    mappedWrites: disk.tracksMappings,
-    protections: true,
+  const stops = {
     reads: disk.hasBadBlocks,
     signalQueries: machine.fastPath !== 'go' || !isGoProgram(resolved.path),
     stalls: scheduler.stalls !== null,
-  });
+  };
   const settings = { env, reads: job.input !== undefined, fastPath: machine.fastPath, limits, stops };
   const process = new LinuxProcess(
     machine,
@@ -56,8 +53,8 @@ export function firstProcess(
     output.add(text, machine.now);
     job.onOutput(stream, text, exact);
   };
-  table.set(1, new Output(printTo('stdout'), machine.semantics, job.input !== undefined), false);
-  table.set(2, new Output(printTo('stderr'), machine.semantics), false);
+  table.set(1, new Output(printTo('stdout'), job.input !== undefined), false);
+  table.set(2, new Output(printTo('stderr')), false);
   if (account === null) return process;
   const credentials = credentialsOf(account.uid, account.gid, [...account.groups, ...machine.groups]);
   firstThread.credentials = credentials;
@@ -72,7 +69,6 @@ function isGoProgram(path: string): boolean {
 
 /** Replaces the paths of the real machine in a command's arguments and variables, and hides CPU features if necessary. */
 function hideHostDetails(command: Command, files: MachineFiles): Command {
-  if (files.host === null) return command;
   const env = { ...cpuVariables(), ...command.env };
   if (files.hasRoot) return { ...command, env };
   const { view } = files.host;

@@ -1,5 +1,4 @@
 import { ROUTINE_PROBES } from '../../../../histories/recorded-texts.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import type { FinalOutput } from '../../servers/unsupported-features.ts';
 import type { Description } from '../descriptors/description.ts';
 import type { Process } from './kernel.ts';
@@ -46,9 +45,8 @@ export interface Job {
 }
 
 /** The refused calls that the error for a failed start lists. */
-export function refusedTo({ refused = new Set() }: Job, semantics: Semantics): string[] {
-  if (semantics.terseExitErrors) return [];
-  return [...refused].filter((call) => semantics.omitsRefusals || !ROUTINE_PROBES.includes(call));
+export function refusedTo({ refused = new Set() }: Job): string[] {
+  return [...refused].filter((call) => !ROUTINE_PROBES.includes(call));
 }
 
 /** The top frames of the crash behind an exit code. A wrapper such as a shell exits with the code of its crashed child. */

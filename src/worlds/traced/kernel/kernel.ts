@@ -1,6 +1,5 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { SiteHub } from '../../sim/faults/site-hub.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
@@ -309,8 +308,9 @@ export interface ProcessTimer {
 /** The virtual kernel of one host, as system calls see it. */
 export interface Kernel {
   readonly id: string;
-  readonly semantics: Semantics;
   readonly fastPath: FastPathScope;
+  /** Whether the calls on extended attributes fail with EOPNOTSUPP. */
+  readonly refusesXattrs: boolean;
   readonly hostname: string;
   readonly network: NetworkStack;
   readonly files: MachineFiles;
@@ -336,8 +336,6 @@ export interface Kernel {
   /** Records the disk errors that a call does not return: those of AIO requests, and short writes. */
   readonly diskErrors: { noteResult(result: number, thread?: Thread): void };
   at(time: Nanos, act: () => void): Alarm;
-  /** The handlers of system calls, by number. */
-  readonly handlers: ReadonlyMap<number, (thread: Thread) => Outcome>;
   answer(thread: Thread): Outcome;
   /** Handles a free call, such as logging, which takes no virtual time and changes no state. Returns null for any other call. */
   answerFreeCall(thread: Thread): Outcome | null;

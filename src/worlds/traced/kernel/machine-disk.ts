@@ -2,9 +2,8 @@ import { join } from 'node:path';
 import { type DiskEvent, type DiskObservers, notify } from '../../../core/faults/storage/disk-event.ts';
 import { drawFileSystem } from '../../node/machine/drawn-disk.ts';
 import { traceEventOf } from '../disk/disk-trace.ts';
-import { volatileFilesFor } from '../disk/legacy-disk.ts';
 import { sharedMappings } from '../disk/mappings.ts';
-import type { VolatileFiles } from '../disk/volatile-files.ts';
+import { VolatileFiles } from '../disk/volatile-files.ts';
 import type { MachineFiles } from './files/machine-files.ts';
 import type { MachineOptions, SimulationContext } from './machine-options.ts';
 import type { LinuxProcess } from './process.ts';
@@ -18,7 +17,7 @@ export function diskOf(
 ): VolatileFiles {
   const { folder, root, random, sharesFiles, dataDirectory, host } = options;
   const seen = (real: string) => files.seen(real);
-  return volatileFilesFor(sim.semantics, {
+  return new VolatileFiles({
     folder: join(folder, 'node'),
     // Simulated programs can lose unsynced data in the temporary directories, so programs that share their files can too.
     others: sharesFiles ? [join(folder, 'tmp'), join(folder, 'var/tmp')] : [],

@@ -1,7 +1,6 @@
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import type { FileSystem } from '../../node/files/file-system.ts';
 import type { SimCoverage } from '../../sim/coverage/sim-coverage.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
@@ -30,7 +29,6 @@ export interface SimulationContext {
   readonly epoch: Nanos;
   /** Set to make the simulation yield to Node.js's event loop. */
   needsHost: boolean;
-  readonly semantics: Semantics;
   readonly testsPowerLoss?: boolean;
   /** The file system of all machines. By default each machine draws one at random. */
   readonly fileSystem?: FileSystemKind | undefined;
@@ -73,6 +71,8 @@ export interface MachineOptions extends Scheduling {
   readonly fastPath?: FastPathScope;
   /** Whether the sysmon thread of an idle Go program keeps sleeping (`go-sysmon.ts`). */
   readonly parksSysmon?: boolean;
+  /** Whether the calls on extended attributes fail with EOPNOTSUPP. */
+  readonly refusesXattrs?: boolean;
   /** Whether simulated programs share the machine's files. */
   readonly sharesFiles?: boolean;
   /** Allocates PIDs and thread IDs. By default the machine has its own counter. */

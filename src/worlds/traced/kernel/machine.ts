@@ -8,7 +8,6 @@ import { emulatesCpu } from '../../../core/runtime/cpu-model.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { uuidOf } from '../../../core/world/uuid.ts';
-import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { diagnosisLine } from '../../servers/unsupported-features.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { MAX_FREE_CALLS } from '../../sim/free-calls.ts';
@@ -18,7 +17,6 @@ import type { Traffic } from '../../sim/traffic.ts';
 import { answerCall } from '../calls/answer.ts';
 import { coverCall } from '../calls/coverage.ts';
 import { answerFreeCall } from '../calls/free-calls.ts';
-import { handlersFor } from '../calls/legacy-handlers.ts';
 import { Mailboxes } from '../descriptors/mailboxes.ts';
 import type { NamedPipe } from '../descriptors/named-pipe.ts';
 import { randomBytes } from '../descriptors/small.ts';
@@ -44,7 +42,6 @@ import { firstProcess } from './first-process.ts';
 import { Futexes } from './futexes.ts';
 import type { Job } from './job.ts';
 import type { Outcome, Thread } from './kernel.ts';
-import { programSetupFor } from './legacy-process-setup.ts';
 import { diskOf } from './machine-disk.ts';
 import type { MachineOptions, Pace, SimulationContext } from './machine-options.ts';
 import { endAll } from './orphans.ts';
@@ -83,11 +80,11 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly page: SharedPage;
   readonly fastPath: FastPathScope;
   readonly parksSysmon: boolean;
+  readonly refusesXattrs: boolean;
   readonly processes = new Map<number, LinuxProcess>();
   readonly futexes = new Futexes();
   readonly busyLoops: ProcessKernel['busyLoops'] = new Set();
   readonly runState: RunState;
-  readonly handlers: ProcessKernel['handlers'];
   readonly cpuid: CpuidWindow | null;
   readonly mailboxes = new Mailboxes<UnixDatagrams>(() => this.network.unix.files);
   readonly pipes = new Map<string, NamedPipe>();
@@ -129,9 +126,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.sim = sim;
     this.runState = runStateOf(sim);
     this.runState.kernels.push(this);
-    this.handlers = handlersFor(sim.semantics);
-    const run = portableInputsOf(sim);
-    this.cpuid = run !== undefined && emulatesCpu() ? new CpuidWindow() : null;
+    this.cpuid = emulatesCpu() ? new CpuidWindow() : null;
     this.onSpin = onSpin ?? (() => {});
     this.onRefusal = options.onRefusal ?? (() => {});
     this.onExecute = options.onExecute;
@@ -139,6 +134,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.pace = options.pace ?? DEFAULT_PACE;
     this.hasNoSites = options.hasNoSites ?? false;
     this.parksSysmon = options.parksSysmon ?? false;
+    this.refusesXattrs = options.refusesXattrs ?? false;
     let lastId = 100;
     this.newNumber = options.newNumber ?? (() => ++lastId);
     this.signalOthers = options.signalOthers ?? (() => false);
@@ -155,19 +151,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     const { address } = network;
     const isShared = options.sharesFiles;
     this.files = new MachineFiles(
-      {
-        folder,
-        name,
-        address,
-        date,
-        now,
-        isShared,
-        root,
-        cores: options.cores,
-        run,
-        padsLoaderCache: !sim.semantics.realLoaderCache,
-        prefersIpv6: sim.semantics.ipv6Localhost,
-      },
+      { folder, name, address, date, now, isShared, root, cores: options.cores, run: this.runState.inputs },
       () => this.processes.values(),
     );
     this.disk = diskOf(sim, options, this.files, () => this.processes.values());
@@ -189,10 +173,6 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.page = new SharedPage(page);
     this.writtenFiles = new WrittenFiles(this.page.plainCalls);
     this.clocks = new MachineClock(trueClock(sim.epoch), (date - sim.epoch / 1e6) / 1e3, this.page);
-  }
-
-  get semantics(): SimulationContext['semantics'] {
-    return this.sim.semantics;
   }
 
   get testsPowerLoss(): boolean {
@@ -247,19 +227,19 @@ export class VirtualKernel implements Machine, ProcessKernel {
   }
 
   provision(credentials: Credentials): ProgramSetup {
-    const { files, open, page, pace, semantics } = this;
-    return programSetupFor(semantics, {
+    const { files, open, page, pace } = this;
+    return {
       page: page.path,
-      clock: { clockRead: pace.clockRead, yields: true, countsTime: true, advances: true },
+      clockRead: pace.clockRead,
       random: this.randomBytes(16),
-      seen: (path) => startName(path, files.seen(path), semantics),
-      credentials: files.owners === null && files.host === null ? null : credentials,
+      seen: (path) => startName(path, files.seen(path)),
+      credentials,
       faultsCpuid: this.cpuid !== null,
       signalFrameBytes: this.cpuid === null ? null : SIGNAL_FRAME_BYTES,
       fastPath: this.fastPath,
       open,
       waits: this.runState.waits,
-    });
+    };
   }
 
   /** Starts a command after a short delay, unless a fault kills it first. */
@@ -318,7 +298,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   }
 
   answerFreeCall(thread: Thread): Outcome | null {
-    return this.sim.semantics.timedLogging ? null : answerFreeCall(thread);
+    return answerFreeCall(thread);
   }
 
   /** Counts a system call. Returns the `afterCalls` callback if it is now due. */
@@ -328,7 +308,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   }
 
   showClock(): Nanos {
-    this.page.freeClockReads = this.sim.semantics.timedLogging ? 0 : MAX_FREE_CALLS;
+    this.page.freeClockReads = MAX_FREE_CALLS;
     return this.clocks.show(this.now);
   }
 

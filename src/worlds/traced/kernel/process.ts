@@ -27,11 +27,10 @@ import {
   type Thread,
   type Zombie,
 } from './kernel.ts';
-import { defaultLimitsFor } from './legacy-process-setup.ts';
 import { endAll, notifyParent, reparentChildren } from './orphans.ts';
 import { ProcessSignals } from './process-signals.ts';
 import { executableOf, startedAs } from './program-names.ts';
-import { enforcedBy, type Limits, ResourceLimits } from './resource-limits.ts';
+import { enforcedBy, type Limits, PROCESS_LIMIT, ResourceLimits } from './resource-limits.ts';
 import { releaseLocks } from './robust-list.ts';
 import type { Attachments } from './shared-memory.ts';
 import { SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions, WCOREFLAG } from './signals.ts';
@@ -138,8 +137,7 @@ export class LinuxProcess implements Process {
     this.signals = new ProcessSignals(this, parent?.signals.actions.fork() ?? new SignalActions(isFirst));
     this.table = table;
     this.limits =
-      parent?.limits.fork() ??
-      new ResourceLimits([...defaultLimitsFor(machine.semantics), ...enforcedBy('momus', machine.limits)]);
+      parent?.limits.fork() ?? new ResourceLimits([...PROCESS_LIMIT, ...enforcedBy('momus', machine.limits)]);
     this.attached = new Map(parent?.attached);
     this.isTscDisabled = parent?.isTscDisabled ?? false;
     this.hasNoNewPrivileges = parent?.hasNoNewPrivileges ?? false;
@@ -264,8 +262,7 @@ export class LinuxProcess implements Process {
 
   /** Whether the disk model must see this process's reads and closes of real files. */
   private get isWatchedByDisk(): boolean {
-    const { disk, semantics } = this.machine;
-    return !semantics.stopsForFiles && (disk.needsStops || hasSyncErrors(this));
+    return this.machine.disk.needsStops || hasSyncErrors(this);
   }
 
   awaitExecution(by: Thread): { readonly thread: Thread; readonly stop: Stop } {

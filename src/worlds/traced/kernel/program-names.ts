@@ -1,7 +1,6 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 
 /** The file name of a thread's executable, with symbolic links resolved. */
 export function executableOf(tid: number): string {
@@ -31,6 +30,6 @@ function argumentsOf(tid: number): string[] {
  * Returns the name that a program sees for the path that the real kernel has executed. That is its virtual path, unless the caller
  * gave the real path itself, as the wrapper scripts of a conda prefix do.
  */
-export function startName(executed: string, virtual: string, { cutsRealPaths }: Semantics): string {
-  return cutsRealPaths || executed.startsWith('//') || executed.endsWith(virtual) ? virtual : executed;
+export function startName(executed: string, virtual: string): string {
+  return executed.startsWith('//') || executed.endsWith(virtual) ? virtual : executed;
 }

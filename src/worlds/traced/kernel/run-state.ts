@@ -1,6 +1,5 @@
 import { unsupportedUseText } from '../../../../histories/recorded-texts.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
-import { inputsOf, RunInputs } from '../../servers/run-inputs.ts';
+import { inputsOf, type RunInputs } from '../../servers/run-inputs.ts';
 import type { SpinLoopPauses } from '../trace/instructions.ts';
 import { CallBudget, type CallingProcess } from './time/call-budget.ts';
 import { ComputeLimit } from './time/compute-limit.ts';
@@ -20,8 +19,8 @@ export type Death = { readonly signal: number } | { readonly exitCode: number };
  */
 export class RunState {
   readonly waits: SpinLoopPauses = new Map();
-  private budget: CallBudget;
-  readonly computeLimit: ComputeLimit;
+  private readonly budget = new CallBudget();
+  readonly computeLimit = new ComputeLimit();
   readonly stall = new StallNotice();
   private readonly busyPrograms = new Set<string>();
   /** Whether the servers of a spec test are still starting. Threads do not stall meanwhile. */
@@ -45,15 +44,13 @@ export class RunState {
 
   readonly inputs: RunInputs;
 
-  constructor(semantics: Semantics, inputs = new RunInputs()) {
+  constructor(inputs: RunInputs) {
     this.inputs = inputs;
-    this.budget = new CallBudget(semantics);
-    this.computeLimit = new ComputeLimit(semantics);
   }
 
   /** Lets programs make any number of system calls. */
   removeCallBudget(): void {
-    this.budget = new CallBudget({ unlimitedCalls: true, chargesRestarts: false });
+    this.budget.isUnlimited = true;
   }
 
   /** Counts a system call. Throws if it exceeds the budget. `place` describes where the caller is. */
@@ -101,8 +98,8 @@ export class RunState {
 const STATES = new WeakMap<object, RunState>();
 
 /** Returns the run state of a simulation, and creates it on first use. */
-export function runStateOf(sim: { readonly semantics: Semantics }): RunState {
-  const state = STATES.get(sim) ?? new RunState(sim.semantics, inputsOf(sim));
+export function runStateOf(sim: object): RunState {
+  const state = STATES.get(sim) ?? new RunState(inputsOf(sim));
   STATES.set(sim, state);
   return state;
 }

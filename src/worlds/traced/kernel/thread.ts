@@ -23,8 +23,8 @@ import { HANDLED, type Outcome, type Thread, WAITS } from './kernel.ts';
 import { bitOf, FAULTS, type Signal, senderOf } from './signals.ts';
 import { BusyLoop } from './time/busy-loop.ts';
 import { BusyTime } from './time/busy-time.ts';
+import { endlessLoop, MAX_SPINS, SPINS_AFTER } from './time/endless-loop.ts';
 import { extendedDeadline } from './time/short-sleeps.ts';
-import { endlessLoop, MAX_SPINS, SpinWatch } from './time/spin-watch.ts';
 import type { Credentials } from './users/credentials.ts';
 import { MASK_BYTES, WaitingThread } from './waiting-thread.ts';
 
@@ -67,21 +67,17 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** The start and the maximum length of the current preemption. */
   private preemption: { readonly since: Nanos; readonly maxLength: Nanos } = { since: 0, maxLength: 0 };
   private readonly busy = new BusyTime();
-  private readonly busyLoop = this.process.machine.semantics.unpausedBusyLoops
-    ? null
-    : new BusyLoop(this, () => this.shortenPause());
+  private readonly busyLoop = new BusyLoop(this, () => this.shortenPause());
   /** Consecutive free calls, such as logging (see `MAX_FREE_CALLS`). */
   private freeCalls = 0;
   /** The number of clock reads in the latest time slice. */
   private clockReads = 0;
   private readonly crashSite = new CrashSite();
-  private readonly handlerWatch: CrashHandlerWatch | null = this.process.machine.semantics.awaitsCrashHandlers
-    ? null
-    : new CrashHandlerWatch(this, {
-        later: (delay, action) =>
-          this.process.machine.at(this.process.machine.now + delay, this.stepOf(action).run),
-        crash: (failure) => outside(() => this.crash(failure)),
-      });
+  private readonly handlerWatch: CrashHandlerWatch = new CrashHandlerWatch(this, {
+    later: (delay, action) =>
+      this.process.machine.at(this.process.machine.now + delay, this.stepOf(action).run),
+    crash: (failure) => outside(() => this.crash(failure)),
+  });
   private readonly place = (): string => describePlace(this);
 
   /** Schedules the start of a new thread. */
@@ -103,7 +99,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.noteOutput(outcome);
     if (typeof outcome === 'number' && outcome > 0 && this.isSendingOverTcp)
       process.machine.runState.countWrite(process, outcome, this.clockReads);
-    const pause = this.busyLoop?.afterCall(outcome) ?? 0;
+    const pause = this.busyLoop.afterCall(outcome);
     if (outcome === HANDLED) return;
     if (outcome === WAITS) {
       this.isInCall = true;
@@ -154,8 +150,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.isInLoop = false;
     const instructions = isSignalled ? 0 : machine.scheduler.switchAfter();
     // The number of instructions in the loader depends on which libraries are installed.
-    const isPreempted =
-      instructions > 0 && (machine.semantics.realLoaderCache || !outside(() => isInLoader(this)));
+    const isPreempted = instructions > 0 && !outside(() => isInLoader(this));
     const stop = isPreempted ? step(tracee, instructions) : tracee.run();
     if (stop !== null) this.follow(stop, began);
     else this.sleep(this.ranFor(began) + this.wakeTime() + machine.scheduler.awayFor(), this.goStep);
@@ -226,17 +221,18 @@ export class LinuxThread extends WaitingThread implements Thread {
   private noteOutput(outcome: Outcome): void {
     if (typeof outcome !== 'number' || outcome <= 0 || !WRITE_CALLS.has(this.call)) return;
     const { description } = this;
-    if (description instanceof Output) this.handlerWatch?.onOutput(description.latest);
+    if (description instanceof Output) this.handlerWatch.onOutput(description.latest);
   }
 
   /** Handles ptrace stops until the thread makes a system call, is preempted or exits. `began` is the monotonic time at which it resumed. */
   follow(stopped: Stop, began: Nanos): void {
     const { process, tracee } = this;
-    let watch: SpinWatch | undefined;
+    /** The SIGXCPU signals that have found the thread computing. */
+    let seconds = 0;
     /** Consecutive pause instructions with identical registers. */
     let rounds = 0;
     for (let stop = stopped; ; ) {
-      if (stop === 'call') this.handlerWatch?.onCall();
+      if (stop === 'call') this.handlerWatch.onCall();
       if (stop === 'call' && this.handleFreeCall()) {
         stop = tracee.run();
         continue;
@@ -250,7 +246,7 @@ export class LinuxThread extends WaitingThread implements Thread {
           this.crashSite.onHandlerReturn();
           stop = tracee.resume('syscall');
           if (stop !== 'syscall') continue;
-          this.handlerWatch?.onHandlerReturn(this.activeHandlers);
+          this.handlerWatch.onHandlerReturn(this.activeHandlers);
           this.loopPreemptions = 0;
           const mayLoop = this.wasInLoop && this.activeHandlers === 0 && !this.isInterrupted;
           const found = mayLoop ? this.parkIfSpinning(began) : 'computes';
@@ -263,9 +259,9 @@ export class LinuxThread extends WaitingThread implements Thread {
         this.loopPreemptions = 0;
         this.wasInLoop &&= this.activeHandlers > 0;
         this.isInCall = true;
-        const { page, semantics } = process.machine;
+        const { page } = process.machine;
         if (!page.isInClockLoop) this.cpuSeconds = 0;
-        const busy = this.busy.atCall(page.isInClockLoop && !semantics.unbrokenClockLoops);
+        const busy = this.busy.atCall(page.isInClockLoop);
         this.after(this.ranFor(began, busy) + this.drawStall(), this.callStep);
         return;
       }
@@ -307,15 +303,14 @@ export class LinuxThread extends WaitingThread implements Thread {
         // SIGXCPU counts the whole process's CPU time, so the first signal may hit a thread that has only just resumed.
         const found = this.parkIfSpinning(
           began,
-          watch === undefined && this.cpuPreemptions === 0 ? QUICK_STEP_LIMIT : undefined,
+          seconds === 0 && this.cpuPreemptions === 0 ? QUICK_STEP_LIMIT : undefined,
         );
         if (found === 'waits') return;
         if (found !== 'computes') {
           stop = found;
           continue;
         }
-        watch ??= new SpinWatch();
-        const spins = watch.onSecond(process.machine.clockReadsSince(began)) || this.cpuPreemptions > 0;
+        const spins = ++seconds >= SPINS_AFTER || this.cpuPreemptions > 0;
         if (spins && computeLimit.preempts(this.cpuSeconds)) {
           this.preempt(began);
           return;
@@ -373,7 +368,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   private survives(signal: number, origin: SignalOrigin, isCatchable = true): boolean {
     const { process, tracee } = this;
     if (isCatchable && process.signals.actions.effectOf(signal) === 'handler') {
-      if (this.handlerWatch?.onHandler(signal, origin, this.activeHandlers) === false) return false;
+      if (!this.handlerWatch.onHandler(signal, origin, this.activeHandlers)) return false;
       process.signals.actions.handled(signal);
       this.activeHandlers++;
       this.crashSite.onHandler(this, signal, origin);
@@ -409,7 +404,7 @@ export class LinuxThread extends WaitingThread implements Thread {
 
   /** Preempts a thread that loops over `rdtsc`, so that time passes and other threads run. Returns whether it did. */
   private yieldsAtTrap(began: Nanos): boolean {
-    const pause = this.process.machine.semantics.unbrokenCounterLoops ? 0 : this.busy.atTrap();
+    const pause = this.busy.atTrap();
     if (pause > 0) this.pauseFor(began, pause);
     return pause > 0;
   }

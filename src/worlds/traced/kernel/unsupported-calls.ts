@@ -103,7 +103,6 @@ export class UnsupportedCalls implements UnsupportedLog {
 
   private watchSurvival(feature: string, thread?: number): void {
     const { machine, job, program, script } = this.process;
-    if (machine.semantics.broadExitExcuses) return;
     this.watch ??= new SurvivalWatch(survivalsOf(machine.runState));
     this.watch.onRefusal(`${job.name} ${program} ${script}`, feature, machine.now, thread);
   }

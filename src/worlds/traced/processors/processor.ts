@@ -1,6 +1,5 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { MachineCode } from '../../local/clock/machine-code.ts';
-import type { ClockRules } from '../trace/shared-page-layout.ts';
 import type { Registers } from './registers.ts';
 import type { CallName } from './x86-64/calls.ts';
 
@@ -25,7 +24,7 @@ export interface Processor {
   readonly instructions: Instructions;
   readonly stepping: Stepping;
   /** Replacements for the vDSO's functions, labelled with their names, and a system call instruction labelled `gadget`. */
-  clockCode(rules: ClockRules): MachineCode;
+  clockCode(clockRead: Nanos): MachineCode;
   /** Replacements for functions of Antithesis's `libvoidstar.so`, under their names. */
   voidstarCode(): MachineCode;
   /** Encodes a jump from the start of a function, whose first bytes are `head`, to `distance` bytes from that start. */

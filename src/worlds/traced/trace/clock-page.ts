@@ -4,7 +4,6 @@ import { mapFile } from './libc.ts';
 import { PlainCalls } from './plain-calls.ts';
 import {
   CLOCK_STEP,
-  type ClockRules,
   FREE_READS_OFFSET,
   READ_STATE,
   READS_PER_YIELD,
@@ -37,9 +36,9 @@ export interface ClockPatch {
 }
 
 /** Computes the patch that makes a vDSO read the shared page. Throws if the vDSO has an unexpected layout. */
-export function clockPatch(vdso: Uint8Array, rules: ClockRules): ClockPatch {
+export function clockPatch(vdso: Uint8Array, clockRead: number): ClockPatch {
   const { tail, room, offsets } = parseVdso(vdso);
-  const { code, labels } = PROCESSOR.clockCode(rules);
+  const { code, labels } = PROCESSOR.clockCode(clockRead);
   if (code.length > room) throw new Error(`the vDSO has ${room} free bytes, and ${code.length} are needed`);
   if (offsets.clock_gettime === undefined) throw new Error('the vDSO has no clock_gettime');
   const jumps = VDSO_FUNCTIONS.flatMap((name) => {

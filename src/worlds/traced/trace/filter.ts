@@ -106,46 +106,34 @@ const allowFromStub = (stopsForReads: boolean): readonly BpfInstruction[] => [
 
 /** The calls that are traced only in some processes. */
 export interface OptionalStops {
-  /** Terminal ioctls, for compatibility with runs of the first releases. */
+  /** Terminal ioctls, and the calls that the fast path for files would make without a stop. */
   readonly terminals: boolean;
   /** rt_sigaction without a new action. */
   readonly signalQueries: boolean;
-  /** msync, and writable shared mappings of files. */
-  readonly mappedWrites: boolean;
-  /** With `mappedWrites`: read-only shared mappings of files, and the calls that make mappings writable. */
-  readonly protections?: boolean;
   /** All reads, because the disk has bad blocks. */
   readonly reads: boolean;
   /** lseek and munmap, so that threads can stall there. Databases make few other calls between two accesses to shared memory. */
   readonly stalls?: boolean;
 }
 
-/** Builds the seccomp filter, which stops a thread at every call that is not explicitly allowed. mmap(2) stops only for code and for `mappedWrites`. */
+/** Builds the seccomp filter, which stops a thread at every call that is not explicitly allowed. mmap(2) stops only for code and for shared mappings of files. */
 export function callFilter(stops: OptionalStops): {
   readonly program: Buffer;
   readonly length: number;
 } {
-  const { terminals, signalQueries, mappedWrites, protections, reads, stalls } = stops;
+  const { terminals, signalQueries, reads, stalls } = stops;
   const names: CallName[] = [...FREE];
-  if (!mappedWrites) names.push('msync');
-  if (!protections) names.push('mprotect', 'madvise');
   if (!reads) names.push('pread64', 'preadv');
   if (!stalls) names.push('lseek', 'munmap');
   const allowed = names.map((name) => CALL[name]);
   // Each jump leads to TRACE, which follows these lines, or to ALLOW after it.
-  const mmap: readonly BpfInstruction[] = mappedWrites
-    ? [
-        [BPF_LD_W_ABS, 0, 0, PROTECTION],
-        [BPF_JMP_JSET_K, 4, 0, PROT_EXEC],
-        [BPF_JMP_JSET_K, 0, protections ? 0 : 4, PROT_WRITE],
-        [BPF_LD_W_ABS, 0, 0, MAP_FLAGS],
-        [BPF_JMP_JSET_K, 2, 0, MAP_ANONYMOUS],
-        [BPF_JMP_JSET_K, 0, 1, MAP_SHARED],
-      ]
-    : [
-        [BPF_LD_W_ABS, 0, 0, PROTECTION],
-        [BPF_JMP_JSET_K, 0, 1, PROT_EXEC],
-      ];
+  const mmap: readonly BpfInstruction[] = [
+    [BPF_LD_W_ABS, 0, 0, PROTECTION],
+    [BPF_JMP_JSET_K, 3, 0, PROT_EXEC],
+    [BPF_LD_W_ABS, 0, 0, MAP_FLAGS],
+    [BPF_JMP_JSET_K, 2, 0, MAP_ANONYMOUS],
+    [BPF_JMP_JSET_K, 0, 1, MAP_SHARED],
+  ];
   const lines: BpfInstruction[] = [
     [BPF_LD_W_ABS, 0, 0, ARCHITECTURE],
     [BPF_JMP_JEQ_K, 1, 0, PROCESSOR.auditArch],
@@ -153,7 +141,7 @@ export function callFilter(stops: OptionalStops): {
     [BPF_LD_W_ABS, 0, 0, CALL_NUMBER],
     ...(terminals ? [] : [...allowFromStub(reads), ...TCGETS_RULE]),
     ...(signalQueries ? [] : SIGNAL_QUERY_RULE),
-    ...(protections ? PROTECTION_RULES : []),
+    ...PROTECTION_RULES,
     ...allowed.map((call, i) => [BPF_JMP_JEQ_K, allowed.length - i + mmap.length + 2, 0, call] as const),
     [BPF_JMP_JEQ_K, mmap.length + 3, 0, CALL.rt_sigprocmask],
     [BPF_JMP_JEQ_K, 0, mmap.length, CALL.mmap],

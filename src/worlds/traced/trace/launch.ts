@@ -10,7 +10,7 @@ import { installFastPath, type MapCode } from './fast-path-code.ts';
 import { callFilter, type OptionalStops } from './filter.ts';
 import { codeMappingsOf, replaceInstructions, type SpinLoopPauses } from './instructions.ts';
 import { ignoreStops, limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
-import { type ClockRules, SHARED_BYTES, SHARED_PAGE_ADDRESS } from './shared-page-layout.ts';
+import { SHARED_BYTES, SHARED_PAGE_ADDRESS } from './shared-page-layout.ts';
 import { Tracee } from './tracee.ts';
 
 export interface Command {
@@ -103,7 +103,6 @@ function prepare(
   const { program, length } = callFilter({
     terminals: fastPath === 'sockets',
     signalQueries: true,
-    mappedWrites: false,
     reads: false,
     ...stops,
   });
@@ -188,20 +187,20 @@ export interface AppliedPatches {
   readonly hasFastPath: boolean;
 }
 
-/** Cache of vDSO patches, by `ClockRules`. All processes have the same vDSO. */
-const patches = new Map<string, ClockPatch>();
+/** Cache of vDSO patches, by the duration of a clock read. All processes have the same vDSO. */
+const patches = new Map<number, ClockPatch>();
 
 /** The data that a machine provides for each new program. */
 export interface ProgramSetup {
   /** The file behind the shared memory. */
   readonly page: string;
-  readonly clock: ClockRules;
+  /** The virtual time that each clock read takes once the free reads are used up, in ns. */
+  readonly clockRead: number;
   /** The 16 bytes for AT_RANDOM. */
   readonly random: Uint8Array;
   /** Translates an executed path to the name that the program sees. Unless the path is padded with slashes, the name must be a suffix of it. */
   readonly seen: (path: string) => string;
-  /** Null on a single-user machine. */
-  readonly credentials: Credentials | null;
+  readonly credentials: Credentials;
   readonly fastPath: FastPathScope;
   /** Whether `cpuid` faults, so that the tracer can answer it. */
   readonly faultsCpuid: boolean;
@@ -213,7 +212,7 @@ export interface ProgramSetup {
 
 /** Sets up a new program before its first instruction: patches its clocks and code, seeds its randomness, and hides its real path. */
 export function setUpProgram(tracee: Tracee, provision: ProgramSetup): AppliedPatches {
-  const { page, clock, random, seen, credentials, fastPath, open, waits } = provision;
+  const { page, clockRead, random, seen, credentials, fastPath, open, waits } = provision;
   const pid = tracee.tid;
   const stack = tracee.readRegisters().get(PROCESSOR.registers.stack);
   const vector = auxiliaryVector(pid, stack);
@@ -224,15 +223,15 @@ export function setUpProgram(tracee: Tracee, provision: ProgramSetup): AppliedPa
   if (vdso === undefined) throw new Error('this kernel gives processes no vDSO');
   const base = wordAt(pid, vdso);
   hideRealPath(pid, stack, vector, seen);
-  if (credentials !== null) writeAuxvIds(pid, vector, credentials);
+  writeAuxvIds(pid, vector, credentials);
   const AT_MINSIGSTKSZ = 51;
   const frameBytesAt = vector.get(AT_MINSIGSTKSZ);
   if (provision.signalFrameBytes !== null && frameBytesAt !== undefined)
     writeMemory(pid, frameBytesAt, new Uint8Array(Uint32Array.of(provision.signalFrameBytes).buffer));
-  const key = JSON.stringify(clock);
   const patch =
-    patches.get(key) ?? clockPatch(Uint8Array.from(readMemory(pid, base, findVdso(pid)!.length)), clock);
-  patches.set(key, patch);
+    patches.get(clockRead) ??
+    clockPatch(Uint8Array.from(readMemory(pid, base, findVdso(pid)!.length)), clockRead);
+  patches.set(clockRead, patch);
   const memory = new ProcessMemory(pid, null);
   // The first write installs the routines, and the others are the jumps to them.
   const writes = open.has('clocks in memory') ? patch.writes.slice(0, 1) : patch.writes;

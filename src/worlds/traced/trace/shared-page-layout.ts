@@ -30,16 +30,5 @@ export const READ_STATE = {
  */
 export const CLOCK_STEP = { after: 24, period: 5, nanos: 1_200 } as const;
 
-/** How the vDSO treats a thread that reads a clock repeatedly. */
-export interface ClockRules {
-  /** The virtual time that each clock read takes once the free reads are used up, in ns. */
-  readonly clockRead: number;
-  /** Whether the thread calls `sched_yield` after `READS_PER_YIELD` timed reads, so that a thread that it waits for can run. */
-  readonly yields: boolean;
-  /** Whether a call of `time()` counts toward `READS_PER_YIELD`. It takes no virtual time either way. */
-  readonly countsTime: boolean;
-  /** Whether the free reads advance the clock too (`READ_STATE`, `CLOCK_STEP`). */
-  readonly advances: boolean;
-}
-
+/** After this many timed clock reads, the vDSO calls `sched_yield`, so that a thread that the caller waits for can run. `time()` counts too. */
 export const READS_PER_YIELD = 4_000;

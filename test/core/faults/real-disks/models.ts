@@ -2,22 +2,20 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { FileSystemKind } from '../../../../src/core/faults/durability.ts';
+import { DURABILITY, type FileSystemKind } from '../../../../src/core/faults/durability.ts';
 import { removeTree } from '../../../../src/core/runtime/remove.ts';
 import { SECOND } from '../../../../src/core/world/nanos.ts';
 import { randomOf } from '../../../../src/core/world/random.ts';
-import { NEWEST, type Semantics } from '../../../../src/core/world/semantics.ts';
 import { FileError } from '../../../../src/worlds/node/files/file-error.ts';
+import { FileSystem } from '../../../../src/worlds/node/files/file-system.ts';
 import { type Inode, namesIn } from '../../../../src/worlds/node/files/inode.ts';
-import { fileSystemFor } from '../../../../src/worlds/node/files/legacy-disk.ts';
 import { find } from '../../../../src/worlds/node/files/lookup.ts';
 import * as names from '../../../../src/worlds/node/files/names.ts';
 import { type OpenFile, open } from '../../../../src/worlds/node/files/open-file.ts';
-import { simDiskFor } from '../../../../src/worlds/sim/legacy-disk.ts';
+import { SimDisk } from '../../../../src/worlds/sim/disk.ts';
 import type { MachineDisk } from '../../../../src/worlds/sim/machine.ts';
-import { volatileFilesFor } from '../../../../src/worlds/traced/disk/legacy-disk.ts';
 import { ProcLinks } from '../../../../src/worlds/traced/disk/proc-links.ts';
-import type { FinishChange } from '../../../../src/worlds/traced/disk/volatile-files.ts';
+import { type FinishChange, VolatileFiles } from '../../../../src/worlds/traced/disk/volatile-files.ts';
 import { idOf } from '../../../../src/worlds/traced/disk/volatile-names.ts';
 import { type Calls, stepsOf, type Tree, treeIn } from './steps.ts';
 
@@ -29,7 +27,7 @@ export interface Model {
 }
 
 /** Makes an empty disk. The seed also sets the phase of the kernel's timers. */
-export type MakeModel = (kind: FileSystemKind, seed: number, semantics?: Semantics) => Model;
+export type MakeModel = (kind: FileSystemKind, seed: number) => Model;
 
 const { O_CREAT, O_RDWR, O_TRUNC } = fs.constants;
 
@@ -47,9 +45,9 @@ function commonCalls(disk: MachineDisk, clock = { now: 0 }) {
 }
 
 /** The file system of simulated Node.js programs. */
-export const nodeModel: MakeModel = (kind, seed, semantics = NEWEST) => {
+export const nodeModel: MakeModel = (kind, seed) => {
   const clock = { now: 0 };
-  const disk = fileSystemFor(semantics, {
+  const disk = new FileSystem({
     kind,
     random: randomOf(seed),
     now: () => clock.now,
@@ -81,12 +79,12 @@ export const nodeModel: MakeModel = (kind, seed, semantics = NEWEST) => {
 };
 
 /** The disk of traced programs, called as the handlers of their system calls do. */
-export const tracedModel: MakeModel = (kind, seed, semantics = NEWEST) => {
+export const tracedModel: MakeModel = (kind, seed) => {
   const clock = { now: 0 };
   const scratch = fs.mkdtempSync(join(fs.realpathSync(tmpdir()), 'momus-disk-'));
   const at = (path: string) => join(scratch, 'files', path);
   fs.mkdirSync(at('.'));
-  const disk = volatileFilesFor(semantics, {
+  const disk = new VolatileFiles({
     ...{ folder: at('.'), removed: join(scratch, 'removed'), memory: join(scratch, 'memory') },
     ...{ fileSystem: kind, random: randomOf(seed), now: () => clock.now, links: new ProcLinks(() => false) },
     ...{ seen: (path) => path, shown: (path) => path, mappedInodes: () => new Set(), onPowerLoss() {} },
@@ -168,8 +166,8 @@ export function suitsActors(sequence: string): boolean {
 }
 
 /** An actor's disk. `d/c` is a name like any other. */
-export const actorModel: MakeModel = (kind, seed, semantics = NEWEST) => {
-  const disk = simDiskFor(semantics, kind, randomOf(seed));
+export const actorModel: MakeModel = (kind, seed) => {
+  const disk = new SimDisk(randomOf(seed), undefined, DURABILITY[kind]);
   const unsupported = () => {
     throw new Error('actors do not have this call');
   };

@@ -32,7 +32,7 @@ function byGnu(text: string): Buffer {
 test.skipIf(!hasAssembler).each([
   ['skewed clocks', `${LISTING}\n bti c\nactive:\n ret\nblocks:\n ret\n`],
   ['libvoidstar', VOIDSTAR],
-  ['virtual clocks', listing({ clockRead: 100, yields: true, countsTime: true, advances: true })],
+  ['virtual clocks', listing(100)],
   ['answers', `${answerListing(true)}\ncall:\n svc #0\nbehind:\n${pointListing(0xaa0103e8)}`],
 ])('the listing for %s gives the code that the GNU assembler makes of it', (_, text) => {
   expect(Buffer.from(assemble(text).code).toString('hex')).toBe(byGnu(text).toString('hex'));

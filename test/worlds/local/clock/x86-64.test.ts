@@ -51,7 +51,7 @@ const ADDRESSES = ['rax', 'rsp', 'rbp', 'r8', 'r12', 'r13']
 test.skipIf(!hasAssembler).each([
   ['skewed clocks', `${LISTING}${SYSTEM_CALL}\nactive:\n nop\nblocks:`],
   ['libvoidstar', VOIDSTAR],
-  ['virtual clocks', clockListing({ clockRead: 100, yields: true, countsTime: true, advances: true })],
+  ['virtual clocks', clockListing(100)],
   ['the fast path', atPoint(STUBS.files, 'cmp rax, -4095')],
   ['the fast path outside images', atPoint(STUBS.sockets, 'cmp rax, -4096')],
   ['the fast path of Go', atPoint(STUBS.go, 'cmp rax, -4096')],

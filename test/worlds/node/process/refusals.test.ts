@@ -1,7 +1,6 @@
 // @module-tag slow
 // @module-tag node-internals
 import { expect, test, vi } from 'vitest';
-import { NEWEST } from '../../../../src/core/world/semantics.ts';
 import { UnsupportedFeatures } from '../../../../src/worlds/node/process/unsupported-features.ts';
 
 test.each([
@@ -14,7 +13,7 @@ test.each([
   const onRefused = vi.fn();
   const refusals = new UnsupportedFeatures(
     { onOutput() {}, onLoaded() {}, onListening() {}, onExit() {}, onRefused },
-    { now: 0, semantics: NEWEST, survivals: new Map() },
+    { now: 0, survivals: new Map() },
     'server.mjs',
   );
   refusals.add('an addon', () => false);

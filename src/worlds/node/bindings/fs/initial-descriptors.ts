@@ -36,11 +36,11 @@ export function initialDescriptors(owner: Owner, disk: FileSystem): Map<number, 
 
 function outputDevice(owner: Owner, stream: OutputStream): Device {
   const decoder = new TextDecoder();
-  const exact = owner.kernel.semantics.lossyOutput ? undefined : new Utf8Decoder();
+  const exact = new Utf8Decoder();
   return {
     isOutput: true,
     read: () => 0,
-    write: (bytes) => owner.print(stream, decoder.decode(bytes, { stream: true }), exact?.write(bytes)),
+    write: (bytes) => owner.print(stream, decoder.decode(bytes, { stream: true }), exact.write(bytes)),
   };
 }
 

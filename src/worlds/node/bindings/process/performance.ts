@@ -61,7 +61,7 @@ function loopDelays({ kernel }: Owner, real: Binding, interval: Nanos): object {
   const record = histogram.record.bind(histogram);
   let nextSample = Number.POSITIVE_INFINITY;
   histogram.start = (): void => {
-    if (!kernel.semantics.omitsLoopDelays) nextSample = kernel.now + interval;
+    nextSample = kernel.now + interval;
   };
   histogram.stop = (): void => {
     nextSample = Number.POSITIVE_INFINITY;

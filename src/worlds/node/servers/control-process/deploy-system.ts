@@ -2,7 +2,6 @@ import { pathToFileURL } from 'node:url';
 import type { ProcessDeployment } from '../../../../core/world/process-deployment.ts';
 import type { DeployOptions, System } from '../../../../core/world/system.ts';
 import { comparingDeployment } from '../../../servers/comparing-deployment.ts';
-import { deployFlagsOf } from './legacy-flags.ts';
 import type { ControlTask } from './protocol.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
@@ -13,13 +12,7 @@ export async function deployedFor(task: ControlTask): Promise<ProcessDeployment>
   const system = systemIn(exports, task.system) ?? systemIn((exports.default ?? {}) as Exports, task.system);
   if (system === undefined) throw new Error(`${task.module} exports no system "${task.system}"`);
   const { workload, bugs, parameters, changesMembers } = task;
-  const options = {
-    workload,
-    bugs: new Set(bugs),
-    parameters,
-    changesMembers,
-    ...deployFlagsOf(task),
-  } as DeployOptions;
+  const options = { workload, bugs: new Set(bugs), parameters, changesMembers } as DeployOptions;
   return comparingDeployment(system, options, system.deploy(options) as ProcessDeployment);
 }
 

@@ -8,8 +8,8 @@ import { replaceWithNode, replaceWithShell } from '../../../servers/data-command
 import { every } from '../../../servers/every.ts';
 import { checkIntegrity } from '../../../servers/integrity.ts';
 import { findLaggards } from '../../../servers/laggards.ts';
-import { operatorFor } from '../../../servers/legacy-operator.ts';
 import { Maintainer } from '../../../servers/maintainer.ts';
+import { Operator } from '../../../servers/operator.ts';
 import { changeMembers } from '../../../servers/process-faults.ts';
 import { recoverCluster } from '../../../servers/recover-cluster.ts';
 import { ServerCluster, type ServerNode } from '../../../servers/server-cluster.ts';
@@ -36,8 +36,7 @@ const { simulation } = createRequire(import.meta.url)('momus/simulation') as {
   readonly simulation: SimulationCalls;
 };
 const task: ControlTask = JSON.parse(simulation.task);
-if (!task.semantics.streamsEveryFetch)
-  enableFastFetch(task.semantics.undiciConnections ? null : simulation.borrowSocket);
+enableFastFetch(simulation.borrowSocket);
 const deployment = await deployedFor(task);
 writeFiles(deployment, task.nodes);
 simulation.ready(controlCalls(deployment));
@@ -54,20 +53,13 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
   const supervisor = new Supervisor({
     cluster,
     deployment,
-    circumstancesOf: (node) => ({
-      disk: JSON.parse(simulation.diskExposure(node)),
-      ignoresFailedChecks: task.semantics.broadExitExcuses,
-      excusesCleanExits: task.semantics.excusesCleanExits,
-    }),
-    hasFixedDelay: task.semantics.endlessCrashLoops,
-    needsCleanDeparture: task.semantics.sequentialMembers,
-    missesDepartures: task.semantics.missesDepartures,
+    circumstancesOf: (node) => ({ disk: JSON.parse(simulation.diskExposure(node)) }),
     report,
   });
   const { members: membership } = deployment;
   const operator =
     membership &&
-    operatorFor(task.semantics, {
+    new Operator({
       cluster,
       changes: membership,
       report,
@@ -75,20 +67,17 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
       keepsWaiting: (change) => simulation.keepsWaiting(JSON.stringify(change)),
     });
   const random = randomOf(`${task.seed}/maintenance`);
-  const shutdowns = task.semantics.killsSlowShutdowns
-    ? undefined
-    : new Shutdowns({ cluster, deployment, report, world: shutdownWorld() });
+  const shutdowns = new Shutdowns({ cluster, deployment, report, world: shutdownWorld() });
   const maintainer = new Maintainer({
     cluster,
     shutdowns,
     deployment,
     report,
     random,
-    semantics: task.semantics,
     sync: simulation.sync,
     keepsWaiting: (change) => simulation.keepsWaiting(JSON.stringify(change)),
     powerOn: simulation.powerOn,
-    replaceDirectory: task.isTraced ? replaceWithShell(task.semantics) : replaceWithNode,
+    replaceDirectory: task.isTraced ? replaceWithShell() : replaceWithNode,
   });
   const clients = new Clients(deployment, task, simulation.launchClient);
   let stopPolling = () => {};
@@ -105,8 +94,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
         // Leaders no longer matter once the faults have ended.
         stopPolling();
         operator?.wantAll();
-        const omitsRestarts = task.semantics.delaysObservations;
-        await recoverCluster({ cluster, maintainer, operator, omitsRestarts, report });
+        await recoverCluster({ cluster, maintainer, operator, report });
       }),
     start: (node) =>
       void cluster
@@ -125,11 +113,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     killed: (node) => cluster.noteKill(node),
     exited(node, end) {
       const { process, code, error, wasAsked, refused, frames, followsKill }: EndedServer = JSON.parse(end);
-      const exit = unexpectedExit(
-        { process, code, signal: null, frames },
-        simulation.printed(node, process),
-        task.semantics,
-      );
+      const exit = unexpectedExit({ process, code, signal: null, frames }, simulation.printed(node, process));
       if (wasAsked) supervisor.stopped(node, exit);
       else if (error === undefined) supervisor.exited(cluster.node(node), { ...exit, refused, followsKill });
       else {

@@ -1,7 +1,6 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { NodeLocation } from '../../../../core/world/process-deployment.ts';
 import type { ResultRules } from '../../../../core/world/result-rules.ts';
-import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { StopSignal } from '../../../../core/world/stop-rules.ts';
 import type { Version } from '../../../../core/world/versions.ts';
 import type { LaunchedProgram, ProgramListener } from '../../../servers/client-programs/launch.ts';
@@ -31,7 +30,6 @@ export interface ControlTask {
   readonly seed: string;
   /** Timeout of an operation, in ns. */
   readonly timeout: number;
-  readonly semantics: Semantics;
 }
 
 /** An error as plain data, which can cross realms. */

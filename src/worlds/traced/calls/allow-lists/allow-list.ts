@@ -44,7 +44,6 @@ export class AllowList {
   check(thread: Thread, value: number, isQuery = false): void {
     const { mask, values } = this;
     if (mask === null ? this.allowed.has(value) : (value & ~mask) === 0) return;
-    if (thread.process.machine.semantics.inexactCalls) return;
     const nameIn = (constants: Constants = {}): string | undefined =>
       Object.keys(constants).find((name) =>
         mask === null ? constants[name] === value : (constants[name]! & value & ~mask) !== 0,

@@ -45,11 +45,7 @@ const accessHandler =
     const W_OK = 2;
     const { files } = thread.process.machine;
     const mode = thread.int(pathArg + 1);
-    if (
-      files.host === null ||
-      (mode & W_OK) === 0 ||
-      !outside(() => files.isHostFile(virtualPathOf(thread, pathArg)))
-    )
+    if ((mode & W_OK) === 0 || !outside(() => files.isHostFile(virtualPathOf(thread, pathArg))))
       return withPaths(pathArg)(thread);
     return thread.native({ ...realPaths(thread, pathArg), [pathArg + 1]: mode & ~W_OK });
   };
@@ -240,22 +236,20 @@ function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
     stat.writeUInt32LE((mode & TYPE_MASK) | owner.mode, STAT.mode);
     stat.writeUInt32LE(owner.user, STAT.user);
     stat.writeUInt32LE(owner.group, STAT.group);
-  } else if (host !== null || uid === process.getuid!()) {
+  } else {
     stat.writeUInt32LE(USER, STAT.user);
     stat.writeUInt32LE(USER, STAT.group);
   }
-  const isHostFile = host !== null && outside(() => machine.files.isHostFile(path));
-  if (host !== null) maskFileSystem(machine.files, stat, path, isHostFile);
+  const isHostFile = outside(() => machine.files.isHostFile(path));
+  maskFileSystem(machine.files, stat, path, isHostFile);
   const size = stat.readBigInt64LE(48);
-  const reserved = machine.semantics.inexactCalls
-    ? 0
-    : machine.disk.space.reservedPastEnd(idOf({ dev: device, ino: inode }), Number(size));
+  const reserved = machine.disk.space.reservedPastEnd(idOf({ dev: device, ino: inode }), Number(size));
   stat.writeBigInt64LE((size + BigInt(reserved) + 511n) / 512n, 64);
   stat.writeUInt32LE(stat.readUInt32LE(STAT.links) - machine.disk.removedNames(device, inode), STAT.links);
   // The real machine created its devices at boot, so report the run's start date instead.
   const isDevice = machine.files.hasRoot && type === CHARACTER_DEVICE;
   // Hide the times of the real machine's files. An image's files keep their times, which are equal on every machine.
-  const hidesTime = host !== null && (isHostFile || !machine.files.hasRoot) && !host.keepsTime(path);
+  const hidesTime = (isHostFile || !machine.files.hasRoot) && !host.keepsTime(path);
   const times = machine.files.timesOf(
     device,
     inode,
@@ -288,5 +282,5 @@ function maskFileSystem(files: MachineFiles, stat: Buffer, path: string, isHostF
   if (!isHostFile) return;
   // Report one link, because the real count varies: package managers make hard links, and only some file systems count subdirectories.
   stat.writeUInt32LE(1, STAT.links);
-  if (path.startsWith('/_')) stat.writeUInt32LE(files.host!.view.usualMode(mode), STAT.mode);
+  if (path.startsWith('/_')) stat.writeUInt32LE(files.host.view.usualMode(mode), STAT.mode);
 }

@@ -151,10 +151,15 @@ const remove: Operation = (thread, lookUp) => {
   return attributesOf(thread, file)?.has(name) ? store(thread, file, name) : ERRNO.ENODATA;
 };
 
+const refuse: Operation = (thread, lookUp) =>
+  lookUp === byDescriptor && !isUsable(thread, thread.int(0))
+    ? ERRNO.EBADF
+    : thread.process.unsupported.add(thread, nameOfCall(thread), ERRNO.EOPNOTSUPP, false);
+
 const handler =
   (operation: Operation, lookUp: Lookup): Handler =>
   (thread) =>
-    outside(() => operation(thread, lookUp));
+    thread.process.machine.refusesXattrs ? refuse(thread, lookUp) : outside(() => operation(thread, lookUp));
 
 /** Extended attributes (xattr(7)) in the namespaces `user` and `trusted`. */
 export const XATTR_CALLS: HandlerTable = Object.fromEntries(

@@ -46,7 +46,7 @@ function openFile(thread: Thread, fd: number, at: number | null = null): OpenFil
   const { tid } = thread.tracee;
   const path = `/proc/${tid}/fd/${fd}`;
   try {
-    const { disk, files, semantics, writtenFiles } = thread.process.machine;
+    const { disk, files, writtenFiles } = thread.process.machine;
     const cached = at === null ? undefined : writtenFiles.get(thread.process, fd);
     const needsStats =
       cached === undefined || (cached.flags & O_APPEND) !== 0 || disk.needsSize(cached.stats);
@@ -58,7 +58,7 @@ function openFile(thread: Thread, fd: number, at: number | null = null): OpenFil
     if (!stats.isFile() || !isWritable) return null;
     if (cached === undefined) writtenFiles.set(thread.process, fd, { stats, flags });
     const syncs = (flags & O_SYNC) === O_SYNC ? 'all' : (flags & O_DSYNC) !== 0 ? 'data' : null;
-    const isDirect = (flags & O_DIRECT) !== 0 && !semantics.inexactCalls;
+    const isDirect = (flags & O_DIRECT) !== 0;
     return { path, size: stats.size, position, appends: (flags & O_APPEND) !== 0, isDirect, syncs, stats };
   } catch {
     return null;
@@ -234,16 +234,11 @@ export const FILE_WRITE_CALLS: HandlerTable = {
     return writeFile(thread, from, { at, appends: (flags & RWF_APPEND) !== 0, syncs });
   },
   ftruncate: (thread) => (thread.long(1) < 0 ? ERRNO.EINVAL : resize(thread, thread.argument(1))),
-  fallocate(thread) {
-    const outcome = changeAllocation(thread);
-    // The journal has the old bytes. The real hole only matters to SEEK_HOLE and SEEK_DATA.
-    if (outcome === 0 && (thread.int(1) & FALLOC_FL_PUNCH_HOLE) !== 0) thread.native();
-    return outcome;
-  },
+  fallocate,
 };
 
 /** Applies fallocate(2) to the disk model. A punched hole is filled with zeros. */
-export function changeAllocation(thread: Thread): Outcome {
+function fallocate(thread: Thread): Outcome {
   const mode = thread.int(1);
   const [begin, length] = [thread.long(2), thread.long(3)];
   if (begin < 0 || length <= 0) return ERRNO.EINVAL;
@@ -257,6 +252,8 @@ export function changeAllocation(thread: Thread): Outcome {
     const end = Math.min(begin + length, file.size);
     if (begin < end) outside(() => disk.write(file.path, Buffer.alloc(end - begin), begin));
     disk.space.punched(idOf(file.stats), file.size, begin, length);
+    // The journal has the old bytes. The real hole only matters to SEEK_HOLE and SEEK_DATA.
+    thread.native();
     return 0;
   }
   const fits = disk.space.allocate(idOf(file.stats), file.size, begin, length);

@@ -50,20 +50,21 @@ function listingsOf(machine: Kernel): Listing[] {
   return listings;
 }
 
-/** Whether the entries of a directory show their virtual inode numbers. Otherwise they are numbered by position. */
-type InodeRule = (machine: Kernel, virtualPath: string) => boolean;
-
-/** Virtual inode numbers are assigned in order, so the real machine's directories, whose contents vary, must not use any up. */
-const isOwnDirectory: InodeRule = ({ files }, virtualPath) =>
-  !isOnPseudoFs(virtualPath) && !outside(() => files.isHostFile(virtualPath));
+/**
+ * Whether the entries of a directory show their virtual inode numbers. Otherwise they are numbered by position. Virtual inode numbers are
+ * assigned in order, so the real machine's directories, whose contents vary, must not use any up.
+ */
+function hasInodes({ files }: Kernel, virtualPath: string): boolean {
+  return !isOnPseudoFs(virtualPath) && !outside(() => files.isHostFile(virtualPath));
+}
 
 /** getdents(2) and getdents64(2). */
-export function list(thread: Thread, hasInodes: InodeRule = isOwnDirectory): number {
+export function list(thread: Thread): number {
   const { machine } = thread.process;
   const [into, capacity] = [thread.argument(1), thread.int(2)];
   const [SEEK_SET, SEEK_CUR] = [0, 1];
   const offset = seek(thread, 0, SEEK_CUR);
-  const listing = offset < FIRST_OFFSET ? makeListing(thread, hasInodes) : listingAt(machine, offset);
+  const listing = offset < FIRST_OFFSET ? makeListing(thread) : listingAt(machine, offset);
   if (typeof listing === 'number') return listing;
   if (listing === undefined) return 0;
   if (capacity < 0) return ERRNO.EINVAL;
@@ -88,7 +89,7 @@ function listingAt(machine: Kernel, offset: number): Listing | undefined {
 }
 
 /** Reads the whole directory through the real kernel. Returns an errno on failure. */
-function makeListing(thread: Thread, hasInodes: InodeRule): Listing | number {
+function makeListing(thread: Thread): Listing | number {
   const { machine } = thread.process;
   const listings = listingsOf(machine);
   const allEntries: Entry[] = [];
@@ -103,7 +104,7 @@ function makeListing(thread: Thread, hasInodes: InodeRule): Listing | number {
   const hidden = machine.files.hiddenIn(directory);
   const { host, hasRoot } = machine.files;
   const virtualPath = machine.files.seen(directory);
-  const isShown = ({ name }: Entry) => name !== hidden && (hasRoot || !host?.omits(virtualPath, name));
+  const isShown = ({ name }: Entry) => name !== hidden && (hasRoot || !host.omits(virtualPath, name));
   const sorted = allEntries.filter(isShown).sort((a, b) => (a.name < b.name ? -1 : 1));
   const device = hasInodes(machine, virtualPath) ? outside(() => statSync(link, { bigint: true })).dev : null;
   const entries = sorted.map((entry, i) => ({

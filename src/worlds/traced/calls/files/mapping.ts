@@ -46,13 +46,13 @@ const trackMappedRange: Handler = (thread) => {
 };
 
 /** Performs mmap(2) for a writable or executable mapping. The disk tracks a shared, writable file, and code is patched. */
-export function mapAndPatch(thread: Thread): number {
+function mapAndPatch(thread: Thread): number {
   const address = thread.native();
   const fd = thread.int(4);
   if (address < 0 || fd < 0) return address;
   const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
   const { disk } = thread.process.machine;
-  if (disk.tracksMappings && (thread.int(2) & PROT_WRITE) !== 0 && (thread.int(3) & MAP_SHARED) !== 0)
+  if ((thread.int(2) & PROT_WRITE) !== 0 && (thread.int(3) & MAP_SHARED) !== 0)
     outside(() => {
       const stats = statSync(path);
       if (stats.isFile() && disk.holds(readlinkSync(path))) disk.mapped(path, stats);

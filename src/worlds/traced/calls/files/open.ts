@@ -68,8 +68,8 @@ const open =
 
 /** Whether a process of this machine runs a file that has not been copied yet. The real kernel would allow writes to the new copy. */
 function isBeingExecuted(thread: Thread, pathArg: number): boolean {
-  const { files, processes, semantics } = thread.process.machine;
-  const file = semantics.writableExecutables ? null : resolvedFile(thread, pathArg);
+  const { files, processes } = thread.process.machine;
+  const file = resolvedFile(thread, pathArg);
   const stats = file?.isFile && !isBelow(file.real, files.folder) ? tryStat(file.real) : null;
   if (stats === null) return false;
   return [...processes.values()].some(({ realId }) => {

@@ -39,8 +39,8 @@ export function beginSync(thread: Thread, targets: readonly SyncTarget[]): Outco
 
 /** Completes a sync after its duration has passed. Returns 0 or EIO. */
 export function finishSync(thread: Thread, targets: readonly SyncTarget[]): number {
-  const { disk, semantics } = thread.process.machine;
-  const fails = !semantics.simpleDiskFaults && drawIoError(thread, targets[0]!.fd ?? targets[0]!.path);
+  const { disk } = thread.process.machine;
+  const fails = drawIoError(thread, targets[0]!.fd ?? targets[0]!.path);
   let failedBefore = false;
   for (const { path, stats, fd, dataOnly, range } of targets)
     outside(() => {
@@ -60,10 +60,10 @@ const rejectingPaths =
       : ERRNO.EBADF;
 
 /** Builds the handler of fsync(2) or fdatasync(2). */
-export const syncFile =
+const syncFile =
   (dataOnly: boolean): Handler =>
   (thread) => {
-    const { disk, schedule, semantics, writtenFiles } = thread.process.machine;
+    const { writtenFiles } = thread.process.machine;
     const fd = thread.int(0);
     const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
     if (thread.process.table.get(fd) !== undefined) return ERRNO.EINVAL;
@@ -71,10 +71,7 @@ export const syncFile =
     if (stats === null) return ERRNO.EBADF;
     if (stats.isCharacterDevice()) return ERRNO.EINVAL;
     const targets = [{ path, stats, fd, dataOnly }];
-    if (thread.hasTimedOut) return finishSync(thread, targets);
-    if (semantics.simpleDiskFaults && disk.policy.eio > 0 && schedule.chance(disk.policy.eio))
-      return ERRNO.EIO;
-    return beginSync(thread, targets);
+    return thread.hasTimedOut ? finishSync(thread, targets) : beginSync(thread, targets);
   };
 
 const MS_ASYNC = 1;
@@ -104,7 +101,7 @@ const msync: Handler = (thread) => {
   return thread.hasTimedOut ? finishSync(thread, targets) : beginSync(thread, targets);
 };
 
-export const syncAll: Handler = (thread) => {
+const syncAll: Handler = (thread) => {
   thread.process.machine.disk.syncAll();
   return 0;
 };
@@ -121,7 +118,7 @@ function isOnDisk({ process, tracee }: Thread, fd: number): boolean {
 }
 
 /** sync_file_range(2) guarantees no durability, so only its arguments are checked. */
-export const syncRange: Handler = (thread) => {
+const syncRange: Handler = (thread) => {
   const KNOWN_FLAGS = 7;
   const [begin, length] = [thread.long(1), thread.long(2)];
   const stats = outside(() => tryStat(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`));

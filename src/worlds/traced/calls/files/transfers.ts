@@ -31,17 +31,6 @@ interface End {
   readonly offsetAt: number;
 }
 
-/** The steps in which a transfer behaves like read(2) and write(2). */
-interface Steps {
-  /** How many of the next `length` bytes of a file can be read. */
-  readableLength(thread: Thread, from: End, length: number): number;
-  /** Fails the call if copy_file_range(2) may not write to this file. */
-  checkCopyTarget(thread: Thread, to: End): void;
-  onBrokenPipe(thread: Thread): void;
-  /** Returns the outcome of a call that has written `length` bytes to a file. */
-  finishWrite(thread: Thread, fd: number, begin: number, length: number): Outcome;
-}
-
 /** Validates one end of a transfer. Fails the call if the descriptor is not open in the required direction. */
 function endOf(thread: Thread, fd: number, offsetAt: number, use: 'reads' | 'writes'): End {
   const description = thread.process.table.get(fd);
@@ -75,12 +64,12 @@ function setOffset(thread: Thread, { fd, description, offsetAt }: End, offset: n
 }
 
 /** Reads the available bytes without consuming them, or returns an errno. */
-function peekSource(thread: Thread, from: End, length: number, steps: Steps): Uint8Array | number {
+function peekSource(thread: Thread, from: End, length: number): Uint8Array | number {
   const { description, fd } = from;
   if (description instanceof ChannelEnd) return peekChannel(description, length);
   if (description !== undefined) return isSocket(description) ? description.peek(length) : ERRNO.EINVAL;
   return outside(() => {
-    const readable = steps.readableLength(thread, from, length);
+    const readable = readableLength(thread, from, length);
     if (readable === 0) return ERRNO.EIO;
     const bytes = Buffer.alloc(readable);
     const file = openIgnoringPermissions(`/proc/${thread.tracee.tid}/fd/${fd}`, 'r');
@@ -113,14 +102,14 @@ function transfer(
   from: End,
   to: End,
   length: number,
-  { steps, waits = true, keeps = false }: { steps: Steps; waits?: boolean; keeps?: boolean },
+  { waits = true, keeps = false } = {},
 ): Outcome {
   const [begin, end] = [from, to].map((side) =>
     side.description === undefined ? offsetOf(thread, side) : 0,
   );
   if (begin! + length > MAX_OFFSET || end! + length > MAX_OFFSET) return ERRNO.EINVAL;
   if (length === 0) return 0;
-  const bytes = peekSource(thread, from, Math.min(length, MAX_BYTES), steps);
+  const bytes = peekSource(thread, from, Math.min(length, MAX_BYTES));
   if (bytes === ERRNO.EAGAIN && waits && from.description?.blocks)
     return waitToRead(thread, from.description);
   if (typeof bytes === 'number') return bytes;
@@ -133,12 +122,12 @@ function transfer(
       ? putInFile(thread, to.fd, Buffer.from(bytes), end!)
       : to.description.write(Uint8Array.from(bytes));
   if (written === ERRNO.EAGAIN && waits && to.description?.blocks) return waitToWrite(thread, to.description);
-  if (written === ERRNO.EPIPE) steps.onBrokenPipe(thread);
+  if (written === ERRNO.EPIPE) raiseSigpipe(thread);
   if (written <= 0) return written;
   if (!keeps) from.description?.read(written);
   setOffset(thread, from, begin! + written);
   setOffset(thread, to, end! + written);
-  return to.description === undefined ? steps.finishWrite(thread, to.fd, end!, written) : written;
+  return to.description === undefined ? syncIfRequired(thread, to.fd, end!, written) : written;
 }
 
 const isPipe = ({ description }: End): boolean => description instanceof ChannelEnd && !isSocket(description);
@@ -168,13 +157,13 @@ const toFile =
 
 const SPLICE_F_NONBLOCK = 2;
 
-export const transferHandlers = (steps: Steps): HandlerTable => ({
+export const TRANSFER_CALLS: HandlerTable = {
   sendfile: toFile((thread) => {
     const from = endOf(thread, thread.int(1), thread.argument(2), 'reads');
     const to = endOf(thread, thread.int(0), 0, 'writes');
     if (from.description !== undefined || statsOf(thread, from).isDirectory() || appends(thread, to))
       return ERRNO.EINVAL;
-    return transfer(thread, from, to, thread.argument(3), { steps });
+    return transfer(thread, from, to, thread.argument(3));
   }),
   splice: toFile((thread) => {
     const from = endOf(thread, thread.int(0), thread.argument(1), 'reads');
@@ -183,7 +172,6 @@ export const transferHandlers = (steps: Steps): HandlerTable => ({
     if (appends(thread, to) || (isPipe(from) && channelOf(from) === channelOf(to))) return ERRNO.EINVAL;
     if ((isPipe(from) && from.offsetAt !== 0) || (isPipe(to) && to.offsetAt !== 0)) return ERRNO.ESPIPE;
     return transfer(thread, from, to, thread.argument(4), {
-      steps,
       waits: (thread.int(5) & SPLICE_F_NONBLOCK) === 0,
     });
   }),
@@ -193,7 +181,6 @@ export const transferHandlers = (steps: Steps): HandlerTable => ({
     const isSame = channelOf(from) === channelOf(to);
     if (!isPipe(from) || !isPipe(to) || isSame) return ERRNO.EINVAL;
     return transfer(thread, from, to, thread.argument(2), {
-      steps,
       waits: (thread.int(3) & SPLICE_F_NONBLOCK) === 0,
       keeps: true,
     });
@@ -213,17 +200,8 @@ export const transferHandlers = (steps: Steps): HandlerTable => ({
     if (from.description !== undefined || to.description !== undefined || thread.int(5) !== 0)
       return ERRNO.EINVAL;
     if (statsOf(thread, from).isDirectory()) return ERRNO.EISDIR;
-    steps.checkCopyTarget(thread, to);
+    if (appends(thread, to)) return ERRNO.EBADF;
     if (overlaps(thread, from, to, thread.argument(4))) return ERRNO.EINVAL;
-    return transfer(thread, from, to, thread.argument(4), { steps });
+    return transfer(thread, from, to, thread.argument(4));
   }),
-});
-
-export const TRANSFER_CALLS: HandlerTable = transferHandlers({
-  readableLength,
-  checkCopyTarget(thread, to) {
-    if (appends(thread, to)) throw new CallError(ERRNO.EBADF);
-  },
-  onBrokenPipe: raiseSigpipe,
-  finishWrite: syncIfRequired,
-});
+};

@@ -16,8 +16,8 @@ const LIBRARY = /\/libvoidstar\.so[.\d]*$/;
  */
 export function openVoidstar(thread: Thread, path: string, flags: number): number | null {
   const { process } = thread;
-  const { files, runState, semantics } = process.machine;
-  if (!LIBRARY.test(path) || (flags & O_ACCMODE) !== 0 || semantics.unpatchedVoidstar) return null;
+  const { files, runState } = process.machine;
+  if (!LIBRARY.test(path) || (flags & O_ACCMODE) !== 0) return null;
   const stub = files.real(path);
   if (!outside(() => statSync(stub, { throwIfNoEntry: false }))?.isFile()) return null;
   let library: Buffer;

@@ -20,7 +20,7 @@ import { controlCapabilities } from '../capabilities.ts';
 import { bindDescription } from '../descriptors.ts';
 import { pathOf } from '../files/file-names.ts';
 import { absolutePath, realPaths, virtualPathOf } from '../files/real-paths.ts';
-import type { Handler, HandlerTable } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import { inheritScheduling } from './scheduling.ts';
 import { executablePath, imageExecArguments, preloadExecArguments, scriptExecArguments } from './scripts.ts';
 
@@ -68,10 +68,9 @@ function bindPidfd(parent: Thread, address: number, child: Process): void {
   bindDescription(parent, parent.readInt(address), new Pidfd(child), O_CLOEXEC);
 }
 
-const clone: Handler = (thread) => (isAtProcessLimit(thread) ? ERRNO.EAGAIN : createChild(thread, bindPidfd));
-
 /** Creates the thread or process that clone(2), fork(2) or vfork(2) requests. */
-export function createChild(thread: Thread, onPidfd: typeof bindPidfd): Outcome {
+function clone(thread: Thread): Outcome {
+  if (isAtProcessLimit(thread)) return ERRNO.EAGAIN;
   const { process, tracee } = thread;
   const flags =
     thread.call === CALL.clone ? thread.argument(0) : thread.call === CALL.vfork ? CLONE_VFORK : 0;
@@ -104,7 +103,7 @@ export function createChild(thread: Thread, onPidfd: typeof bindPidfd): Outcome 
   if ((flags & CLONE_PARENT_SETTID) !== 0) thread.write(parentTidAddress, id);
   if ((flags & CLONE_CHILD_SETTID) !== 0) childThread.write(childTidAddress, id);
   if ((flags & CLONE_CHILD_CLEARTID) !== 0) childThread.clearChildTid = childTidAddress;
-  if ((flags & CLONE_PIDFD) !== 0) onPidfd(thread, parentTidAddress, childThread.process);
+  if ((flags & CLONE_PIDFD) !== 0) bindPidfd(thread, parentTidAddress, childThread.process);
   const resumeParent = () => {
     if (thread.hasEnded) return;
     tracee.resume('syscall');
@@ -142,7 +141,6 @@ function execute(thread: Thread, pathArg: number): Outcome {
   const script = scriptExecArguments(thread, pathArg, real);
   const credentials = credentialsAfterExec(thread, script === null ? real : null);
   if (script !== null) return thread.execute(script, credentials);
-  if (files.host === null) return thread.execute(realPaths(thread, pathArg), credentials);
   const preloading = preloadExecArguments(thread, pathArg, () => absolutePath(thread, pathArg));
   if (preloading !== null) return thread.execute(preloading, credentials);
   // A new process already has its real path.

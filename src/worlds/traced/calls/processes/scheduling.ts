@@ -74,25 +74,24 @@ function checkPolicy(thread: Thread, policy: number, priority: number): void {
 
 const clampNice = (nice: number): number => Math.max(MIN_NICE, Math.min(MAX_NICE, nice));
 
-/** Builds the handlers that read the attributes of one thread. `select` finds that thread, or fails the call. */
-export const schedulingQueries = (select: typeof targetOf): HandlerTable => ({
+export const SCHEDULING_CALLS: HandlerTable = {
   sched_getaffinity(thread) {
     const mask = Buffer.alloc(CPU_MASK_BYTES);
     if (thread.int(1) <= 0 || thread.int(1) % CPU_MASK_BYTES !== 0) return ERRNO.EINVAL;
-    mask.writeUInt32LE(cpusOf(select(thread)));
+    mask.writeUInt32LE(cpusOf(targetOf(thread)));
     thread.put(thread.argument(2), mask);
     return mask.length;
   },
-  sched_getscheduler: (thread) => attributesOf(select(thread)).policy,
+  sched_getscheduler: (thread) => attributesOf(targetOf(thread)).policy,
   sched_getparam(thread) {
     if (thread.argument(1) === 0) return ERRNO.EINVAL;
-    select(thread);
+    targetOf(thread);
     thread.putInt(thread.argument(1), 0);
     return 0;
   },
   sched_getattr(thread) {
     // The real kernel checks the arguments and fills in the size.
-    const { policy, nice } = attributesOf(select(thread));
+    const { policy, nice } = attributesOf(targetOf(thread));
     const result = thread.native({ 0: 0 });
     if (result !== 0) return result;
     const fields = Buffer.alloc(SCHED_ATTR_BYTES);
@@ -103,13 +102,9 @@ export const schedulingQueries = (select: typeof targetOf): HandlerTable => ({
     return 0;
   },
   sched_rr_get_interval(thread) {
-    select(thread);
+    targetOf(thread);
     return thread.native({ 0: 0 });
   },
-});
-
-export const SCHEDULING_CALLS: HandlerTable = {
-  ...schedulingQueries(targetOf),
   getcpu(thread) {
     const cpus = cpusOf(thread);
     const [cpu, node] = [thread.argument(0), thread.argument(1)];

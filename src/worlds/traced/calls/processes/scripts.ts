@@ -36,7 +36,7 @@ export function interpreterOf(real: string, files: MachineFiles): Interpreter | 
   const line = outside(() => firstLine(real));
   const [, named, option] = /^#![ \t]*(\/[^ \t\n]*)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(line) ?? [];
   if (named === undefined) return null;
-  const view = files.hasRoot ? undefined : files.host?.view;
+  const view = files.hasRoot ? undefined : files.host.view;
   if (view !== undefined && outside(() => files.isHostFile(named))) outside(() => view.addProgram(named));
   const path = view?.seen(named) ?? named;
   const interpreter = files.real(path);
@@ -84,7 +84,7 @@ export function firstCommand(
   }
   const interpreter = interpreterOf(program.real, files);
   return interpreter === null
-    ? { path: files.host ? executablePath(name, files) : program.isSame ? path : program.real, args }
+    ? { path: executablePath(name, files), args }
     : { path: interpreter.real, args: [...interpreter.args, name, ...args.slice(1)] };
 }
 
@@ -199,13 +199,13 @@ const PADDED_BYTES = 512;
  * length would shift every stack address.
  */
 function padPath(real: string, files: MachineFiles): string {
-  if (files.host === null || files.seen(real) === real) return real;
+  if (files.seen(real) === real) return real;
   return '/'.repeat(Math.max(1, PADDED_BYTES - Buffer.byteLength(real))) + real;
 }
 
 /** Returns the real path with which to execute a virtual path. A final symlink is kept if possible, because it names the process. */
 export function executablePath(path: string, files: MachineFiles): string {
   const target = files.realTarget(path);
-  const named = outside(() => files.host!.behindLink(files.real(path)));
+  const named = outside(() => files.host.behindLink(files.real(path)));
   return padPath(outside(() => isSameFile(named, target)) ? named : target, files);
 }

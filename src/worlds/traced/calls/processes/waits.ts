@@ -18,7 +18,7 @@ const __WALL = 0x40000000;
 // ID types of waitid(2).
 const P_ALL = 0;
 const P_PGID = 2;
-export const P_PIDFD = 3;
+const P_PIDFD = 3;
 
 /** A child's state change. */
 interface Change {

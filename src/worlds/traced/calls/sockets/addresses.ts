@@ -26,8 +26,7 @@ export function addressAt(thread: Thread, address: number, length: number): Sock
   if (length < 0 || length > MAX_LENGTH) throw new CallError(ERRNO.EINVAL);
   if (address === 0 || length === 0) return null;
   const parsed = readSocketAddress(thread.copy(address, length));
-  if (parsed?.address.includes('\uFFFD') && !thread.process.machine.semantics.inexactCalls)
-    throw new CallError(ERRNO.EILSEQ);
+  if (parsed?.address.includes('\uFFFD')) throw new CallError(ERRNO.EILSEQ);
   if (parsed?.family !== AF_UNIX || parsed.address === '' || /^[\0/]/.test(parsed.address)) return parsed;
   const cwd = outside(() => readlinkSync(`/proc/${thread.tracee.tid}/cwd`));
   const path = join(thread.process.machine.files.seen(cwd), parsed.address);

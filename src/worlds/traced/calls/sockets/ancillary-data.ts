@@ -82,7 +82,7 @@ export function setHeaderField(
 
 /** Checks the control messages of an outgoing message, and applies those that describe a datagram. */
 export function applyControlMessages(thread: Thread, socket: Socket, control: Control): void {
-  const { network, semantics } = thread.process.machine;
+  const { network } = thread.process.machine;
   const isUdp = socket instanceof DatagramDescription;
   if (isUdp) socket.next = { marks: {} };
   for (const message of controlMessages(thread, control)) {
@@ -91,7 +91,6 @@ export function applyControlMessages(thread: Thread, socket: Socket, control: Co
     if (level !== SOL_SOCKET && !(isUdp && [SOL_IP, SOL_IPV6, SOL_UDP].includes(level))) continue;
     CONTROL_MESSAGES.check(thread, keyOf(level, type));
     if (isUdp) setHeaderField(socket, message, true);
-    if (semantics.inexactCalls) continue;
     if (level === SOL_SOCKET && type === SCM_CREDENTIALS) checkCredentials(thread, content);
     if (!isUdp) continue;
     if (level === SOL_UDP) socket.next.segmentSize = contentOf(message, 2).readUInt16LE(0);

@@ -8,8 +8,8 @@ import { type Outcome, PASS_THROUGH, type Thread } from '../../kernel/kernel.ts'
 const IFNAMSIZ = 16;
 const IFREQ_BYTES = 40;
 
-export const SIOCOUTQ = 0x5411;
-export const SIOCGIFNAME = 0x8910;
+const SIOCOUTQ = 0x5411;
+const SIOCGIFNAME = 0x8910;
 const SIOCGIFCONF = 0x8912;
 
 function encodeInt(value: number): Buffer {

@@ -3,12 +3,11 @@ import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Socket } from '../../descriptors/socket.ts';
 import { AF_UNIX } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
-import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { durationOf } from '../../kernel/time/clock.ts';
 import { keyOf, SOCKET_OPTIONS, SOL_IP } from '../allow-lists/sockets.ts';
-import type { Handler, HandlerTable } from '../handler.ts';
+import type { HandlerTable } from '../handler.ts';
 import {
   encodeInts,
   encodeUcred,
@@ -46,6 +45,8 @@ const bufferSizeFor = (requested: number): number =>
 const isTcp = (socket: Socket): socket is StreamDescription =>
   socket instanceof StreamDescription && socket.family !== AF_UNIX;
 
+const isConnectedTcp = (socket: Socket): boolean => isTcp(socket) && socket.remote !== null;
+
 /** Applies an option that the real kernel has validated. */
 function applyOption(socket: Socket, level: number, option: number, value: Buffer): void {
   applyConnectionOption(socket, level, option, value);
@@ -53,7 +54,7 @@ function applyOption(socket: Socket, level: number, option: number, value: Buffe
 }
 
 /** Stores an option, and applies it if it concerns addresses, timeouts, closing or ancillary data. */
-export function applyConnectionOption(socket: Socket, level: number, option: number, value: Buffer): void {
+function applyConnectionOption(socket: Socket, level: number, option: number, value: Buffer): void {
   const number = intOf(value);
   const key = keyOf(level, option);
   socket.options ??= new Map();
@@ -104,8 +105,16 @@ export function inheritOptions(accepted: Socket, listener: Socket): void {
   accepted.hasNewPlaceholder = true;
 }
 
+/** A `struct tcp_info` with the state and the segment sizes. The other fields are measurements, which would differ between runs. */
+function tcpInfoOf(socket: StreamDescription): Buffer {
+  const info = Buffer.alloc(TCP_INFO_BYTES).fill(socket.state, 0, 1);
+  // tcpi_snd_mss, tcpi_rcv_mss and tcpi_advmss
+  if (isConnectedTcp(socket)) for (const at of [16, 20, 84]) info.writeInt32LE(MSS, at);
+  return info;
+}
+
 /** The value of an option that the real kernel cannot know, or that would depend on the real machine. Null for other options. */
-export function emulatedValue(socket: Socket, key: number): Uint8Array | null {
+function emulatedValue(socket: Socket, key: number): Uint8Array | null {
   const set = socket.options?.get(key)?.value;
   switch (key) {
     case OPTION.SO_SNDBUF:
@@ -118,54 +127,31 @@ export function emulatedValue(socket: Socket, key: number): Uint8Array | null {
       return encodeInts(-socket.takeError());
     case OPTION.SO_ACCEPTCONN:
       return encodeInts(Number(socket instanceof StreamDescription && socket.isListening));
+    case OPTION.TCP_MAXSEG:
+      return isConnectedTcp(socket) ? encodeInts(MSS) : null;
     case OPTION.TCP_INFO:
-      // The fields after the state are measurements, which would differ between runs.
-      return socket instanceof StreamDescription
-        ? Buffer.alloc(TCP_INFO_BYTES).fill(socket.state, 0, 1)
-        : null;
+      return socket instanceof StreamDescription ? tcpInfoOf(socket) : null;
+    case keyOf(SOL_IP, IP_MULTICAST_IF):
+      return socket instanceof DatagramDescription ? socket.multicast.address : null;
     default:
       return null;
   }
 }
 
-/** Like `emulatedValue`, with the segment sizes of a connection, the multicast interface, and options that the placeholder lacks. */
+/** The result of getsockopt(2), or null if the real kernel has it. A new placeholder lacks the options that were set before. */
 function optionValue(socket: Socket, key: number): Uint8Array | null {
-  const value = emulatedValue(socket, key);
-  if (isTcp(socket) && socket.remote !== null) {
-    if (key === OPTION.TCP_MAXSEG) return encodeInts(MSS);
-    // tcpi_snd_mss, tcpi_rcv_mss and tcpi_advmss
-    if (key === OPTION.TCP_INFO) for (const at of [16, 20, 84]) value!.set(encodeInts(MSS), at);
-  }
-  if (key === keyOf(SOL_IP, IP_MULTICAST_IF) && socket instanceof DatagramDescription)
-    return socket.multicast.address;
-  return value ?? (socket.hasNewPlaceholder ? (socket.options?.get(key)?.value ?? null) : null);
-}
-
-/** Fails the call if the option is not supported. */
-function checkOption(thread: Thread, key: number, isQuery = false): void {
-  const { lacksFreeBind, inexactCalls } = thread.process.machine.semantics;
-  if (key === OPTION.IP_FREEBIND && lacksFreeBind && !inexactCalls)
-    throw new CallError(thread.process.unsupported.add(thread, 'IP_FREEBIND', ERRNO.ENOPROTOOPT, false));
-  SOCKET_OPTIONS.check(thread, key, isQuery);
+  const set = socket.options?.get(key)?.value ?? null;
+  return emulatedValue(socket, key) ?? (socket.hasNewPlaceholder ? set : null);
 }
 
 /** Whether IP_FREEBIND is in effect. */
-export function bindsFreely(thread: Thread, socket: Socket): boolean {
+export function bindsFreely(socket: Socket): boolean {
   const option = socket.options?.get(OPTION.IP_FREEBIND!);
-  return option !== undefined && intOf(option.value) !== 0 && !thread.process.machine.semantics.lacksFreeBind;
+  return option !== undefined && intOf(option.value) !== 0;
 }
 
-/** Builds the handler of getsockopt(2). The real kernel answers if `lookUp` returns null. */
-export const getOption = (lookUp: typeof optionValue): Handler =>
-  socketHandler((thread, socket) => {
-    const key = keyOf(thread.int(1), thread.int(2));
-    checkOption(thread, key, true);
-    const value = lookUp(socket, key);
-    return value === null ? PASS_THROUGH : writeOption(thread, value);
-  });
-
 /** Reads the value that setsockopt(2) passes. */
-export function readOption(thread: Thread): Buffer {
+function readOption(thread: Thread): Buffer {
   return thread.copy(thread.argument(3), Math.min(thread.int(4), MAX_VALUE_BYTES));
 }
 
@@ -187,10 +173,15 @@ function validTcpValue(thread: Thread, socket: Socket): Buffer | null {
 }
 
 export const SOCKET_OPTION_CALLS: HandlerTable = {
-  getsockopt: getOption(optionValue),
+  getsockopt: socketHandler((thread, socket) => {
+    const key = keyOf(thread.int(1), thread.int(2));
+    SOCKET_OPTIONS.check(thread, key, true);
+    const value = optionValue(socket, key);
+    return value === null ? PASS_THROUGH : writeOption(thread, value);
+  }),
   setsockopt: socketHandler((thread, socket) => {
     const [level, option, length] = [thread.int(1), thread.int(2), thread.int(4)];
-    checkOption(thread, keyOf(level, option));
+    SOCKET_OPTIONS.check(thread, keyOf(level, option));
     if (length < 0) return ERRNO.EINVAL;
     if (isTimestampOption(level, option) && !(socket instanceof DatagramDescription))
       return thread.process.unsupported.add(thread, 'SO_TIMESTAMP without UDP', ERRNO.ENOPROTOOPT, false);

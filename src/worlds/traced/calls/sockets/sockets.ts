@@ -26,11 +26,11 @@ import { requiredAddress, writeAddress } from './addresses.ts';
 import { bindsFreely, inheritOptions } from './options.ts';
 import { creatorOf, socketHandler, typeOf } from './socket-handler.ts';
 
-export const SOCK_TYPE_MASK = 0xf;
-export const NETLINK_ROUTE = 0;
+const SOCK_TYPE_MASK = 0xf;
+const NETLINK_ROUTE = 0;
 
-/** Builds a handler of accept(2). `flags` is the index of its flags argument, and `inherit` configures the new socket. */
-export const accept = (flags: number | null, inherit = inheritOptions): Handler =>
+/** Builds a handler of accept(2). `flags` is the index of its flags argument. */
+const accept = (flags: number | null): Handler =>
   socketHandler((thread, socket) => {
     if (!(socket instanceof StreamDescription)) return ERRNO.EOPNOTSUPP;
     const acceptFlags = flags === null ? 0 : thread.int(flags);
@@ -46,7 +46,7 @@ export const accept = (flags: number | null, inherit = inheritOptions): Handler 
     accepted.owner = creatorOf(thread);
     accepted.setUser(thread);
     thread.isServer = true;
-    inherit(accepted, socket);
+    inheritOptions(accepted, socket);
     bindDescription(thread, fd, accepted, acceptFlags);
     try {
       if (thread.argument(1) !== 0) writeAddress(thread, 1, accepted.remote);
@@ -95,7 +95,7 @@ export const SOCKET_CALLS: HandlerTable = {
         address.family !== AF_UNSPEC || (socket.family === AF_INET && address.address === ANY);
       const result = hasValidFamily ? socket.bind(address, socket.isV6Only ?? false) : ERRNO.EAFNOSUPPORT;
       // Such a program expects the address to move to its host, but addresses never change.
-      return result === ERRNO.EADDRNOTAVAIL && bindsFreely(thread, socket)
+      return result === ERRNO.EADDRNOTAVAIL && bindsFreely(socket)
         ? unsupported(thread, 'IP_FREEBIND with a nonlocal address', result)
         : result;
     }

@@ -48,17 +48,17 @@ export interface Goroutine {
   readonly frames: readonly GoFrame[];
 }
 
-/** The stacks of the live goroutines of a thread's process. Null unless it is a program of Go 1.`oldest` or later whose runtime has started. */
-export function goroutinesOf({ process, tracee }: Thread, oldest?: number): Goroutine[] | null {
+/** The stacks of the live goroutines of a thread's process. Null unless it is a Go program whose runtime has started. */
+export function goroutinesOf({ process, tracee }: Thread): Goroutine[] | null {
   const memory = new AddressSpace(tracee.tid);
   try {
     const regions = memory.regions();
     const executable = `/proc/${tracee.tid}/exe`;
     const { start, initializedBytes, bytes } = dataSegmentOf(regions, readlinkSync(executable));
     const { dev, ino, ctimeNs } = statSync(executable, { bigint: true });
-    const key = [dev, ino, ctimeNs, start, oldest].join();
+    const key = [dev, ino, ctimeNs, start].join();
     const known = programs.get(key);
-    const functionTable = known?.table ?? loadedGoTable(memory, memory.read(start, initializedBytes), oldest);
+    const functionTable = known?.table ?? loadedGoTable(memory, memory.read(start, initializedBytes));
     if (functionTable === null) return null;
     const word = memory.wordReader();
     const search = (from: number, length: number) =>

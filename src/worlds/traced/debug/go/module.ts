@@ -12,26 +12,22 @@ export function halvesOf(data: Buffer): Int32Array {
 
 /**
  * Reads the function table of a Go program from the memory of its process. Searches the program's data for `runtime.moduledata`, which points to
- * the table. Null unless it is a program of Go 1.`oldest` or later.
+ * the table. Null unless it is a program of Go 1.2 or later.
  */
-export function loadedGoTable(memory: AddressSpace, data: Buffer, oldest = 2): GoTable | null {
+export function loadedGoTable(memory: AddressSpace, data: Buffer): GoTable | null {
   const readTable = (address: number, length: number, text: number): GoTable =>
     new GoTable(memory.read(address, length), text);
   for (const at of candidatesIn(halvesOf(data))) {
     const header = wordAt(data, at + MODULE.header);
     const field = (offset: number) => wordAt(data, at + offset);
     // The index, or since Go 1.16 the names, follow the header directly.
-    if (
-      oldest < 16 &&
-      field(OLD_MODULE.index) === header + 16 &&
-      GoTable.layoutIn(memory.read(header, 4)) === 2
-    )
+    if (field(OLD_MODULE.index) === header + 16 && GoTable.layoutIn(memory.read(header, 4)) === 2)
       return readTable(header, field(OLD_MODULE.length), 0);
     const distance = field(MODULE.names) - header;
     if (!isHeaderSize(distance)) continue;
     const start = memory.read(header, 40);
     const layout = GoTable.layoutIn(start);
-    if (layout < oldest || GoTable.namesOffsetIn(start) !== distance) continue;
+    if (layout < 2 || GoTable.namesOffsetIn(start) !== distance) continue;
     const end = field(MODULE.functions) + field(MODULE.functionBytes);
     return readTable(header, end - header, layout < 18 ? 0 : field(MODULE.text));
   }

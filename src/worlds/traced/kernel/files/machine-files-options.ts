@@ -15,12 +15,8 @@ export interface MachineFilesOptions {
   readonly isShared?: boolean | undefined;
   /** The image to use as the root file system. Defaults to the real machine's files. */
   readonly root?: MachineRoot | undefined;
-  /** Whether `localhost` resolves to ::1 first. */
-  readonly prefersIpv6?: boolean | undefined;
-  /** Whether programs get a copy of the real machine's `/etc/ld.so.cache` that has a fixed size. */
-  readonly padsLoaderCache?: boolean | undefined;
   /** Default: 1. */
   readonly cores?: number | undefined;
-  /** Absent if programs see the real machine's paths and attributes (`Semantics.showsHost`). */
-  readonly run?: RunInputs | undefined;
+  /** The run's view of the real machine. */
+  readonly run: RunInputs;
 }

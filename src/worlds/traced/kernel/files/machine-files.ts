@@ -30,14 +30,7 @@ import {
 import { FAKE_INIT, ProcessFiles, type ProcessInfo } from './process-files.ts';
 import { RootFiles } from './root-files.ts';
 import { SOCKET_TABLES, type SocketHolder, socketTable } from './socket-tables.ts';
-import {
-  fixedFiles,
-  IPV4_FIRST,
-  SHARED_MEMORY,
-  syntheticFiles,
-  syntheticFilesOfImage,
-  UUID_FILE,
-} from './synthetic.ts';
+import { SHARED_MEMORY, syntheticFiles, syntheticFilesOfImage, UUID_FILE } from './synthetic.ts';
 
 /** Subdirectory for synthetic files, such as `/proc/meminfo`. */
 const SYNTHETIC = 'own';
@@ -58,8 +51,8 @@ const SYSCTL = '/proc/sys';
 /** Maps between virtual paths, which programs see, and real paths. Files of the real machine or the image are copied on first write. */
 export class MachineFiles {
   readonly folder: string;
-  /** Null if programs see the real machine's paths and attributes. */
-  readonly host: HostFiles | null;
+  /** The real machine's files, at fixed paths and with fixed attributes. */
+  readonly host: HostFiles;
   private readonly copies: Copies;
   /** The real directories that correspond to the root directory, the most specific first. */
   private readonly prefixes: readonly string[];
@@ -89,23 +82,11 @@ export class MachineFiles {
 
   /** `processes` lists the live processes. */
   constructor(
-    {
-      folder,
-      name,
-      address,
-      date,
-      now,
-      isShared,
-      root,
-      cores = 1,
-      run,
-      prefersIpv6,
-      padsLoaderCache,
-    }: MachineFilesOptions,
+    { folder, name, address, date, now, isShared, root, cores = 1, run }: MachineFilesOptions,
     processes: () => Iterable<ProcessInfo & SocketHolder>,
   ) {
     this.folder = folder;
-    this.host = run ? new HostFiles(run.paths, join(folder, SYNTHETIC), () => run.searchPath) : null;
+    this.host = new HostFiles(run.paths, join(folder, SYNTHETIC), () => run.searchPath);
     this.isShared = isShared ?? false;
     this.times = new VirtualFileTimes(now, (realMtime) => this.initialTime(realMtime));
     // Copies are on the simulated disk, so that disk faults affect them too.
@@ -118,8 +99,6 @@ export class MachineFiles {
       ...(root
         ? syntheticFilesOfImage(root.hostname, address, cores)
         : syntheticFiles(name, address, this.isShared, cores)),
-      ...(run && fixedFiles(root !== undefined, this.isShared)),
-      ...(!prefersIpv6 && IPV4_FIRST),
       ...root?.settings,
       [MOUNTS]: REAL_MOUNTS.mounts,
     });
@@ -135,8 +114,7 @@ export class MachineFiles {
         writeFileSync(file, content);
       }
       const cache = join(folder, SYNTHETIC, LOADER_CACHE);
-      if (padsLoaderCache && root === undefined && copyLoaderCache(cache))
-        this.synthetic.set(LOADER_CACHE, cache);
+      if (root === undefined && copyLoaderCache(cache)) this.synthetic.set(LOADER_CACHE, cache);
     });
     this.paths = new Paths(
       // Listing /proc generates the files of all processes. Merely traversing it must not.
@@ -150,7 +128,7 @@ export class MachineFiles {
     const disk = join(folder, 'node');
     this.links = new ProcLinks((real) => !root && isBelow(real, disk) && !isBelow(real, this.copies.folder));
     const follow = (path: string) => this.find(path, { last: true }).path;
-    const owners = root === undefined ? null : outside(() => new FileOwners(root, run?.paths));
+    const owners = root === undefined ? null : outside(() => new FileOwners(root, run.paths));
     this.owners = owners;
     const memory = join(folder, 'memory');
     const onCopy = (original: Stats, copy: Stats) => this.copied(original, copy);
@@ -208,7 +186,7 @@ export class MachineFiles {
   /** Translates the real target text of the symlink at `path` to its virtual form. */
   virtualLinkTarget(path: string, link: string): string {
     if (this.root !== null) return isBelow(path, PROC) ? this.seen(link) : link;
-    return this.host?.target(path, this.seen(link)) ?? this.seen(link);
+    return this.host.target(path, this.seen(link));
   }
 
   /** Translates the target of a new symlink to the text that is stored on the real disk. */
@@ -272,7 +250,7 @@ export class MachineFiles {
     if (isBelow(path, PROC)) return this.realProcPath(path);
     if (isBelow(path, SYSFS)) return join(this.folder, SYNTHETIC, path);
     if (this.root !== null) return outside(() => this.root!.place(path));
-    const real = this.host && outside(() => this.host!.place(path));
+    const real = outside(() => this.host.place(path));
     if (real) return isBelow(real, this.folder) ? real : outside(() => this.copies.real(real));
     if (isPrivatePath(path)) return `${this.folder}${path}`;
     return isOnPseudoFs(path) ? path : outside(() => this.copies.real(path));
@@ -300,11 +278,11 @@ export class MachineFiles {
     if (this.synthetic.has(path) || isPrivatePath(path)) return;
     // Ordinary users may not write here. If Momus runs as root, a write would change the real kernel's settings.
     if (isBelow(path, SYSCTL)) throw new CallError(ERRNO.EACCES);
-    const original = this.host?.view.real(path) ?? path;
+    const original = this.host.view.real(path);
     if (isOnPseudoFs(original)) return;
     const isOriginal = this.copies.real(original) === original;
     this.copies.change(original, how);
-    if (isOriginal && this.copies.real(original) !== original) this.host?.onCopy(this.copies.real(original));
+    if (isOriginal && this.copies.real(original) !== original) this.host.onCopy(this.copies.real(original));
   }
 
   /** Whether a resolved virtual path is an unchanged file of the real machine. In an image, that is a file of a bind mount. */
@@ -365,7 +343,7 @@ export class MachineFiles {
   /** Translates a real path to a virtual path. */
   seen(rawPath: string): string {
     // Remove the leading slashes that `padPath` adds to the path of a program.
-    const path = this.host !== null && rawPath.startsWith('//') ? rawPath.replace(/^\/+/, '/') : rawPath;
+    const path = rawPath.startsWith('//') ? rawPath.replace(/^\/+/, '/') : rawPath;
     if (this.root !== null) {
       const synthetic = join(this.folder, SYNTHETIC);
       if (isBelow(path, synthetic)) return path.slice(synthetic.length) || '/';
@@ -376,7 +354,7 @@ export class MachineFiles {
     // Use the name that simulated programs use: `/data` instead of `/node/data`.
     const alias = this.isShared ? found.replace(/^\/node(?=\/)/, '') : found;
     if (this.toDiskPath(alias) === found && alias !== found) return alias;
-    return this.host !== null && folder !== this.folder ? this.host.view.seen(found) : found;
+    return folder !== this.folder ? this.host.view.seen(found) : found;
   }
 
   /**

@@ -55,7 +55,7 @@ export function syntheticFilesOfImage(
  * Makes glibc resolve `localhost` to 127.0.0.1 first. A machine has no IPv6 address but ::1, so a client that passes `AI_ADDRCONFIG`,
  * as Node.js does, would never reach a server that listens there.
  */
-export const IPV4_FIRST = { '/etc/gai.conf': 'precedence ::ffff:0:0/96 100\n' };
+const IPV4_FIRST = { '/etc/gai.conf': 'precedence ::ffff:0:0/96 100\n' };
 
 /** Files that a container gets when it starts. */
 function hostnameFiles(name: string, address: string): Readonly<Record<string, string>> {
@@ -63,6 +63,7 @@ function hostnameFiles(name: string, address: string): Readonly<Record<string, s
     '/etc/hostname': `${name}\n`,
     '/etc/hosts': `127.0.0.1 localhost\n::1 localhost\n${address} ${name}\n`,
     '/etc/resolv.conf': RESOLVER_SETTINGS,
+    ...IPV4_FIRST,
   };
 }
 
@@ -87,6 +88,9 @@ function kernelFiles(name: string, cores: number): Readonly<Record<string, strin
     '/sys/devices/system/cpu/possible': cpuList(cores),
     // Only a placeholder: `openSpecial` intercepts writes to this file.
     [LINES_FILE]: '',
+    ...Object.fromEntries(Object.entries(SYSCTLS).map(([key, value]) => [`/proc/sys/${key}`, `${value}\n`])),
+    '/proc/version': `Linux version ${KERNEL.release} ${KERNEL.version}\n`,
+    '/proc/cmdline': '\n',
   };
 }
 
@@ -130,16 +134,3 @@ const SYSCTLS: Readonly<Record<string, string | number>> = {
   // The default of current distributions. Elasticsearch does not start with the kernel's default.
   'vm/max_map_count': 1_048_576,
 };
-
-/** Returns replacements for files that differ between real machines, but not between two runs on one machine. */
-export function fixedFiles(hasRoot: boolean, isShared: boolean): Readonly<Record<string, string>> {
-  return {
-    ...Object.fromEntries(
-      Object.entries(SYSCTLS).map(([name, value]) => [`/proc/sys/${name}`, `${value}\n`]),
-    ),
-    '/proc/version': `Linux version ${KERNEL.release} ${KERNEL.version}\n`,
-    '/proc/cmdline': '\n',
-    ...(!hasRoot &&
-      (isShared ? realAccounts('user', '/home', true) : realAccounts('momus', '/node/home', true))),
-  };
-}

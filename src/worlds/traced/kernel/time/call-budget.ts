@@ -5,7 +5,6 @@ import { UsageError } from '../../../../core/errors/usage-error.ts';
 import { printNotice } from '../../../../core/runtime/notice.ts';
 import { grouped } from '../../../../core/text/counts.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
-import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { BusyProcess } from './stall-notice.ts';
 
 /** This many system calls per second of virtual time use no budget. At this rate a run is already several times slower than real time. */
@@ -56,10 +55,10 @@ interface Caller {
 
 /** Ends a run whose virtual time barely advances, and names the programs that are busy. It counts work in system calls, so the result is deterministic. */
 export class CallBudget {
-  private readonly base: number;
+  /** If set, exceeding the budget does not end the run. */
+  isUnlimited = false;
+  private readonly base = maxCalls(outside(() => process.env.MOMUS_MAX_CALLS));
   private isBooting = false;
-  private readonly isUnlimited: boolean;
-  private readonly chargesRestarts: boolean;
   private untilSample = SAMPLE_INTERVAL;
   /** The time at which the budget was last full, and the calls since. */
   private since: Nanos = 0;
@@ -70,13 +69,6 @@ export class CallBudget {
   /** The calls of each host during the boot, and the free calls that each command has left. */
   private readonly bootCalls = new Map<string, number>();
   private readonly allowances = new WeakMap<object, number>();
-
-  /** `MOMUS_MAX_CALLS` overrides the budget. With `unlimitedCalls`, exceeding it does not end the run. */
-  constructor({ unlimitedCalls, chargesRestarts }: Pick<Semantics, 'unlimitedCalls' | 'chargesRestarts'>) {
-    this.base = maxCalls(outside(() => process.env.MOMUS_MAX_CALLS));
-    this.isUnlimited = unlimitedCalls;
-    this.chargesRestarts = chargesRestarts;
-  }
 
   /** Counts a system call. Throws a `LivelockError` if it exceeds the budget, or a `StartError` during the boot. Returns whether the call was sampled. */
   count(caller: CallingProcess, isBooting: boolean): boolean {
@@ -97,7 +89,7 @@ export class CallBudget {
     if (isBooting) this.bootCalls.set(id, bootCalls + calls);
     const left = isBooting ? 0 : (this.allowances.get(job) ?? bootCalls) - calls;
     this.allowances.set(job, left);
-    return left > 0 && !this.chargesRestarts;
+    return left > 0;
   }
 
   private sample(process: CallingProcess, isBooting: boolean): void {

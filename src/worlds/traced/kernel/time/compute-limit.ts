@@ -1,6 +1,5 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { UsageError } from '../../../../core/errors/usage-error.ts';
-import type { Semantics } from '../../../../core/world/semantics.ts';
 
 /** Compiling a large script or hashing a password takes seconds, and several times longer on a slow or busy machine. */
 const DEFAULT_SECONDS = 30;
@@ -23,12 +22,7 @@ function parseSeconds(given: string | undefined): number {
  * nondeterministic. It is therefore a last resort.
  */
 export class ComputeLimit {
-  private seconds: number;
-
-  constructor({ unbrokenCounterLoops }: Semantics) {
-    // Under these old semantics, ordinary loops over a clock need preemptions.
-    this.seconds = unbrokenCounterLoops ? 0 : parseSeconds(outside(() => process.env.MOMUS_PREEMPT_AFTER));
-  }
+  private seconds = parseSeconds(outside(() => process.env.MOMUS_PREEMPT_AFTER));
 
   /** Explains the wait for a thread that has computed this long. Undefined if the limit is not the cause of a wait. */
   adviceAfter(cpuSeconds: number): string | undefined {

@@ -15,14 +15,14 @@ const SCHEDULER_CALLS = numbersOf('futex', 'nanosleep', 'sched_yield', 'epoll_pw
 export function handOverAtSync(process: Process): void {
   const { disk, schedule, scheduler, testsPowerLoss } = process.machine;
   const isOrdinary = !testsPowerLoss && !scheduler.seeksRaces && disk.policy.slow === 0;
-  if (!savesHandovers(process) || !isOrdinary || schedule.int(HANDOVER_ODDS) === 0) endOversleeping(process);
+  if (!hasSysmon(process) || !isOrdinary || schedule.int(HANDOVER_ODDS) === 0) endOversleeping(process);
 }
 
 /** Call this when a thread stalls at a system call. */
 export function handOverAtStall(process: Process, call: number): void {
-  if (!savesHandovers(process) || !SCHEDULER_CALLS.has(call)) endOversleeping(process);
+  if (!hasSysmon(process) || !SCHEDULER_CALLS.has(call)) endOversleeping(process);
 }
 
-function savesHandovers({ sysmon, machine }: Process): boolean {
-  return Boolean(sysmon?.thread) && !machine.semantics.frequentHandovers;
+function hasSysmon({ sysmon }: Process): boolean {
+  return Boolean(sysmon?.thread);
 }

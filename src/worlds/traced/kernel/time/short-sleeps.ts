@@ -45,7 +45,6 @@ export function extendedDeadline(thread: Thread): Deadline | null {
  * now, no other goroutine would run during the sync, which would hide every bug in which a response overtakes its sync.
  */
 export function endOversleeping(process: Process): void {
-  if (process.machine.semantics.serialGo) return;
   process.punctualSleeps = PUNCTUAL_SLEEPS;
   for (const thread of process.threads) {
     if (thread.requested === null) continue;

@@ -4,7 +4,6 @@ import type { MachineCode } from '../../../local/clock/machine-code.ts';
 import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
 import {
   CLOCK_STEP,
-  type ClockRules,
   FREE_READS_OFFSET,
   READ_STATE,
   READS_PER_YIELD,
@@ -50,7 +49,7 @@ chosen:
   str x4, [x9]`;
 
 /** The assembly that replaces the vDSO's functions. CPU-time clocks fall back to a system call. */
-export const listing = ({ clockRead, yields, advances }: ClockRules) => `
+export const listing = (clockRead: number) => `
 clock_gettime:                      // int clock_gettime(clockid_t w0, struct timespec *x1)
   cmp w0, #11
   b.hi ask
@@ -66,15 +65,15 @@ look:
   movz x5, #0
   b.pl advance
   ${load('x5', clockRead)}
-  ${yields ? YIELDING : ''}
+  ${YIELDING}
 advance:
-  ${advances ? STEP_AND_LEAD : ''}
+  ${STEP_AND_LEAD}
 exchange:                           // add atomically: the thread may be preempted anywhere
   ldxr x3, [x2]
   add x4, x3, x5
   stxr w6, x4, [x2]
   cbnz w6, exchange
-  ${advances ? 'add x3, x3, x10' : ''}
+  add x3, x3, x10
   movz w4, #${WALL_CLOCKS}
   lsr w4, w4, w0
   tbz w4, #0, split
@@ -107,6 +106,6 @@ getrandom:                          // returns ENOSYS, so that the caller falls 
   ret
 `;
 
-export function clockCode(rules: ClockRules): MachineCode {
-  return assemble(listing(rules));
+export function clockCode(clockRead: number): MachineCode {
+  return assemble(listing(clockRead));
 }

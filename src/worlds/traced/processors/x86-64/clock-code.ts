@@ -3,7 +3,6 @@ import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
 import { assemble } from '../../../local/clock/x86-64/assemble.ts';
 import {
   CLOCK_STEP,
-  type ClockRules,
   FREE_READS_OFFSET,
   READ_STATE,
   READS_PER_YIELD,
@@ -49,21 +48,21 @@ chosen:
   call advance`;
 
 /** The assembly that replaces the vDSO's functions (System V AMD64 ABI). CPU-time clocks fall back to a system call. */
-export const listing = ({ clockRead, yields, countsTime, advances }: ClockRules) => `
+export const listing = (clockRead: number) => `
 clock_gettime:                      # int clock_gettime(clockid_t edi, struct timespec *rsi)
   cmp edi, 11
-  ${advances ? '{disp32} ' : ''}ja ask
+  {disp32} ja ask
   mov edx, ${WALL_CLOCKS | MONOTONIC_CLOCKS}
   bt edx, edi
-  ${advances ? '{disp32} ' : ''}jnc ask
+  {disp32} jnc ask
   movabs rax, ${SHARED_PAGE_ADDRESS}
   xor ecx, ecx
   dec qword ptr [rax+${FREE_READS_OFFSET}]
   jns readClock
   mov ecx, ${clockRead}
-  ${yields ? yielding('readClock', 'clock_gettime') : ''}
+  ${yielding('readClock', 'clock_gettime')}
 readClock:
-  ${advances ? ADVANCE_EITHER : 'lock xadd [rax], rcx'}
+  ${ADVANCE_EITHER}
   mov edx, ${WALL_CLOCKS}
   bt edx, edi
   jnc split
@@ -90,9 +89,10 @@ gettimeofday:                       # int gettimeofday(struct timeval *rdi, stru
   dec qword ptr [rax+${FREE_READS_OFFSET}]
   jns readTime
   mov ecx, ${clockRead}
-  ${yields ? yielding('readTime', 'gettimeofday') : ''}
+  ${yielding('readTime', 'gettimeofday')}
 readTime:
-  ${advances ? `mov edx, ${READ_STATE.wallLead}\ncall advance` : 'lock xadd [rax], rcx'}
+  mov edx, ${READ_STATE.wallLead}
+  call advance
   add rcx, [rax+8]
   mov rax, rcx
   xor edx, edx
@@ -110,7 +110,8 @@ noTime:
 
 time:                               # time_t time(time_t *rdi)
   movabs rax, ${SHARED_PAGE_ADDRESS}
-  ${countsTime ? `dec qword ptr [rax+${FREE_READS_OFFSET}]${yielding('readSeconds', 'time')}` : ''}
+  dec qword ptr [rax+${FREE_READS_OFFSET}]
+  ${yielding('readSeconds', 'time')}
 readSeconds:
   mov rcx, [rax]
   add rcx, [rax+8]
@@ -143,9 +144,9 @@ getrandom:                          # returns ENOSYS, so that the caller falls b
 gadget:                             # the tracer uses this to inject system calls
   syscall
   ret
-${advances ? ADVANCE : ''}
+${ADVANCE}
 `;
 
-export function clockCode(rules: ClockRules): MachineCode {
-  return assemble(listing(rules));
+export function clockCode(clockRead: number): MachineCode {
+  return assemble(listing(clockRead));
 }

@@ -3,12 +3,16 @@ import { copyFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MILLISECOND } from '../../../../../src/core/world/nanos.ts';
-import { NEWEST_SEMANTICS } from '../../../../../src/core/world/semantics.ts';
 import { keyValueSystem } from '../key-value.ts';
 import { runServers } from '../run-servers.ts';
 
-/** The last semantics in which every request takes undici's own `fetch`. */
-const WITHOUT_FAST_PATH = 9;
+/** The fast path applies only to undici's own `Agent`, so any other class of dispatcher turns it off. */
+const WITHOUT_FAST_PATH = `
+// Loads undici, which creates its global dispatcher.
+new Headers();
+for (const key of Object.getOwnPropertySymbols(globalThis))
+  if (key.description?.startsWith('undici.globalDispatcher')) globalThis[key].constructor = class {};
+`;
 
 const DEPLOYMENT = `
 processes: () => [{ name: 'server', command: ['node', fileURLToPath(new URL('server.mjs', import.meta.url))] }],
@@ -21,15 +25,15 @@ async bootstrap(cluster) {
 },`;
 
 test("clients and servers observe the same with the fast path as with undici's fetch", async () => {
-  const system = keyValueSystem({ more: DEPLOYMENT });
-  for (const file of ['server.mjs', 'cases.mjs'])
-    copyFileSync(new URL(file, import.meta.url), join(dirname(system), file));
-  const observed = async (semantics: number): Promise<string[]> => {
+  const observed = async (imports: string): Promise<string[]> => {
+    const system = keyValueSystem({ imports, more: DEPLOYMENT });
+    for (const file of ['server.mjs', 'cases.mjs'])
+      copyFileSync(new URL(file, import.meta.url), join(dirname(system), file));
     const lines: string[] = [];
     await runServers(
       system,
       '',
-      { semantics, timeLimit: MILLISECOND },
+      { timeLimit: MILLISECOND },
       {
         onHappening(happening) {
           if (happening.what === 'console') lines.push(happening.text.trim());
@@ -41,7 +45,7 @@ test("clients and servers observe the same with the fast path as with undici's f
     return [...lines.slice(0, end).sort(), lines[end]!];
   };
   const expected = await observed(WITHOUT_FAST_PATH);
-  const actual = await observed(NEWEST_SEMANTICS);
+  const actual = await observed('');
   expect(expected.pop()).toMatch(/^streams [1-9]\d* writes [1-9]/);
   expect(actual.pop()).toBe('streams 0 writes 0');
   expect(actual.length).toBeGreaterThan(300);

@@ -16,19 +16,19 @@ const MAX_REDIRECTS = 20;
 
 /**
  * Gives this process's `fetch` a fast path. Each run has a new realm, in which V8 has optimized nothing, and most of the cost of a
- * request there is in the web streams and `Request` objects that undici builds around it. The fast path omits them, and with
- * `borrow` also undici's dispatcher. Timeouts, network errors and the `Response` are still undici's. Call this before anything loads undici.
+ * request there is in the web streams and `Request` objects that undici builds around it. The fast path omits them, and
+ * undici's dispatcher too. Timeouts, network errors and the `Response` are still undici's. Call this before anything loads undici.
  */
-export function enableFastFetch(borrow: BorrowSocket | null): void {
+export function enableFastFetch(borrow: BorrowSocket): void {
   if (KNOWN_VERSIONS.includes(UNDICI_MAJOR))
     Object.defineProperty(process, Symbol.for(FETCH_HOOK), {
       value: (undici: Undici) => fastFetch(undici, borrow),
     });
 }
 
-function fastFetch(undici: Undici, borrow: BorrowSocket | null): Undici['fetch'] {
+function fastFetch(undici: Undici, borrow: BorrowSocket): Undici['fetch'] {
   if (Object.values(undici).includes(undefined)) return undici.fetch;
-  const pool = borrow && new ConnectionPool(undici, borrow);
+  const pool = new ConnectionPool(undici, borrow);
   let first: Dispatcher | undefined;
   return (input, init) => {
     const dispatcher = undici.getGlobalDispatcher();
