@@ -28,9 +28,9 @@ function goroutineStacks(goroutines: readonly Goroutine[]): string {
     )
     .sort((a, b) => Number(b.state === 'running') - Number(a.state === 'running'));
   const groups = groupBy(shown, ({ state, frames }) => {
-    const lines = frames.map(
-      ({ name, file, line }, i) => `\n  ${`#${i}`.padEnd(3)} ${name} at ${file}:${line}`,
-    );
+    const lines = frames
+      .flatMap(({ logical }) => logical)
+      .map(({ name, file, line }, i) => `\n  ${`#${i}`.padEnd(3)} ${name} at ${file}:${line}`);
     return `[${state}]${lines.join('')}`;
   });
   return [...groups].map(([stack, group]) => `${titleOf('goroutine', group)} ${stack}`).join('\n');

@@ -1,5 +1,5 @@
 // @module-tag slow
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { momus } from '../../cli/momus.ts';
@@ -16,6 +16,24 @@ func main() {
   for i := 0; i < 2; i++ { go wait(c) }
   time.Sleep(2 * time.Second)
   panic("stuck")
+}`;
+
+/** The compiler inlines all three functions into `main.main`. The first has a file of its own. */
+const NESTED_GO = `package main
+import "time"
+func middle(n int) {
+  inner(n + 1)
+}
+func outer(n int) {
+  middle(n * 2)
+}
+func main() {
+  time.Sleep(2 * time.Second)
+  outer(1)
+}
+//line inner.go:20
+func inner(n int) {
+  panic(n)
 }`;
 
 const temporary = temporaryFolder();
@@ -96,6 +114,18 @@ describe.runIf(CAN_DEBUG)('replay --core and --stacks', { tags: ['needs-x64'] },
       expect(out).toMatch(/goroutines \d+, \d+ \[waiting\](\n {4}#.*)* main\.wait at .*stuck\.go:3$/m);
     },
   );
+
+  test.runIf(program('go').isMet())("nested inlined calls are shown as in Go's own traceback", async () => {
+    writeFileSync(temporary('nested.go'), NESTED_GO);
+    execFileSync('go', ['build', '-ldflags=-s -w', 'nested.go'], { cwd: temporary('.') });
+    const { stderr } = spawnSync(temporary('nested'), { encoding: 'utf8' });
+    // Go prints "..." for the arguments of an inlined call.
+    expect(stderr.match(/^main\.\w+\(\.\.\.\)$/gm)).toHaveLength(3);
+    const expected = [...stderr.matchAll(/^(main\.\w+)\(.*\n\t(\S+)/gm)].map(
+      ([, name, place]) => `${name} at ${place}`,
+    );
+    expect((await stacksOf('nested')).out.match(/\bmain\.\w+ at \S+/g)).toEqual(expected);
+  });
 
   test('a library of the project is found, although the program sees it at another path', async () => {
     writeFileSync(temporary('lib.c'), 'void fail(int code) { __builtin_abort(); }');

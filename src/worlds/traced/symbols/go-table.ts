@@ -19,7 +19,16 @@ export const MODULE = { header: 0, names: 8, functions: 104, functionBytes: 112,
 const HEADER = { text: 24, names: 32, units: 40, files: 48, values: 56 };
 
 /** Offsets in `runtime._func`, after its entry address. */
-const FUNCTION = { name: 0, frame: 12, file: 16, line: 20, unit: 28 };
+const FUNCTION = { name: 0, frame: 12, file: 16, line: 20, pcDataCount: 24, unit: 28 };
+
+/** Indexes among a function's tables and its data, since Go 1.16 (`internal/abi/symtab.go`). */
+const PCDATA_INL_TREE_INDEX = 2;
+const FUNCDATA_INL_TREE = 3;
+
+/** The offset of the tables that follow `runtime._func`, and the size of `runtime.inlinedCall` and the offsets in it. */
+const INLINING = { pcData: 40, callBytes: 16, name: 4, parentPc: 8 };
+const INLINING_BEFORE_20 = { pcData: 36, callBytes: 20, name: 12, parentPc: 16 };
+const MAX_INLINING_DEPTH = 100;
 
 /** A position in a Go function. Within an inlined call, the file and line are those of the callee. */
 export interface GoFrame {
@@ -27,6 +36,9 @@ export interface GoFrame {
   readonly file: string;
   readonly line: number;
 }
+
+/** Reads a program's memory, up to the first inaccessible byte. */
+type ReadMemory = (address: number, length: number) => Buffer;
 
 type SizedFrame = GoFrame & { readonly size: number };
 
@@ -40,9 +52,12 @@ export class GoTable {
   private readonly count: number;
   /** The address that function entries are relative to. */
   private readonly text: number;
+  /** The address that the data of functions is relative to, since Go 1.18. It is known only for a running program. */
+  private readonly funcData: number;
   private readonly names: number;
   private readonly index: number;
   private readonly frames = new Map<number, SizedFrame | null>();
+  private readonly logicalFrames = new Map<number, readonly GoFrame[]>();
   /** The project of `main.main`, or null if there is no such function. */
   private mainProject: string | null | undefined;
 
@@ -67,11 +82,12 @@ export class GoTable {
     return header.length >= 4 ? layoutOf(header) : 0;
   }
 
-  constructor(bytes: Buffer, text: number) {
+  constructor(bytes: Buffer, text: number, funcData = 0) {
     this.bytes = bytes;
     this.layout = layoutOf(bytes);
     this.count = wordAt(bytes, 8);
     this.text = text;
+    this.funcData = funcData;
     const offsets = this.layout >= 18 ? 32 : 24;
     this.names = this.layout >= 16 ? wordAt(bytes, offsets) : 0;
     this.index = this.layout >= 16 ? wordAt(bytes, offsets + 32) : 16;
@@ -88,6 +104,16 @@ export class GoTable {
     let frame = this.frames.get(address);
     if (frame === undefined) this.frames.set(address, (frame = this.decodeFrame(address)));
     return frame;
+  }
+
+  /**
+   * The calls that were inlined at an instruction, innermost first, and then the function that contains it (`runtime/symtabinl.go`).
+   * Inlined calls are omitted before Go 1.16, where releases with the same magic number encode them differently.
+   */
+  logicalFramesAt(address: number, read: ReadMemory): readonly GoFrame[] {
+    let frames = this.logicalFrames.get(address);
+    if (frames === undefined) this.logicalFrames.set(address, (frames = this.expand(address, read)));
+    return frames;
   }
 
   /** Whether the function that contains an address is outside the project of `main.main`. */
@@ -126,6 +152,49 @@ export class GoTable {
       file: hasFile ? stringAt(bytes, partOf(bytes, 'files') + bytes.readUInt32LE(fileAt)) : '',
       line: value(FUNCTION.line),
       size: value(FUNCTION.frame),
+    };
+  }
+
+  private expand(address: number, read: ReadMemory): GoFrame[] {
+    const i = this.indexOf(address);
+    if (i === null) return [];
+    const frameAt = (pc: number, name = this.nameOf(i)) => {
+      const { file, line } = this.frameAt(pc)!;
+      return { name, file, line };
+    };
+    const frames: GoFrame[] = [];
+    for (let pc = address; frames.length < MAX_INLINING_DEPTH && this.indexOf(pc) === i; ) {
+      const call = this.inlinedCallAt(i, pc, read);
+      if (call === null) return [...frames, frameAt(pc)];
+      frames.push(frameAt(pc, call.name));
+      pc = call.parentPc;
+    }
+    // The inline tree is invalid, as it may be if a later release changes its layout.
+    return [frameAt(address)];
+  }
+
+  /** The innermost call that was inlined at `pc` in function `i`. `parentPc` is an instruction with the position of the call site. */
+  private inlinedCallAt(i: number, pc: number, read: ReadMemory): { name: string; parentPc: number } | null {
+    const { bytes, layout } = this;
+    if (layout < 16) return null;
+    const offsets = layout >= 20 ? INLINING : INLINING_BEFORE_20;
+    const pcData = this.fieldsOf(i) + offsets.pcData;
+    const pcDataCount = bytes.readUInt32LE(this.fieldsOf(i) + FUNCTION.pcDataCount);
+    const funcDataCount = bytes[pcData - 1]!;
+    if (pcDataCount <= PCDATA_INL_TREE_INDEX || funcDataCount <= FUNCDATA_INL_TREE) return null;
+    const index = this.valueAt(bytes.readUInt32LE(pcData + 4 * PCDATA_INL_TREE_INDEX), pc - this.startOf(i));
+    if (index < 0) return null;
+    const funcData = pcData + 4 * pcDataCount;
+    // Before Go 1.18, the list holds aligned pointers instead of offsets.
+    const tree =
+      layout >= 18
+        ? this.funcData + bytes.readUInt32LE(funcData + 4 * FUNCDATA_INL_TREE)
+        : wordAt(bytes, funcData + (funcData % 8) + 8 * FUNCDATA_INL_TREE);
+    const call = read(tree + index * offsets.callBytes, offsets.callBytes);
+    if (call.length < offsets.callBytes) return null;
+    return {
+      name: stringAt(bytes, this.names + call.readUInt32LE(offsets.name)),
+      parentPc: this.startOf(i) + call.readInt32LE(offsets.parentPc),
     };
   }
 

@@ -42,10 +42,16 @@ const CACHED_PROGRAMS = 3;
 
 type WordReader = (address: number) => number;
 
+/** A frame on the stack. Histories record its own fields, so those ignore inlining. */
+interface PhysicalFrame extends GoFrame {
+  /** The frame as Go's traceback shows it: the inlined calls, innermost first, and then the function itself. */
+  readonly logical: readonly GoFrame[];
+}
+
 export interface Goroutine {
   readonly id: number;
   readonly state: string;
-  readonly frames: readonly GoFrame[];
+  readonly frames: readonly PhysicalFrame[];
 }
 
 /** The stacks of the live goroutines of a thread's process. Null unless it is a program of Go 1.`oldest` or later whose runtime has started. */
@@ -83,9 +89,9 @@ export function goroutinesOf({ process, tracee }: Thread, oldest?: number): Goro
       const liveRegisters = threadRegisters.find(
         (registers) => registers.get(RSP) >= stackLow && registers.get(RSP) < stackHigh,
       );
-      const frames = liveRegisters
-        ? unwind(functionTable, word, liveRegisters.get(RIP), liveRegisters.get(RSP), stackHigh)
-        : unwind(functionTable, word, wordAt(g, G_OFFSETS.savedPc), wordAt(g, G_OFFSETS.savedSp), stackHigh);
+      const pc = liveRegisters?.get(RIP) ?? wordAt(g, G_OFFSETS.savedPc);
+      const sp = liveRegisters?.get(RSP) ?? wordAt(g, G_OFFSETS.savedSp);
+      const frames = unwind(functionTable, memory, word, pc, sp, stackHigh);
       return [{ id: wordAt(g, idOffset), state, frames }];
     });
   } finally {
@@ -148,19 +154,23 @@ function findGoroutines(
 /** Walks a stack from a program counter and a stack pointer. Returns the frames, innermost first. */
 function unwind(
   functionTable: GoTable,
+  memory: AddressSpace,
   word: WordReader,
   startPc: number,
   startSp: number,
   stackHigh: number,
-): GoFrame[] {
-  const frames: GoFrame[] = [];
+): PhysicalFrame[] {
+  const frames: PhysicalFrame[] = [];
   for (let [pc, sp] = [startPc, startSp]; sp !== 0 && sp < stackHigh && frames.length < MAX_FRAMES; ) {
     const frame = functionTable.frameAt(pc);
     if (frame === null || frame.name === 'runtime.goexit') break;
     // Use the position of the preceding byte, because a return address may be in the line after the call.
-    const previousByteFrame = functionTable.frameAt(pc - 1);
-    const { name, file, line } = previousByteFrame?.name === frame.name ? previousByteFrame : frame;
-    frames.push({ name, file, line });
+    const position = functionTable.frameAt(pc - 1)?.name === frame.name ? pc - 1 : pc;
+    const { name, file, line } = functionTable.frameAt(position)!;
+    const logical = functionTable.logicalFramesAt(position, (address, length) =>
+      memory.read(address, length),
+    );
+    frames.push({ name, file, line, logical });
     if (frame.size < 0) break;
     [pc, sp] = [word(sp + frame.size), sp + frame.size + 8];
   }

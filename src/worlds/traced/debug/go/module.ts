@@ -5,6 +5,9 @@ import type { AddressSpace } from '../address-space.ts';
 /** Offsets in `runtime.moduledata` before Go 1.16: the slice of the whole table, and that of its index. */
 const OLD_MODULE = { length: 8, index: 24 };
 
+/** The offset of `gofunc` in `runtime.moduledata`, by the Go release that moved it there. */
+const FUNC_DATA = { 18: 304, 20: 320 };
+
 /** A view of 64-bit words as their lower and upper halves. Scanning it is many times faster than calling `wordAt`. */
 export function halvesOf(data: Buffer): Int32Array {
   return new Int32Array(data.buffer, data.byteOffset, data.length >> 2);
@@ -33,7 +36,12 @@ export function loadedGoTable(memory: AddressSpace, data: Buffer, oldest = 2): G
     const layout = GoTable.layoutIn(start);
     if (layout < oldest || GoTable.namesOffsetIn(start) !== distance) continue;
     const end = field(MODULE.functions) + field(MODULE.functionBytes);
-    return readTable(header, end - header, layout < 18 ? 0 : field(MODULE.text));
+    if (layout < 18) return readTable(header, end - header, 0);
+    return new GoTable(
+      memory.read(header, end - header),
+      field(MODULE.text),
+      field(FUNC_DATA[layout < 20 ? 18 : 20]),
+    );
   }
   return null;
 }
