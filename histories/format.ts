@@ -47,7 +47,7 @@ const START_PATTERNS: readonly (readonly [RegExp, HistoryFormat])[] = [
   [/^(\/\/.*[\r\n]\s*)*\[\s*[a-z_]\w*(:=|==)/i, 'dbcop-text'],
   [/^[rw]\(/, 'plume'],
   [/^([=-]+\s+)*[rw]\s+\d+\s+\d+\s/, 'awdit'],
-  [/^"?(\d+|:nemesis)"?[\s;,]+"?:(invoke|ok|fail|info)"?[\s;,]/, 'etcd-log'],
+  [/^(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s/, 'etcd-log'],
   [/^([[({;]|#jepsen|#_)/, 'edn'],
   [/\b(jepsen|maelstrom)\.[a-z]/, 'etcd-log'],
 ];

@@ -19,16 +19,8 @@ import { LineEnds, TRUNCATED_LINE_WARNING } from './text/truncated-line.ts';
 const OPERATION =
   /^(?:.*\bjepsen\.util(?: -|:)?\s+|\s*)(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*(.*)$/;
 
-/** An operation of `history.txt` as spreadsheets save it: with quotes, other separators, and empty columns at the end. */
-const ROW = /^"?(\d+|:nemesis)"?[\t;,]"?:(invoke|ok|fail|info)"?[\t;,]"?:([^\s";,]+)"?[\t;,](.*?)[\t;,]*$/;
-
 function operationIn(line: string): RegExpExecArray | null {
-  const text = withoutColours(line).trimEnd();
-  const operation = OPERATION.exec(text);
-  if (operation !== null) return operation;
-  const row = ROW.exec(text);
-  if (row !== null) row[4] = row[4]!.replace(/^"(.*)"$/, (_, inner: string) => inner.replaceAll('""', '"'));
-  return row;
+  return OPERATION.exec(withoutColours(line).trimEnd());
 }
 
 /**

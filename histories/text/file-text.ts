@@ -1,89 +1,47 @@
-import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { fileError, HistoryFileError } from '../history-file-error.ts';
-import { Decoding, NotText } from './encoding.ts';
+import { NOT_UTF8, startsWithNul } from './encoding.ts';
 
 const CHUNK = 1 << 18;
+const GZIP_MAGIC = 0x1f8b;
 
 /**
- * Streams a text file to `onText` in chunks that never split a character. Detects gzip by content, decodes UTF-8 or UTF-16, and
- * strips a byte order mark. `cutShort` is true if the gzip data is truncated, as when its writer was killed; all text before that
- * point has then been delivered. Error messages refer to the file as `name`.
+ * Streams a UTF-8 file to `onText`, without its byte order mark. Detects gzip by content. Invalid bytes are an error, since
+ * replacing them could make different values equal. `cutShort` is true if the gzip data is truncated, as when its writer was
+ * killed; all text before that point has then been delivered. Error messages refer to the file as `name`.
  */
 export async function readText(
   path: string,
   onText: (text: string) => void,
   name = path,
 ): Promise<{ cutShort: boolean }> {
-  try {
-    return { cutShort: await decode(path, onText, name) };
-  } catch (error) {
-    if (error instanceof HistoryFileError) throw error;
-    if (error instanceof NotText)
-      throw new HistoryFileError(name, await lineOfInvalidText(path), error.message, { cause: error });
-    throw fileError(name, 'read', error);
-  }
-}
-
-async function decode(path: string, onText: (text: string) => void, name = path): Promise<boolean> {
-  const decoding = new Decoding();
-  const emit = (text: string): void => {
-    if (text !== '') onText(text);
-  };
-  const take = (chunk: Buffer): void => emit(decoding.push(chunk));
-  const whole = smallPlainFile(path);
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  let isFirst = true;
   let cutShort = false;
-  if (whole !== undefined) take(whole);
-  else cutShort = (await isGzip(path)) ? await unzip(path, take, name) : await read(path, take);
-  emit(decoding.end());
-  return cutShort;
-}
-
-/** Finds the line of an encoding error in a second pass, so that the normal path need not count lines. */
-async function lineOfInvalidText(path: string): Promise<number> {
-  let line = 1;
   try {
-    await decode(path, (text) => {
-      for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) line++;
+    await readBytes(path, (chunk) => {
+      if (isFirst && startsWithNul(chunk)) throw new HistoryFileError(name, undefined, NOT_UTF8);
+      isFirst = false;
+      onText(decoder.decode(chunk, { stream: true }));
     });
   } catch (error) {
-    if (!(error instanceof NotText)) throw error;
-    line += error.lines;
+    cutShort = (error as NodeJS.ErrnoException).code === 'Z_BUF_ERROR';
+    if (!cutShort) throw explain(error, name);
   }
-  return line;
-}
-
-/** Reads a file synchronously if it is a regular, uncompressed file that fits into one chunk. Setting up a stream would take longer. */
-function smallPlainFile(path: string): Buffer | undefined {
-  const stats = statSync(path);
-  if (!stats.isFile() || stats.size === 0 || stats.size > CHUNK) return undefined;
-  const bytes = readFileSync(path);
-  return beginsAsGzip(bytes) ? undefined : bytes;
-}
-
-function beginsAsGzip(bytes: Buffer): boolean {
-  return bytes[0] === 0x1f && bytes[1] === 0x8b;
-}
-
-async function isGzip(path: string): Promise<boolean> {
-  const file = await open(path);
   try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(2), 0, 2, 0);
-    return beginsAsGzip(buffer.subarray(0, bytesRead));
-  } finally {
-    await file.close();
+    decoder.decode();
+  } catch {
+    // The writer was killed within a character. The format's decoder handles the truncated line.
+    onText('\uFFFD');
   }
+  return { cutShort };
 }
 
-async function read(path: string, take: (chunk: Buffer) => void): Promise<false> {
-  for await (const chunk of createReadStream(path, { highWaterMark: CHUNK })) take(chunk);
-  return false;
-}
-
-async function unzip(path: string, take: (chunk: Buffer) => void, name: string): Promise<boolean> {
+async function readBytes(path: string, take: (chunk: Buffer) => void): Promise<void> {
+  // An async iterator would discard the buffered chunks when truncated gzip data fails.
   const sink = new Writable({
     write(chunk: Buffer, _encoding, done) {
       try {
@@ -94,19 +52,23 @@ async function unzip(path: string, take: (chunk: Buffer) => void, name: string):
       }
     },
   });
+  const file = await open(path);
   try {
-    await pipeline(
-      createReadStream(path, { highWaterMark: CHUNK }),
-      createGunzip({ chunkSize: CHUNK }),
-      sink,
-    );
-    return false;
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'Z_BUF_ERROR') return true;
-    if (code !== 'Z_DATA_ERROR') throw error;
-    throw new HistoryFileError(name, undefined, 'the gzip data is damaged; fetch or unpack the file again', {
-      cause: error,
-    });
+    const { buffer } = await file.read(Buffer.alloc(2), 0, 2, 0);
+    const unzip = buffer.readUInt16BE() === GZIP_MAGIC ? [createGunzip({ chunkSize: CHUNK })] : [];
+    await pipeline([file.createReadStream({ highWaterMark: CHUNK }), ...unzip, sink]);
+  } finally {
+    await file.close();
   }
+}
+
+function explain(cause: unknown, name: string): HistoryFileError {
+  if (cause instanceof HistoryFileError) return cause;
+  const { code } = cause as NodeJS.ErrnoException;
+  if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA')
+    return new HistoryFileError(name, undefined, NOT_UTF8, { cause });
+  if (code !== 'Z_DATA_ERROR') return fileError(name, 'read', cause);
+  return new HistoryFileError(name, undefined, 'the gzip data is damaged; fetch or unpack the file again', {
+    cause,
+  });
 }

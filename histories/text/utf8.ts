@@ -7,6 +7,11 @@ const ESCAPE_BASE = 0xdc00;
 const ESCAPES = /[\udc80-\udcff]+/gu;
 const EMPTY = Buffer.alloc(0);
 
+/** In bytes read as Latin-1: a sequence with the shape of a character, or else a single byte. */
+const NON_ASCII = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[\x80-\xff]/g;
+/** In bytes read as Latin-1: an unfinished last character. */
+const UNFINISHED = /(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf]|[\xf0-\xf4][\x80-\xbf]{2})$/;
+
 /** Decodes a stream. The result does not depend on how the stream is split into chunks. */
 export class Utf8Decoder {
   /** The start of a character that the next chunk may complete. */
@@ -14,7 +19,7 @@ export class Utf8Decoder {
 
   write(chunk: Uint8Array): string {
     const bytes = Buffer.concat([this.pending, chunk]);
-    const end = completeLength(bytes);
+    const end = bytes.length - (UNFINISHED.exec(bytes.toString('latin1', bytes.length - 3))?.[0].length ?? 0);
     this.pending = end === bytes.length ? EMPTY : Buffer.from(bytes.subarray(end));
     return decode(bytes.subarray(0, end));
   }
@@ -39,30 +44,13 @@ export function showInvalidBytes(text: string): string {
   );
 }
 
+/** Node has no lossless decoder, so text with invalid bytes is validated one character at a time. */
 function decode(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString();
-  const parts: string[] = [];
-  let from = 0;
-  for (let i = 0; i < bytes.length; ) {
-    const [byte, length] = [bytes[i]!, sequenceLength(bytes[i]!)];
-    if (length === 1 ? byte < 0x80 : isUtf8(bytes.subarray(i, i + length))) i += length;
-    else {
-      parts.push(bytes.toString('utf8', from, i), String.fromCharCode(ESCAPE_BASE + byte));
-      from = ++i;
-    }
-  }
-  return parts.join('') + bytes.toString('utf8', from);
-}
-
-/** The number of bytes before an unfinished last character. */
-function completeLength(bytes: Buffer): number {
-  const { length } = bytes;
-  for (let i = length - 1; i >= Math.max(0, length - 3) && bytes[i]! >= 0x80; i--)
-    if (i + sequenceLength(bytes[i]!) > length) return i;
-  return length;
-}
-
-function sequenceLength(first: number): number {
-  if (first < 0xc2 || first > 0xf4) return 1;
-  return first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+  return bytes.toString('latin1').replace(NON_ASCII, (sequence) => {
+    const part = Buffer.from(sequence, 'latin1');
+    return isUtf8(part)
+      ? part.toString()
+      : String.fromCharCode(...[...part].map((byte) => ESCAPE_BASE + byte));
+  });
 }

@@ -35,13 +35,3 @@ test.each(Object.entries(FILES))('%s may have a title, a fence, and other line e
 test('a first event that is damaged is no title', async () => {
   await expect(read(FILES['h.jsonl']!.slice(1), 'h.jsonl')).rejects.toThrow(/h\.jsonl:1: this is not JSON/);
 });
-
-test('a log is read as spreadsheets save it', async () => {
-  const rows = [
-    '"0"\t":invoke"\t":write"\t"[""a"" 1]"',
-    '0;:ok;:write;"[""a"" 1]"',
-    '0,:invoke,:read,nil,,',
-    '0,:ok,:read,1,,',
-  ];
-  expect((await read(`${rows.join('\n')}\n`, 'history.txt')).events).toBe(4);
-});

@@ -1,7 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { readHistory } from '../../histories/read.ts';
-import { Decoding } from '../../histories/text/encoding.ts';
 import { temporaryFolder } from './temporary.ts';
 
 const temporary = temporaryFolder();
@@ -11,35 +10,28 @@ const EVENTS = ['é 日本 😀', 'b'].flatMap((value, i) =>
 );
 const TEXT = EVENTS.map((event) => `${JSON.stringify(event)}\n`).join('');
 
-const swapped = (text: string) => Buffer.from(text, 'utf16le').swap16();
+async function valuesIn(bytes: string | Buffer) {
+  writeFileSync(temporary('h.jsonl'), bytes);
+  const { history } = await readHistory(temporary('h.jsonl'));
+  return Array.from(history.type, (_, i) => history.value(i));
+}
 
 test.each([
-  ['UTF-8', Buffer.from(TEXT)],
-  ['UTF-8 with a mark', Buffer.from(`\uFEFF${TEXT}`)],
-  ['UTF-16, little end first', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
-  ['UTF-16, big end first', swapped(`\uFEFF${TEXT}`)],
-  ['UTF-16 without a mark', Buffer.from(TEXT, 'utf16le')],
-])('a history in %s is read as it was meant', async (name, bytes) => {
-  const file = temporary(`${name.replaceAll(/\W/g, '')}.jsonl`);
-  writeFileSync(file, bytes);
-  const { history } = await readHistory(file);
-  expect(Array.from(history.type, (_, i) => history.value(i))).toEqual(EVENTS.map(({ value }) => value));
+  ['a byte order mark and CRLF', `\uFEFF${TEXT.replaceAll('\n', '\r\n')}`],
+  ['a truncated last character', Buffer.from(`${TEXT}{"value":"日`).subarray(0, -1)],
+])('a history may have %s', async (_, bytes) => {
+  expect(await valuesIn(bytes)).toEqual(EVENTS.map(({ value }) => value));
 });
 
-test('text comes out whole however its bytes are cut', () => {
-  for (const bytes of [Buffer.from(`\uFEFF${TEXT}`), swapped(`\uFEFF${TEXT}`)])
-    for (const size of [1, 2, 3, 5]) {
-      const decoding = new Decoding();
-      let text = '';
-      for (let i = 0; i < bytes.length; i += size) text += decoding.push(bytes.subarray(i, i + size));
-      expect(text + decoding.end()).toBe(TEXT);
-    }
+test('a character may span two chunks of the file', async () => {
+  const value = '日'.repeat(300_000);
+  expect(await valuesIn(`${JSON.stringify({ ...EVENTS[0], value })}\n`)).toEqual([value]);
 });
 
-test('a legacy code page is refused with its line, because two values could come to look the same', async () => {
-  const file = temporary('latin1.jsonl');
-  writeFileSync(file, Buffer.concat([Buffer.from(TEXT), Buffer.from('{"value":"caf\u00e9"}\n', 'latin1')]));
-  await expect(readHistory(file)).rejects.toThrow(
-    /latin1\.jsonl:5: is not UTF-8 here; save the file as UTF-8$/,
-  );
+test.each([
+  ['Latin-1', Buffer.concat([Buffer.from(TEXT), Buffer.from('{"value":"café"}\n', 'latin1')])],
+  ['UTF-16', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
+  ['UTF-16 without a byte order mark', Buffer.from('{"value":1}\n', 'utf16le')],
+])('a history in %s is rejected', async (_, bytes) => {
+  await expect(valuesIn(bytes)).rejects.toThrow(/h\.jsonl: is not UTF-8; save the file as UTF-8$/);
 });

@@ -43,7 +43,9 @@ const ODD: readonly (readonly [name: string, text: string | Buffer, said: string
     'seed: 1\n---\nseed: 2',
     ':2:1: a second YAML document begins here; a file may contain only one',
   ],
-  ['a legacy code page', Buffer.from('seed: 1\nsystem: caf\u00e9', 'latin1'), /^:2: is not UTF-8 here/],
+  ['a legacy code page', Buffer.from('seed: 1\nsystem: caf\u00e9', 'latin1'), /^: is not UTF-8; save/],
+  ['UTF-16', Buffer.from('seed: 1\n', 'utf16le'), /^: is not UTF-8; save/],
+  ['CR line endings', '# ours\rseed: 1\r', /^: has lines that end in CR alone/],
   ['a text', 'hello', ':1:1: expected settings (name: value), not a string'],
   ['a parameter that every object has', 'systemParameters: {__proto__: 1}', /unknown parameter "__proto__"$/],
   ['a setting that every object has', '__proto__: {nodes: 3}', ':1:1: unknown setting "__proto__"'],
@@ -91,7 +93,6 @@ const SPEC = 'system: abd\nseed: "é"\nnodes: 3\n';
 test.each([
   ['Windows line ends', Buffer.from(SPEC.replaceAll('\n', '\r\n'))],
   ['a byte order mark', Buffer.from(`\uFEFF${SPEC}`)],
-  ['UTF-16', Buffer.from(`\uFEFF${SPEC}`, 'utf16le')],
   ['anchors that save typing', Buffer.from('system: abd\nseed: &s "é"\nnodes: 3\nbugs: [*s, *s]\n')],
 ])('a spec file with %s means the same', (name, bytes) => {
   const file = temporary(`${name.replaceAll(' ', '-')}.yaml`);

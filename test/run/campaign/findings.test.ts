@@ -610,7 +610,6 @@ describe('a known-findings file', () => {
   test.each([
     ['flow style', 'findings:\n  - { id: 12345678, reason: x }\n'],
     ['an empty field', 'findings:\n  - id: 12345678\n    reason: x\n    link:\n'],
-    ['carriage returns', '# ours\rfindings:\r  - id: 12345678\r    reason: x\r'],
     ['many blank lines', `findings:${'\n'.repeat(100_000)}  - { id: 12345678, reason: x }`],
   ])('may have %s', (_, text) => {
     expect(readKnownFindings(fileWith(text))).toEqual([{ id: '12345678', reason: 'x' }]);

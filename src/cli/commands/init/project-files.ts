@@ -67,8 +67,7 @@ export class ProjectFiles {
     try {
       const file = resolve(this.directory, path);
       if (statSync(file).size > MAX_FILE_SIZE) return '';
-      const bytes = readFileSync(file);
-      return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes);
+      return new TextDecoder().decode(readFileSync(file));
     } catch {
       return '';
     }

@@ -21,8 +21,13 @@ export function readText(file: string, what: string): string {
     throw new UsageError(
       `${file}: is larger than ${MAX_SIZE / 2 ** 20} MB, too large for a ${what}; check the file name`,
     );
-  // A lone carriage return ends a line in YAML, but not in its parser.
-  return textOf(bytes, file).replace(/\r(?!\n)/g, '\n');
+  const text = textOf(bytes, file);
+  // The YAML parser would read such lines as one, so a comment would hide the rest of the file.
+  if (/\r(?!\n|$)/.test(text))
+    throw new UsageError(
+      `${file}: has lines that end in CR alone; save the file with LF or CRLF line endings`,
+    );
+  return text;
 }
 
 /** Reads a file, but stops just past the size limit. The size of a pipe or a device is not known in advance. */

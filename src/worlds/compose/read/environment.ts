@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
+import { textOf } from '../../../core/text/text-of.ts';
 import { readDotEnv, readRawEnv } from './dot-env.ts';
 import type { Lookup } from './interpolate.ts';
 import { pathAt } from './load-files.ts';
@@ -70,7 +71,7 @@ function readEnvFile(
     return {};
   }
   findings.envFiles.add(path);
-  const text = readFileSync(path, 'utf8');
+  const text = textOf(readFileSync(path), displayPath);
   const format = file.text('format');
   if (format === 'raw') return readRawEnv(text, displayPath, lookup);
   if (format)

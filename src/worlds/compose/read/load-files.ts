@@ -6,6 +6,7 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
+import { textOf } from '../../../core/text/text-of.ts';
 import { readDotEnv } from './dot-env.ts';
 import { Findings } from './findings.ts';
 import type { Lookup } from './interpolate.ts';
@@ -228,8 +229,9 @@ function loadBaseFile(
 
 function readFile(file: string, place?: Place): string {
   try {
-    return readFileSync(file, 'utf8');
+    return textOf(readFileSync(file), pathForDisplay(file));
   } catch (cause) {
+    if (cause instanceof UsageError) throw cause;
     const { code, message } = cause as NodeJS.ErrnoException;
     const why = code === 'ENOENT' ? 'no such file' : code === 'EISDIR' ? 'is a directory' : message;
     throw new UsageError(`${place === undefined ? '' : `${place.text}: `}${pathForDisplay(file)}: ${why}`, {
