@@ -2,10 +2,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: compose fills it in
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { semanticsOf } from '../../../src/core/world/semantics.ts';
 import { buildFlags } from '../../../src/worlds/compose/images/prepare.ts';
-import { readCompose } from '../../../src/worlds/compose/read/read-compose.ts';
-import { project } from '../node/project.ts';
 import { read, refusal } from './files.ts';
 
 test('a service with everything in its short form', () => {
@@ -360,15 +357,10 @@ secrets: { npm: { environment: TOKEN } }
   ]);
 });
 
-test('a stored run of an earlier release reads the files as that release did', () => {
-  const text =
-    'services: { a: { image: a, links: [b], environment: { N: 1e7 }, healthcheck: { intervall: 1s } }, b: { image: b } }';
-  const file = join(project({ 'compose.yaml': text }), 'compose.yaml');
-  const { services } = readCompose([file], { env: {} }, semanticsOf({ semantics: 2 }));
-  expect(services[0]).toMatchObject({ name: 'a', dependsOn: [], environment: { N: '10000000' } });
-  expect(() => readCompose([file])).toThrow(
-    'healthcheck has no setting "intervall" (did you mean "interval"?)',
-  );
+test('an unknown nested key is rejected with a suggestion', () => {
+  expect(refusal('services: { a: { image: a, healthcheck: { intervall: 1s } } }')).toEqual([
+    expect.stringContaining('healthcheck has no setting "intervall" (did you mean "interval"?)'),
+  ]);
 });
 
 test('an inherited build without a context uses the project directory', () => {

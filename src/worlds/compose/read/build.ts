@@ -1,9 +1,9 @@
 import type { Build, BuiltImage } from '../project.ts';
+import type { ServiceContext } from './context.ts';
 import { resolvedVariables } from './environment.ts';
 import { pathAt } from './load-files.ts';
 import { type DataMap, isMap, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
-import type { ServiceContext } from './rules.ts';
 import { Settings } from './settings.ts';
 import { isTrue } from './unsupported.ts';
 
@@ -38,7 +38,7 @@ export function buildOf(
   }
   const [dockerfile, inline] = [build.text('dockerfile'), build.text('dockerfile_inline')];
   if (dockerfile !== null && inline !== null)
-    options.findings.reportInvalid(
+    options.findings.refuse(
       positionOf(build.map, 'dockerfile'),
       'dockerfile and dockerfile_inline are mutually exclusive',
     );
@@ -78,7 +78,7 @@ function flagsOf(build: Settings, { project, findings }: ServiceContext): string
     const id = `--secret=id=${secret.text('target') ?? source}`;
     if (file !== null) return `${id},src=${pathAt(file, positionOf(declared.map, 'file'))}`;
     if (variable !== null) return `${id},env=${variable}`;
-    findings.reportInvalid(
+    findings.refuse(
       positionOf(secret.map, 'source'),
       `secrets has no file or variable for ${JSON.stringify(source)}`,
     );

@@ -6,7 +6,6 @@ import {
   isList,
   isMap,
   itemsOf,
-  type ListItem,
   listOf,
   type MapEntry,
   mapOf,
@@ -18,12 +17,12 @@ import { parseVolume } from './volume-text.ts';
 
 type ToLongForm = (value: Data, place: Place | undefined, findings: Findings) => Data;
 
-export type Converters = Readonly<Record<string, ToLongForm>>;
+type Converters = Readonly<Record<string, ToLongForm>>;
 
 /** For each service setting that has short forms, a function that converts them to the long form. */
-export const SERVICE_CONVERTERS: Converters = {
+const SERVICE_CONVERTERS: Converters = {
   build: (value, place, findings) => {
-    const build = buildMap(value, place);
+    const build = typeof value === 'string' ? mapOf([['context', value, place]]) : value;
     return isMap(build) ? toLongForms(build, BUILD_CONVERTERS, findings) : build;
   },
   depends_on: dependencies,
@@ -35,7 +34,8 @@ export const SERVICE_CONVERTERS: Converters = {
   extends: (value, place) => (typeof value === 'string' ? mapOf([['service', value, place]]) : value),
   extra_hosts: hostEntries,
   networks: namesToMap,
-  ports: portList(parsePort),
+  ports: (value, place, findings) =>
+    flatMapItems(asList(value, place), (item, at) => parsePort(item, at, findings)),
   configs: sources,
   secrets: sources,
   sysctls: assignments,
@@ -44,7 +44,7 @@ export const SERVICE_CONVERTERS: Converters = {
     mapItems(asList(value, place), (item, at) => parseVolume(item, at, findings)),
 };
 
-export const BUILD_CONVERTERS: Converters = {
+const BUILD_CONVERTERS: Converters = {
   args: assignments,
   additional_contexts: assignments,
   extra_hosts: hostEntries,
@@ -57,37 +57,21 @@ export function canonical(service: DataMap, findings: Findings): DataMap {
   return toLongForms(service, SERVICE_CONVERTERS, findings);
 }
 
-/** Applies the converters to the settings of a map. `toList` builds the result of a converter that returns a list. */
-export function toLongForms(
-  map: DataMap,
-  converters: Converters,
-  findings: Findings,
-  toList: (setting: string, items: readonly ListItem[]) => Data = distinct,
-): DataMap {
+/** Applies the converters to the settings of a map, and removes duplicates from the resulting lists. */
+function toLongForms(map: DataMap, converters: Converters, findings: Findings): DataMap {
   return mapOf(
     entriesOf(map).map(([name, value, place]) => {
       const convert = Object.hasOwn(converters, name) && value !== null ? converters[name]! : undefined;
       if (convert === undefined) return [name, value, place];
       const result = convert(value, place, findings);
-      return [name, isList(result) ? toList(name, itemsOf(result)) : result, place];
+      return [name, isList(result) ? distinct(name, itemsOf(result)) : result, place];
     }),
   );
 }
 
-/** Converts `./app` to `{ context: ./app }`. */
-export function buildMap(value: Data, place: Place | undefined): Data {
-  return typeof value === 'string' ? mapOf([['context', value, place]]) : value;
-}
-
-/** Returns the converter for a list of ports, given the parser for one item. */
-export function portList(parse: typeof parsePort): ToLongForm {
-  return (value, place, findings) =>
-    flatMapItems(asList(value, place), (item, at) => parse(item, at, findings));
-}
-
 /** Converts a list or map of variables. A name without a value also overrides the value in an earlier file. */
-function assignments(value: Data, at: Place | undefined, findings: Findings): Data {
-  const map = assignmentMap(value, at, findings);
+function assignments(value: Data, _: Place | undefined, findings: Findings): Data {
+  const map = assignmentMap(value, findings);
   if (!isMap(map)) return map;
   return mapOf(
     entriesOf(map).map(([name, assigned, place]) => [
@@ -99,11 +83,11 @@ function assignments(value: Data, at: Place | undefined, findings: Findings): Da
 }
 
 /** Converts `[A=1, B]` to `{ A: 1, B: null }`. */
-export function assignmentMap(value: Data, _: Place | undefined, findings: Findings): Data {
+function assignmentMap(value: Data, findings: Findings): Data {
   if (!isList(value)) return value;
   return mapOf(
     itemsOf(value).map(([item, place]): MapEntry => {
-      if (typeof item === 'object') findings.reportInvalid(place, `expected NAME=value, not ${item}`);
+      if (typeof item === 'object') findings.refuse(place, `expected NAME=value, not ${item}`);
       const [, name, , assigned] = /^([^=]*)(=([\s\S]*))?$/.exec(String(item))!;
       return [name!, assigned ?? null, place];
     }),
@@ -126,7 +110,7 @@ function hostEntries(value: Data, place: Place | undefined): Data {
 }
 
 /** Converts `[db]` to `{ db: null }`. */
-export function namesToMap(value: Data): Data {
+function namesToMap(value: Data): Data {
   return isList(value) ? mapOf(itemsOf(value).map(([item, place]) => [String(item), null, place])) : value;
 }
 

@@ -18,7 +18,7 @@ export function checkKeys(project: DataMap, services: readonly DataMap[], findin
       const keyPath = '*' in keys ? path : `${path}${path === '' ? '' : '.'}${key}`;
       if (usage !== undefined) check(value, usage, keyPath, place);
       else if (!key.startsWith('x-'))
-        findings.reportInvalid(
+        findings.refuse(
           place,
           `${owner} has no setting ${JSON.stringify(key)}${didYouMean(key, Object.keys(keys))}`,
         );
@@ -33,11 +33,11 @@ export function checkKeys(project: DataMap, services: readonly DataMap[], findin
       if (isMap(value)) checkMap(value, usage, path);
       else if (isList(value) && !('*' in usage))
         for (const [item, at] of itemsOf(value)) check(item, usage, path, at);
-      else findings.reportInvalid(place, `${path} must be a mapping (name: value)`);
+      else findings.refuse(place, `${path} must be a mapping (name: value)`);
     } else if (usage === 'texts' && isList(value)) {
       for (const [item, at] of itemsOf(value)) check(item, 'value', path, at);
     } else if (typeof value === 'object') {
-      findings.reportInvalid(
+      findings.refuse(
         place,
         `${path}: expected a string, not a ${isList(value) ? 'list' : 'map'}; quote the value`,
       );

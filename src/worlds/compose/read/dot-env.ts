@@ -1,6 +1,6 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { Findings } from './findings.ts';
-import { type FindBrace, InterpolationError, interpolate, type Lookup } from './interpolate.ts';
+import { InterpolationError, interpolate, type Lookup } from './interpolate.ts';
 
 const COMMENT_OR_SPACE = /^(?:\s+|#[^\n]*)+/;
 const NAME = /^(?:export[^\S\n]+)?([\p{L}\p{N}_.\-[\]]+)[^\S\n]*(?:([=:])[^\S\n]*|(?=\n|$))/u;
@@ -24,7 +24,6 @@ export interface DotEnvOptions {
   readonly findings?: Findings;
   /** The variables of earlier files. */
   readonly earlier?: Readonly<Record<string, string>>;
-  readonly findBrace?: FindBrace;
 }
 
 /**
@@ -36,7 +35,7 @@ export function readDotEnv(
   text: string,
   file: string,
   lookup: Lookup,
-  { findings = new Findings(), earlier = {}, findBrace }: DotEnvOptions = {},
+  { findings = new Findings(), earlier = {} }: DotEnvOptions = {},
 ): Record<string, string> {
   const variables: Record<string, string> = Object.assign(Object.create(null), earlier);
   const lookupAny: Lookup = (name) => lookup(name) ?? variables[name];
@@ -47,7 +46,7 @@ export function readDotEnv(
   };
   const expand = (value: string): string => {
     try {
-      return interpolate(value, lookupAny, (name) => findings.noteUnset(place(), name), findBrace);
+      return interpolate(value, lookupAny, (name) => findings.noteUnset(place(), name));
     } catch (error) {
       if (error instanceof InterpolationError) return fail(error.message);
       throw error;

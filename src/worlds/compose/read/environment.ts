@@ -1,39 +1,28 @@
 import { readFileSync } from 'node:fs';
 import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
+import type { ServiceContext } from './context.ts';
 import { readDotEnv, readRawEnv } from './dot-env.ts';
 import type { Lookup } from './interpolate.ts';
 import { pathAt } from './load-files.ts';
 import { positionOf } from './located.ts';
-import type { ServiceContext } from './rules.ts';
 import type { Settings } from './settings.ts';
 import { isTrue } from './unsupported.ts';
 
 /** Returns a service's environment. Each `env_file` is applied in order, and `environment` overrides them. */
 export function environmentOf(service: Settings, options: ServiceContext): Record<string, string> {
   const explicit = resolvedVariables(service, 'environment', options);
-  const variables = readEnvFiles(service, options, (name) => explicit.get(name));
+  const variables = new Map<string, string>();
+  const lookup: Lookup = (name) => options.lookup(name) ?? explicit.get(name);
+  for (const file of service.each('env_file')) {
+    const assigned = readEnvFile(file, lookup, Object.fromEntries(variables), options);
+    for (const [name, value] of Object.entries(assigned)) variables.set(name, value);
+  }
   for (const [name, value] of explicit) {
     if (value === undefined) variables.delete(name);
     else variables.set(name, value);
   }
   return Object.fromEntries(variables);
-}
-
-/** Reads a service's env files in order. `fallback` resolves a variable that neither the shell nor `.env` sets. */
-export function readEnvFiles(
-  service: Settings,
-  options: ServiceContext,
-  fallback: (name: string, earlier: ReadonlyMap<string, string>) => string | undefined,
-): Map<string, string> {
-  const variables = new Map<string, string>();
-  const lookup: Lookup = (name) => options.lookup(name) ?? fallback(name, variables);
-  for (const file of service.each('env_file'))
-    for (const [name, value] of Object.entries(
-      readEnvFile(file, lookup, Object.fromEntries(variables), options),
-    ))
-      variables.set(name, value);
-  return variables;
 }
 
 /** Reads a map of variables. A name without a value takes it from the shell or `.env`, and is undefined if neither sets it. */
@@ -57,7 +46,7 @@ function readEnvFile(
   file: Settings,
   lookup: Lookup,
   earlier: Readonly<Record<string, string>>,
-  { findings, rules }: ServiceContext,
+  { findings }: ServiceContext,
 ): Record<string, string> {
   const place = positionOf(file.map, 'path');
   const path = pathAt(file.text('path') ?? '', place);
@@ -75,5 +64,5 @@ function readEnvFile(
   if (format === 'raw') return readRawEnv(text, displayPath, lookup);
   if (format)
     file.refuse('format', `unknown env_file format ${JSON.stringify(format)}; use raw, or leave it out`);
-  return readDotEnv(text, displayPath, lookup, { findings, earlier, findBrace: rules.closingBrace });
+  return readDotEnv(text, displayPath, lookup, { findings, earlier });
 }

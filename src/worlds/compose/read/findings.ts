@@ -17,11 +17,6 @@ export class Findings {
     this.warnings.add(withPosition(place, what));
   }
 
-  /** Records a mistake that Compose rejects, although the rest of the project is usable, such as an unknown key. */
-  reportInvalid(place: Place | undefined, why: string): void {
-    this.refuse(place, why);
-  }
-
   /** Records an error. `settle` throws it later. */
   refuse(place: Place | undefined, why: string): void {
     this.errors.add(withPosition(place, why));

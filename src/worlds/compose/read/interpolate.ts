@@ -1,9 +1,6 @@
 /** Returns a variable's value, or undefined if it is not set. */
 export type Lookup = (name: string) => string | undefined;
 
-/** Returns the index of the brace that closes the brace at index 0, or -1. */
-export type FindBrace = (text: string) => number;
-
 /** A string that cannot be interpolated. */
 export class InterpolationError extends Error {}
 
@@ -19,7 +16,6 @@ export function interpolate(
   text: string,
   lookup: Lookup,
   onUnset: (name: string) => void = () => {},
-  findBrace: FindBrace = closingBrace,
 ): string {
   let result = '';
   let rest = text;
@@ -30,12 +26,12 @@ export function interpolate(
       result += '$';
       rest = rest.slice(1);
     } else if (rest.startsWith('{')) {
-      const end = findBrace(rest);
+      const end = closingBrace(rest);
       if (end === -1)
         throw new InterpolationError(
           `$${rest.split('\n', 1)[0]} has no closing brace; for a literal dollar sign, write $$`,
         );
-      result += expandBraced(rest.slice(1, end), lookup, onUnset, findBrace);
+      result += expandBraced(rest.slice(1, end), lookup, onUnset);
       rest = rest.slice(end + 1);
     } else {
       const name = NAMED.exec(rest)?.[0];
@@ -46,18 +42,13 @@ export function interpolate(
   return result + rest;
 }
 
-function expandBraced(
-  text: string,
-  lookup: Lookup,
-  onUnset: (name: string) => void,
-  findBrace: FindBrace,
-): string {
+function expandBraced(text: string, lookup: Lookup, onUnset: (name: string) => void): string {
   const [, name, operator, operand = ''] = BRACED.exec(text) ?? [];
   if (name === undefined)
     throw new InterpolationError(`\${${text}} names no variable; for a literal dollar sign, write $$`);
   const value = lookup(name);
   const isSet = value !== undefined && !(operator?.startsWith(':') && value === '');
-  const expandOperand = () => interpolate(operand, lookup, onUnset, findBrace);
+  const expandOperand = () => interpolate(operand, lookup, onUnset);
   switch (operator?.at(-1)) {
     case '-':
       return isSet ? value : expandOperand();
@@ -85,14 +76,14 @@ function expandVariable(name: string, lookup: Lookup, onUnset: (name: string) =>
  * the same line, the character after each opening brace is ignored, and if no brace matches, the last one on the line
  * is used. For example, `${X:-{}` has the default `{`.
  */
-export function closingBrace(text: string): number {
+function closingBrace(text: string): number {
   const line = text.split('\n', 1)[0]!;
   const matching = matchingBrace(line.replace(/\{./g, '{_'));
   return matching === -1 ? line.lastIndexOf('}') : matching;
 }
 
 /** Finds a closing brace by counting the nested braces. */
-export function matchingBrace(text: string): number {
+function matchingBrace(text: string): number {
   let depth = 0;
   for (let i = 0; i < text.length; i++) {
     if (text[i] === '{') depth++;

@@ -6,6 +6,8 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
+import { canonical } from './canonical.ts';
+import type { LoadContext, ReadContext } from './context.ts';
 import { readDotEnv } from './dot-env.ts';
 import { Findings } from './findings.ts';
 import type { Lookup } from './interpolate.ts';
@@ -24,7 +26,7 @@ import {
   positionOf,
 } from './located.ts';
 import { mapAt, merge, withoutResets } from './merge.ts';
-import type { LoadContext, ReadContext } from './rules.ts';
+import { readYamlData } from './yaml-data.ts';
 
 /** Top-level sections that an included project contributes. */
 const SECTIONS: readonly string[] = ['services', 'volumes', 'networks', 'configs', 'secrets', 'models'];
@@ -41,7 +43,7 @@ export function loadFiles(
   const documents = files.flatMap((file) => loadFile(file, context, trail));
   const project = withoutResets(documents.reduce((base, override) => merge(base, override), mapOf([])));
   return withServices(project, (name, services) =>
-    context.rules.withBuildContext(services[name] as DataMap, context.folder),
+    withBuildContext(services[name] as DataMap, context.folder),
   );
 }
 
@@ -49,7 +51,7 @@ export function loadFiles(
  * Sets a missing build `context` to the project directory. This applies even if the build is inherited from a file in
  * another directory.
  */
-export function withBuildContext(service: DataMap, folder: string): DataMap {
+function withBuildContext(service: DataMap, folder: string): DataMap {
   const { build } = service;
   if (!isMap(build) || (build.context ?? null) !== null) return service;
   const place = positionOf(service, 'build');
@@ -65,7 +67,7 @@ export function declaredName(files: readonly string[], context: LoadContext): st
   // Discard the findings here. Loading the files reports them.
   const options = { ...context, findings: new Findings() };
   const names = files
-    .flatMap((file) => context.rules.readYamlData(readFile(file), { ...options, file }))
+    .flatMap((file) => readYamlData(readFile(file), { ...options, file }))
     .map(({ name }) => name);
   return names.findLast((name) => typeof name === 'string' && name !== '') as string | undefined;
 }
@@ -74,12 +76,12 @@ export function declaredName(files: readonly string[], context: LoadContext): st
 function loadFile(file: string, context: LoadContext, trail: readonly string[]): DataMap[] {
   if (trail.includes(file))
     throw new UsageError(`${pathForDisplay(file)}: includes itself: ${trail.map(pathForDisplay).join(', ')}`);
-  return context.rules.readYamlData(readFile(file), { ...context, file }).map((data) => {
+  return readYamlData(readFile(file), { ...context, file }).map((data) => {
     const included = includesOf(data, context, [...trail, file]).map((project) =>
       mapOf(entriesOf(project).filter(([name]) => SECTIONS.includes(name))),
     );
     const merged = included.reduce(
-      (current, other) => merge(context.rules.withoutDuplicates(other, current), current),
+      (current, other) => merge(withoutDuplicates(other, current), current),
       withCanonicalServices(data, context),
     );
     return withServices(merged, (name, services) => extend(name, services, file, context, []));
@@ -90,7 +92,7 @@ function loadFile(file: string, context: LoadContext, trail: readonly string[]):
  * Removes from an included project the definitions that `current` already has, as when a file is included twice. Compose
  * does not merge duplicates.
  */
-export function withoutDuplicates(included: DataMap, current: DataMap): DataMap {
+function withoutDuplicates(included: DataMap, current: DataMap): DataMap {
   return mapOf(
     entriesOf(included).map(([section, value, place]): MapEntry => {
       if (!isMap(value)) return [section, value, place];
@@ -101,8 +103,8 @@ export function withoutDuplicates(included: DataMap, current: DataMap): DataMap 
   );
 }
 
-function withCanonicalServices(data: DataMap, { findings, rules }: ReadContext): DataMap {
-  return withServices(data, (name, services) => rules.canonical(services[name] as DataMap, findings));
+function withCanonicalServices(data: DataMap, { findings }: ReadContext): DataMap {
+  return withServices(data, (name, services) => canonical(services[name] as DataMap, findings));
 }
 
 /** Applies `change` to each service that is a map. */
@@ -139,12 +141,10 @@ function includesOf(data: DataMap, context: LoadContext, trail: readonly string[
         : stringsIn(env_file).map((item) => resolve(context.folder, item));
     if (env_file !== undefined)
       for (const missing of variables.filter((item) => !existsSync(item)))
-        context.findings.reportInvalid(place, `${pathForDisplay(missing)}: no such file`);
+        context.findings.refuse(place, `${pathForDisplay(missing)}: no such file`);
     const lookup = withEnvFiles(variables, context);
     const project = loadFiles(files, { ...context, folder, lookup }, trail);
-    return withServices(project, (name, services) =>
-      context.rules.withEnvFilePaths(services[name] as DataMap),
-    );
+    return withServices(project, (name, services) => withEnvFilePaths(services[name] as DataMap));
   });
 }
 
@@ -152,13 +152,12 @@ function includesOf(data: DataMap, context: LoadContext, trail: readonly string[
  * Extends the context's lookup with the variables of these files. Variables that are already set take precedence. Missing files are
  * skipped.
  */
-export function withEnvFiles(files: readonly string[], { lookup, findings, rules }: ReadContext): Lookup {
-  const options = { findings, findBrace: rules.closingBrace };
+export function withEnvFiles(files: readonly string[], { lookup, findings }: ReadContext): Lookup {
   const variables: Record<string, string> = Object.create(null);
   const extendedLookup: Lookup = (name) => lookup(name) ?? variables[name];
   for (const file of files.filter((item) => statUserPath(item)?.isFile())) {
     findings.envFiles.add(file);
-    Object.assign(variables, readDotEnv(readFile(file), pathForDisplay(file), extendedLookup, options));
+    Object.assign(variables, readDotEnv(readFile(file), pathForDisplay(file), extendedLookup, { findings }));
   }
   return extendedLookup;
 }
@@ -187,8 +186,7 @@ function extend(
       `${place?.text}: ${name} extends ${JSON.stringify(base)}, which ${pathForDisplay(baseFile)} does not define${didYouMean(String(base), Object.keys(baseServices))}`,
     );
   const inherited = withoutResets(extend(base, baseServices, baseFile, baseContext, [...trail, step]));
-  const rebased =
-    typeof other === 'string' ? context.rules.withEnvFilePaths(inherited, context.folder) : inherited;
+  const rebased = typeof other === 'string' ? withEnvFilePaths(inherited, context.folder) : inherited;
   return merge(rebased, mapOf(Object.values(rest)), ['services', name]);
 }
 
@@ -196,7 +194,7 @@ function extend(
  * Rewrites the paths in a service's `env_file` to be relative to `folder`, or else absolute. Merging compares these
  * paths as text, and two files named `a.env` in different directories must stay distinct.
  */
-export function withEnvFilePaths(service: DataMap, folder?: string): DataMap {
+function withEnvFilePaths(service: DataMap, folder?: string): DataMap {
   const { env_file } = service;
   if (!isList(env_file)) return service;
   const entries = itemsOf(env_file).map(([entry, at]): ListItem => {
@@ -219,7 +217,7 @@ function loadBaseFile(
 ): [string, DataMap, LoadContext] {
   const file = resolve(place?.folder ?? context.folder, path);
   const otherContext = { ...context, folder: dirname(file) };
-  const documents = context.rules.readYamlData(readFile(file, place), { ...otherContext, file });
+  const documents = readYamlData(readFile(file, place), { ...otherContext, file });
   const data = documents
     .map((document) => withCanonicalServices(document, context))
     .reduce((base, override) => merge(base, override), mapOf([]));

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { isEngineSocket } from '../host/engine-sockets.ts';
 import type { Mount } from '../project.ts';
+import type { ServiceContext } from './context.ts';
 import { pathAt } from './load-files.ts';
 import { type DataMap, isMap, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
-import type { ServiceContext } from './rules.ts';
 import { Settings } from './settings.ts';
 import { ENGINE_SOCKET_ERROR, isTrue } from './unsupported.ts';
 
@@ -51,7 +51,7 @@ function tmpfsMount(target: string, settings: string, place: string): Mount {
 }
 
 /** Reads a file mode. A string is octal, with or without a leading zero. */
-export function modeOf(settings: Settings): number | null {
+function modeOf(settings: Settings): number | null {
   const { mode } = settings.map;
   if (typeof mode !== 'string') return settings.number('mode');
   if (/^(0o)?[0-7]+$/.test(mode)) return Number.parseInt(mode.replace('0o', ''), 8);
@@ -84,7 +84,7 @@ function volumeMount(volume: Settings, { project, findings }: ServiceContext): M
     if (isEngineSocket(path)) return void findings.refuse(place, ENGINE_SOCKET_ERROR);
     const { create_host_path: creates = true } = volume.within('bind').map;
     if (!isTrue(creates) && !existsSync(path))
-      findings.reportInvalid(place, `${path}: no such file, and create_host_path is false`);
+      findings.refuse(place, `${path}: no such file, and create_host_path is false`);
     return { type, source: path, ...common };
   }
   if (type !== 'volume')
@@ -131,7 +131,7 @@ function configMount(
   reference: Settings,
   options: ServiceContext,
 ): Mount | undefined {
-  const { project, lookup, findings, rules } = options;
+  const { project, lookup, findings } = options;
   const source = reference.text('source') ?? '';
   const place = positionOf(reference.map, 'source');
   const definitions = mapAt(project, section);
@@ -169,7 +169,7 @@ function configMount(
   return {
     type: 'text',
     text,
-    mode: rules.modeOf(reference) ?? 0o444,
+    mode: modeOf(reference) ?? 0o444,
     uid: reference.number('uid') ?? 0,
     gid: reference.number('gid') ?? 0,
     ...common,

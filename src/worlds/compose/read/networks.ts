@@ -1,7 +1,7 @@
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
+import type { ServiceContext } from './context.ts';
 import { type Data, type DataMap, entriesOf, isMap, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
-import type { ServiceContext } from './rules.ts';
 import { Settings } from './settings.ts';
 import { isTrue } from './unsupported.ts';
 

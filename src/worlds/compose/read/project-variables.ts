@@ -2,11 +2,11 @@ import { join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statUserPath } from '../../../core/runtime/stat-user-path.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
+import type { LoadContext } from './context.ts';
 import type { Lookup } from './interpolate.ts';
 import { declaredName } from './load-files.ts';
-import type { LoadContext, NamedProject } from './rules.ts';
 
-export const PROJECT_NAME = 'COMPOSE_PROJECT_NAME';
+const PROJECT_NAME = 'COMPOSE_PROJECT_NAME';
 
 /**
  * Returns the files with variables for interpolation: `COMPOSE_ENV_FILES`, or else `.env` unless
@@ -29,7 +29,7 @@ export function nameProject(
   files: readonly string[],
   context: LoadContext,
   defaultName: string,
-): NamedProject {
+): { readonly name: string; readonly lookup: Lookup } {
   const { lookup } = context;
   const declared = declaredName(files, context);
   const name = normalizedName(lookup(PROJECT_NAME) || declared || defaultName).replace(/^[_-]+/, '');
@@ -37,6 +37,6 @@ export function nameProject(
 }
 
 /** Removes the characters that a project's name cannot have. */
-export function normalizedName(name: string): string {
+function normalizedName(name: string): string {
   return name.toLowerCase().replace(/[^a-z0-9_-]/g, '');
 }

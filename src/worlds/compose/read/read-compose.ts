@@ -1,16 +1,18 @@
 import { basename, dirname, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { pathForDisplay } from '../../../core/text/place.ts';
-import { NEWEST, type Semantics } from '../../../core/world/semantics.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
 import { checkKeys } from './check-keys.ts';
-import { rulesFor } from './legacy-rules.ts';
+import { Findings } from './findings.ts';
 import { loadFiles, withEnvFiles } from './load-files.ts';
 import { type DataMap, entriesOf, isMap, mapOf, positionOf } from './located.ts';
 import { mapAt } from './merge.ts';
 import { sharesNetworkOf } from './networks.ts';
+import { envFilesOf, nameProject } from './project-variables.ts';
 import { checkedReplicas, copiesOf, withReplicas } from './replicas.ts';
-import { selectServices } from './selection.ts';
+import { selectServices, withImpliedDependencies } from './selection.ts';
+import { readService } from './service.ts';
+import { withSharedDirectories } from './shared-directories.ts';
 import { reportUnsupported } from './unsupported.ts';
 
 /**
@@ -37,33 +39,24 @@ interface ReadOptions extends ComposeOptions {
  * Reads Compose files as Compose does, merging each over the previous ones. Throws a `UsageError` with one
  * `file:line:column: why` line for each mistake, and for each unsupported setting of a selected service.
  */
-export function readCompose(
-  files: readonly string[],
-  options: ReadOptions = {},
-  semantics: Semantics = NEWEST,
-): ComposeProject {
+export function readCompose(files: readonly string[], options: ReadOptions = {}): ComposeProject {
   const { env = process.env } = options;
   const paths = files.map((file) => resolve(file));
   if (paths[0] === undefined) throw new UsageError('name a compose file');
   const folder = dirname(paths[0]);
-  const rules = rulesFor(semantics);
-  const findings = new rules.Findings();
+  const findings = new Findings();
   const variables: Record<string, string | null> = {};
   const shellLookup = (name: string) => {
     variables[name] = env[name] ?? null;
     return env[name];
   };
-  const baseLookup = withEnvFiles(rules.envFilesOf(folder, shellLookup), {
-    lookup: shellLookup,
-    findings,
-    rules,
-  });
-  const { name: projectName, lookup } = rules.nameProject(
+  const baseLookup = withEnvFiles(envFilesOf(folder, shellLookup), { lookup: shellLookup, findings });
+  const { name: projectName, lookup } = nameProject(
     paths,
-    { folder, lookup: baseLookup, findings, rules },
+    { folder, lookup: baseLookup, findings },
     options.defaultName ?? basename(folder),
   );
-  const context = { folder, lookup, findings, rules };
+  const context = { folder, lookup, findings };
   const project = loadFiles(paths, context);
   for (const section of ['services', 'volumes'])
     for (const [name, , place] of entriesOf(mapAt(project, section)))
@@ -79,14 +72,14 @@ export function readCompose(
   const services = mapOf(
     entriesOf(declared).map(([name, service, place]) => [
       name,
-      rules.withImpliedDependencies(service as DataMap, declared),
+      withImpliedDependencies(service as DataMap, declared),
       place,
     ]),
   );
   if (Object.keys(services).length === 0)
     throw new UsageError(`${pathForDisplay(paths[0])}: the compose file has no services`);
   const profiles = options.profiles ?? (lookup('COMPOSE_PROFILES') ?? '').split(/\s*,\s*/).filter(Boolean);
-  const selected = selectServices(services, profiles, options.services, context);
+  const selected = selectServices(services, profiles, options.services, findings);
   checkKeys(
     project,
     selected.map((name) => mapAt(services, name)),
@@ -97,7 +90,7 @@ export function readCompose(
   for (const name of selected) {
     const place = positionOf(services, name)?.text ?? pathForDisplay(paths[0]!);
     const map = services[name] as DataMap;
-    const service = rules.readService(name, map, place, { ...context, project });
+    const service = readService(name, map, place, { ...context, project });
     const networkOwner = parsed.find((earlier) =>
       service.isOnMachine ? earlier.isOnMachine : earlier.name === sharesNetworkOf(map, services),
     );
@@ -121,7 +114,7 @@ export function readCompose(
   return {
     name: projectName,
     folder,
-    services: rules.withSharedDirectories(all, folder, findings),
+    services: withSharedDirectories(all, folder, findings),
     variables,
     envFiles: [...findings.envFiles],
     notes: [...findings.notes],

@@ -1,5 +1,6 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
+import type { Findings } from './findings.ts';
 import {
   type DataMap,
   entriesOf,
@@ -13,7 +14,6 @@ import {
 import { mapAt } from './merge.ts';
 import { sharesNetworkOf } from './networks.ts';
 import { replicasOf } from './replicas.ts';
-import type { NeededService, ReadContext } from './rules.ts';
 import { isTrue } from './unsupported.ts';
 
 /** Adds the dependencies that `links` and a shared network imply. */
@@ -30,11 +30,6 @@ export function withImpliedDependencies(service: DataMap, all: DataMap): DataMap
   return mapOf([...entriesOf(service), ['depends_on', dependencies, positionOf(service, 'depends_on')]]);
 }
 
-/** Whether a dependency starts. A required dependency starts even if no profile enables it. */
-export function startsDependency({ isRequired, isEnabled, hasReplicas }: NeededService): boolean {
-  return hasReplicas && (isRequired || isEnabled);
-}
-
 /**
  * Returns the services to start, in dependency order. `requested` lists the services that the user named, and defaults to
  * all that the profiles enable.
@@ -43,7 +38,7 @@ export function selectServices(
   services: DataMap,
   profiles: readonly string[],
   requested: readonly string[] | undefined,
-  { findings, rules }: ReadContext,
+  findings: Findings,
 ): string[] {
   const all = Object.keys(services);
   for (const name of requested ?? [])
@@ -72,13 +67,7 @@ export function selectServices(
         const why = `${name} depends on ${dependency}, which is not a service${didYouMean(dependency, all)}`;
         if (isRequired) findings.refuse(place, why);
         else findings.warn(place, why);
-      } else if (
-        rules.startsDependency({
-          isRequired,
-          isEnabled: isEnabled(dependency),
-          hasReplicas: hasReplicas(dependency),
-        })
-      ) {
+      } else if (hasReplicas(dependency) && (isRequired || isEnabled(dependency))) {
         if (!isEnabled(dependency))
           findings.warn(
             place,

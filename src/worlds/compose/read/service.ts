@@ -1,11 +1,12 @@
 import { signalNamed } from '../host/signals.ts';
 import type { ComposeService, Dependency, Healthcheck, Port } from '../project.ts';
 import { buildOf } from './build.ts';
+import type { ServiceContext } from './context.ts';
+import { environmentOf } from './environment.ts';
 import { type Data, type DataMap, isList } from './located.ts';
 import { mountsOf } from './mounts.ts';
 import { networksOf, usesHostNetwork } from './networks.ts';
 import { rangeOf } from './port-text.ts';
-import type { ServiceContext } from './rules.ts';
 import { Settings, textOf } from './settings.ts';
 import { isTrue } from './unsupported.ts';
 import { splitWords } from './words.ts';
@@ -17,7 +18,7 @@ export function readService(
   place: string,
   options: ServiceContext,
 ): ComposeService {
-  const { findings, rules } = options;
+  const { findings } = options;
   const service = new Settings(map, findings);
   const hostname = service.text('hostname') || name;
   const container = service.text('container_name') || null;
@@ -35,7 +36,7 @@ export function readService(
     hostname,
     entrypoint: wordsAt(service, 'entrypoint'),
     command: wordsAt(service, 'command'),
-    environment: rules.environmentOf(service, options),
+    environment: environmentOf(service, options),
     user: service.text('user'),
     groups: service.texts('group_add'),
     workingDir: service.text('working_dir'),

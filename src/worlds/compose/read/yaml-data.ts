@@ -13,6 +13,7 @@ import {
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { syntaxProblems, tooDeep } from '../../../core/spec/file/plain-yaml.ts';
 import { placeText } from '../../../core/text/place.ts';
+import type { FileContext } from './context.ts';
 import { InterpolationError, interpolate } from './interpolate.ts';
 import {
   type Data,
@@ -24,18 +25,17 @@ import {
   mapOf,
   type Place,
 } from './located.ts';
-import type { FileContext } from './rules.ts';
 import { PADDING, reindented } from './yaml-indentation.ts';
 import { composeNumber, composeTime } from './yaml-scalars.ts';
 
 /** Reads the documents of a compose file, with variables interpolated and the position of each value. Throws a `UsageError` for invalid YAML. */
-export function readYamlData(text: string, options: FileContext, DocumentConverter = Converter): DataMap[] {
+export function readYamlData(text: string, options: FileContext): DataMap[] {
   const { file } = options;
   const depthError = tooDeep(text);
   if (depthError !== undefined) throw new UsageError(`${file}: ${depthError.message}`);
   const { documents, at } = parseWithRepair(text, file);
   return documents.map((document) => {
-    const data = new DocumentConverter(document, at, options).convert(document.contents as Node | null);
+    const data = new Converter(document, at, options).convert(document.contents as Node | null);
     if (data === null) return mapOf([]);
     if (!isDataMap(data))
       throw new UsageError(`${file}: not a compose file; it should begin with "services:"`);
@@ -78,7 +78,7 @@ function parse(text: string, file: string, paddedLines: ReadonlySet<number>): Pa
 }
 
 /** Converts the nodes of one YAML document to `Data`. */
-export class Converter {
+class Converter {
   private readonly document: Document;
   private readonly at: (offset: number) => string;
   private readonly options: FileContext;
@@ -116,7 +116,7 @@ export class Converter {
       return this.convert(anchored);
     }
     if (isSeq<Node>(node)) {
-      const kept = node.items.filter((item) => this.keeps(item));
+      const kept = node.items.filter(({ tag }) => tag !== '!reset');
       return listOf(kept.map((item) => [this.convert(item), this.placeOf(item)]));
     }
     if (isMap<Node, Node | null>(node))
@@ -150,26 +150,17 @@ export class Converter {
   }
 
   /** Returns the entry with this name that the merge keys among `pairs` provide. */
-  protected inheritedAs(name: string, pairs: readonly Pair<Node, Node | null>[]): MapEntry | undefined {
+  private inheritedAs(name: string, pairs: readonly Pair<Node, Node | null>[]): MapEntry | undefined {
     return pairs
       .filter(({ key }) => isScalar(key) && key.value === '<<')
       .flatMap((pair) => this.entries(pair, []))
       .findLast(([inherited]) => inherited === name);
   }
 
-  /** Whether an item stays in its list. */
-  protected keeps({ tag }: Node): boolean {
-    return tag !== '!reset';
-  }
-
-  /** Interprets an unquoted number or date as Compose does. Returns undefined for other text. */
-  protected unquoted(source: string): Data | undefined {
-    return composeNumber(source) ?? composeTime(source);
-  }
-
   private scalar(node: Scalar): Data {
     const { value, source, type, tag } = node;
-    const converted = type === 'PLAIN' && tag === undefined ? this.unquoted(source ?? '') : undefined;
+    const isUnquoted = type === 'PLAIN' && tag === undefined;
+    const converted = isUnquoted ? (composeNumber(source ?? '') ?? composeTime(source ?? '')) : undefined;
     if (converted !== undefined) return converted;
     if (typeof value === 'string') return this.interpolated(value, node);
     if (typeof value === 'number') {
@@ -181,14 +172,9 @@ export class Converter {
   }
 
   private interpolated(text: string, node: Node): string {
-    const { lookup, findings, rules } = this.options;
+    const { lookup, findings } = this.options;
     try {
-      return interpolate(
-        text,
-        lookup,
-        (name) => findings.noteUnset(this.placeOf(node).text, name),
-        rules.closingBrace,
-      );
+      return interpolate(text, lookup, (name) => findings.noteUnset(this.placeOf(node).text, name));
     } catch (error) {
       if (!(error instanceof InterpolationError)) throw error;
       findings.refuse(this.placeOf(node), error.message);
