@@ -11,7 +11,6 @@ import { events } from './events.ts';
 import { generals } from './generals.ts';
 import { kafka } from './kafka.ts';
 import { lease } from './lease.ts';
-import { withLegacyOperations } from './legacy-operations.ts';
 import { likes } from './likes.ts';
 import { lock } from './lock.ts';
 import { longFork } from './long-fork.ts';
@@ -41,7 +40,7 @@ export const workloads: Readonly<Record<string, Workload>> = {
   'rw-register': rwRegister,
   sql,
   bank,
-  queue: withLegacyOperations(queue),
+  queue,
   kafka,
   counter,
   likes,
@@ -62,7 +61,7 @@ export const workloads: Readonly<Record<string, Workload>> = {
   'replicated-register': replicatedRegister,
   'replicated-map': replicatedMap,
   text,
-  watch: withLegacyOperations(watch),
-  lease: withLegacyOperations(lease),
+  watch,
+  lease,
   compare,
 };

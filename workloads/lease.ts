@@ -39,7 +39,7 @@ export const lease: Workload = {
   about: 'grants, renews and revokes leases, lets some expire, and uses them to acquire a lock',
   parameters: PARAMETERS,
   shapes: { leases: [1, 3, 8], ttl: ['2s', '4s'], renewals: [0.1, 0.3, 0.6] },
-  generator: (options) => leaseOperations(options),
+  generator: leaseOperations,
   finale: (options) => phases(awaitExpiry(options), readFirstLease(options)),
   checkers({ parameters }) {
     const { grace, 'stale-renewals': staleRenewals } = parameters as Values;
@@ -47,7 +47,7 @@ export const lease: Workload = {
   },
 };
 
-export function readFirstLease(options: WorkloadOptions): Generator {
+function readFirstLease(options: WorkloadOptions): Generator {
   return readEverywhere(options, [{ f: 'exists', key: 1, value: null }]);
 }
 
@@ -82,8 +82,8 @@ function awaitExpiry({ parameters, concurrency }: WorkloadOptions): Generator {
   };
 }
 
-/** A new lease becomes the long-lived lease if there is none, and at least `minOthers` other leases were granted. */
-export function leaseOperations({ parameters, functions }: WorkloadOptions, minOthers = 1): Generator {
+/** A new lease becomes the long-lived lease if there is none, and another lease was granted. */
+function leaseOperations({ parameters, functions }: WorkloadOptions): Generator {
   const { leases, ttl, renewals } = parameters as Values;
   const locks = functions.includes('lock');
   /** A lease that is never revoked, and is renewed until it ends, so that faults strike between its renewals. */
@@ -119,7 +119,7 @@ export function leaseOperations({ parameters, functions }: WorkloadOptions, minO
     next,
     observe({ type, f, key, value }) {
       if (f === 'grant' && type === 'ok') {
-        if (longLived === undefined && granted.length >= minOthers) longLived = key as number;
+        if (longLived === undefined && granted.length > 0) longLived = key as number;
         else granted.push(key as number);
       }
       if (f === 'exists' && type === 'ok' && key === longLived && value === false) longLived = undefined;

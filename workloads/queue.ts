@@ -44,7 +44,7 @@ const DEQUEUE_DELAY = 10 * MILLISECOND;
 const MAX_QUICK_ERRORS = 100;
 
 /** Dequeues until the queue is empty. */
-export function dequeueAll(maxQuickErrors = MAX_QUICK_ERRORS): Generator {
+function dequeueAll(): Generator {
   const dequeues = delay(DEQUEUE_DELAY, repeat({ f: 'dequeue', value: null }));
   let begun = false;
   let empty = false;
@@ -60,7 +60,7 @@ export function dequeueAll(maxQuickErrors = MAX_QUICK_ERRORS): Generator {
       if (!begun || type === 'invoke') return;
       empty ||= (type === 'ok' && value === null) || (type === 'fail' && error === 'empty');
       if (process !== 'nemesis') errors = type === 'ok' ? 0 : errors + 1;
-      notBefore = errors > maxQuickErrors ? time + RETRY_DELAY : 0;
+      notBefore = errors > MAX_QUICK_ERRORS ? time + RETRY_DELAY : 0;
     },
   });
 }

@@ -2,8 +2,8 @@ import { stats } from '../checkers/any-run/stats.ts';
 import type { Key } from '../histories/op.ts';
 import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
-import { checkersFor } from './guarantees/checkers-for.ts';
-import { ActiveKeys, observesConvergence, readTouchedKeys } from './shared/active-keys.ts';
+import { checkersFor, claimsConvergence } from './guarantees/checkers-for.ts';
+import { ActiveKeys, readTouchedKeys } from './shared/active-keys.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -44,7 +44,7 @@ export const rwRegister: Workload = {
   generator(options) {
     const values = options.parameters as ParameterValues<typeof PARAMETERS>;
     // Only a register's last writes decide whether it converges, so every other slot retires its registers early.
-    const fewWrites = observesConvergence(options)
+    const fewWrites = claimsConvergence(options)
       ? Math.min(FEW_WRITES, values['max-writes'])
       : values['max-writes'];
     const keys = new ActiveKeys(values.keys, (slot) => (slot % 2 === 0 ? fewWrites : values['max-writes']));

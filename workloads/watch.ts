@@ -85,7 +85,7 @@ export const watch: Workload = {
 };
 
 /** Reads every key on every node. */
-export function finalReads(options: WorkloadOptions): Generator {
+function finalReads(options: WorkloadOptions): Generator {
   const { keys } = options.parameters as Values;
   const gets = Array.from({ length: keys }, (_, i) => ({ f: 'get', key: keyOf(i), value: null }));
   const scans = options.functions.includes('scan') ? [{ f: 'scan', value: { at: null } }] : [];

@@ -39,13 +39,8 @@ const KEYS_PER_READ = 8;
 
 /** Reads, on every node, each key that transactions have touched. */
 export function readTouchedKeys(options: WorkloadOptions): Generator {
-  const read = observesConvergence(options) ? readAllReplicas : readEverywhere;
+  const read = claimsConvergence(options) ? readAllReplicas : readEverywhere;
   return readUsedKeys((keys) => read(options, transactionsReading(keys)));
-}
-
-/** Whether transactions must give many observations of convergence. */
-export function observesConvergence(options: WorkloadOptions): boolean {
-  return claimsConvergence(options) && !options.fixedRegisters;
 }
 
 /** A finale that collects the keys of the run's operations, and then performs the reads that `read` creates for them. */

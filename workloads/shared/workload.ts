@@ -21,9 +21,7 @@ export interface WorkloadOptions {
   readonly api?: ServerApi | undefined;
   /** For a finale: returns the total time that diverging replicas get to converge. Absent if they must have converged. */
   readonly convergenceBound?: ((waited: Nanos) => Nanos) | undefined;
-  /** Set for built-in workloads when a stored run replays with the operations of release 0.3. */
-  readonly legacyOperations?: boolean | undefined;
-  /** Whether registers never retire, as in stored runs of release 0.6 or earlier. */
+  /** Whether registers never retire early. The `cap` workload sets it, because it uses a single register. */
   readonly fixedRegisters?: boolean | undefined;
 }
 

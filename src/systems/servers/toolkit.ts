@@ -41,7 +41,6 @@ export type {
   MemberChanges,
   MemberStep,
   NodeLocation,
-  NodeSite,
   NpmPackage,
   PermittedEnd,
   Procedure,

@@ -99,6 +99,7 @@ test('corruption that an operation reports is a violation, even if the run ends 
         reindex: { about: '', run: async (_, step) => step.reportCorruption('a row is missing') },
       },
     },
+    shutdowns: { async enforceBound() {} } as never,
     random: randomOf(1),
     replaceDirectory: () => ['true'],
     sync() {},

@@ -1,6 +1,5 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { semanticsOf } from '../../../src/core/world/semantics.ts';
 import { postgresDeployment } from '../../../src/systems/servers/postgres/deployment.ts';
 import type { ClusterOptions } from '../../../src/systems/servers/postgres/options.ts';
 import { postgres } from '../../../src/systems/servers/postgres/postgres.ts';
@@ -23,20 +22,15 @@ test.each(Object.keys(postgres.serves).filter((workload) => workload !== 'compar
 );
 
 test.each([
-  [4, '', []],
-  [undefined, '', ['max_files_per_process=128']],
-  [undefined, 'max_files_per_process=500', ['max_files_per_process=500']],
-])(
-  'under semantics %s with the settings "%s", the limit of open files is %j',
-  (semantics, settings, flags) => {
-    const node = { id: 'n1', number: 1, address: '127.0.0.1', data: '/node/data', home: '/node/home' };
-    const deployment = postgresDeployment({
-      workload: 'append',
-      bugs: new Set(),
-      parameters: { settings },
-      defaultFileLimit: semanticsOf({ semantics }).defaultFileLimit,
-    });
-    const [server] = deployment.processes(node, [node], { bootstrap: true });
-    expect(server!.command.filter((flag) => flag.startsWith('max_files'))).toEqual(flags);
-  },
-);
+  ['', ['max_files_per_process=128']],
+  ['max_files_per_process=500', ['max_files_per_process=500']],
+])('with the settings "%s", the limit of open files is %j', (settings, flags) => {
+  const node = { id: 'n1', number: 1, address: '127.0.0.1', data: '/node/data', home: '/node/home' };
+  const deployment = postgresDeployment({
+    workload: 'append',
+    bugs: new Set(),
+    parameters: { settings },
+  });
+  const [server] = deployment.processes(node, [node], { bootstrap: true });
+  expect(server!.command.filter((flag) => flag.startsWith('max_files'))).toEqual(flags);
+});

@@ -27,15 +27,11 @@ test.each([
   'with the status %s in view %i, a deadlock in a commit of Galera in view 3 is %s',
   async (status, view, type) => {
     const views = [3, view];
-    const error = await commit(
-      {},
-      async (sql) => {
-        if (sql.startsWith('SHOW')) return [{ Value: views.shift() }];
-        if (sql !== 'COMMIT' && status !== undefined) return [{ status }];
-        throw Object.assign(new Error('Deadlock found'), { code: 'ER_LOCK_DEADLOCK' });
-      },
-      {},
-    ).catch((thrown: unknown) => thrown);
+    const error = await commit({}, async (sql) => {
+      if (sql.startsWith('SHOW')) return [{ Value: views.shift() }];
+      if (sql !== 'COMMIT' && status !== undefined) return [{ status }];
+      throw Object.assign(new Error('Deadlock found'), { code: 'ER_LOCK_DEADLOCK' });
+    }).catch((thrown: unknown) => thrown);
     expect(outcomeOf(error, ERRORS, { changes: true }).type).toBe(type);
   },
 );

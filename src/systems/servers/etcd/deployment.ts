@@ -11,13 +11,14 @@ import { ask, type Status, urlOf } from './api.ts';
 import { EtcdClient } from './client.ts';
 import { etcdComparison } from './comparison.ts';
 import { hasCaughtUp, INTEGRITY } from './integrity.ts';
-import { leaseClientFor, watchClientFor } from './legacy-clients.ts';
+import { LeaseClient } from './lease-client.ts';
 import { MAINTENANCE } from './maintenance.ts';
 import { etcdMembers } from './members.ts';
 import type { Settings } from './parameters.ts';
 import { FORCED, initialCluster, PROCEDURES } from './procedures.ts';
 import { ETCD, etcdProcess } from './process.ts';
 import { etcdTraffic } from './traffic.ts';
+import { WatchClient } from './watch-client.ts';
 
 const { compact: _, ...WITHOUT_COMPACTION } = MAINTENANCE;
 
@@ -36,14 +37,8 @@ const UPGRADE: UpgradeRules = {
   },
 };
 
-export function etcdDeployment({
-  parameters,
-  workload,
-  legacyClients,
-  isNative,
-  skipsCatchUp,
-}: DeployOptions): ProcessDeployment {
-  const pollOptions = legacyClients ? {} : { agent: new HttpPool() };
+export function etcdDeployment({ parameters, workload, isNative }: DeployOptions): ProcessDeployment {
+  const pollOptions = { agent: new HttpPool() };
   const settings = parameters as Settings;
   const isCompared = workload === 'compare';
   // With the default cost, each authentication takes a tenth of a second of CPU time.
@@ -73,7 +68,7 @@ export function etcdDeployment({
     procedures: PROCEDURES,
     upgrade: UPGRADE,
     // The workload `compare` may enable authentication.
-    ...(!skipsCatchUp && !isCompared && { caughtUp: (node, { signal }) => hasCaughtUp(node, signal) }),
+    ...(!isCompared && { caughtUp: (node, { signal }) => hasCaughtUp(node, signal) }),
     integrity: INTEGRITY,
     // Without syncs, a member may forget its vote. A forced new cluster counts its own terms.
     assertions:
@@ -96,8 +91,8 @@ export function etcdDeployment({
     },
     wallClock: httpDate((node) => `${urlOf(node)}/version`),
     newClient(context) {
-      if (workload === 'watch') return watchClientFor(context, autoCompacts);
-      return workload === 'lease' ? leaseClientFor(context) : new EtcdClient(context, settings);
+      if (workload === 'watch') return new WatchClient(context, autoCompacts);
+      return workload === 'lease' ? new LeaseClient(context) : new EtcdClient(context, settings);
     },
     // The requests compact the store themselves, and the dumps compare the replicas.
     ...(isCompared && {

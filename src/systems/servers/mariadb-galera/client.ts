@@ -47,7 +47,7 @@ export class GaleraClient extends ConnectedClient<Connection> {
     const completion = await perform(connection, this.options.workload, operation);
     // Until the commit is sent, the transaction cannot have taken effect.
     attempt.changes = operation.f !== 'read';
-    await commit(connection, (sql) => connection.query(sql), this.context);
+    await commit(connection, (sql) => connection.query(sql));
     return completion;
   }
 }

@@ -1,5 +1,3 @@
-import type { ServerClientContext } from '../toolkit.ts';
-
 /** The wait is a round trip through the group, so the status is newer than the failed commit. */
 const CLUSTER_STATUS = `SET STATEMENT wsrep_sync_wait = 1 FOR SELECT variable_value AS status
   FROM information_schema.global_status WHERE variable_name = 'wsrep_cluster_status'`;
@@ -18,16 +16,15 @@ const views = new WeakMap<object, unknown>();
 export async function commit(
   connection: object,
   query: (sql: string) => Promise<readonly Readonly<Record<string, unknown>>[]>,
-  { trustsDeadlocks, trustsRejoins }: Pick<ServerClientContext, 'trustsDeadlocks' | 'trustsRejoins'>,
 ): Promise<void> {
   const readView = async (): Promise<unknown> => (await query(VIEW))[0]?.Value;
-  if (!trustsRejoins && !views.has(connection)) views.set(connection, await readView());
+  if (!views.has(connection)) views.set(connection, await readView());
   try {
     await query('COMMIT');
   } catch (error) {
-    if (trustsDeadlocks || (error as { readonly code?: string }).code !== 'ER_LOCK_DEADLOCK') throw error;
+    if ((error as { readonly code?: string }).code !== 'ER_LOCK_DEADLOCK') throw error;
     const [row] = await query(CLUSTER_STATUS).catch(() => []);
-    const hasStayed = trustsRejoins || views.get(connection) === (await readView().catch(() => null));
+    const hasStayed = views.get(connection) === (await readView().catch(() => null));
     if (row?.status === 'Primary' && hasStayed) throw error;
     views.delete(connection);
     throw new Error('the server lost its group during the commit');

@@ -48,29 +48,7 @@ const UPGRADE: UpgradeRules = {
 const PRIMARY_TIMEOUT = 20_000;
 const POLL_INTERVAL = 500;
 
-/** The steps of the deployment that a version of the semantics can replace. */
-export interface Recipe {
-  /** Prepares the data directory of a node that joins the first node. */
-  prepareJoiner(cluster: Cluster, node: NodeLocation): Promise<unknown>;
-  /** Returns the arguments of `find` that select the files to sync on a node that has joined. */
-  receivedFiles(node: NodeLocation): string;
-  recover(cluster: Cluster, userFlags: readonly string[]): Promise<void>;
-  readonly exits: Pick<ProcessDeployment, 'mayEnd'>;
-  readonly Client: typeof GaleraClient;
-}
-
-const RECIPE: Recipe = {
-  prepareJoiner: (cluster, node) => cluster.run(node.id, ['mkdir', dataDirOf(node)]),
-  receivedFiles: ({ data }) => data,
-  async recover(cluster, userFlags) {
-    await stopIfStuck(cluster);
-    await recover(cluster, userFlags);
-  },
-  exits: { mayEnd: [WITHOUT_PRIMARY_COMPONENT] },
-  Client: GaleraClient,
-};
-
-export function galeraDeployment(options: DeployOptions, recipe: Recipe = RECIPE): ProcessDeployment {
+export function galeraDeployment(options: DeployOptions): ProcessDeployment {
   const { workload, parameters } = options;
   const settings = parameters as Settings;
   const userFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
@@ -96,15 +74,18 @@ export function galeraDeployment(options: DeployOptions, recipe: Recipe = RECIPE
     processes: (node, nodes, start) => [
       { name: 'mariadb', command: ['mariadbd', ...flags(node, nodes, start), ...userFlags] },
     ],
-    bootstrap: (cluster) => bootstrap(cluster, workload === 'sql' ? SQL_SCHEMA : TABLES, recipe),
-    recover: (cluster) => recipe.recover(cluster, userFlags),
-    ...recipe.exits,
+    bootstrap: (cluster) => bootstrap(cluster, workload === 'sql' ? SQL_SCHEMA : TABLES),
+    async recover(cluster) {
+      await stopIfStuck(cluster);
+      await recover(cluster, userFlags);
+    },
+    mayEnd: [WITHOUT_PRIMARY_COMPONENT],
     ready: isReady,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     maintenance: maintenanceOf(openSession),
     procedures: PROCEDURES,
     upgrade: UPGRADE,
-    ...(!options.skipsCatchUp && { caughtUp: hasCaughtUp }),
+    caughtUp: hasCaughtUp,
     integrity: {
       'check-table': checkTables(
         openSession,
@@ -114,8 +95,8 @@ export function galeraDeployment(options: DeployOptions, recipe: Recipe = RECIPE
     },
     newClient: (context) =>
       workload === 'sql'
-        ? new SqlClient(context, galeraDriver(settings, context))
-        : new recipe.Client(context, { settings, workload }),
+        ? new SqlClient(context, galeraDriver(settings))
+        : new GaleraClient(context, { settings, workload }),
   };
   return withLongTransactions(deployment, options, longTransactionsOf(openSession));
 }
@@ -156,11 +137,11 @@ function flags(
 }
 
 /** The first node creates the cluster; the others join it and receive a state transfer. */
-async function bootstrap(cluster: Cluster, schema: readonly string[], recipe: Recipe): Promise<void> {
+async function bootstrap(cluster: Cluster, schema: readonly string[]): Promise<void> {
   const [first, ...others] = cluster.nodes;
   await Promise.all(
     cluster.nodes.map((node) =>
-      node === first ? initializeDataDir(cluster, node) : recipe.prepareJoiner(cluster, node),
+      node === first ? initializeDataDir(cluster, node) : cluster.run(node.id, ['mkdir', dataDirOf(node)]),
     ),
   );
   await cluster.start(first!.id, { bootstrap: true });
@@ -176,7 +157,7 @@ async function bootstrap(cluster: Cluster, schema: readonly string[], recipe: Re
   for (const node of others) {
     await cluster.start(node.id);
     await cluster.ready(node.id);
-    await syncAll(cluster, node, recipe.receivedFiles(node));
+    await syncAll(cluster, node);
   }
 }
 
@@ -184,12 +165,12 @@ async function bootstrap(cluster: Cluster, schema: readonly string[], recipe: Re
  * Syncs the files that a joining server received by rsync, because rsync does not sync them. A real kernel would write
  * them back within half a minute. A node's emulated disk never does, so a much later power loss would destroy them.
  */
-async function syncAll(cluster: Cluster, node: NodeLocation, findArgs: string): Promise<void> {
+async function syncAll(cluster: Cluster, node: NodeLocation): Promise<void> {
   // Ignore errors: some files are deleted before `sync` reaches them.
-  await cluster.run(node.id, ['sh', '-c', `find ${findArgs} -exec sync {} + || true`]);
+  await cluster.run(node.id, ['sh', '-c', `find ${node.data} -exec sync {} + || true`]);
 }
 
-export async function initializeDataDir(cluster: Cluster, node: NodeLocation): Promise<void> {
+async function initializeDataDir(cluster: Cluster, node: NodeLocation): Promise<void> {
   const dataDir = dataDirOf(node);
   const installFlags = ['--auth-root-authentication-method=normal', '--skip-test-db'];
   const commonFlags = ['--no-defaults', `--datadir=${dataDir}`];
@@ -222,7 +203,7 @@ async function stopIfStuck(cluster: Cluster): Promise<void> {
 }
 
 /** Restarts the servers that are down. If all are down, the most advanced one bootstraps a new cluster. */
-export async function recover(cluster: Cluster, userFlags: readonly string[]): Promise<void> {
+async function recover(cluster: Cluster, userFlags: readonly string[]): Promise<void> {
   const dead = cluster.nodes.filter(({ id }) => !cluster.running(id));
   if (dead.length === cluster.nodes.length) {
     const positions = await Promise.all(

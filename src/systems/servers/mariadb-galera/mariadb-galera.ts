@@ -1,6 +1,6 @@
 import { INNODB_TUNABLES, SHORT_LOCK_WAITS } from '../shared/mysql/tunables.ts';
 import type { System } from '../toolkit.ts';
-import { galeraDeploymentFor } from './legacy-deployment.ts';
+import { galeraDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
 
 export const mariadbGalera: System = {
@@ -41,5 +41,5 @@ export const mariadbGalera: System = {
   variants: [{ settings: `innodb_log_file_size=8M;${SHORT_LOCK_WAITS}` }],
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,
-  deploy: galeraDeploymentFor,
+  deploy: galeraDeployment,
 };

@@ -3,7 +3,7 @@ import { sessionOn, setIsolation } from '../shared/mysql/session.ts';
 import type { SqlDriver } from '../shared/sql/client.ts';
 import { MYSQL_DIALECT } from '../shared/sql/dialects.ts';
 import { type SqlSession, withSession } from '../shared/sql/session.ts';
-import type { NodeLocation, ServerClientContext } from '../toolkit.ts';
+import type { NodeLocation } from '../toolkit.ts';
 import { commit } from './commit.ts';
 import { connect, DATABASE } from './connection.ts';
 import type { Settings } from './parameters.ts';
@@ -27,15 +27,12 @@ export function hasCaughtUp(node: NodeLocation): Promise<boolean> {
 }
 
 /** The driver for the `sql` workload. Every server accepts reads and writes, so each client connects to its own node. */
-export function galeraDriver(
-  { isolation, 'sync-wait': syncWait }: Settings,
-  context: ServerClientContext,
-): SqlDriver {
+export function galeraDriver({ isolation, 'sync-wait': syncWait }: Settings): SqlDriver {
   return {
     dialect: MYSQL_DIALECT,
     errors: ERRORS,
     connect: (node) => openSession(node, [setIsolation(isolation), ...(syncWait ? [SYNC_WAIT] : [])]),
-    commit: (session) => commit(session, async (sql) => (await session.query(sql)).rows, context),
+    commit: (session) => commit(session, async (sql) => (await session.query(sql)).rows),
     begin: (access) => (access === 'latest' ? [SYNC_WAIT, 'START TRANSACTION'] : ['START TRANSACTION']),
   };
 }

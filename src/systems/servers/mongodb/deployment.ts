@@ -62,7 +62,7 @@ const WITH_ROLES = {
   },
 } satisfies Partial<ProcessDeployment>;
 
-export function mongodbDeployment({ workload, parameters, skipsCatchUp }: DeployOptions): ProcessDeployment {
+export function mongodbDeployment({ workload, parameters }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   const { topology, roles } = settings;
   if (roles && topology !== 'sharded') throw new UsageError('mongodb: roles needs --param topology=sharded');
@@ -93,7 +93,7 @@ export function mongodbDeployment({ workload, parameters, skipsCatchUp }: Deploy
     maintenance: maintenanceOf(topology),
     upgrade: upgradeOf(settings),
     ...(topology === 'replica-set' && { procedures: PROCEDURES }),
-    ...(!skipsCatchUp && { caughtUp: (node, { nodes }) => hasCaughtUp(topology, node, nodes) }),
+    caughtUp: (node, { nodes }) => hasCaughtUp(topology, node, nodes),
     integrity: integrityOf(topology),
     // Each shard counts its own terms, and the line does not name its shard. Without a journal, a member may forget its vote.
     assertions:

@@ -16,7 +16,7 @@ import type { Settings } from './parameters.ts';
 const RECONNECT_DELAY = 250;
 
 /** Returns the address of the server to which a client of `node` must send its writes. */
-export type FindPrimary = (node: NodeLocation) => Promise<string>;
+type FindPrimary = (node: NodeLocation) => Promise<string>;
 
 export interface ClientOptions {
   readonly isolation: Settings['isolation'];
@@ -29,8 +29,8 @@ export interface ClientOptions {
 export class PostgresClient extends ConnectedClient<Connection> {
   private readonly workload: string;
   private readonly begin: string;
-  protected readonly primary: FindPrimary;
-  protected readonly login: Login | undefined;
+  private readonly primary: FindPrimary;
+  private readonly login: Login | undefined;
 
   constructor(
     context: ServerClientContext,

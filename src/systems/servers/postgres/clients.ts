@@ -2,8 +2,8 @@ import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
 import { POSTGRES_DIALECT } from '../shared/sql/dialects.ts';
 import type { SqlSession } from '../shared/sql/session.ts';
 import type { Client, ServerClientContext } from '../toolkit.ts';
+import { PostgresClient } from './client.ts';
 import { ERRORS } from './errors.ts';
-import { postgresClientFor } from './legacy-client.ts';
 import type { ClusterOptions, PrimaryOf } from './options.ts';
 import { openSession } from './session.ts';
 
@@ -19,7 +19,7 @@ const PREFER_INDEXES =
 export function newClient(context: ServerClientContext, options: ClusterOptions, primary: PrimaryOf): Client {
   return options.workload === 'sql'
     ? new SqlClient(context, sqlDriver(context, options, primary))
-    : postgresClientFor(context, options, (node) => primary(node, context.nodes));
+    : new PostgresClient(context, options, (node) => primary(node, context.nodes));
 }
 
 function sqlDriver({ nodes }: ServerClientContext, options: ClusterOptions, primary: PrimaryOf): SqlDriver {

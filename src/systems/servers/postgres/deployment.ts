@@ -5,7 +5,7 @@ import { withErrorCodes } from './maintenance.ts';
 import type { ClusterOptions } from './options.ts';
 import type { Settings } from './parameters.ts';
 import { patroniDeployment, patroniPrimary, patroniWithRoles } from './patroni.ts';
-import { acceptsQueries, tablesUsedBy } from './server.ts';
+import { tablesUsedBy } from './server.ts';
 import { openSession } from './session.ts';
 import { firstNode, singleDeployment } from './single.ts';
 import { streamingDeployment } from './streaming.ts';
@@ -41,10 +41,7 @@ export function postgresDeployment(deployOptions: DeployOptions): ProcessDeploym
   const options: ClusterOptions = {
     isolation,
     workload,
-    settings: {
-      ...(!deployOptions.defaultFileLimit && LOW_FILE_LIMIT),
-      ...settingsOf(),
-    },
+    settings: { ...LOW_FILE_LIMIT, ...settingsOf() },
     storage: settingsOf('table'),
     patroni: settingsOf('patroni'),
     age: age === 'new' ? undefined : { boundary: age, distance },
@@ -56,8 +53,8 @@ export function postgresDeployment(deployOptions: DeployOptions): ProcessDeploym
   const deployment = options.failsOver
     ? (separatesEtcd ? patroniWithRoles : patroniDeployment)(options, replication === 'sync')
     : replication === 'streaming'
-      ? streamingDeployment(options, deployOptions.skipsCatchUp)
-      : { ...singleDeployment(options), ...(deployOptions.legacyClients && { leads: acceptsQueries }) };
+      ? streamingDeployment(options)
+      : singleDeployment(options);
   const primary = options.failsOver ? patroniPrimary : firstNode;
   const served = workload === 'compare' ? forComparison(deployment, options) : deployment;
   const complete = withLongTransactions(served, deployOptions, {
@@ -66,7 +63,6 @@ export function postgresDeployment(deployOptions: DeployOptions): ProcessDeploym
     begins: ['REPEATABLE READ', 'SERIALIZABLE'].map((level) => [`BEGIN ISOLATION LEVEL ${level}`]),
     tables: () => tablesUsedBy(workload),
   });
-  if (deployOptions.terseClients) return complete;
   return {
     ...complete,
     maintenance: withErrorCodes({ ...complete.maintenance, ...postgresTraffic(primary) }),

@@ -47,7 +47,7 @@ const REBUILD_STANDBY: Procedure = {
 };
 
 /** Deploys a primary on the first node, and a hot standby on every other node. There is no failover. */
-export function streamingDeployment(options: ClusterOptions, skipsCatchUp = false): ProcessDeployment {
+export function streamingDeployment(options: ClusterOptions): ProcessDeployment {
   const settings = { hot_standby_feedback: 'on', wal_retrieve_retry_interval: '1s', ...options.settings };
   const single = singleDeployment({ ...options, settings });
   return {
@@ -58,7 +58,7 @@ export function streamingDeployment(options: ClusterOptions, skipsCatchUp = fals
     bootstrap: (cluster) => bootstrap(cluster, options),
     leads: async ({ number }) => number === 1,
     procedures: { 'rebuild-standby': REBUILD_STANDBY },
-    ...(!skipsCatchUp && { caughtUp: (node, { nodes }) => hasCaughtUp(node, nodes[0]!) }),
+    caughtUp: (node, { nodes }) => hasCaughtUp(node, nodes[0]!),
     integrity: { ...single.integrity, replicas: equalReplicas({ open: openCaughtUp, tables: tablesOf }) },
   };
 }

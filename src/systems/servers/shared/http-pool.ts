@@ -5,7 +5,7 @@ import { type HttpResponse, ResponseParser } from './http-response.ts';
  * How long an idle connection may be reused, in ms. Servers close idle connections after 5 s or more, and a request
  * must not race with that.
  */
-export const MAX_IDLE = 4_000;
+const MAX_IDLE = 4_000;
 
 interface Pending {
   readonly parser: ResponseParser;

@@ -1,11 +1,11 @@
-import { type Agent, type IncomingHttpHeaders, request } from 'node:http';
+import { type IncomingHttpHeaders, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { type Nanos, type NodeLocation, type ProcessDeployment, SECOND } from '../toolkit.ts';
-import { HttpPool } from './http-pool.ts';
+import type { HttpPool } from './http-pool.ts';
 
 export interface RequestOptions {
-  /** The connections to use. An `HttpPool` ignores `signal`: destroy the pool to abort its requests. */
-  readonly agent?: Agent | HttpPool | undefined;
+  /** The connections to use. A pool ignores `signal`: destroy the pool to abort its requests. */
+  readonly agent?: HttpPool | undefined;
   readonly signal?: AbortSignal | undefined;
   /** The JSON body of a POST. Without a body, the request is a GET. */
   readonly body?: object;
@@ -24,11 +24,11 @@ export interface HttpResult {
  * in virtual time.
  */
 export function ask(url: string, { body, agent, signal }: RequestOptions = {}): Promise<HttpResult> {
-  if (agent instanceof HttpPool)
+  if (agent !== undefined)
     return agent.request(url, body).then((response) => ({ ...response, ok: response.status < 300 }));
   const postOptions = { method: 'POST', headers: { 'content-type': 'application/json' } };
   return new Promise((resolve, reject) => {
-    const outgoing = request(url, { agent, signal, ...(body !== undefined && postOptions) }, (response) => {
+    const outgoing = request(url, { signal, ...(body !== undefined && postOptions) }, (response) => {
       const { statusCode: status = 0, headers } = response;
       const ok = status >= 200 && status < 300;
       text(response).then((text) => resolve({ ok, status, headers, text }), reject);

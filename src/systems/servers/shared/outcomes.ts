@@ -11,12 +11,8 @@ export interface Attempt {
 /** Returns the completion of an operation that has thrown an error. An internal error of the server is recorded with its code. */
 export function outcomeOf(error: unknown, table: readonly KnownError[], attempt: Attempt): Completion {
   const internal = internalErrorIn(error);
-  if (internal === undefined) return tableOutcomeOf(error, table, attempt);
-  return { type: attempt.changes || attempt.tookEffect ? 'info' : 'fail', error: internal };
-}
-
-/** Looks an error up in a client's table. */
-export function tableOutcomeOf(error: unknown, table: readonly KnownError[], attempt: Attempt): Completion {
+  if (internal !== undefined)
+    return { type: attempt.changes || attempt.tookEffect ? 'info' : 'fail', error: internal };
   const completion = failedBy(error, table, { reads: !attempt.changes, exactCodes: true });
   return attempt.tookEffect ? { ...completion, type: 'info' } : completion;
 }

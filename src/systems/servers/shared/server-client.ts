@@ -7,8 +7,7 @@ import type {
   NodeLocation,
   ServerClientContext,
 } from '../toolkit.ts';
-import { type Classifier, classifierFor } from './legacy-outcomes.ts';
-import type { Attempt } from './outcomes.ts';
+import { type Attempt, outcomeOf } from './outcomes.ts';
 
 export type { Attempt };
 
@@ -19,12 +18,11 @@ export type { Attempt };
 export abstract class ServerClient implements Client {
   protected readonly context: ServerClientContext;
   protected node!: NodeLocation;
-  /** Returns the completion of an operation that has thrown an error. */
-  protected readonly completionOf: Classifier;
+  private readonly knownErrors: readonly KnownError[];
 
   constructor(context: ServerClientContext, errors: readonly KnownError[]) {
     this.context = context;
-    this.completionOf = classifierFor(context, errors);
+    this.knownErrors = errors;
   }
 
   async open(node: NodeId): Promise<void> {
@@ -38,6 +36,11 @@ export abstract class ServerClient implements Client {
     } catch (error) {
       return this.completionOf(error, attempt);
     }
+  }
+
+  /** Returns the completion of an operation that has thrown an error. */
+  protected completionOf(error: unknown, attempt: Attempt): Completion {
+    return outcomeOf(error, this.knownErrors, attempt);
   }
 
   abstract close(): Promise<void>;

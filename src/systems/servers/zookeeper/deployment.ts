@@ -57,7 +57,6 @@ export function zookeeperDeployment({
   parameters,
   workload,
   changesMembers,
-  skipsCatchUp,
 }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   const userSettings = Object.fromEntries(ownSettings(parameters).filter(([name]) => !isJvmOption(name)));
@@ -100,7 +99,7 @@ export function zookeeperDeployment({
       requests: backgroundTraffic(zookeeperComparison(settings)),
     },
     procedures: proceduresOf(userSettings, isDynamic),
-    ...(!skipsCatchUp && !isCompared && { caughtUp: (node, { signal }) => hasCaughtUp(node, signal) }),
+    ...(!isCompared && { caughtUp: (node, { signal }) => hasCaughtUp(node, signal) }),
     integrity: INTEGRITY,
     // A node that is erased, or that does not sync, may forget the epoch that it has accepted.
     assertions:

@@ -7,18 +7,10 @@ import { randomOf } from '../../../../src/core/world/random.ts';
 import { ERRORS as ETCD } from '../../../../src/systems/servers/etcd/api.ts';
 import { ERRORS as NATS } from '../../../../src/systems/servers/nats/client.ts';
 import { ERRORS as POSTGRES } from '../../../../src/systems/servers/postgres/errors.ts';
-import { ERRORS as RABBITMQ } from '../../../../src/systems/servers/rabbitmq/client.ts';
-import { FORMERLY_DEFINITE } from '../../../../src/systems/servers/shared/legacy-outcomes.ts';
 import { RedisClient } from '../../../../src/systems/servers/shared/redis/client.ts';
 import { type Attempt, ServerClient } from '../../../../src/systems/servers/shared/server-client.ts';
 
-const contextOf = (legacyOperations: boolean): ServerClientContext => ({
-  process: 0,
-  nodes: [],
-  random: randomOf(1),
-  timeout: 1e9,
-  legacyOperations,
-});
+const CONTEXT: ServerClientContext = { process: 0, nodes: [], random: randomOf(1), timeout: 1e9 };
 
 /** A client whose operations send a write, and then throw their argument. */
 class Failing extends ServerClient {
@@ -42,49 +34,28 @@ test.each<[string, readonly KnownError[], string, string, string]>([
   ['NATS', NATS, '10008', 'JetStream: JetStream system temporarily unavailable', 'info'],
   ['NATS', NATS, '10164', 'JetStream: wrong last sequence', 'fail'],
   ['NATS', NATS, '503', '503', 'fail'],
-])(
-  '%s: the error of a write is classified by the table, and is definite in release 0.3',
-  async (_, errors, code, message, type) => {
-    const invocation = { f: 'write', value: Object.assign(new Error(message), { code }) };
-    expect((await new Failing(contextOf(false), errors).invoke(invocation)).type, message).toBe(type);
-    // Release 0.3 reported all of them as definite failures.
-    expect((await new Failing(contextOf(true), errors).invoke(invocation)).type, message).toBe('fail');
-  },
-);
+])('%s: the error of a write is classified by the table', async (_, errors, code, message, type) => {
+  const invocation = { f: 'write', value: Object.assign(new Error(message), { code }) };
+  expect((await new Failing(CONTEXT, errors).invoke(invocation)).type, message).toBe(type);
+});
 
 test.each([
-  ['set', false, 'fail'],
-  ['wait', false, 'info'],
-  ['wait', true, 'fail'],
-])('Redis: an error from %s (legacy: %s) is %s', async (failing, legacyOperations, type) => {
+  ['set', 'fail'],
+  ['wait', 'info'],
+])('Redis: an error from %s is %s', async (failing, type) => {
   const redis = {
     set: async () => 'OK',
     [failing]: () => Promise.reject(new Error('MASTERDOWN Link with MASTER is down')),
   };
   const locator = { locate: async () => redis as unknown as Redis, forget() {}, close() {} };
-  const client = new RedisClient(contextOf(legacyOperations), locator, { wait: 1, parts: 1 });
+  const client = new RedisClient(CONTEXT, locator, { wait: 1, parts: 1 });
   expect(await client.invoke({ f: 'write', key: 1, value: 1 })).toEqual({ type, error: 'masterdown' });
 });
 
 test('an internal error is recorded with its code', async () => {
   const value = Object.assign(new Error('unexpected data beyond EOF'), { code: 'XX000' });
-  expect(await new Failing(contextOf(false), POSTGRES).invoke({ f: 'write', value } as never)).toEqual({
+  expect(await new Failing(CONTEXT, POSTGRES).invoke({ f: 'write', value } as never)).toEqual({
     type: 'info',
     error: 'XX000: unexpected data beyond EOF',
   });
-});
-
-test('each formerly definite error names exactly one indeterminate table entry', () => {
-  const entries = [...ETCD, ...NATS, ...POSTGRES, ...RABBITMQ];
-  for (const text of FORMERLY_DEFINITE)
-    expect(entries.filter(({ match }) => String(match) === text)).toMatchObject([{ definite: false }]);
-});
-
-test.each([
-  ['10164', 'wrong last sequence', { type: 'info', error: 'wrong last sequence' }],
-  ['XX000', 'bad page', { type: 'info', error: 'bad page' }],
-])('the clients of release 0.4.0 do not recognize the error %s', async (code, message, completion) => {
-  const client = new Failing({ ...contextOf(false), terseClients: true }, NATS);
-  const value = Object.assign(new Error(message), { code });
-  expect(await client.invoke({ f: 'write', value } as never)).toEqual(completion);
 });

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type DeployOptions,
+  internalErrorIn,
   logScale,
   type NodeLocation,
   type Parameters,
   type ProcessDeployment,
   type RandomStream,
 } from '../../toolkit.ts';
-import { internalErrorsFor } from '../legacy-outcomes.ts';
 import { column, runAll, type SqlSession, withSession } from './session.ts';
 
 export const LONG_TRANSACTIONS = {
@@ -61,7 +61,6 @@ export function withLongTransactions(
   driver: LongTransactionDriver,
 ): ProcessDeployment {
   if (options.parameters['long-transactions'] !== true) return deployment;
-  const internalErrorIn = internalErrorsFor(options);
   return {
     ...deployment,
     maintenance: {
