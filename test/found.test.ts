@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { isLegacyTrial } from '../src/core/world/interleaving.ts';
 import { readmeCases } from './readme-cases.ts';
 import { ROOT } from './source-files.ts';
 
@@ -150,7 +149,7 @@ describe('applications', () => {
         expect(Object.keys(manifestOf(name).trials), id).toContain(spec.system);
         expect(read(spec.system), id).toContain(`test('${spec.workload}'`);
         expect(spec.trial.kind, id).not.toBe('serial');
-        expect(isLegacyTrial(spec.trial), id).toBe(false);
+        expect(spec.trial.names, id).toBeDefined();
         expect(controlOf(spec).trial, id).toEqual({
           ...spec.trial,
           kind: 'serial',

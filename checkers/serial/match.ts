@@ -6,7 +6,6 @@ import { generatedWordsIn, shapeOf } from '../comparison/generated-values.ts';
 import { abortedIn, RETRYABLE } from './aborts.ts';
 import { isClaim } from './claims.ts';
 import { compare, emptyComparison, merge } from './compare.ts';
-import { legacyMatchOf } from './legacy-match.ts';
 import { lenienciesOf } from './leniencies.ts';
 import type { Match, Mismatch, TrialDifference } from './mismatch.ts';
 import { type Model, modelsOf } from './model.ts';
@@ -55,7 +54,6 @@ export function matchOf(
   references: readonly Reference[],
   acceptedPaths: readonly string[],
 ): Match {
-  if (outcome.mode === undefined) return legacyMatchOf(outcome, references, acceptedPaths);
   const { participants, observations } = outcome;
   const runs = [outcome, ...references.filter(({ hasOtherSeed }) => !hasOtherSeed)];
   const known = new Set(runs.flatMap((run) => [...run.known, ...run.observations.flatMap(replacedWords)]));

@@ -31,7 +31,7 @@ export interface Trial {
   readonly with?: number | undefined;
   /**
    * The names of A and B, by which they are found once the test has changed: `POST /orders` for the first operation with that route, and
-   * `POST /orders #2` for the second. Release 0.5.0 stored only numbers.
+   * `POST /orders #2` for the second. Absent only in the stored trials of release 0.5.0, which are never run.
    */
   readonly names?: readonly string[] | undefined;
   readonly kind: (typeof TRIAL_KINDS)[number];
@@ -63,11 +63,6 @@ export function modeOf({
 }: Pick<Trial, 'kind' | 'with'>): 'pair' | 'background' | 'interruption' | 'burst' {
   if (other !== undefined) return 'pair';
   return kind === 'burst' ? kind : kind.startsWith('hold') ? 'background' : 'interruption';
-}
-
-/** Whether release 0.5.0 stored a trial. It counted other calls and read less state, so the trial replays with that release's code. */
-export function isLegacyTrial({ names }: Trial): boolean {
-  return names === undefined;
 }
 
 /** An HTTP request, ready to be sent again. All text is Latin-1. */
@@ -123,17 +118,10 @@ export interface DatabaseLogin {
   readonly login: Login;
 }
 
-/** A `DatabaseLogin` of release 0.5.0. */
-export interface LegacyLogin extends Omit<DatabaseLogin, 'protocol' | 'login'> {
-  readonly protocol: 'postgres' | 'redis';
-  /** For PostgreSQL one list, with the user and the database. For Redis, the commands `AUTH` and `SELECT`. */
-  readonly login: readonly (readonly string[])[];
-}
-
 /** The facts about a test that its undisturbed run has shown. */
 export interface TestSurvey {
   readonly operations: readonly TestOperation[];
-  readonly databases: readonly (DatabaseLogin | LegacyLogin)[];
+  readonly databases: readonly DatabaseLogin[];
   /** The calls of each operation, by its number. Only the planner needs them. */
   readonly calls?: Readonly<Record<number, readonly CallAccess[]>> | undefined;
   /** Why no trial of this test would be meaningful. */
@@ -151,8 +139,6 @@ export type Interleaving = (
   | { readonly trial?: undefined; readonly survey?: undefined }
   | { readonly trial: Trial; readonly survey: TestSurvey }
 ) & {
-  /** Set for the runs that a trial of release 0.5.0 needs. */
-  readonly isLegacy?: boolean | undefined;
   /** Set if the whole test runs under another seed. */
   readonly hasOtherSeed?: boolean | undefined;
   /** Set if the run only looks for the source lines of calls, in simulated programs or in traced ones too. */

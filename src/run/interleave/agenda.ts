@@ -20,7 +20,6 @@ type Work = { readonly finding: Finding } | { readonly task: Task; readonly foll
  */
 export class Agenda {
   private readonly searches: readonly ScenarioSearch[];
-  private readonly goesBeyondPlan: boolean;
   private readonly firstRound: Set<Task>;
   private readonly suspects = new Map<Task, Finding>();
   private readonly plan: Task[];
@@ -29,13 +28,12 @@ export class Agenda {
   private readonly unconfirmed: Finding[] = [];
   private readonly keys = new Set<string>();
 
-  constructor(searches: readonly ScenarioSearch[], goesBeyondPlan: boolean) {
+  constructor(searches: readonly ScenarioSearch[]) {
     const tasks = searches.map((search, i) => {
       const { scenario } = search;
       return { id: String(i), snapshot: scenario.operation, scenario, perform: () => search.takeTurn() };
     });
     this.searches = searches;
-    this.goesBeyondPlan = goesBeyondPlan;
     this.plan = tasks.filter(({ scenario }) => scenario.isPlanned);
     this.unplanned = tasks.filter(({ scenario }) => !scenario.isPlanned);
     this.firstRound = new Set(this.plan.filter(({ scenario }) => scenario.isInFirstRound));
@@ -84,7 +82,7 @@ export class Agenda {
     const firstPair = plan.findIndex(({ scenario }) => isPair(scenario));
     const precedesPairs = turn.isPromising && !isPair(task.scenario) && firstPair >= 0;
     if (turn.planned > 0) plan.splice(turn.isClose ? 0 : precedesPairs ? firstPair : plan.length, 0, task);
-    else if (turn.others > 0 && this.goesBeyondPlan) others.push(task);
+    else if (turn.others > 0) others.push(task);
   }
 
   /** The findings that `next` has not returned. After a stop, they include the suspects, and the findings of unfinished turns. */

@@ -84,15 +84,10 @@ export function scenariosOf(survey: TestSurvey, count: number): Scenario[] {
 
 /** The scenarios in which the bug of a stored trial may be now. Empty if the test no longer has its operations. */
 export function scenariosLike(trial: Trial, survey: TestSurvey): Scenario[] {
-  const shapeOf = ({ operation, with: other }: Pick<Trial, 'operation' | 'with'>) =>
-    other === undefined ? 0 : other === operation ? 1 : 2;
-  // The numbers of an old trial may now be those of any operations.
-  if (trial.names === undefined)
-    return scenariosOf(survey, 0).filter((one) => one.isPlanned && shapeOf(one) === shapeOf(trial));
   const operations = operationsOf(survey);
   const located = locate(trial, operations);
   if (typeof located === 'string') return [];
-  const [firsts, seconds] = [trial.names[0]!, trial.names.at(-1)!].map((name) =>
+  const [firsts, seconds] = [trial.names![0]!, trial.names!.at(-1)!].map((name) =>
     operations.filter(({ route }) => route === routeIn(name)),
   );
   const distanceOf = ({ operation, with: other = operation }: Scenario) =>
@@ -103,7 +98,7 @@ export function scenariosLike(trial: Trial, survey: TestSurvey): Scenario[] {
   const tried = new Set<string>();
   return firsts!
     .flatMap((a) =>
-      shapeOf(trial) === 2
+      trial.with !== undefined && trial.with !== trial.operation
         ? seconds!.filter((b) => b !== a && b.epoch === a.epoch).map((b) => scenarioOf(a, b, true))
         : [
             {

@@ -6,9 +6,8 @@ import { HistoryBuilder } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
-import { isLegacyTrial, type Trial } from '../../core/world/interleaving.ts';
+import type { Trial } from '../../core/world/interleaving.ts';
 import { type ExplainOptions, explain, type TrialInputs } from './explain.ts';
-import { legacyInputs } from './legacy-inputs.ts';
 import { locate } from './operation-names.ts';
 import { type PerformRun, TrialRunner } from './trial-runner.ts';
 
@@ -21,7 +20,6 @@ export async function prepareTrial(
   perform: PerformRun,
   options: Pick<ExplainOptions, 'acceptedPaths' | 'recoveryTime'>,
 ): Promise<TrialInputs | string> {
-  if (isLegacyTrial(stored)) return legacyInputs(stored, perform);
   const runner = new TrialRunner((await perform({})).survey!, perform);
   const trial = locate(stored, runner.survey.operations);
   if (typeof trial === 'string') return trial;

@@ -114,8 +114,7 @@ async function takeTurns(
     ...options
   }: InterleaveOptions & { readonly spec: TestSpec; readonly limit: number },
 ): Promise<void> {
-  // The numbers of an old trial select many scenarios, and their plans are enough.
-  const agenda = new Agenda(searches, trial === undefined || trial.names !== undefined);
+  const agenda = new Agenda(searches);
   const lookAhead = new LookAhead<Turn>(parallel, parallel === 1 ? 1 : REACH * parallel);
   const isAtLimit = () =>
     (coverage.trials >= limit && !(options.completesPlan && agenda.hasPlan)) ||

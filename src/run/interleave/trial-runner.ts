@@ -1,12 +1,7 @@
 import { OUTCOME_EVENT, type Reference, type TrialOutcome } from '../../../checkers/serial/outcome.ts';
 import { lastValueOf } from '../../../checkers/serial/serial.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
-import {
-  type Interleaving,
-  isLegacyTrial,
-  type TestSurvey,
-  type Trial,
-} from '../../core/world/interleaving.ts';
+import type { Interleaving, TestSurvey, Trial } from '../../core/world/interleaving.ts';
 import { locate } from './operation-names.ts';
 
 /** Performs a run of the test, from a snapshot if there is one. */
@@ -34,7 +29,7 @@ export class TrialRunner {
   }
 
   run(requested: Trial): Promise<TrialRun> {
-    const trial = isLegacyTrial(requested) ? requested : normalized(requested);
+    const trial = normalized(requested);
     const key = JSON.stringify(trial);
     const run =
       this.serialRuns.get(key) ??

@@ -5,7 +5,7 @@ import type { TestResult } from '../../core/function-test/run/task.ts';
 import { acceptedPaths } from '../../core/spec/accept.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import type { Counts, TestWorld } from '../../core/world/function-tests.ts';
-import { DEFAULT_RECOVERY_TIME, type Interleaving, isLegacyTrial } from '../../core/world/interleaving.ts';
+import { DEFAULT_RECOVERY_TIME, type Interleaving } from '../../core/world/interleaving.ts';
 import { isRealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { runInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
 import type { SnapshotUse } from '../../worlds/hosts/worker-process/protocol.ts';
@@ -46,13 +46,9 @@ async function performWithSecrets(test: FunctionTest, listeners: FunctionTestLis
     }));
   if (typeof inputs === 'string')
     return withEvent(await performOnce(test, listeners), UNAVAILABLE_EVENT, inputs, listeners.onEvent);
-  const interleaving = {
-    trial: inputs.trial ?? trial,
-    survey: inputs.survey,
-    isLegacy: isLegacyTrial(trial),
-  };
+  const interleaving = { trial: inputs.trial ?? trial, survey: inputs.survey };
   const result = withInputs(await performOnce(test, listeners, interleaving), inputs, listeners.onEvent);
-  const isWanted = !interleaving.isLegacy && listeners.halt === undefined;
+  const isWanted = listeners.halt === undefined;
   if (!isWanted || serialVerdict(result.history, acceptedPaths(test.spec.accept)).valid !== false)
     return result;
   const { calls } = lastValueOf<TrialOutcome>(result.history, OUTCOME_EVENT)!;

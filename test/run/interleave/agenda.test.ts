@@ -31,7 +31,7 @@ async function workOf(isLate: boolean, limit = Number.POSITIVE_INFINITY): Promis
     ]),
     searchOf({ operation }, [[`interrupt ${operation}`, {}]]),
   ]);
-  const agenda = new Agenda(searches as unknown as ScenarioSearch[], true);
+  const agenda = new Agenda(searches as unknown as ScenarioSearch[]);
   for (;;) {
     const work = agenda.next(isLate, log.length >= limit);
     if (work === undefined) return log;

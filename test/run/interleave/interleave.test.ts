@@ -98,29 +98,6 @@ describe('a service that keeps a counter in a file', () => {
     expect((await momus('regress', regressions, ...store())).code).toBe(0);
   });
 
-  test('a saved trial of release 0.5.0, which has only numbers, does not pass because its operation has moved', async () => {
-    const file = copy('numbers', 'counter.test.mjs');
-    writeFileSync(
-      file,
-      readFileSync(file, 'utf8').replace(
-        "    await send('POST');\n    assert",
-        "await send('GET'); await send('POST'); assert",
-      ),
-    );
-    const trial = '{ operation: 1, with: 1, kind: hold, order: AB, call: 2, settle: 2s }';
-    const saved = join(temporary('numbers'), 'saved');
-    mkdirSync(saved);
-    writeFileSync(
-      join(saved, 'old.yaml'),
-      `system: ../counter.test.mjs\nworkload: racy\nseed: 1\nsemantics: 7\ntrial: ${trial}\nanomalies: [race]\n`,
-    );
-    for (const flags of [[], ['--runs', '0']])
-      expect(await momus('regress', saved, ...flags, ...store())).toMatchObject({
-        code: 1,
-        out: expect.stringContaining('race'),
-      });
-  });
-
   test('a conflict without an effect is an abort, a lock may expire, and the pass states its evidence', async () => {
     const { code, text } = await interleaved('conflict');
     expect(code).toBe(0);

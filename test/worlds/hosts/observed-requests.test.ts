@@ -1,8 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { contentOf, HttpReader } from '../../../src/core/protocols/http/reader.ts';
-import { watchOutgoing } from '../../../src/worlds/hosts/virtual-time/interleaving/legacy/outgoing-requests.ts';
-import type { StreamSocket } from '../../../src/worlds/sim/sockets/stream-socket.ts';
 
 const bytesOf = (text: string) => Buffer.from(text, 'latin1');
 
@@ -43,39 +41,5 @@ describe.each([1, 7, 1_000])('HTTP in pieces of %i bytes', (size) => {
     expect(read(long, size, 3)).toEqual([['POST / HTTP/1.1', 'abc… (6 bytes)']]);
     expect(read(`\x16\x03\x01${long}`, size)).toEqual([]);
     expect(read(`HTTP/1.1 101 Switching\r\n\r\n${long}`, size)).toEqual([['HTTP/1.1 101 Switching', null]]);
-  });
-});
-
-describe('requests to another host', () => {
-  /** Returns the accepted requests of a dialogue, which alternates between the client and the server. */
-  function accepted(...dialogue: string[]) {
-    const requests: unknown[] = [];
-    let sides: ((bytes: Uint8Array) => void)[] = [];
-    const server = {
-      host: { name: 'peer' },
-      addTap: ({ onReceive, onWrite }: Record<string, (typeof sides)[0]>) => (sides = [onReceive!, onWrite!]),
-    };
-    watchOutgoing({ owner: null } as StreamSocket, server as unknown as StreamSocket, (request) =>
-      requests.push([request.content, request.idempotencyKey]),
-    );
-    for (const [i, text] of dialogue.entries()) sides[i % 2]!(bytesOf(text));
-    return requests;
-  }
-
-  test('only accepted writes count, with their idempotency keys', () => {
-    const response = (status: number) => `HTTP/1.1 ${status} X\r\nContent-Length: 0\r\n\r\n`;
-    const charge = 'POST /charges HTTP/1.1\r\nIdempotency-Key: k\r\n\r\n';
-    expect(
-      accepted('GET / HTTP/1.1\r\n\r\n', response(200), charge, response(402), charge, response(201)),
-    ).toEqual([[{ method: 'POST', path: '/charges', body: null }, 'k']]);
-  });
-
-  test('an email counts once its data has ended', () => {
-    const envelope = ['EHLO api', 'MAIL FROM:<shop@example.com>', 'RCPT TO:<ann@example.com>', 'DATA'];
-    const start = envelope.flatMap((line) => [`${line}\r\n`, '250 OK\r\n']);
-    expect(accepted(...start, 'Subject: Hi\r\n\r\nHello\r\n')).toEqual([]);
-    expect(accepted(...start, 'Subject: Hi\r\n\r\nHello\r\n.\r\n')).toEqual([
-      [{ method: 'SMTP', recipients: ['ann@example.com'] }, undefined],
-    ]);
   });
 });

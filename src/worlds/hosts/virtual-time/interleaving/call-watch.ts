@@ -75,7 +75,7 @@ export class CallWatch {
       onDelivery: (delivery, hasArrived) => {
         if (isOfSystem()) this.deliveries.push({ ...delivery, from, to, client, server, hasArrived });
       },
-      onHiddenEffect: (effect) => this.sim.semantics.coarseTrials || this.opaque.add(`${effect} on ${to}`),
+      onHiddenEffect: (effect) => this.opaque.add(`${effect} on ${to}`),
       onOpaque: (reason) =>
         isOfSystem() && this.opaque.add(`the data that ${from} sends to ${to}, because ${reason}`),
     });

@@ -8,9 +8,9 @@ import type { DatabaseLogin } from '../../../../core/world/interleaving.ts';
 import { LOOPBACK } from '../../../sim/sockets/address.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import { Connection } from './connection.ts';
-import type { InterleaverHosts } from './observer.ts';
 import { passwordsIn } from './passwords.ts';
 import { loadedProtocols } from './protocols.ts';
+import type { InterleaverHosts } from './trial-setting.ts';
 
 /** The state of one database or one disk. */
 interface Store {

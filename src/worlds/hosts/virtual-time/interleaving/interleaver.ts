@@ -16,27 +16,28 @@ import type { RequestListener, TestRequest } from '../requests/request-log.ts';
 import { CallerWatch } from './callers/caller-watch.ts';
 import { Connection, sleep } from './connection.ts';
 import { routeOf } from './created-values.ts';
-import { LegacyObserver } from './legacy/observer.ts';
-import type { InterleaverHosts, Observer } from './observer.ts';
+import type { PendingCall } from './pending-call.ts';
 import { Sender } from './sender.ts';
 import { ACCEPT_TIME, ClientPrograms } from './suite/client-programs.ts';
 import { clears } from './suite/resets.ts';
 import { dropRunnerTimeouts, PRELOAD, PRELOAD_FILE, TRIAL_FILE } from './suite/runner-timeouts.ts';
-import { Survey, type SurveyedCall } from './survey.ts';
+import { Survey } from './survey.ts';
 import { SystemObserver } from './system-observer.ts';
+import type { InterleaverHosts } from './trial-setting.ts';
 
 /** The time for the background work of the test's earlier operations to end, before a trial begins. */
 const QUIET_TIME: Nanos = 2 * SECOND;
 
 /** Watches the operations of a function test. At the operation of the run's trial, it suspends the test and performs the trial. */
 export class Interleaver implements RequestListener {
-  /** Undefined in the runs of a trial of release 0.5.0, which ignored the requests of commands. */
-  readonly clients: ClientPrograms | undefined;
+  readonly clients: ClientPrograms;
   readonly callers: CallerWatch;
+  /** The script that the traced Node.js processes of commands load first. */
+  readonly preload = { path: PRELOAD_FILE, text: PRELOAD };
   private readonly survey: Survey;
   private readonly run: TestRun;
   private readonly hosts: InterleaverHosts;
-  private readonly observer: Observer;
+  private readonly observer: SystemObserver;
   private readonly steps = new Map<number, Step>();
   private readonly onResponses = new Map<TestRequest, (response: HttpMessage | undefined) => void>();
   private openSteps = 0;
@@ -44,14 +45,13 @@ export class Interleaver implements RequestListener {
   private sender: Sender | undefined;
 
   constructor(run: TestRun, hosts: InterleaverHosts) {
-    const { isLegacy } = run.task.interleaving!;
     this.run = run;
     this.hosts = hosts;
     this.survey = new Survey(hosts.sim);
     this.callers = new CallerWatch(hosts.sim);
     if (run.task.interleaving!.findsCallers === 'all') this.callers.instrumentTracedPrograms();
-    this.clients = isLegacy ? undefined : new ClientPrograms(hosts.sim);
-    this.observer = isLegacy ? new LegacyObserver(hosts) : new SystemObserver(hosts);
+    this.clients = new ClientPrograms(hosts.sim);
+    this.observer = new SystemObserver(hosts);
     this.observer.onCall = (call) => this.onCall(call);
   }
 
@@ -59,7 +59,6 @@ export class Interleaver implements RequestListener {
   get result(): TestSurvey {
     const { clients } = this;
     const survey = this.observer.surveyOf(this.survey);
-    if (clients === undefined) return survey;
     const excluded = [
       ...[...this.survey.resets].map((route) => `${route}, which looks like a reset of the test's data`),
       ...[...clients.otherHosts].map(
@@ -75,36 +74,31 @@ export class Interleaver implements RequestListener {
     };
   }
 
-  /** The script that the traced Node.js processes of commands load first. */
-  get preload(): { readonly path: string; readonly text: string } | undefined {
-    return this.clients && { path: PRELOAD_FILE, text: PRELOAD };
-  }
-
   /** The survey on which the run's trial is based. */
   private get planned(): TestSurvey {
     return this.run.task.interleaving!.survey!;
   }
 
   onCommand(): void {
-    if (this.clients !== undefined) this.clients.hasRun = true;
+    this.clients.hasRun = true;
   }
 
   /** Receives each simulated process before it runs. */
   onProcess(process: Process): void {
     this.callers.onProcess(process);
-    if (this.clients?.addProcess(process))
+    if (this.clients.addProcess(process))
       dropRunnerTimeouts(process, () => this.run.trialProgress.isSuspended);
   }
 
   /** A test of a suite that fails before the trial's operation has also failed in the survey, which reports it. */
   ignoresErrorsOf(process: Process): boolean {
     const { task, trialProgress } = this.run;
-    const isOfCommand = this.clients?.userOf({ owner: process, user: null })?.isOfCommand === true;
+    const isOfCommand = this.clients.userOf({ owner: process, user: null })?.isOfCommand === true;
     return isOfCommand && task.interleaving!.trial !== undefined && !trialProgress.hasDiverged;
   }
 
   onConnection(client: StreamSocket, server: StreamSocket): void {
-    if (client.owner instanceof Connection) this.observer.onOwnConnection?.(server);
+    if (client.owner instanceof Connection) this.observer.onOwnConnection(server);
     else this.observer.watch(client, server);
   }
 
@@ -117,10 +111,10 @@ export class Interleaver implements RequestListener {
     this.observer.watchFiles(server.host.name);
     if (!this.run.trialProgress.isSuspended && !this.isTrialOperation(client.remote)) {
       const endInSurvey = this.survey.beginRequest(request);
-      const end = this.clients?.begin(this.survey.begun, request);
+      const end = this.clients.begin(this.survey.begun, request);
       this.onResponses.set(request, (response) => {
         endInSurvey(response);
-        end?.();
+        end();
       });
       return true;
     }
@@ -128,9 +122,9 @@ export class Interleaver implements RequestListener {
     client.directions[0]!.hold();
     client.onReady = () => {};
     if (isOfCommand) {
-      this.clients!.suspend(request, this.sender !== undefined);
+      this.clients.suspend(request, this.sender !== undefined);
       this.hosts.touchIfTraced(client.host.name, TRIAL_FILE);
-    } else this.clients?.addServiceLater(request);
+    } else this.clients.addServiceLater(request);
     sim.at(sim.now + ACCEPT_TIME, () => {
       if (server.isOpen && server.accept(FIN, new Uint8Array())) server.onReadable();
     });
@@ -168,13 +162,13 @@ export class Interleaver implements RequestListener {
     return mayContinue ? { result: current.result! } : 'suspend';
   }
 
-  private onCall(call: SurveyedCall): void {
+  private onCall(call: PendingCall): void {
     const { survey, clients, hosts } = this;
     survey.onCall(call);
     if (survey.isBusy || call.effect === 'none' || call.channel === undefined) return;
     const isOfTest =
-      call.owner === hosts.tester.process || clients?.userOf(call.channel as StreamSocket)?.isOfCommand;
-    if (isOfTest && clears(call.text ?? '')) survey.reset();
+      call.owner === hosts.tester.process || clients.userOf(call.channel as StreamSocket)?.isOfCommand;
+    if (isOfTest && clears(call.text)) survey.reset();
   }
 
   private afterOperation(): void {
@@ -190,7 +184,7 @@ export class Interleaver implements RequestListener {
   }
 
   private isOperationOfCommand(request: TestRequest): boolean {
-    if (this.openSteps + (this.sender?.activeSteps ?? 0) > 0 || !this.clients!.isOperation(request))
+    if (this.openSteps + (this.sender?.activeSteps ?? 0) > 0 || !this.clients.isOperation(request))
       return false;
     if (!this.run.trialProgress.isSuspended) return true;
     // During a trial, a service or a mock inside the command makes requests too. They have other routes than the test's.
@@ -262,7 +256,7 @@ export class Interleaver implements RequestListener {
       participants: (trial.with === undefined ? [a] : [a, b]).map(({ number, route, text, mayWrite }, i) => ({
         ...{ label: i === 0 ? ('A' as const) : ('B' as const), number, route, text, isRead: !mayWrite },
       })),
-      hostsWithSuite: this.clients?.hostsWithService ?? new Set(),
+      hostsWithSuite: this.clients.hostsWithService,
       callers: run.task.interleaving!.findsCallers && this.callers,
       begin: () => recording.observe({ f: TRIAL_EVENT, value: trial }),
       async restart(node) {
@@ -271,7 +265,7 @@ export class Interleaver implements RequestListener {
         return true;
       },
     });
-    if (this.clients?.hasGoneOn) recording.observe({ f: UNAVAILABLE_EVENT, value: SUITE_WENT_ON });
+    if (this.clients.hasGoneOn) recording.observe({ f: UNAVAILABLE_EVENT, value: SUITE_WENT_ON });
     else recording.observe({ f: OUTCOME_EVENT, value: JSON.parse(JSON.stringify(outcome)) });
     run.end();
   }

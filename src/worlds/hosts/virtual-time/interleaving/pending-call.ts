@@ -1,7 +1,6 @@
 import type { HostCall } from '../../../../../checkers/serial/outcome.ts';
 import { ANYTHING, type Call, type CallResult } from '../../../../core/protocols/call.ts';
 import type { Release } from '../../../sim/traffic.ts';
-import type { SurveyedCall } from './survey.ts';
 
 /** The ways to disturb a call. They are valid only while the call is being reported. */
 export interface CallControls {
@@ -12,7 +11,10 @@ export interface CallControls {
 }
 
 /** The origin of a call. */
-export interface CallSource extends Pick<HostCall, 'from' | 'to'>, Pick<SurveyedCall, 'owner' | 'isHttp'> {
+export interface CallSource extends Pick<HostCall, 'from' | 'to'> {
+  /** The simulated Node.js process that makes the call. */
+  readonly owner: object | null;
+  readonly isHttp: boolean;
   /** The connection, if the call has one. */
   readonly channel: object | undefined;
   /** Whether that connection may carry the calls of several operations at once. */
@@ -26,7 +28,7 @@ const MAX_TEXT = 300;
 const MAX_NAMES = 64;
 
 /** A call that a program is about to make. The commands of one write, such as a pipeline, are one call, since nothing can come between them. */
-export class PendingCall implements SurveyedCall {
+export class PendingCall {
   readonly source: CallSource;
   readonly controls: CallControls;
   onResult: (() => void) | undefined;

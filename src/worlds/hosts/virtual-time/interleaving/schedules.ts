@@ -15,8 +15,8 @@ import type { Simulation } from '../../../sim/simulation.ts';
 import type { CallLog, CallNote } from './call-log.ts';
 import type { CallWatch } from './call-watch.ts';
 import { sleep, TIMEOUT } from './connection.ts';
-import type { TrialSetting } from './observer.ts';
 import type { PendingCall } from './pending-call.ts';
+import type { TrialSetting } from './trial-setting.ts';
 
 /** The pause between the operations of some serial runs. It is no whole number of seconds, so that rounded times differ too. */
 export const SHIFT: Nanos = 1_370 * MILLISECOND;
@@ -175,9 +175,7 @@ async function burst(schedule: Schedule): Promise<Results> {
   sender.timeout = TIMEOUT + 2 * BURST_SIZE * operations.A.duration;
   const together = sendingTogether(schedule);
   const results = await Promise.all(Array.from({ length: BURST_SIZE }, () => send(schedule, 'A', together)));
-  const failed = results.filter(({ response }) =>
-    schedule.sim.semantics.coarseTrials ? isServerFailure(response) : !isSuccess(response),
-  );
+  const failed = results.filter(({ response }) => !isSuccess(response));
   const severityOf = ({ response }: Result) =>
     Number(response.error === NO_RESPONSE) + Number(isServerFailure(response)) - Number(isConflict(response));
   return { A: failed.sort((a, b) => severityOf(b) - severityOf(a))[0] ?? results[0]! };

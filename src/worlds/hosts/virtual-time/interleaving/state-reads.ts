@@ -1,7 +1,7 @@
 import type { Response } from '../../../../../checkers/serial/outcome.ts';
 import { isSafeMethod, methodOf } from '../../../../core/protocols/http/reader.ts';
 import type { TestOperation } from '../../../../core/world/interleaving.ts';
-import type { TrialSetting } from './observer.ts';
+import type { TrialSetting } from './trial-setting.ts';
 
 /** The most reads of the test that observe one state. */
 const MAX_READS = 12;

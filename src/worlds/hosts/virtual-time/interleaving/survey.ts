@@ -5,7 +5,6 @@ import { hasDataBesideError, isSuccess } from '../../../../../checkers/serial/ou
 import { nearestValue } from '../../../../../histories/nearest-value.ts';
 import { isPlain } from '../../../../../histories/plain-value.ts';
 import type { Step, StepEnd } from '../../../../core/function-test/tools/backend.ts';
-import type { Call } from '../../../../core/protocols/call.ts';
 import { isTooDeep, MAX_BODY } from '../../../../core/protocols/http/content.ts';
 import {
   contentOf,
@@ -19,6 +18,7 @@ import type { TestOperation } from '../../../../core/world/interleaving.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { TestRequest } from '../requests/request-log.ts';
 import { contains, generatedValuesIn, routeOf, valuesIn } from './created-values.ts';
+import type { PendingCall } from './pending-call.ts';
 import { isResetRequest } from './suite/resets.ts';
 
 /** The fields of an operation that depend on its kind. */
@@ -34,16 +34,6 @@ type Description = Pick<
   readonly values: Readonly<Record<string, string>>;
 };
 
-/** A call of a program, as far as the survey looks at it. */
-export interface SurveyedCall extends Pick<Call, 'effect'> {
-  /** The simulated Node.js process that makes it. */
-  readonly owner: object | null;
-  readonly isHttp: boolean;
-  /** Absent in the runs of a trial of release 0.5.0. */
-  readonly text?: string | undefined;
-  readonly channel?: object | undefined;
-}
-
 /** Lists the operations of a test while it runs undisturbed. */
 export class Survey {
   /** The operations that have ended. Those that never end, such as streams, cannot be tried. */
@@ -57,11 +47,11 @@ export class Survey {
   /** The routes of the requests that count as resets. */
   readonly resets = new Set<string>();
   /** The calls of each operation, by its number. */
-  readonly calls = new Map<number, readonly SurveyedCall[]>();
+  readonly calls = new Map<number, readonly PendingCall[]>();
   private readonly sim: Simulation;
   private epoch = 0;
   /** The calls since each open operation began. */
-  private readonly open = new Set<SurveyedCall[]>();
+  private readonly open = new Set<PendingCall[]>();
 
   constructor(sim: Simulation) {
     this.sim = sim;
@@ -72,7 +62,7 @@ export class Survey {
     return this.open.size > 0;
   }
 
-  onCall(call: SurveyedCall): void {
+  onCall(call: PendingCall): void {
     for (const calls of this.open) calls.push(call);
   }
 
@@ -139,18 +129,18 @@ export class Survey {
 
   private begin(
     host: string,
-  ): (describe: (calls: readonly SurveyedCall[]) => Description | undefined) => void {
+  ): (describe: (calls: readonly PendingCall[]) => Description | undefined) => void {
     const number = ++this.begun;
     const began = this.sim.now;
     const { epoch } = this;
-    const calls: SurveyedCall[] = [];
+    const calls: PendingCall[] = [];
     this.open.add(calls);
     this.calls.set(number, calls);
     return (describe) => {
       this.open.delete(calls);
       const description = describe(calls);
       if (description === undefined) return;
-      const statements = calls.map(({ text = '' }) => text);
+      const statements = calls.map(({ text }) => text);
       if (isResetRequest(description.route, statements)) {
         this.resets.add(description.route);
         return this.reset();

@@ -10,12 +10,7 @@ import { TESTER } from '../../../../core/function-test/run/tester.ts';
 import type { CallAccess } from '../../../../core/protocols/call.ts';
 import { comparableBody, comparableHeaders, MAX_BODY } from '../../../../core/protocols/http/content.ts';
 import { type HttpMessage, headerOf, statusOf } from '../../../../core/protocols/http/reader.ts';
-import {
-  type DatabaseLogin,
-  modeOf,
-  type TestOperation,
-  type TestSurvey,
-} from '../../../../core/world/interleaving.ts';
+import { modeOf, type TestOperation, type TestSurvey } from '../../../../core/world/interleaving.ts';
 import { MILLISECOND, MINUTE, type Nanos } from '../../../../core/world/nanos.ts';
 import { prerequisitesOf } from '../../../../core/world/prerequisites.ts';
 import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
@@ -24,7 +19,6 @@ import { CallWatch, processOf } from './call-watch.ts';
 import { sleep } from './connection.ts';
 import { Databases } from './databases.ts';
 import { lastingDeliveries } from './lasting-deliveries.ts';
-import type { InterleaverHosts, Observer, TrialSetting } from './observer.ts';
 import type { PendingCall } from './pending-call.ts';
 import { timersOf } from './pending-timers.ts';
 import type { Omission } from './receivers.ts';
@@ -32,6 +26,7 @@ import { type Result, SCHEDULES, SHIFT } from './schedules.ts';
 import { readState } from './state-reads.ts';
 import { HeldTransactions } from './suite/held-transactions.ts';
 import type { Survey } from './survey.ts';
+import type { InterleaverHosts, TrialSetting } from './trial-setting.ts';
 
 /** The further time for the lock of an interrupted operation to expire, if it blocks the retry. */
 const LOCK_EXPIRY: Nanos = 5 * MINUTE;
@@ -45,9 +40,10 @@ const TRACED_TIMERS: Nanos = 2 * MINUTE;
 /** Longer timeouts are expiries, and not retries. */
 const MAX_TIMER: Nanos = 15 * MINUTE;
 
-/** Observes a system through the protocol modules. */
-export class SystemObserver implements Observer {
-  onCall: Observer['onCall'];
+/** Watches the calls and the state of the system under test, and performs a trial on it. */
+export class SystemObserver {
+  /** Receives the calls of the undisturbed test. */
+  onCall: ((call: PendingCall) => void) | undefined;
   private readonly hosts: InterleaverHosts;
   private readonly calls: CallWatch;
   private readonly databases: Databases;
@@ -64,7 +60,7 @@ export class SystemObserver implements Observer {
     this.databases = new Databases(hosts);
     this.calls = new CallWatch(hosts.sim);
     this.calls.onCall = (call) => {
-      if (!hosts.sim.semantics.coarseTrials) this.transactions.onCall(call);
+      this.transactions.onCall(call);
       this.onCall?.(call);
     };
   }
@@ -77,6 +73,7 @@ export class SystemObserver implements Observer {
     this.accepted.set(server.host.name, server);
   }
 
+  /** Receives the server's end of each connection that Momus itself opens. */
   onOwnConnection(server: StreamSocket): void {
     if (this.isPreparing) this.calls.addDatabaseServer(server);
   }
@@ -85,10 +82,12 @@ export class SystemObserver implements Observer {
     this.calls.watchFiles(host);
   }
 
+  /** Marks a connection on which the test sends its operations. */
   addTestConnection(client: StreamSocket): void {
     this.calls.testConnections.add(client);
   }
 
+  /** Whether a mock in the test's process sends this request. `isTestWaiting` is set if the test itself waits for a response. */
   isCallback(client: StreamSocket, isTestWaiting: boolean): boolean {
     const { name } = client.host;
     const hasMock = this.accepted.get(name)?.owner === client.owner;
@@ -98,7 +97,7 @@ export class SystemObserver implements Observer {
   }
 
   surveyOf(survey: Survey): TestSurvey {
-    const callsOf = (number: number) => survey.calls.get(number) as readonly PendingCall[];
+    const callsOf = (number: number) => survey.calls.get(number)!;
     const hasWritten = (number: number) => callsOf(number).some(({ effect }) => effect !== 'none');
     const writingRoutes = new Set(
       survey.operations.filter(({ number }) => hasWritten(number)).map(({ route }) => route),
@@ -141,9 +140,10 @@ export class SystemObserver implements Observer {
     };
   }
 
+  /** Does the work that all trials of an operation share. */
   async prepare(survey: TestSurvey): Promise<void> {
     const { calls, databases } = this;
-    const logins = [...(survey.databases as DatabaseLogin[]), ...calls.logins.values()];
+    const logins = [...survey.databases, ...calls.logins.values()];
     this.isPreparing = true;
     await databases.begin(logins);
     this.isPreparing = false;
@@ -260,7 +260,6 @@ export class SystemObserver implements Observer {
     all,
   }: TrialSetting): Pick<Observation, 'requests' | 'omitted' | 'merged'> {
     const { calls, hosts, called } = this;
-    const { coarseTrials } = hosts.sim.semantics;
     const isTarget = (host: string) => [A, B].some((operation) => this.targetOf(operation) === host);
     const ports = new Set(all.map(({ request }) => request?.port));
     const omitted = new Map<string, Omission>();
@@ -274,7 +273,6 @@ export class SystemObserver implements Observer {
       const isOwn = (A.isClient || B.isClient) && client.owner === hosts.tester.process;
       const isCallback = isTarget(to) && !isTarget(from) && called.has(`${to} ${from}`);
       if (isOwn || isCallback || !hasArrived()) return false;
-      if (coarseTrials) return !isPublished && (isToOwnMock || !calls.databaseClients.has(to));
       const omission = isPublished
         ? calls.receivers.ofMessagesOn(to, hosts.tester.process)
         : !isToOwnMock && calls.receivers.ofRequestsTo(to);
@@ -283,10 +281,8 @@ export class SystemObserver implements Observer {
     });
     const merged: string[] = [];
     const requests = [...groupBy(compared, ({ to }) => to)].map(([host, sent]) => {
-      const lasting = lastingDeliveries(
-        coarseTrials ? sent.map((one) => ({ ...one, replaces: undefined })) : sent,
-      );
-      if (lasting.length < sent.length && !coarseTrials) merged.push(host);
+      const lasting = lastingDeliveries(sent);
+      if (lasting.length < sent.length) merged.push(host);
       return [host, lasting.map(({ content }) => content)];
     });
     return {

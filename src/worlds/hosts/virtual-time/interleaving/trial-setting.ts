@@ -1,14 +1,11 @@
-import type { Label, Participant, Response } from '../../../../../checkers/serial/outcome.ts';
+import type { Label, Participant } from '../../../../../checkers/serial/outcome.ts';
 import type { Fault } from '../../../../core/faults/fault.ts';
-import type { HttpMessage } from '../../../../core/protocols/http/reader.ts';
-import type { TestOperation, TestSurvey, Trial } from '../../../../core/world/interleaving.ts';
+import type { TestOperation, Trial } from '../../../../core/world/interleaving.ts';
 import type { Host, Running } from '../../../node/machine/host.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
-import type { StreamSocket } from '../../../sim/sockets/stream-socket.ts';
 import type { TesterProcess } from '../tester-process.ts';
 import type { CallerWatch } from './callers/caller-watch.ts';
 import type { Sender } from './sender.ts';
-import type { Survey, SurveyedCall } from './survey.ts';
 
 export interface InterleaverHosts {
   readonly sim: Simulation;
@@ -43,24 +40,4 @@ export interface TrialSetting {
   inject(fault: Fault): unknown;
   /** Starts a host's programs again, and waits until they are ready. Returns false if they were still running. */
   restart(host: string): Promise<boolean>;
-}
-
-/** Watches the calls and the state of the system under test, and performs a trial on it. */
-export interface Observer {
-  /** Receives the calls of the undisturbed test. */
-  onCall: ((call: SurveyedCall) => void) | undefined;
-  watch(client: StreamSocket, server: StreamSocket): void;
-  /** Receives the server's end of each connection that Momus itself opens. */
-  onOwnConnection?(server: StreamSocket): void;
-  watchFiles(host: string): void;
-  /** Marks a connection on which the test sends its operations. */
-  addTestConnection(client: StreamSocket): void;
-  /** Whether a mock in the test's process sends this request. `isTestWaiting` is set if the test itself waits for a response. */
-  isCallback(client: StreamSocket, isTestWaiting: boolean): boolean;
-  surveyOf(survey: Survey): TestSurvey;
-  responseOf(message: HttpMessage): Response;
-  /** Does the work that all trials of an operation share. */
-  prepare(survey: TestSurvey): Promise<void>;
-  /** Returns the `TrialOutcome`. */
-  perform(setting: TrialSetting): Promise<object>;
 }
