@@ -33,7 +33,6 @@ export type {
   MaintenanceStep,
   MemberOperator,
   NodeLocation,
-  NodeSite,
   PermittedEnd,
   Procedure,
   ProcedureSteps,

@@ -1,6 +1,8 @@
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { withSystem } from '../../src/run/user-files/registry-with.ts';
 import { unknownServerFields } from '../../src/run/user-files/server-fields.ts';
+import { etcd } from '../../src/systems/servers/etcd/etcd.ts';
 import { compatibleServer } from '../../src/systems/servers/index.ts';
 import { ROOT } from '../source-files.ts';
 
@@ -41,4 +43,31 @@ console.log(withSystemDefaults(system).name, withSystemDefaults(system).name);`;
     stderr:
       'momus: note: db: ignored: a system has no field "urlOf"; if it is your own field, name it "_urlOf"',
   });
+});
+
+const server = {
+  nodes: { default: 1, min: 1, max: 1 },
+  processes: () => [process],
+  ready() {},
+  newClient() {},
+};
+const moduleWith = (fields: object) => ({ ...etcd, name: 'db', deploy: () => server, ...fields });
+const compatibleWith = (fields: object) =>
+  compatibleServer({ name: 'db', protocol: 'redis', deploy: () => server as never, ...fields });
+const inherited = Object.assign(Object.create({ permitsRollback: true }), server);
+
+test.each([
+  ['in the result of deploy', moduleWith({ deploy: () => ({ ...server, permitsRollback: true }) })],
+  ['as false', moduleWith({ deploy: () => ({ ...server, permitsRollback: false }) })],
+  ['in a prototype', moduleWith({ deploy: () => inherited })],
+  ['next to deploy', moduleWith({ permitsRollback: true })],
+  ['in a compatible server', compatibleWith({ deploy: () => ({ ...server, permitsRollback: true }) })],
+  ['next to the deploy of a compatible server', compatibleWith({ permitsRollback: true })],
+])('permitsRollback %s is an error that names its replacement', (_, system) => {
+  expect(() => withSystem(system as never)).toThrow('has moved to upgrade.permitsRollback');
+});
+
+test('upgrade.permitsRollback is accepted', () => {
+  const system = moduleWith({ deploy: () => ({ ...server, upgrade: { permitsRollback: true } }) });
+  expect(withSystem(system as never).systems).toHaveProperty('db');
 });

@@ -1,7 +1,6 @@
 import type { NodeId } from '../faults/fault.ts';
 import { didYouMean } from '../text/did-you-mean.ts';
-import type { ProcessDeployment, UpgradeRules } from './process-deployment.ts';
-import type { Semantics } from './semantics.ts';
+import type { UpgradeRules } from './process-deployment.ts';
 
 /** The name of the built-in procedure that replaces a disk. */
 export const WIPE = 'wipe';
@@ -18,14 +17,9 @@ export interface MaintenanceRules {
   readonly traffic?: readonly string[];
 }
 
-/** Returns the upgrade rules that apply to a run. Default: the newest semantics. */
-export function upgradeRulesOf(
-  { upgrade, permitsRollback: former }: Pick<ProcessDeployment, 'upgrade' | 'permitsRollback'> = {},
-  semantics?: Semantics,
-): UpgradeRules {
-  const permitsRollback = upgrade?.permitsRollback ?? former ?? false;
-  return { ...(!semantics?.ignoresVendorRules && upgrade), permitsRollback };
-}
+/** The error for a module that sets `permitsRollback` outside `upgrade`. */
+export const MISPLACED_ROLLBACK =
+  'the field "permitsRollback" has moved to upgrade.permitsRollback; return upgrade: { permitsRollback: true } from deploy';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -49,9 +43,9 @@ const PROCEDURE_TYPES: Fields = {
 
 /** Describes the first mistake in a deployment's declarations for maintenance. */
 export function problemWithMaintenance(deployment: Fields): string | undefined {
-  const { permitsRollback = false, toleratesWipes = false, caughtUp, upgrade = {} } = deployment;
+  const { permitsRollback, toleratesWipes = false, caughtUp, upgrade = {} } = deployment;
   const roles = Object.keys(deployment.roles ?? {});
-  if (typeof permitsRollback !== 'boolean') return 'permitsRollback must be true or false';
+  if (permitsRollback !== undefined) return MISPLACED_ROLLBACK;
   if (typeof upgrade !== 'object' || upgrade === null || Array.isArray(upgrade))
     return 'upgrade must be an object, such as { leadersLast: true }';
   const mistake = problemWithTypes(upgrade as Fields, UPGRADE_TYPES);

@@ -16,6 +16,3 @@ export interface NodeLocation {
   /** Directory for configuration, sockets and scripts, owned by the same user. In virtual time it shares the disk, and its faults, with `data`. */
   readonly home: string;
 }
-
-/** Another name for `NodeLocation`, as releases up to 0.4 called it. */
-export type NodeSite = NodeLocation;

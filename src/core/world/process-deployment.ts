@@ -5,14 +5,14 @@ import type { ProgramClientContext } from './client-program.ts';
 import type { LogAssertion } from './log-assertion.ts';
 import type { MemberRules } from './member-rules.ts';
 import type { Nanos } from './nanos.ts';
-import type { NodeLocation, NodeSite } from './node-location.ts';
+import type { NodeLocation } from './node-location.ts';
 import type { RandomStream } from './random.ts';
 import type { Roles } from './roles.ts';
 import type { ServerApi } from './server-api.ts';
 import type { StopRules } from './stop-rules.ts';
 import type { Observation } from './world.ts';
 
-export type { NodeLocation, NodeSite };
+export type { NodeLocation };
 
 /**
  * Describes how to start, monitor and query a cluster of real servers, like Jepsen's `DB`. The world handles
@@ -83,8 +83,6 @@ export interface ProcessDeployment extends StopRules {
   ): Promise<boolean>;
   /** The vendor's rules for upgrades. Default: nodes are upgraded in any order, also after a crash. */
   readonly upgrade?: UpgradeRules;
-  /** The former place of `upgrade.permitsRollback`. */
-  readonly permitsRollback?: boolean;
   /** The server's own consistency checks, by name. They run after the final reads. */
   readonly integrity?: Readonly<Record<string, IntegrityCheck>>;
   /** Generates requests and dumps contents, for the workload `compare`. */
@@ -368,14 +366,4 @@ export interface ServerClientContext {
   readonly random: RandomStream;
   /** The controller's operation timeout, in ns. The client needs no timeout of its own. */
   readonly timeout: Nanos;
-  /** As in `DeployOptions`. */
-  readonly legacyClients?: boolean | undefined;
-  /** Set for built-in servers when a stored run replays with the outcomes and results of release 0.3. */
-  readonly legacyOperations?: boolean | undefined;
-  /** Set when a stored run of release 0.4.0 or earlier is replayed. Only built-in clients use it. */
-  readonly terseClients?: boolean | undefined;
-  /** Set when a stored run of release 0.7.0 or earlier is replayed. Only Galera's clients use it. */
-  readonly trustsDeadlocks?: boolean | undefined;
-  /** Like `trustsDeadlocks`, for release 0.8.0 or earlier. */
-  readonly trustsRejoins?: boolean | undefined;
 }

@@ -100,7 +100,7 @@ export function parseSite(name: string): SiteIdentity {
 
 /**
  * Whether a site or a coverage feature is rare: it was reached at most four times, or at most two thirds as often as the most frequent site. The `sites`
- * nemesis knows no frequencies during a run. It decides again in every replay, so another count needs a new semantics version.
+ * nemesis knows no frequencies during a run. It decides again in every replay, so another count changes what a seed does.
  */
 export function isRare(count: number, mostFrequent = 0): boolean {
   return count <= 4 || 3 * count <= 2 * mostFrequent;

@@ -138,14 +138,6 @@ export interface DeployOptions {
   readonly changesMembers?: boolean | undefined;
   /** Set for the native runs of a campaign, whose nodes have loopback addresses on one machine, and get no faults that need a failover. */
   readonly isNative?: boolean | undefined;
-  /** Set for built-in servers when a stored run replays with the clients and recipes of an earlier release. */
-  readonly legacyClients?: boolean | undefined;
-  /** Set when a stored run of release 0.4.0 or earlier is replayed. Only built-in servers use it. */
-  readonly terseClients?: boolean | undefined;
-  /** Set when replaying a stored run in which PostgreSQL had its default limit of open files. */
-  readonly defaultFileLimit?: boolean | undefined;
-  /** Set when a stored run of release 0.8.0 or earlier is replayed. Most built-in servers then have no `caughtUp`. */
-  readonly skipsCatchUp?: boolean | undefined;
   /** Container images pinned by an earlier run, by name. */
   readonly images?: Readonly<Record<string, string>> | undefined;
 }

@@ -1,4 +1,6 @@
+import { UsageError } from '../../core/errors/usage-error.ts';
 import { deploy } from '../../core/world/deploy.ts';
+import { MISPLACED_ROLLBACK } from '../../core/world/maintenance-rules.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { type AnyParameterValues, readParameters } from '../../core/world/parameters.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
@@ -32,6 +34,7 @@ const DEFAULTS = {
 
 /** Fills in defaults for a user system's optional fields. `where` is the prefix for errors from its `deploy`. */
 export function withSystemDefaults(system: UserSystem, where = system.name): System {
+  if ('permitsRollback' in system) throw new UsageError(`${where}: ${MISPLACED_ROLLBACK}`);
   const definedFields = Object.fromEntries(Object.entries(system).filter(([, value]) => value !== undefined));
   const withDefaults = { ...DEFAULTS, ...(definedFields as unknown as UserSystem) };
   const safeDeploy = (options: DeployOptions) => checkedDeploy(() => system.deploy(options), where);

@@ -9,9 +9,6 @@ import type { DeployOptions, System } from '../../core/world/system.ts';
 import { ComparingClients } from './comparing-clients.ts';
 import type { ServerCluster } from './server-cluster.ts';
 
-/** The timeout for a graceful shutdown with `Semantics.killsSlowShutdowns`. */
-const SHUTDOWN_TIMEOUT_MS = 10_000;
-
 /** Deploys the system for the reference node. Returns undefined if the API does not ask for one, or the system needs more nodes. */
 export function referenceDeployment(
   system: System,
@@ -71,11 +68,10 @@ export function comparingDeployment(
     }),
     ...(logs && { logs: (node) => deploymentOf(node).logs?.(locationOf(node)) ?? [] }),
     ...(leads && { leads: async (node) => node.id !== REFERENCE && leads(node) }),
-    ...(caughtUp &&
-      !options.skipsCatchUp && {
-        caughtUp: async (node, step) =>
-          node.id === REFERENCE || caughtUp(node, { ...step, nodes: subjectsIn(step.nodes) }),
-      }),
+    ...(caughtUp && {
+      caughtUp: async (node, step) =>
+        node.id === REFERENCE || caughtUp(node, { ...step, nodes: subjectsIn(step.nodes) }),
+    }),
     ...(recover && { recover: (whole) => recover(restricted(whole, subjectsIn(whole.nodes))) }),
     processes: (node, nodes, start) =>
       deploymentOf(node).processes(locationOf(node), peersOf(node, nodes), start),
@@ -140,11 +136,8 @@ async function restart(
 ): Promise<readonly NodeLocation[]> {
   if (how === 'copy' && cluster.recoverCopy !== undefined) return cluster.recoverCopy();
   const nodes = subjectsIn(cluster.nodes);
-  const stop = ({ id }: NodeLocation) => {
-    const { processes } = cluster.node(id);
-    if (how !== 'restart') return cluster.kill(id);
-    return processes.shutDown?.(SHUTDOWN_TIMEOUT_MS) ?? processes.stop();
-  };
+  const stop = ({ id }: NodeLocation) =>
+    how === 'restart' ? cluster.node(id).processes.stop() : cluster.kill(id);
   if (how === 'restart' && cluster.stopTogether !== undefined)
     await cluster.stopTogether(nodes.map(({ id }) => id));
   else await Promise.all(nodes.map(stop));

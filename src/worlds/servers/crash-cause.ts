@@ -3,8 +3,8 @@ import { CARET_LINE, lastToShow, STACK_FRAME } from '../../core/text/last-lines.
 import { beginsTraceback, cppWhatIn, rustPanicIn, type StackTrace, stackTracesIn } from './stack-traces.ts';
 
 // Three modules read crash output. This module picks the error that ended a server, and `stack-traces.ts` extracts
-// stack traces for it. `lastLoggedError` ignores those traces, because stored runs of older semantics must keep their
-// messages. `ledger/crash-reports.ts` has stricter patterns, because its matches affect the verdict of a function test.
+// stack traces for it. `ledger/crash-reports.ts` has stricter patterns, because its matches
+// affect the verdict of a function test.
 
 /** The cause of a process's exit, as found in its log. */
 export interface CrashCause {

@@ -1,21 +1,17 @@
-import { NEWEST } from '../../core/world/semantics.ts';
-
 type Command = readonly [program: string, ...args: string[]];
 
 /** Returns an idempotent command that empties a directory, and then copies the contents of `source` into it. */
 export type ReplaceDirectory = (directory: string, source?: string) => Command;
 
 /** `cp -a` also copies extended attributes and hard links. */
-export const replaceWithShell =
-  ({ lacksXattrs } = NEWEST): ReplaceDirectory =>
-  (directory, source = '') => [
-    'sh',
-    '-c',
-    `mkdir -p "$1" && find "$1/" -mindepth 1 -delete && { [ -z "$2" ] || cp ${lacksXattrs ? '-pPR' : '-a'} "$2/." "$1"; }`,
-    'sh',
-    directory,
-    source,
-  ];
+export const replaceWithShell: ReplaceDirectory = (directory, source = '') => [
+  'sh',
+  '-c',
+  'mkdir -p "$1" && find "$1/" -mindepth 1 -delete && { [ -z "$2" ] || cp -a "$2/." "$1"; }',
+  'sh',
+  directory,
+  source,
+];
 
 /** The simulator runs only Node.js programs. */
 export const replaceWithNode: ReplaceDirectory = (directory, source = '') => [

@@ -1,11 +1,10 @@
 import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../../../histories/maintenance-events.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import type { MaintenanceFault, NodeId } from '../../core/faults/fault.ts';
-import { upgradeRulesOf, WIPE } from '../../core/world/maintenance-rules.ts';
+import { WIPE } from '../../core/world/maintenance-rules.ts';
 import { own } from '../../core/world/own.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
-import type { Semantics } from '../../core/world/semantics.ts';
 import { CORRUPTION } from '../../core/world/world.ts';
 import { Procedures, type ProceduresOptions } from './procedures.ts';
 import { HAS_LEFT } from './process-faults.ts';
@@ -17,13 +16,9 @@ import { within } from './within.ts';
 const TIMEOUT_MS = 10_000;
 
 export interface MaintainerOptions extends ProceduresOptions {
-  /** Without it, a shutdown silently ends with a kill after `TIMEOUT_MS` (`Semantics.killsSlowShutdowns`). */
-  readonly shutdowns?: Shutdowns | undefined;
-  readonly deployment: Pick<ProcessDeployment, 'maintenance' | 'permitsRollback' | 'upgrade'> &
-    ProceduresOptions['deployment'];
+  readonly shutdowns: Shutdowns;
+  readonly deployment: Pick<ProcessDeployment, 'maintenance' | 'upgrade'> & ProceduresOptions['deployment'];
   readonly random: RandomStream;
-  /** Default: the newest. */
-  readonly semantics?: Semantics;
 }
 
 /**
@@ -41,11 +36,11 @@ export class Maintainer {
   constructor(options: MaintainerOptions) {
     this.options = options;
     this.procedures = new Procedures(options);
-    const { cluster, deployment, semantics, report } = options;
+    const { cluster, deployment, report } = options;
     this.upgrader = new Upgrader({
       cluster,
       report,
-      rules: upgradeRulesOf(deployment, semantics),
+      rules: { ...deployment.upgrade },
       procedures: this.procedures,
       restart: async (node) => {
         this.track(node, 'restart', () => this.restart(node));
@@ -61,7 +56,7 @@ export class Maintainer {
   /** Waits for the work in progress. All faults must have healed. */
   async finish(): Promise<void> {
     const { shutdowns } = this.options;
-    if (shutdowns !== undefined) await shutdowns.enforceBound((node) => this.tasks.has(`${node} restart`));
+    await shutdowns.enforceBound((node) => this.tasks.has(`${node} restart`));
     await Promise.all(this.tasks.values());
     if (this.procedures.isBusy) await this.procedures.finish();
   }
@@ -69,7 +64,6 @@ export class Maintainer {
   /** See `ServerHealth.retestShutdowns`. */
   async retestShutdowns(): Promise<boolean> {
     const { cluster, shutdowns } = this.options;
-    if (shutdowns === undefined) return false;
     return shutdowns.retest(async (node) => {
       this.launch({ kind: 'maintenance/restart', node });
       await this.finish();
@@ -141,10 +135,10 @@ export class Maintainer {
     const { cluster, shutdowns } = this.options;
     const server = cluster.node(node);
     const kills = cluster.killsOf(node);
-    const hasExited = await (shutdowns?.stop(node) ?? server.processes.shutDown?.(TIMEOUT_MS));
+    const hasExited = await shutdowns.stop(node);
     // If a fault killed the node during the shutdown, leave it down: the nemesis decides when it starts again.
     if (cluster.killsOf(node) !== kills || server.gone) throw new Error('the node was killed meanwhile');
     if (!staysDown) await cluster.start(node);
-    if (hasExited === false) throw new Error('the node did not exit, and was killed');
+    if (!hasExited) throw new Error('the node did not exit, and was killed');
   }
 }

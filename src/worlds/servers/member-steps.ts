@@ -7,7 +7,7 @@ import type { Observation } from '../../core/world/world.ts';
 import type { ServerCluster } from './server-cluster.ts';
 
 /** Timeout for a member's response. It is longer than the servers' own wait for a majority. */
-export const RESPONSE_TIMEOUT_MS = 8_000;
+const RESPONSE_TIMEOUT_MS = 8_000;
 
 /** Delay before a failed step is retried. */
 export const RETRY_DELAY_MS = 250;

@@ -28,7 +28,7 @@ export class NodeVersions {
     this.tested = tested;
   }
 
-  /** False in a run without upgrades, and under the old semantics, which reports no changes. */
+  /** False in a run without upgrades. */
   get areLocated(): boolean {
     return this.known !== undefined;
   }

@@ -7,20 +7,12 @@ interface Recovery {
   readonly cluster: ServerCluster;
   readonly maintainer: Maintainer;
   readonly operator: MemberOperator | undefined;
-  /** Whether restarts go unreported (`Semantics.delaysObservations`). */
-  readonly omitsRestarts?: boolean;
   report(observation: Observation): void;
 }
 
 /** The last step of healing: finishes the maintenance, restarts the dead nodes, and reports the nodes that do not become ready. */
-export async function recoverCluster({
-  cluster,
-  maintainer,
-  operator,
-  omitsRestarts,
-  report,
-}: Recovery): Promise<void> {
-  if (!omitsRestarts) cluster.reportStart = (node) => report({ f: 'process/restart', node, value: null });
+export async function recoverCluster({ cluster, maintainer, operator, report }: Recovery): Promise<void> {
+  cluster.reportStart = (node) => report({ f: 'process/restart', node, value: null });
   try {
     if (maintainer.isBusy) await maintainer.finish();
     for (const [node, reason] of await cluster.recover(operator))

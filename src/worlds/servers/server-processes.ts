@@ -15,8 +15,6 @@ export interface ServerProcesses {
   kill(): Promise<boolean>;
   /** Stops all processes, gracefully where the world supports SIGTERM. */
   stop(): Promise<void>;
-  /** Sends SIGTERM and waits for the servers to exit, if `stop` does not. Kills them after `within` ms. */
-  shutDown?(within: number): Promise<void>;
   /** Sends a signal to the servers, whose exits are expected from then on. Absent in worlds without graceful restarts. */
   terminate?(signal: StopSignal): Promise<void>;
   /** Whether a server is still running after `terminate`. */

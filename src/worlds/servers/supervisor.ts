@@ -33,12 +33,6 @@ export interface SupervisorOptions {
   /** Returns what the world knows that may explain an exit on this node. */
   circumstancesOf(node: NodeId): Circumstances;
   report(observation: Observation): void;
-  /** Whether the delay never grows (`Semantics.endlessCrashLoops`). */
-  readonly hasFixedDelay?: boolean;
-  /** Whether a removed node must exit with code 0, and is then reported as restarted (`Semantics.sequentialMembers`). */
-  readonly needsCleanDeparture?: boolean;
-  /** See `Semantics.missesDepartures`. */
-  readonly missesDepartures?: boolean;
 }
 
 /** Reports servers that exit on their own, and restarts them. */
@@ -72,8 +66,7 @@ export class Supervisor {
     const { deployment, report, cluster } = this.options;
     const { id } = server.location;
     // A crash may follow from a sibling's crash, but an excused exit must not hide it.
-    const maySiblingExplain =
-      this.crashed.has(id) || isDeliberate(exit) || this.options.circumstancesOf(id).ignoresFailedChecks;
+    const maySiblingExplain = this.crashed.has(id) || isDeliberate(exit);
     const event = exitEvent(
       id,
       exit,
@@ -98,7 +91,7 @@ export class Supervisor {
     const delay = this.delayFor(server.location.id, earlierExit === null);
     const timer = setTimeout(() => {
       this.timers.delete(timer);
-      if (cluster.departures.get(id) === 'left' && !this.options.needsCleanDeparture) return;
+      if (cluster.departures.get(id) === 'left') return;
       // Skip the restart if the node was killed or started in the meantime.
       if (server.exit === exit) void this.restart(server.location.id);
     }, delay);
@@ -124,19 +117,17 @@ export class Supervisor {
 
   /** Whether a server has stopped because it learned that it is no longer a member. */
   private followsRemoval(node: NodeId, exit: UnexpectedExit): boolean {
-    const { cluster, needsCleanDeparture, missesDepartures } = this.options;
+    const { cluster } = this.options;
     const departure = cluster.departures.get(node);
     const isDeparting = departure === 'leaving' || departure === 'left';
     if (!isDeparting && !cluster.lateRemovals.has(node)) return false;
-    if (exit.code === 0 || needsCleanDeparture) return exit.code === 0;
-    const namesRemoval =
-      NAMES_REMOVAL.test(exit.error) || (!missesDepartures && NAMES_DEPARTURE.test(exit.error));
+    if (exit.code === 0) return true;
+    const namesRemoval = NAMES_REMOVAL.test(exit.error) || NAMES_DEPARTURE.test(exit.error);
     return isDeliberate(exit) && (departure === 'left' || namesRemoval);
   }
 
   /** Returns the restart delay. `isFirst` means that no other process of the node has exited since its start. */
   private delayFor(node: NodeId, isFirst: boolean): number {
-    if (this.options.hasFixedDelay) return RESTART_DELAY_MS;
     const now = Date.now();
     const last = this.streaks.get(node);
     const exits =

@@ -3,10 +3,9 @@ import { type ExcuseFields, excuseFields, fatalSignalOf } from '../../../histori
 import { DIAGNOSIS, lastLineText, REFUSED_CALLS } from '../../../histories/recorded-texts.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { type Circumstances, judgeExit } from '../../core/ledger/exit-judge.ts';
-import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { bugReportIn } from './bug-report.ts';
-import { type CrashCause, crashCause, lastLines, lastLoggedError } from './crash-cause.ts';
+import { type CrashCause, crashCause, lastLines } from './crash-cause.ts';
 import { ownMessageIn } from './own-message.ts';
 import { diagnosisIn } from './unsupported-features.ts';
 
@@ -93,36 +92,24 @@ const SIGNAL_REPORT = /Segmentation fault|\bgot signal \d/;
 type End = Pick<UnexpectedExit, 'process' | 'code' | 'signal' | 'frames'>;
 
 /** Determines why a process exited, from its output since its start. */
-export function unexpectedExit(
-  { frames, ...end }: End,
-  output: string,
-  {
-    ignoresStackTraces,
-    ignoresBugReports,
-    quotesCrashBanners,
-    broadExitExcuses,
-  }: Pick<
-    Semantics,
-    'ignoresStackTraces' | 'ignoresBugReports' | 'quotesCrashBanners' | 'broadExitExcuses'
-  > = NEWEST,
-): UnexpectedExit {
+export function unexpectedExit({ frames, ...end }: End, output: string): UnexpectedExit {
   const execFailure = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(output)?.[1];
   if (execFailure !== undefined) return { ...end, error: `cannot execute ${execFailure}`, log: [] };
   const diagnosis = diagnosisIn(output);
   if (diagnosis !== undefined) {
     const log = lastLines(output, LAST_LINES + 1).slice(0, -1);
     // The verdict quotes the last line, which would otherwise be the end of a stack trace.
-    const own = broadExitExcuses ? undefined : crashCause(output);
+    const own = crashCause(output);
     if (own?.fatal && !log.at(-1)?.includes(own.message)) log.push(own.message);
     return { ...end, error: diagnosis, log };
   }
-  const report = ignoresBugReports ? undefined : bugReportIn(output);
-  const cause = report ?? (ignoresStackTraces ? lastLoggedError(output) : crashCause(output));
+  const report = bugReportIn(output);
+  const cause = report ?? crashCause(output);
   const signal = signalOf(end);
   const site = report === undefined && silentCrashOf({ ...end, frames }, cause, output);
   if (cause !== undefined && (cause.fatal || !SILENT_SIGNALS.includes(signal ?? ''))) {
     const { message, lines } = cause;
-    const error = quotesCrashBanners ? undefined : ownMessageIn(output, message);
+    const error = ownMessageIn(output, message);
     if (error === undefined) return { ...end, ...site, error: message, log: lines };
     const log = lines.some((line) => line.includes(error)) ? lines : [error, ...lines];
     return { ...end, error, formerError: message, log };
@@ -170,8 +157,8 @@ export function childCrash(
 }
 
 /** Formats the exit code of a traced program as `exit code 1` or `exit code 139 (SIGSEGV)`. */
-export function exitCodeText(code: number, { terseExitErrors }: Pick<Semantics, 'terseExitErrors'>): string {
-  const signal = terseExitErrors ? undefined : fatalSignalOf({ code });
+export function exitCodeText(code: number): string {
+  const signal = fatalSignalOf({ code });
   return `exit code ${code}${signal === undefined ? '' : ` (${signal})`}`;
 }
 

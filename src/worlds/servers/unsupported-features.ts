@@ -5,7 +5,6 @@ import {
   UNSUPPORTED_API,
 } from '../../../histories/recorded-texts.ts';
 import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
-import type { Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { ORDERLY_EXIT_WINDOW, type SurvivalWatch } from './survived-refusals.ts';
 
@@ -137,10 +136,7 @@ export function diagnosisIn(output: string): string | undefined {
  * Returns the history event for a server or setup command that died of an unsupported feature, if the message of a
  * failed start reports one.
  */
-export function unsupportedStartIn(
-  message: string,
-  { broadExitExcuses }: Semantics,
-): Observation | undefined {
+export function unsupportedStartIn(message: string): Observation | undefined {
   const pattern = `^.*?(?:(?<diagnosis>${DIAGNOSIS.source})|(?<exception>\\w*Error: .+ ${UNSUPPORTED_API};.*))`;
   const found = new RegExp(pattern, 'm').exec(message);
   const [line, { diagnosis, exception } = {}] = [found?.[0] ?? '', found?.groups];
@@ -150,8 +146,7 @@ export function unsupportedStartIn(
     // The message continues with the program's last lines, indented.
     const [quoted] = /^.*(?:\n {2}.*)*/.exec(message.slice(found!.index))!;
     const log = quoted.split('\n  ').slice(1);
-    const value = broadExitExcuses ? source.value : { ...source.value, log };
-    return { f: 'process/exit', ...source, value, error: diagnosis };
+    return { f: 'process/exit', ...source, value: { ...source.value, log }, error: diagnosis };
   }
   return exception === undefined ? undefined : { f: 'process/crash', ...source, error: exception };
 }

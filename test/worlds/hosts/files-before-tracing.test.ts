@@ -1,7 +1,7 @@
 // @module-tag slow
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, symlinkSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { TRACING } from '../../suite/requirements.ts';
@@ -63,22 +63,6 @@ test.runIf(TRACING.isMet())(
     expect(native).toContain('data/old:new');
     const file = join(projectFor(native), 'it.test.mjs');
     expect(failureOf(await runInWorker({ file, test: 'it', seed: 1, traced: 'as needed' }))).toBeUndefined();
-  },
-);
-
-test.runIf(TRACING.isMet())(
-  'a project at its real path below /tmp is not copied when tracing starts',
-  async () => {
-    const file = join(projectFor(''), 'it.test.mjs');
-    const written = new Set<string>();
-    await runInWorker(
-      { file, test: 'it', seed: 1, traced: 'as needed', semantics: 5 },
-      {
-        onHappening: (happening) => void (happening.what === 'disk' && written.add(basename(happening.file))),
-      },
-    );
-    expect(written).toContain('beside-store');
-    expect(written).not.toContain('change.mjs');
   },
 );
 

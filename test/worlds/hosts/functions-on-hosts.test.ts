@@ -149,11 +149,10 @@ test('functions on hosts have connections of their own, and end with their hosts
 });
 
 test.each([
-  ['one that a power loss ends resolves after the data is lost', 'the file changed'],
-  ['one whose host is killed writes no more files', 'the file changed'],
-  ['a synchronous one that is killed has no result', 'done'],
-])('a kill is complete, except under older semantics: %s', async (name, formerFailure) => {
+  'one that a power loss ends resolves after the data is lost',
+  'one whose host is killed writes no more files',
+  'a synchronous one that is killed has no result',
+])('a kill is complete: %s', async (name) => {
   const task = { file: join(project(FILES), 'hosts.test.mjs'), test: name, seed: 1 };
   expect(failureOf(await runInWorker(task))).toBeUndefined();
-  expect(JSON.stringify(failureOf(await runInWorker({ ...task, semantics: 2 })))).toContain(formerFailure);
 });

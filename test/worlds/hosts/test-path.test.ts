@@ -1,7 +1,7 @@
 // @module-tag slow
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { formerPathOfTests, testSearchPath } from '../../../src/worlds/hosts/installed-programs/test-path.ts';
+import { testSearchPath } from '../../../src/worlds/hosts/installed-programs/test-path.ts';
 import { project } from '../node/project.ts';
 
 afterEach(() => vi.unstubAllEnvs());
@@ -15,16 +15,3 @@ test('the PATH comes first, as in a shell, and then the commands of packages, th
     ['app/node_modules/.bin', 'node_modules/.bin'].map((one) => join(folder, one)),
   );
 });
-
-test.each(['VIRTUAL_ENV', 'CONDA_PREFIX'])(
-  'in runs of 0.2.0, only an environment that %s names comes before the directory of Node',
-  (name) => {
-    vi.stubEnv('VIRTUAL_ENV', undefined);
-    vi.stubEnv('CONDA_PREFIX', undefined);
-    vi.stubEnv('PATH', ['/opt/tools/bin', '/home/ann/env/bin'].join(delimiter));
-    const node = dirname(process.execPath);
-    expect(formerPathOfTests().slice(0, 3)).toEqual([node, '/opt/tools/bin', '/home/ann/env/bin']);
-    vi.stubEnv(name, '/home/ann/env');
-    expect(formerPathOfTests().slice(0, 3)).toEqual(['/home/ann/env/bin', node, '/opt/tools/bin']);
-  },
-);

@@ -1,6 +1,5 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { programClient } from '../../../src/core/world/client-program.ts';
-import { NEWEST } from '../../../src/core/world/semantics.ts';
 import { resultRulesOf } from '../../../src/run/worlds/result-rules.ts';
 import { localClientPrograms } from '../../../src/worlds/local/client-programs.ts';
 import { ClientPrograms } from '../../../src/worlds/servers/client-programs/client-programs.ts';
@@ -171,7 +170,7 @@ test.each([
   ['"code":"mismatch","error":"mismatch"', undefined],
   ['"code":"busy"', undefined],
 ])('a failed cas with %s has the misplaced field %s', (fields, name) => {
-  const protocol = new Protocol(resultRulesOf({ name: 'register' }), NEWEST);
+  const protocol = new Protocol(resultRulesOf({ name: 'register' }));
   const response = protocol.parse(`{"type":"fail",${fields}}`, []) as never;
   expect(protocol.validate(response, { f: 'cas', value: [1, 2] })).toBe(
     name && `with the unknown field "${name}" (did you mean "error"?)`,
@@ -189,7 +188,7 @@ test('a count may be omitted if it is 0, and closing the client reports that', a
 
 test('a misnamed token is an error only if sessions move', () => {
   const problemWith = (...guarantees: string[]) => {
-    const protocol = new Protocol(resultRulesOf({ name: 'register' }, guarantees), NEWEST);
+    const protocol = new Protocol(resultRulesOf({ name: 'register' }, guarantees));
     return protocol.validate(protocol.parse('{"type":"ok","value":1,"Session":7}', []) as never, {
       f: 'read',
       value: null,
@@ -200,7 +199,7 @@ test('a misnamed token is an error only if sessions move', () => {
 });
 
 test('a large integer is recorded as text, and returns to the program as a number', () => {
-  const protocol = new Protocol(resultRulesOf({ name: 'lock' }), NEWEST);
+  const protocol = new Protocol(resultRulesOf({ name: 'lock' }));
   const token = '9007199254740993';
   expect(protocol.parse(`{"type":"ok","value":{"token":${token},"lease":5}}`, [])).toMatchObject({
     completion: { value: { token, lease: 5 } },

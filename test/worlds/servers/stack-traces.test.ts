@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { semanticsOf } from '../../../src/core/world/semantics.ts';
 import { unexpectedExit } from '../../../src/worlds/servers/unexpected-exit.ts';
 
 const END = { process: 'db', code: 1, signal: null };
@@ -96,12 +95,4 @@ test('an exception that the program survived does not replace a specific reason'
     'FATAL the log is corrupt',
   );
   expect(exitAfter('WARN a peer', ...logged, 'ERROR Exiting').error).toBe('ERROR Exiting');
-});
-
-test('runs of earlier releases keep the text of their history', () => {
-  const exit = unexpectedExit(END, JAVA.join('\n'), semanticsOf({ semantics: 2 }));
-  expect(exit).toMatchObject({
-    error: 'ERROR Exiting JVM with code 1',
-    log: ['ERROR Exiting JVM with code 1'],
-  });
 });

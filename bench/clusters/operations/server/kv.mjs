@@ -117,7 +117,7 @@ export const system = {
       compact: { about: 'takes a snapshot', run: (node, { signal }) => call(node, { f: 'compact' }, signal) },
     },
     integrity: { replicas: { about: 'all replicas have the same contents', check: compareReplicas } },
-    permitsRollback: true,
+    upgrade: { permitsRollback: true },
     toleratesWipes: true,
     caughtUp: async (node, { signal }) => (await status(node, signal)).status === 'voter',
     procedures: { 'restore-cluster': restoreCluster(), 'restore-node': restoreNode },

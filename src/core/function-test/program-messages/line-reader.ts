@@ -1,10 +1,8 @@
 import { parseExactly } from '../../../../histories/json/exact-json.ts';
-import { replaceInvalidBytes } from '../../../../histories/text/utf8.ts';
 import { didYouMean } from '../../text/did-you-mean.ts';
 import { isJson } from '../../text/json-lines.ts';
 import { MAX_LINE, TOO_LONG } from '../../text/line-reader.ts';
 import { MESSAGE_FIELD } from '../../world/program-lines.ts';
-import { NEWEST, type Semantics } from '../../world/semantics.ts';
 import type { Note } from '../run/recording.ts';
 import { readAntithesisLine } from './antithesis-lines.ts';
 import { ASSERTION_FIELDS, readAssertionLine } from './assertion-lines.ts';
@@ -34,21 +32,17 @@ export class LineReader {
   /** Assertion results that are already in the history. Each combination of assertion and result is recorded only once. */
   private readonly reported = new Set<string>();
 
-  private readonly semantics: Semantics;
-
-  constructor(program: string, prefix: string, semantics = NEWEST) {
-    this.semantics = semantics;
+  constructor(program: string, prefix: string) {
     this.program = program;
     this.prefix = prefix;
   }
 
   /** Returns the line's message, or null if the line is ignored or a duplicate. */
-  read(exact: string): Message | null {
-    const line = this.semantics.lossyOutput ? replaceInvalidBytes(exact) : exact;
+  read(line: string): Message | null {
     try {
-      if (exact.length > MAX_LINE) throw new Error(`it is ${TOO_LONG}`);
+      if (line.length > MAX_LINE) throw new Error(`it is ${TOO_LONG}`);
       if (line.startsWith(`{"${MESSAGE_FIELD}":`)) return JSON.parse(line)[MESSAGE_FIELD];
-      const content = parseLine(line, this.semantics);
+      const content = parseLine(line);
       if (content === null) return null;
       if ('assertion' in content) return { ...content, program: this.prefix };
       return 'process' in content ? this.operation(content) : this.deduplicate(content);
@@ -88,18 +82,15 @@ export class LineReader {
   }
 }
 
-function parseLine(
-  text: string,
-  { strictSdkEvents, lossyOutput }: Semantics,
-): AssertionMessage | Note | OperationLine | null {
+function parseLine(text: string): AssertionMessage | Note | OperationLine | null {
   const json = isJson(text) ? text : skipPartialLine(text);
-  const line: unknown = lossyOutput ? JSON.parse(json) : parseExactly(json);
+  const line: unknown = parseExactly(json);
   if (typeof line !== 'object' || line === null || Array.isArray(line))
     throw new Error('it is no JSON object');
   const [[name, content] = ['', null], ...otherFields] = Object.entries(line);
   const isObject = typeof content === 'object' && content !== null;
   // An SDK writes an event as `{ NAME: DETAILS }`, with any name and any details.
-  const isSdkEvent = !strictSdkEvents && otherFields.length === 0 && name !== '';
+  const isSdkEvent = otherFields.length === 0 && name !== '';
   if (isSdkEvent && (name === 'event' || name === 'type') && typeof content === 'object')
     return readAntithesisLine(name, content);
   const kind = KIND_FIELDS.find((field) => Object.hasOwn(line, field));

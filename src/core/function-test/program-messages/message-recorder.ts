@@ -1,6 +1,5 @@
 import { INVARIANT_EVENT } from '../../../../checkers/any-run/promises.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
-import type { Semantics } from '../../world/semantics.ts';
 import type { Recording } from '../run/recording.ts';
 import { LineReader } from './line-reader.ts';
 import type { Message } from './messages.ts';
@@ -17,11 +16,7 @@ export interface MessageRecorder {
 }
 
 /** Creates a `MessageRecorder`. It pairs completions with invocations by host and operation ID. */
-export function messageRecorder(
-  recording: Recording,
-  ledger: Ledger,
-  semantics?: Semantics,
-): MessageRecorder {
+export function messageRecorder(recording: Recording, ledger: Ledger): MessageRecorder {
   const operations = new Map<string, number>();
   const readers = new Map<object, LineReader>();
   let readerCount = 0;
@@ -41,7 +36,7 @@ export function messageRecorder(
       else recording.end(operations.get(`${host}/${message.operation}`)!, message.ended);
     },
     read(program, name, line) {
-      const reader = readers.get(program) ?? new LineReader(name, `lines/${++readerCount}`, semantics);
+      const reader = readers.get(program) ?? new LineReader(name, `lines/${++readerCount}`);
       readers.set(program, reader);
       return reader.read(line);
     },

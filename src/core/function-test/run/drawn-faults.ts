@@ -26,7 +26,6 @@ import { didYouMean } from '../../text/did-you-mean.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { own } from '../../world/own.ts';
 import type { RandomStream } from '../../world/random.ts';
-import type { Semantics } from '../../world/semantics.ts';
 import { sitesOf, type TriedSites } from '../../world/sites.ts';
 import type { SystemModel } from '../../world/system-model.ts';
 import { isSimulated, type World } from '../../world/world.ts';
@@ -43,7 +42,6 @@ const MODEL: SystemModel = { network: 'fair-loss', nodes: 'crash-recovery', timi
 export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
   readonly world: World;
   readonly random: RandomStream;
-  readonly semantics: Semantics;
   readonly lasts: Nanos;
   /** Replaces the nemeses' random faults. Only the scripted faults that are due during `lasts` are injected. */
   readonly script?: Script | undefined;
@@ -86,15 +84,7 @@ export async function playFaults(plan: readonly AimedNemesis[], options: FaultsO
   const isStaged = script?.faults.some(({ after }) => after !== undefined) === true;
   const faults =
     script === undefined || isStaged ? randomFaults : scripted(script, planned, world.now(), lasts);
-  const { delaysObservations } = options.semantics;
-  const interpreter = new Interpreter({
-    world,
-    concurrency: 0,
-    timeout: 0,
-    random,
-    onEvent,
-    delaysObservations,
-  });
+  const interpreter = new Interpreter({ world, concurrency: 0, timeout: 0, random, onEvent });
   const duration = Math.min(lasts, Math.max(0, (script?.until ?? Number.POSITIVE_INFINITY) - world.now()));
   const all = isStaged
     ? stagedFaults(script, lasts, staged)
@@ -175,7 +165,6 @@ function nemesisOf(
   const isVirtual = isSimulated(world.kind);
   if (!isVirtual && asksForEvents(name, parsed)) throw new UsageError(`faults(...): ${name}: ${NO_EVENTS}`);
   const { peersOf } = world;
-  const { semantics } = options;
   const generator = aimedFaults(
     nemesis,
     {
@@ -185,11 +174,10 @@ function nemesisOf(
       mayLie: [],
       primaries: () => [],
       sites: sitesOf(world, options.triedSites),
-      calls: semantics.ignoresCalls ? undefined : peersOf && { peersOf, random: events.fork('calls') },
+      calls: peersOf && { peersOf, random: events.fork('calls') },
       random,
       model: MODEL,
       parameters: parsed,
-      semantics,
     },
     { isVirtual, isSteered: options.steerer !== undefined, random: events },
   );

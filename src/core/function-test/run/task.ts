@@ -35,9 +35,7 @@ type Setting =
   | 'switches'
   | 'schedule'
   | 'cores'
-  | 'semantics'
   | 'stretch'
-  | 'looks'
   | 'images'
   | 'variables';
 

@@ -21,7 +21,6 @@ import type { ScriptedFault } from '../../spec/script.ts';
 import type { TrialProgress } from '../../world/interleaving.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { type RandomStream, randomOf } from '../../world/random.ts';
-import { semanticsOf } from '../../world/semantics.ts';
 import { isSimulated } from '../../world/world.ts';
 import { failFastOf } from '../judging/judge.ts';
 import { playTemplates } from '../templates/play-templates.ts';
@@ -332,7 +331,6 @@ export class TestRun {
       restarts: this.restarts,
       load: this.load,
       stretch: this.stretch?.ofClients,
-      semantics: semanticsOf({ ...this.task, written: true }),
       seed: () => this.task.seed,
       folder: dirname(this.task.file),
       random: drawsFrom(this.random.fork('test')),
@@ -381,7 +379,6 @@ export class TestRun {
       ledger,
       random,
       signals,
-      semantics: semanticsOf({ ...this.task, written: true }),
       faults: this.playFaults.bind(this),
     }).then(
       () => done(null),
@@ -410,7 +407,6 @@ export class TestRun {
     playFaults(nemeses, {
       world,
       random: faultRandom,
-      semantics: semanticsOf({ ...task, written: true }),
       steerer: steererOf(task, world, this.coverage, faultRandom),
       lasts: plan.lasts,
       triedSites: task.triedSites,

@@ -4,7 +4,6 @@ import type { Fault, NodeId } from '../../faults/fault.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
 import type { Seed } from '../../world/random.ts';
-import type { Semantics } from '../../world/semantics.ts';
 import type { Backend, Done, StartContext } from '../tools/backend.ts';
 import type { Caller, Hosts, ProgramToStart } from './hosts.ts';
 import { inDirectory } from './in-directory.ts';
@@ -21,7 +20,6 @@ export interface BackendOptions
   readonly ledger: Ledger;
   readonly restarts: RestartWatch;
   readonly load: LoadMeter;
-  readonly semantics: Semantics;
   /** Returns the run's seed, which changes when another seed continues from a snapshot of the startup. */
   seed(): Seed;
   /** The directory against which program paths are resolved. */
@@ -37,8 +35,8 @@ const NOT_RECORDED = 0;
  * Returns what `losePower()` does to unsynced data by default. It alternates by seed: a test with one seed loses
  * all unsynced data, and a test with two seeds also has a run that loses a subset.
  */
-function defaultFate({ semantics, seed }: BackendOptions): 'lost' | 'subset' {
-  return semantics.simpleDiskFaults || Number(seed()) % 2 === 1 ? 'lost' : 'subset';
+function defaultFate(seed: Seed): 'lost' | 'subset' {
+  return Number(seed) % 2 === 1 ? 'lost' : 'subset';
 }
 
 /** Creates the backend that carries out one process's calls of `momus/test`. */
@@ -62,8 +60,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     random: options.random,
     stretch: options.stretch,
     onClient: (host) => options.load.onClient(host),
-    omitsWatchDetails: options.semantics.omitsWatchDetails,
-    killsOf: options.semantics.partialKills ? undefined : caller.killsOf,
+    killsOf: caller.killsOf,
     setHostResolver(request, watchHostCrash) {
       visitedHost = request;
       caller.setHostResolver(request, watchHostCrash);
@@ -123,7 +120,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       inject({ kind: 'process/kill', node }, ifDone(start));
     },
     ready: (host, done) => hosts.stillReady(host, caller.entering(done)),
-    ...manualFaults(hosts, inject, () => defaultFate(options)),
+    ...manualFaults(hosts, inject, () => defaultFate(options.seed())),
     faults: (nemeses, ms, done) => options.faults(nemeses, ms, caller.entering(done)),
     onStep: caller.onStep && ((step) => caller.onStep!({ ...step, host: currentHost() })),
     begin: (request) =>

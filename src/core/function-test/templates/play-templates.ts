@@ -5,7 +5,6 @@ import { didYouMean } from '../../text/did-you-mean.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
 import { MILLISECOND } from '../../world/nanos.ts';
 import type { RandomStream } from '../../world/random.ts';
-import type { Semantics } from '../../world/semantics.ts';
 import {
   kindOfCommand,
   pathOfCommand,
@@ -18,9 +17,8 @@ import type { Hosts } from '../run/hosts.ts';
 import type { Recording } from '../run/recording.ts';
 import { TESTER } from '../run/tester.ts';
 import type { AimedNemesis, Done, TemplatePlan } from '../tools/backend.ts';
-import { timelineFor } from './legacy-timeline.ts';
 import type { Signals } from './signals.ts';
-import type { Stage } from './timeline.ts';
+import { type Stage, Timeline } from './timeline.ts';
 
 /** Nemeses that stop processes. When they target all hosts, they spare the hosts that run test commands. */
 const PROCESS_NEMESES = /^(kill|pause|disk)\b/;
@@ -38,7 +36,6 @@ export interface TemplateRun {
   readonly ledger: Ledger;
   readonly random: RandomStream;
   readonly signals: Signals;
-  readonly semantics: Semantics;
   faults(nemeses: readonly AimedNemesis[], ms: number, done: Done, stop: AbortSignal): void;
 }
 
@@ -63,7 +60,6 @@ export async function playTemplates(plan: TemplatePlan, run: TemplateRun): Promi
     recording.note(TESTER, invariantNote('always', invariant, { holds: null }));
   const chosen = candidates[random.fork('template').int(candidates.length)];
   const commands = all.filter(({ template }) => template === chosen);
-  const Timeline = timelineFor(run.semantics);
   await new Timeline(stageOf(plan, commands, run), commands, random).play(plan.ms * MILLISECOND);
 }
 

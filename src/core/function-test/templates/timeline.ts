@@ -12,7 +12,7 @@ const MAX_PARALLEL = 6;
 /** The longest pause between the starts of two drivers, and between two `anytime_` commands. */
 const MAX_PAUSE: Nanos = 2 * SECOND;
 
-export const DRIVERS = ['parallel_driver', 'serial_driver', 'singleton_driver'] as const;
+const DRIVERS = ['parallel_driver', 'serial_driver', 'singleton_driver'] as const;
 
 /** The operations that a timeline performs on a run. */
 export interface Stage {
@@ -77,7 +77,7 @@ export class Timeline {
    * Chooses the last command and ends the running commands: they are killed before an `eventually_` command, and
    * awaited before a `finally_` command.
    */
-  protected async prepareEnding(random: RandomStream): Promise<TestCommand | undefined> {
+  private async prepareEnding(random: RandomStream): Promise<TestCommand | undefined> {
     const runningKinds: CommandKind[] = [...DRIVERS, 'anytime'];
     const ending = this.pick(this.ofKind('eventually', 'finally'), random);
     if (ending?.kind === 'eventually') await this.kill(runningKinds);
@@ -142,7 +142,7 @@ export class Timeline {
   }
 
   /** Waits for the commands of these kinds. If they take too long, kills them and returns false. */
-  protected async finish(...kinds: CommandKind[]): Promise<boolean> {
+  private async finish(...kinds: CommandKind[]): Promise<boolean> {
     if (await this.until(() => this.count(...kinds) === 0, TIMEOUT)) return true;
     for (const command of this.ofKind(...kinds).filter((command) => this.running.get(command)))
       this.stage.blindSpot(
@@ -152,12 +152,12 @@ export class Timeline {
     return false;
   }
 
-  protected async kill(kinds: readonly CommandKind[]): Promise<void> {
+  private async kill(kinds: readonly CommandKind[]): Promise<void> {
     this.stage.kill(kinds);
     await this.until(() => this.count(...kinds) === 0, SECOND);
   }
 
-  protected ofKind(...kinds: CommandKind[]): TestCommand[] {
+  private ofKind(...kinds: CommandKind[]): TestCommand[] {
     return this.commands.filter(({ kind }) => kinds.includes(kind));
   }
 
@@ -166,7 +166,7 @@ export class Timeline {
     return this.ofKind(...kinds).reduce((sum, command) => sum + (this.running.get(command) ?? 0), 0);
   }
 
-  protected pick(commands: readonly TestCommand[], random: RandomStream): TestCommand | undefined {
+  private pick(commands: readonly TestCommand[], random: RandomStream): TestCommand | undefined {
     return commands.length === 0 ? undefined : commands[random.int(commands.length)];
   }
 

@@ -101,8 +101,6 @@ export interface Backend {
    * from using the host's files.
    */
   readonly killsOf?: ((host: string) => number) | undefined;
-  /** See `Semantics`. */
-  readonly omitsWatchDetails?: boolean;
   /** Returns the factor on the length of a new `clients(...)` call. */
   readonly stretch?: (() => number) | undefined;
   /** Receives the host of each new client. */

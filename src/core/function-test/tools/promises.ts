@@ -40,10 +40,7 @@ interface Pauses {
 
 /** Creates the tools `always`, `eventually` and `sometimes`. `activeFaults` holds the calls of `faults(...)` in progress. */
 export function createInvariantTools(
-  backend: Pick<
-    Backend,
-    'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'verified' | 'misuse' | 'omitsWatchDetails'
-  >,
+  backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'verified' | 'misuse'>,
   { sleep, rest: sleepUnref }: Pauses,
   activeFaults: ReadonlySet<Promise<void>>,
 ): Pick<TestTools, 'always' | 'eventually' | 'sometimes'> {
@@ -133,7 +130,7 @@ export function createInvariantTools(
   function watch(name: string, holds: Condition, callSite: Error, details: unknown): void {
     const recordResult = (held: boolean, why: unknown) => {
       if (!isFirst('always', name, held)) return;
-      const hasDetails = !held && details !== undefined && !backend.omitsWatchDetails;
+      const hasDetails = !held && details !== undefined;
       note('always', name, held, callSite, hasDetails ? joined(why, currentDetails(details)) : why);
     };
     const check = async (isLast = false) => {

@@ -36,7 +36,6 @@ export function commandFor(
   args: readonly string[],
   folder: string,
   path: readonly string[] = testSearchPath(folder),
-  typescript?: TypeScriptMode,
 ): Command | string {
   const file = fileAt(resolve(folder, name));
   if (file === null) {
@@ -51,7 +50,7 @@ export function commandFor(
   }
   if (SCRIPT.test(file)) return { file, command: [process.execPath, file, ...args] };
   if (TYPESCRIPT.test(file)) {
-    const flags = typescriptFlags(file, modeOfProgram(file, readFileSync(file, 'utf8'), typescript));
+    const flags = typescriptFlags(file, modeOfProgram(file, readFileSync(file, 'utf8')));
     return typeof flags === 'string' ? flags : { file, command: [process.execPath, ...flags, file, ...args] };
   }
   return isExecutable(file)

@@ -3,28 +3,25 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import type { Recording } from '../../../core/function-test/run/recording.ts';
 import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
 import { asVariables, isEnvFile, secretsInFile } from '../../../core/secrets/env-files.ts';
-import { semanticsOf } from '../../../core/world/semantics.ts';
 import { copiedAsPlain } from '../../node/bindings/threads/plain-proxies.ts';
 import { fixPaths, type ProgramPaths } from '../../node/files/program-paths.ts';
 import { hostFoldersOf } from '../../node/files/project-folders.ts';
 import type { Process } from '../../node/process/process.ts';
-import { portableInputsOf } from '../../servers/legacy-host-view.ts';
 import { inputsOf, type RunInputs } from '../../servers/run-inputs.ts';
 import type { Simulation } from '../../sim/simulation.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
-import { formerPathOfTests, testSearchPath } from '../installed-programs/test-path.ts';
+import { testSearchPath } from '../installed-programs/test-path.ts';
 import { trackEnvFiles } from '../shell/read-secrets.ts';
 import { ShellVariables } from '../shell/shell-variables.ts';
 import { TestEnvironment } from '../shell/test-environment.ts';
 
-type Task = Pick<TestTask, 'file' | 'variables' | 'semantics'>;
+type Task = Pick<TestTask, 'file' | 'variables'>;
 
 /** Supplies the real machine's programs and environment variables to a run in virtual time, and records which the run used. */
 export class MachineInputs {
   /** Directories in which programs are searched. */
   readonly path: readonly string[];
   readonly started = new StartedPrograms();
-  private readonly ignoresShell: boolean;
   private readonly shell: ShellVariables;
   private readonly environment: TestEnvironment;
 
@@ -36,8 +33,7 @@ export class MachineInputs {
 
   constructor(task: Task) {
     this.task = task;
-    this.ignoresShell = semanticsOf({ ...task, written: true }).ignoresShell;
-    this.path = this.ignoresShell ? formerPathOfTests() : testSearchPath(dirname(task.file));
+    this.path = testSearchPath(dirname(task.file));
     this.shell = new ShellVariables(process.env, task.variables);
     this.environment = new TestEnvironment(this.shell, task.file, {
       real: (path) => this.paths!.real(path),
@@ -54,8 +50,8 @@ export class MachineInputs {
     this.examinedFiles = 0;
     trackEnvFiles(() => this.envFiles());
     inputs.searchPath = this.path;
-    const view = portableInputsOf(sim)?.paths ?? null;
-    if (view !== null) recording.portable = (event) => view.seenInData(event);
+    const view = inputs.paths;
+    recording.portable = (event) => view.seenInData(event);
     this.paths = fixPaths(sim, hostFoldersOf(this.task.file), view);
     return this.paths;
   }
@@ -67,7 +63,7 @@ export class MachineInputs {
 
   /** Lets the test's own process read the variables of the shell. */
   showShellTo({ realm }: Process): void {
-    if (!this.ignoresShell) realm.process.env = copiedAsPlain(this.environment.around(realm.process.env));
+    realm.process.env = copiedAsPlain(this.environment.around(realm.process.env));
   }
 
   /** The environment files with secrets that the test, its programs or its Compose files have read so far. */

@@ -7,7 +7,6 @@ import { TESTER } from '../../../core/function-test/run/tester.ts';
 import type { Done } from '../../../core/function-test/tools/backend.ts';
 import type { Servers } from '../../../core/spec/outcome.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import { filesOf } from '../../node/bindings/fs/process-files.ts';
 import type { Host, HostListener, Running } from '../../node/machine/host.ts';
 import type { ProcessEnd } from '../../node/process/process-end.ts';
@@ -79,8 +78,7 @@ export class ProgramStates {
         listener.onOutput(host, running, stream, text);
       },
       onEnd: (host, running, end) => {
-        const how = (when: string) =>
-          end.code === 0 ? null : describeFailure(host.name, end, when, this.sim.semantics);
+        const how = (when: string) => (end.code === 0 ? null : describeFailure(host.name, end, when));
         if (this.commands.end(running, how(''), end.code)) {
           listener.onEnd(host, running, end, true);
           return;
@@ -184,7 +182,7 @@ export class ProgramStates {
 
   private readyWithin(time: Nanos, host: Host, running: Running): void {
     const { sim } = this;
-    const limit = sim.now + time + (sim.semantics.fixedListenTimeout ? 0 : MAX_READING);
+    const limit = sim.now + time + MAX_READING;
     const check = () => {
       const mayWait = sim.now < limit && this.waiting.has(running);
       if (mayWait && isReadingFiles(host, running)) this.readingUntil.set(running, sim.now + LISTENS_WITHIN);
@@ -222,11 +220,10 @@ function describeFailure(
   host: NodeId,
   { code, error, how, printed, refused }: ProcessEnd,
   when: string,
-  semantics: Semantics,
 ): string {
   if (printed !== undefined) {
     const refusals = when === BEFORE_READY ? refusalsText(printed.error, refused) : '';
-    return `on ${host} ended with ${exitCodeText(code, semantics)}${when}: ${printed.error}${refusals}`;
+    return `on ${host} ended with ${exitCodeText(code)}${when}: ${printed.error}${refusals}`;
   }
   const ended = `on ${host} ended with exit code ${code}${when}`;
   if (error === undefined) return ended;

@@ -26,14 +26,12 @@ export interface RecordOptions {
 /** Creates a listener that records the output, messages and exits of a run's programs. */
 export function recordPrograms(run: TestRun, { sim, states, hints, tester }: RecordOptions): ProgramListener {
   const { recording, ledger, outputs } = run;
-  const recorder = messageRecorder(recording, ledger, sim.semantics);
+  const recorder = messageRecorder(recording, ledger);
   /** The programs whose failure counts as a crash, or has reached the test as an error. */
   const reported = new WeakSet<Running>();
   const circumstancesOf = (host: NodeId, failedCalls: FailedCalls | undefined): Circumstances => ({
     disk: ledger.diskFaults.of(host, failedCalls),
     permitted: ledger.permitted,
-    ignoresFailedChecks: sim.semantics.broadExitExcuses,
-    excusesCleanExits: sim.semantics.excusesCleanExits,
   });
   return {
     onLine: ({ name }, running, line) => recorder.line(running, basename(running.program.file), name, line),
@@ -55,8 +53,7 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
         // The end of a disk fault restarts the servers that have exited during it.
         const mayBeDiskError = end.error === undefined || isDiskError(end.error);
         const isServer = !program.isCommand && !isAwaited;
-        running.isInterrupted =
-          isServer && !sim.semantics.simpleDiskFaults && mayBeDiskError && ledger.diskFaults.has(name);
+        running.isInterrupted = isServer && mayBeDiskError && ledger.diskFaults.has(name);
       }
     },
     onChildCrash: ({ name }, running, crash, failedCalls) => {

@@ -1,7 +1,6 @@
 // Decides how many of a function test's initial `start` and `run` calls its seeds share. A run must know that number at time
 // zero, and it must not depend on which seeds ran before. So it is defined by the startup of seed 1, which a probe measures.
 import type { TestTask } from '../../../core/function-test/run/task.ts';
-import { semanticsOf } from '../../../core/world/semantics.ts';
 import type { SharablePart } from './startup.ts';
 
 /** A startup with a lower estimated CPU time is repeated for each seed, in ms. A snapshot would save too little. */
@@ -14,7 +13,7 @@ const measured = new Map<string, number>();
 
 /** Returns the number of shared calls, or undefined if it must be measured first. */
 export function knownSharedStarts(task: TestTask): number | undefined {
-  if (task.slowStart === false || semanticsOf({ ...task, written: true }).separateStartups) return 0;
+  if (task.slowStart === false) return 0;
   // A stored spec lists its traced programs, and has `sharedStarts` if its run shared any.
   return task.sharedStarts ?? (typeof task.traced === 'object' ? 0 : measured.get(keyOf(task)));
 }
@@ -27,10 +26,10 @@ export function recordProbe(task: TestTask, { calls, cost }: SharablePart): void
 /** Returns the run whose startup decides for all seeds of a test. */
 export function probeOf(task: TestTask): TestTask {
   const { file, test, parameters, slowStart, date, fileSystem, timeLimit, failFast } = task;
-  const { world, traced, switches, schedule, cores, semantics, images, variables } = task;
+  const { world, traced, switches, schedule, cores, images, variables } = task;
   return {
     ...{ file, test, parameters, slowStart, date, fileSystem, timeLimit, failFast },
-    ...{ world, traced, switches, schedule, cores, semantics, images, variables },
+    ...{ world, traced, switches, schedule, cores, images, variables },
     seed: PROBE_SEED,
   };
 }

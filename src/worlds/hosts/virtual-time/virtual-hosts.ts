@@ -14,7 +14,6 @@ import { type CommandEnd, failedToStart } from '../../../core/world/command-end.
 import { allOf } from '../../../core/world/happening.ts';
 import type { CallOrigin, TestSurvey } from '../../../core/world/interleaving.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
-import { semanticsOf, worded } from '../../../core/world/semantics.ts';
 import type { Cancel, World } from '../../../core/world/world.ts';
 import type { ProgramPaths } from '../../node/files/program-paths.ts';
 import { DEFAULT_START_DATE, Host, type HostListener, type Running } from '../../node/machine/host.ts';
@@ -109,7 +108,6 @@ export class VirtualHosts implements Hosts {
     this.sim = new Simulation({
       random: random.fork('world'),
       steady: script?.steady ?? false,
-      semantics: semanticsOf({ ...task, written: true }),
       fileSystem: task.fileSystem,
       coverage,
       ...(onHappening && { onHappening }),
@@ -122,16 +120,14 @@ export class VirtualHosts implements Hosts {
     this.lan.onRefused = this.hints.onRefused;
     this.interleaver = task.interleaving && new Interleaver(run, this);
     const requests = new RequestLog(run.recording, this.interleaver);
-    const recordsRequests = !this.sim.semantics.omitsRequests || this.interleaver !== undefined;
     this.lan.onConnection = (client, server) => {
       if (client.host !== server.host) {
         const taps = run.restarts.onConnection(client.host.name, server.host.name, server.local.port);
         client.addTap(taps.client);
         server.addTap(taps.server);
       }
-      const isOfCommand = this.interleaver?.clients?.onConnection(client, server);
-      if (isOfCommand || (recordsRequests && client.owner === this.tester.process))
-        requests.watch(client, server);
+      const isOfCommand = this.interleaver?.clients.onConnection(client, server);
+      if (isOfCommand || client.owner === this.tester.process) requests.watch(client, server);
       this.interleaver?.onConnection(client, server);
     };
     this.states = new ProgramStates(this.sim, (host) => this.runningOn(host));
@@ -169,7 +165,6 @@ export class VirtualHosts implements Hosts {
       folders: paths.folders,
       listener,
     });
-    host.waits = !sim.semantics.separateKernels;
     if (options.tracing.isMixed) host.installedIn = options.inputs.path;
     sim.machines.set(name, host);
     this.hosts.set(name, host);
@@ -203,10 +198,8 @@ export class VirtualHosts implements Hosts {
     if (existing !== undefined)
       return existing === folder ? null : `${name} has another root already: ${existing}`;
     if (host.isUsed) return `${name} can't get a root any more: something has run there`;
-    if (this.options.tracing.isOff) {
-      const why = 'its programs are real ones, and here all are simulated: leave out --world sim';
-      return worded(`${name} has a root of its own, so ${why}`, this.sim.semantics);
-    }
+    if (this.options.tracing.isOff)
+      return `${name} has a root of its own, so its programs are real ones, and here all are simulated: leave out --world sim`;
     this.roots.set(host, {
       root: { folder, owners: null, mounts: [], readOnly: false, hostname: name },
       kept,
@@ -379,8 +372,7 @@ export class VirtualHosts implements Hosts {
     const { inputs, tracing } = this.options;
     const isInRoot = this.roots.has(host) || this.traced?.isContainer(host);
     const program = isInRoot ? request : withRealPaths(request, this.paths);
-    const refused = (reason: string) => {
-      const why = worded(reason, this.sim.semantics);
+    const refused = (why: string) => {
       outside(() => inputs.started.cannotStart(why, program.cwd));
       reject(why);
     };

@@ -16,7 +16,7 @@ export function recordFatalErrors({
 }: Pick<NodeTask, 'node' | 'home'>): (thrown: unknown) => never {
   const file = errorFileIn(home);
   // Remove the file of an earlier start. This uses `rmSync` instead of `removeFile` because the code also runs in the
-  // simulator, where different calls would change the timing of stored runs.
+  // simulator, where different calls would change the timing of a seed.
   rmSync(file, { force: true });
   const end = (thrown: unknown): never => {
     const observation = endOfProcess(node, thrown);

@@ -8,7 +8,6 @@ import {
 } from '../../../core/world/client-program.ts';
 import type { NodeLocation } from '../../../core/world/node-location.ts';
 import type { ResultRules } from '../../../core/world/result-rules.ts';
-import { NEWEST } from '../../../core/world/semantics.ts';
 import { Driver } from './driver.ts';
 import type { Launch } from './launch.ts';
 import { Protocol } from './protocol.ts';
@@ -51,8 +50,8 @@ export class ClientPrograms {
   private lastStart = 0;
   private protocolError: Error | undefined;
 
-  constructor(launch: Launch, rules: ResultRules, semantics = NEWEST) {
-    this.protocol = new Protocol(rules, semantics);
+  constructor(launch: Launch, rules: ResultRules) {
+    this.protocol = new Protocol(rules);
     this.launch = launch;
   }
 

@@ -5,7 +5,6 @@ import { printable } from '../../../core/text/in-quotes.ts';
 import type { Completion } from '../../../core/world/client.ts';
 import { own } from '../../../core/world/own.ts';
 import type { ResultRule, ResultRules } from '../../../core/world/result-rules.ts';
-import type { Semantics } from '../../../core/world/semantics.ts';
 import { tokenTextOf, withToken } from './session-token.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -29,7 +28,6 @@ const ERROR_NAME = /^(err|exception|reason|cause|why|message|msg)/i;
 /** Encodes the operations of one run for its client programs, and decodes and validates their responses. */
 export class Protocol {
   private readonly rules: ResultRules;
-  private readonly semantics: Semantics;
   /** The large integers in responses. An operation that passes one back, such as a fencing token, has it as a number again. */
   private readonly integers = new Set<string>();
   /** The functions that have returned a result. */
@@ -39,9 +37,8 @@ export class Protocol {
   /** A function whose result was omitted, although it was probably not null. */
   private incomplete: string | undefined;
 
-  constructor(rules: ResultRules, semantics: Semantics) {
+  constructor(rules: ResultRules) {
     this.rules = rules;
-    this.semantics = semantics;
   }
 
   /** Describes the results that may be missing so far. That matters only if a check fails, since a correct program may omit empty results. */
@@ -63,10 +60,9 @@ export class Protocol {
   /** Parses a line. Returns a description of the problem if the line is not a response. */
   parse(line: string, nodes: readonly string[]): Response | string {
     if (!line.startsWith('{')) return 'that is not a JSON object; write logs to standard error';
-    const rounds = this.semantics.lossyOutput || this.rules.roundsIntegers;
     let fields: Fields;
     try {
-      fields = rounds ? JSON.parse(line) : (parseExactly(line, this.integers) as Fields);
+      fields = this.rules.roundsIntegers ? JSON.parse(line) : (parseExactly(line, this.integers) as Fields);
     } catch {
       return 'that is invalid JSON; write each response as one line, and from one thread at a time';
     }
@@ -89,7 +85,6 @@ export class Protocol {
 
   /** Describes an unknown or missing field of a response, if it has one. */
   validate({ fields }: Response, request: Request): string | undefined {
-    if (this.semantics.uncheckedResponses) return undefined;
     const rule = this.ruleOf(request);
     const unknown = Object.keys(fields).filter(
       (name) => !FIELDS.includes(name) && !Object.hasOwn(request, name) && (fields[name] ?? '') !== '',

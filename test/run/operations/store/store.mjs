@@ -78,7 +78,7 @@ export const system = {
         else for (const { id } of cluster.nodes) await cluster.start(id);
       },
     }),
-    permitsRollback: variant === 'rollback',
+    upgrade: { permitsRollback: variant === 'rollback' },
     processes(node, nodes, { bootstrap, mode = bootstrap || variant === 'forgetful' ? 'empty' : 'copy' }) {
       const peers = nodes.filter(({ id }) => id !== node.id).map(({ address }) => address);
       return [{ name: 'store', command: ['node', SERVER, node.data, mode, node.address, ...peers] }];

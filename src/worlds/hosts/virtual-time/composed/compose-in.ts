@@ -15,7 +15,6 @@ import { readCompose } from '../../../compose/read/read-compose.ts';
 import { prepareStack, type Stack } from '../../../compose/stack.ts';
 import { realPathOf } from '../../../node/files/host-folder.ts';
 import { pathsOf } from '../../../node/files/program-paths.ts';
-import { portableInputsOf } from '../../../servers/legacy-host-view.ts';
 import { inputsOf } from '../../../servers/run-inputs.ts';
 import { recordRead } from '../../shell/read-secrets.ts';
 import { PROJECT_DIRECTORY } from '../../shell/shell-variables.ts';
@@ -73,9 +72,9 @@ async function stackOf(
   ]);
   const env = { ...process.env, ...valuesOf(variables), ...Object.fromEntries(testVariables) };
   const directory = dirname(files[0] ?? '');
-  const isInProjectRoot = realPathOf(directory) === portableInputsOf(sim)?.paths.project;
+  const isInProjectRoot = realPathOf(directory) === inputsOf(sim).paths.project;
   const defaultName = isInProjectRoot ? (variables[PROJECT_DIRECTORY] ?? basename(directory)) : undefined;
-  const parsed = readCompose(files, { ...options, env, defaultName }, sim.semantics);
+  const parsed = readCompose(files, { ...options, env, defaultName });
   // A build may copy an environment file into its image, where reads are not recorded.
   const contexts = new Set(parsed.services.flatMap(({ build }) => build?.context ?? []));
   for (const file of [...parsed.envFiles, ...[...contexts].flatMap(envFilesUnder)])

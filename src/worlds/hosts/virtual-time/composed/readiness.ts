@@ -1,21 +1,13 @@
 import { NOT_READY } from '../../../../../histories/recorded-texts.ts';
 import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
-import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
 import { AwaitedPorts } from '../../../compose/host/awaited-ports.ts';
-import type { Container, Health } from '../../../compose/host/container.ts';
+import type { Health } from '../../../compose/host/container.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import { START_TIMEOUT } from '../../../compose/stack.ts';
 import { exitCodeText, refusalsText } from '../../../servers/unexpected-exit.ts';
 import { isLoopback } from '../../../sim/sockets/address.ts';
 import type { Readiness } from '../../../traced/readiness-watch.ts';
-import type { FirstStart } from '../traced/first-start.ts';
-import {
-  checkHealth,
-  dockerSchedule,
-  eagerSchedule,
-  type RunCommand,
-  type Schedule,
-} from './health-check.ts';
+import { checkHealth, dockerSchedule, eagerSchedule, type RunCommand } from './health-check.ts';
 
 /** How long to wait for a service that lists no port. It may be a background worker, which never listens. */
 const LISTEN_TIMEOUT: Nanos = 10 * SECOND;
@@ -24,7 +16,7 @@ const LISTEN_TIMEOUT: Nanos = 10 * SECOND;
  * Returns how long a service may take to become ready. Its health check gets at least the time that Docker would give
  * it.
  */
-function readyWithin(health: Health | null): Nanos {
+export function readyWithin(health: Health | null): Nanos {
   if (health === null) return START_TIMEOUT;
   const { startPeriod, startInterval, retries, interval, timeout } = health;
   const unhealthyAfter =
@@ -32,27 +24,12 @@ function readyWithin(health: Health | null): Nanos {
   return Math.max(START_TIMEOUT, unhealthyAfter);
 }
 
-/** The rules for waiting until a service is ready. */
-export interface Waiting {
-  readyWithin(health: Health | null): Nanos;
-  /** The schedule of the health check until it first passes. */
-  firstSchedule(health: Health): Schedule;
-  readonly AwaitedPorts: typeof AwaitedPorts;
-}
-
-const DOCKER_WAITING: Waiting = { readyWithin, firstSchedule: dockerSchedule, AwaitedPorts };
-
 /** A service is ready when its health check passes or, without one, when its ports accept connections. A job is ready when it has exited. */
-export function readinessOf(
-  { container, isJob, isAwaited }: PlannedService,
-  run: RunCommand,
-  semantics: Semantics = NEWEST,
-  waiting: Waiting = DOCKER_WAITING,
-): Readiness {
+export function readinessOf({ container, isJob, isAwaited }: PlannedService, run: RunCommand): Readiness {
   const { service, health, exposed } = container;
   const ports = service.ports.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target);
-  const awaited = new waiting.AwaitedPorts(ports);
-  const limit = waiting.readyWithin(health);
+  const awaited = new AwaitedPorts(ports);
+  const limit = readyWithin(health);
   let wasHealthy = false;
   return (start) => {
     const { machine, lastEnd, since } = start;
@@ -60,7 +37,7 @@ export function readinessOf(
     let reason =
       lastEnd === null
         ? ''
-        : `: it has ended with ${exitCodeText(lastEnd.code, semantics)}, ${lastEnd.error}${refusalsText(lastEnd.error, lastEnd.refused)}`;
+        : `: it has ended with ${exitCodeText(lastEnd.code)}, ${lastEnd.error}${refusalsText(lastEnd.error, lastEnd.refused)}`;
     machine.at(Math.max(startTime, since + limit), () =>
       start.fail(`${service.name} is ${NOT_READY} after ${formatDuration(limit)}${reason}`),
     );
@@ -74,7 +51,7 @@ export function readinessOf(
         start: { ...start, ready },
         run,
         // Poll eagerly after a restart. With a long interval, the system would settle before the test continues, which hides bugs.
-        schedule: wasHealthy ? eagerSchedule : waiting.firstSchedule(health),
+        schedule: wasHealthy ? eagerSchedule : dockerSchedule(health),
         onFailure(how, isUnhealthy) {
           reason = `: its health check ${how}`;
           // `docker compose up` gives up on an unhealthy dependency. Any other service may still recover.
@@ -103,10 +80,3 @@ export function readinessOf(
     return checkPorts;
   };
 }
-
-/** Returns the time limits and the stop signal for a first start whose result is cached. */
-export function firstStartLimits({ health, stopSignal, service }: Container): FirstStartLimits {
-  return { readyWithin: readyWithin(health), stopSignal, stopsWithin: service.stopGracePeriod };
-}
-
-export type FirstStartLimits = Pick<FirstStart, 'readyWithin' | 'stopSignal' | 'stopsWithin'>;

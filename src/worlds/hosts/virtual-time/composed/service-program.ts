@@ -1,6 +1,5 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
-import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
@@ -9,7 +8,7 @@ import type { TracedProgram } from '../../../traced/traced-host.ts';
 import type { ContainerContext } from '../launcher.ts';
 import { programInRoot } from '../traced/program-in-root.ts';
 import type { RunCommand } from './health-check.ts';
-import { containersFor } from './legacy-containers.ts';
+import { readinessOf } from './readiness.ts';
 
 /**
  * Docker's restart backoff: the delay doubles each time, and resets once the service has stayed up for `STABLE_AFTER`.
@@ -23,7 +22,6 @@ export interface ServiceContainer {
   readonly machine: VirtualKernel;
   readonly root: MachineRoot;
   readonly surroundings: ContainerContext;
-  readonly semantics: Semantics;
 }
 
 /**
@@ -32,7 +30,7 @@ export interface ServiceContainer {
  */
 export function programOf(
   planned: PlannedService,
-  { machine, root, surroundings, semantics }: ServiceContainer,
+  { machine, root, surroundings }: ServiceContainer,
   onRestart: (end: ProgramEnd) => void,
 ): TracedProgram | string {
   const { files } = machine;
@@ -58,7 +56,7 @@ export function programOf(
     container: machine,
     // stdin stays open but never receives input.
     ...(service.hasInput && { input: () => {} }),
-    ready: containersFor(semantics).readinessOf(planned, run, semantics),
+    ready: readinessOf(planned, run),
     restartAfter(end) {
       if (service.restart === 'never' || (service.restart === 'after errors' && end.code === 0)) return null;
       if (restarts++ === service.maxRestarts) return null;

@@ -20,7 +20,7 @@ import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { OutputChunk, TracedHost } from '../../../traced/traced-host.ts';
 import type { ProgramStates } from '../program-states.ts';
 import type { TracedLauncher } from '../traced/traced-launcher.ts';
-import { containersFor } from './legacy-containers.ts';
+import { rootOf } from './machine-root.ts';
 import { namesOf } from './names.ts';
 import { programOf, type ServiceContainer } from './service-program.ts';
 import { volumesAfterStart } from './volumes-after-start.ts';
@@ -55,7 +55,6 @@ export async function startServices(
   { sim, hosts, lan, date, states, recording, launcher, mayEnd }: RunOfServices,
   { project, services, notes }: Stack,
 ): Promise<readonly NodeId[]> {
-  const { semantics } = sim;
   for (const value of notes) recording.observe({ f: 'note', value });
   const names = project.services.filter(({ name, host }) => name === host).map(({ name }) => name);
   const usedName = names.find((name) => hosts.add(name).isUsed);
@@ -72,7 +71,7 @@ export async function startServices(
   for (const [name, planned] of services) {
     const { container, unreachableHosts, published } = planned;
     const image = outside(() =>
-      containersFor(semantics).rootOf(container, {
+      rootOf(container, {
         folder: join(folder, name),
         sharedVolume: (volume) => (shared.has(volume) ? join(folder, 'volumes', volume) : undefined),
       }),
@@ -99,7 +98,6 @@ export async function startServices(
             names: nameMappings,
             machines: hosts.names,
             date,
-            semantics,
           }),
         )
       : { root: image, output: [] };
@@ -108,7 +106,7 @@ export async function startServices(
       : containers.get(container.service.host)!.host;
     const machine = ownHost ? host.linux : outside(() => host.addContainer(name, root));
     outside(() => makeFolder(workingDir, machine.files));
-    containers.set(name, { host, machine, root, surroundings, semantics, output });
+    containers.set(name, { host, machine, root, surroundings, output });
   }
   [...containers.values()][0]!.machine.files.atEnd.push(() => removeRunFolder(folder));
   const ready = new Map<string, Promise<void>>();

@@ -2,7 +2,6 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import { HOUR } from '../../../../core/world/nanos.ts';
-import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import type { NameMapping } from '../../../sim/names/host-names.ts';
 import { tryLstat } from '../../../traced/disk/real-files.ts';
@@ -10,7 +9,7 @@ import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
 import type { ContainerContext } from '../launcher.ts';
 import { afterFirstStart, type FirstStart, type KeptStart } from '../traced/first-start.ts';
-import { containersFor } from './legacy-containers.ts';
+import { readyWithin } from './readiness.ts';
 import { programOf } from './service-program.ts';
 
 /** A service that has not run yet, with the context of its run. */
@@ -24,8 +23,6 @@ export interface NewService {
   readonly names: ReadonlyMap<string, readonly NameMapping[]>;
   /** Start date of the run, in ms since the epoch. */
   readonly date: number;
-  /** Default: the newest semantics. */
-  readonly semantics?: Semantics;
 }
 
 /**
@@ -34,7 +31,7 @@ export interface NewService {
  * services. If the service tries to contact them, the result is discarded, and the service starts with empty volumes in every run.
  */
 export function volumesAfterStart(service: NewService): KeptStart {
-  const { planned, root, surroundings, name, names, machines, semantics = NEWEST } = service;
+  const { planned, root, surroundings, name, names, machines } = service;
   const { container, isJob, published } = planned;
   const folders = root.mounts.filter(isEmptyVolume).map(({ target }) => target);
   const hasData = folders.some((folder) => container.dataFolders.includes(folder));
@@ -43,8 +40,8 @@ export function volumesAfterStart(service: NewService): KeptStart {
   // A service with published ports is not cached either, because it reaches other services through its own `localhost`.
   if (!hasData || isJob || hasUncacheableMount || published.length > 0) return { root, output: [] };
   const withSource = root.mounts.filter(({ source }) => source !== null);
-  const { command, health, mounts, service: settings } = container;
-  const timing = containersFor(semantics).firstStartLimits(container);
+  const { command, health, mounts, stopSignal, service: settings } = container;
+  const timing = { readyWithin: readyWithin(health), stopSignal, stopsWithin: settings.stopGracePeriod };
   let hasContactedOthers = false;
   const first: FirstStart = {
     root,
@@ -74,10 +71,10 @@ export function volumesAfterStart(service: NewService): KeptStart {
         received() {},
       };
     },
-    program: (machine) => programOf(planned, { machine, root, surroundings, semantics }, () => {}),
+    program: (machine) => programOf(planned, { machine, root, surroundings }, () => {}),
     isLost: ({ files }) => hasContactedOthers || !withSource.every((mount) => isUntouched(files, mount)),
   };
-  return afterFirstStart(first, semantics);
+  return afterFirstStart(first);
 }
 
 function isEmptyVolume({ kind, source, readOnly }: RootMount): boolean {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EVENTS, THREAD } from '../../../../core/determinism/thread-state.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
-import type { Semantics } from '../../../../core/world/semantics.ts';
+import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { cachedDirectory, FALLBACK_CACHE, touchAndEvict } from '../../../servers/cached-directory.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
@@ -86,8 +86,8 @@ export interface KeptStart {
  * is done once, deterministically, and cached. The program runs until it is ready and is then asked to stop, or it
  * exits successfully on its own. If it fails, the directories stay as in the image.
  */
-export function afterFirstStart(first: FirstStart, runSemantics: Semantics): KeptStart {
-  const machine = setupMachineFor(runSemantics, 'first-start');
+export function afterFirstStart(first: FirstStart): KeptStart {
+  const machine = setupMachineFor(NEWEST, 'first-start');
   const { root, folders, given, how, date, name, neighbours } = first;
   const versions = [...given, OWN_CODE].map((path) => {
     // Resolve symlinks, whose target may change.
@@ -120,7 +120,6 @@ export function withFirstStart(
   root: MachineRoot,
   program: ProgramToRun,
   folders: readonly string[],
-  semantics: Semantics,
 ): MachineRoot {
   const { file, args, env } = program;
   const sources = root.mounts.flatMap(({ source }: RootMount) => source ?? []);
@@ -132,7 +131,7 @@ export function withFirstStart(
     how: [root, file, args, env],
     program: ({ files }) => programInRoot(program, files, root),
   };
-  return afterFirstStart(first, semantics).root;
+  return afterFirstStart(first).root;
 }
 
 /** Returns the latest ctime of a file or directory tree. Unlike the mtime, it cannot be set back. */

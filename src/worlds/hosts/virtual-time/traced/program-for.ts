@@ -3,7 +3,6 @@ import { own } from '../../../../core/world/own.ts';
 import { LINE_VARIABLES, MESSAGES_FILE_VARIABLE } from '../../../../core/world/program-lines.ts';
 import { installInstructions } from '../../../local/programs/missing.ts';
 import { locateBinary } from '../../../local/programs/required.ts';
-import type { TypeScriptMode } from '../../../node/modules/module-format.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { portablePath } from '../../../traced/environment.ts';
 import type { SetupTarget } from '../../../traced/setup-directory.ts';
@@ -12,17 +11,6 @@ import { commandFor } from '../../installed-programs/command-for.ts';
 import { serverFor } from '../../installed-programs/servers.ts';
 import { FAST_START, installServer } from './servers.ts';
 
-/** The defaults of the programs that a test starts on a host. */
-export interface HostSetup {
-  readonly home: string;
-  /** Additional arguments of known servers, by name. */
-  readonly serverSettings: typeof FAST_START;
-  /** Overrides how TypeScript is compiled. */
-  readonly typescript?: TypeScriptMode;
-}
-
-export const HOST_SETUP: HostSetup = { home: SHARED_HOME, serverSettings: FAST_START };
-
 /**
  * Resolves the program for `start(...)`: a known server, a file next to the test, or any installed program. If the program cannot be
  * found, returns an error message with advice. Reads the real disk, and installs a server's files on the host's disk.
@@ -30,7 +18,6 @@ export const HOST_SETUP: HostSetup = { home: SHARED_HOME, serverSettings: FAST_S
 export function programFor(
   requested: ProgramToRun,
   machine: SetupTarget,
-  { home, serverSettings, typescript }: HostSetup,
   path: readonly string[],
 ): TracedProgram | string {
   const { file, args, env, cwd } = requested;
@@ -41,7 +28,7 @@ export function programFor(
     PYTHONDONTWRITEBYTECODE: '1',
     ...{
       PATH: files.host ? portablePath(path, files.host.view) : path.join(delimiter),
-      HOME: home,
+      HOME: SHARED_HOME,
       TMPDIR: '/tmp',
       [MESSAGES_FILE_VARIABLE]: '',
       ...env,
@@ -51,11 +38,18 @@ export function programFor(
   if (server !== undefined) {
     const binary = locateBinary(server.program);
     if (binary === null) return installInstructions([server.program]);
-    const settings = own(serverSettings, file) ?? [];
+    const settings = own(FAST_START, file) ?? [];
     const serverArgs = [...installServer(server, binary, env, machine), ...settings, ...args];
-    return { file, args, cwd: home, env: fullEnv, command: [binary, ...serverArgs], ready: server.ready };
+    return {
+      file,
+      args,
+      cwd: SHARED_HOME,
+      env: fullEnv,
+      command: [binary, ...serverArgs],
+      ready: server.ready,
+    };
   }
-  const found = commandFor(file, args, cwd, path, typescript);
+  const found = commandFor(file, args, cwd, path);
   if (typeof found === 'string') return found;
   return { args, cwd, env: { ...LINE_VARIABLES, ...fullEnv }, ...found };
 }

@@ -9,16 +9,14 @@ import type { ProgramToRun } from '../../../node/process/program.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import { blindSpotReporters } from '../../../traced/blind-spot-reporters.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
-import { tracedHostFor } from '../../../traced/legacy-host.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { Scheduling } from '../../../traced/schedule/scheduling.ts';
 import type { TracedRun } from '../../../traced/snapshot/traced-run.ts';
 import { pinToCore } from '../../../traced/trace/core.ts';
-import type { TracedHost } from '../../../traced/traced-host.ts';
+import { TracedHost } from '../../../traced/traced-host.ts';
 import { serverFor } from '../../installed-programs/servers.ts';
 import type { ContainerContext, Launcher, LauncherOptions, StartListener } from '../launcher.ts';
 import { withFirstStart } from './first-start.ts';
-import { hostSetupFor } from './legacy-host-setup.ts';
 import { programFor } from './program-for.ts';
 import { programInRoot, programText } from './program-in-root.ts';
 import { withoutMessages } from './without-messages.ts';
@@ -87,7 +85,7 @@ export class TracedLauncher implements Launcher, TracedRun {
       const root = this.rootOf(host);
       const found = outside(() =>
         root === undefined
-          ? programFor(program, traced.linux, hostSetupFor(this.sim.semantics), this.options.path)
+          ? programFor(program, traced.linux, this.options.path)
           : programInRoot(program, files, root, this.surroundings.get(host)),
       );
       if (typeof found === 'string') listener.refused(found);
@@ -175,7 +173,7 @@ export class TracedLauncher implements Launcher, TracedRun {
     if (root === undefined || kept.length === 0 || this.tracedHosts.has(host)) return;
     this.roots.set(
       host,
-      outside(() => withFirstStart(host.name, root, program, kept, this.sim.semantics)),
+      outside(() => withFirstStart(host.name, root, program, kept)),
     );
   }
 
@@ -195,7 +193,7 @@ export class TracedLauncher implements Launcher, TracedRun {
       onExecute: (path: string) => path.startsWith(this.folder) || options.started.add(path),
       ...blindSpotReporters(sim, host.name, (oddity) => recording.observe(oddity)),
     };
-    const traced = new (tracedHostFor(sim.semantics))(sim, host, withoutMessages(listener), hostOptions);
+    const traced = new TracedHost(sim, host, withoutMessages(listener), hostOptions);
     this.tracedHosts.set(host, traced);
     this.sim.machines.set(host.name, traced);
     traced.nameHosts(host.network.names.hostsFile(host.name));
