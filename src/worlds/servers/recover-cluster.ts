@@ -7,6 +7,7 @@ interface Recovery {
   readonly cluster: ServerCluster;
   readonly maintainer: Maintainer;
   readonly operator: MemberOperator | undefined;
+  readonly omitsRestarts?: boolean | undefined;
   report(observation: Observation): void;
 }
 

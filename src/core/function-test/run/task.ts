@@ -35,6 +35,7 @@ type Setting =
   | 'switches'
   | 'schedule'
   | 'cores'
+  | 'semantics'
   | 'stretch'
   | 'images'
   | 'variables';

@@ -1,0 +1,1 @@
+export { inputsOf as portableInputsOf } from './run-inputs.ts';
