@@ -39,7 +39,6 @@ export interface ClusterRunOptions<Processes> {
       | 'lastEnd'
       | 'mayEnd'
       | 'maintenance'
-      | 'permitsRollback'
       | 'upgrade'
       | 'procedures'
       | 'caughtUp'

@@ -37,7 +37,6 @@ type Setting =
   | 'cores'
   | 'semantics'
   | 'stretch'
-  | 'looks'
   | 'images'
   | 'variables';
 
