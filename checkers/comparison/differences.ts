@@ -15,39 +15,23 @@ export interface Difference {
   readonly expected: unknown;
 }
 
-/** Two generated values that stand for each other. Within one scope, a value may stand for only one other value. */
-export interface Renaming {
-  readonly scope: string;
-  readonly actual: string;
-  readonly expected: string;
-}
-
-export interface ComparisonRules {
-  /** Returns the renamings under which two scalars are equal, or null if they differ. Default: they must be identical. */
-  match?(actual: unknown, expected: unknown, path: string): readonly Renaming[] | null;
-  /** Whether the order of a list matters. Default: always. */
-  isOrdered?(list: readonly unknown[], path: string): boolean;
-  /** Whether to leave a difference out. */
-  ignores?(difference: Pick<Difference, 'path' | 'kind'>): boolean;
-}
-
 /** Longer lists are matched by their JSON first, because matching all pairs of elements takes quadratic time. */
 const MAX_PAIRED = 40;
 
-interface Comparison {
-  readonly differences: Difference[];
-  readonly renamings: (Renaming & { readonly path: string })[];
-}
-
-/** Lists the differences between two values, up to a consistent renaming of the values that `rules.match` accepts. */
-export function differencesBetween(
-  actual: unknown,
-  expected: unknown,
-  rules: ComparisonRules = {},
-): Difference[] {
-  const { differences, renamings } = compare(actual, expected, '', rules);
-  // Renamings are unreliable if the values also differ in other ways.
-  return differences.length > 0 ? differences : conflictsIn(renamings, rules);
+/** Lists the differences between two values. `path` is their place in an outer value. */
+export function differencesBetween(actual: unknown, expected: unknown, path = ''): Difference[] {
+  if (Array.isArray(actual) && Array.isArray(expected)) return compareLists(actual, expected, path);
+  if (isRecord(actual) && isRecord(expected)) {
+    const fieldOf = (record: typeof actual, key: string) =>
+      Object.hasOwn(record, key) ? record[key] : undefined;
+    return [...new Set([...Object.keys(actual), ...Object.keys(expected)])].flatMap((key) =>
+      differencesBetween(fieldOf(actual, key), fieldOf(expected, key), pathTo(path, key)),
+    );
+  }
+  if (actual === expected) return [];
+  return [
+    { path, kind: actual === undefined || expected === undefined ? 'presence' : 'value', actual, expected },
+  ];
 }
 
 /** Lists the paths of the scalars in a value, each once. */
@@ -72,84 +56,46 @@ export function pathTo(path: string, key: string): string {
   return path === '' ? key : `${path}.${key}`;
 }
 
-function compare(actual: unknown, expected: unknown, path: string, rules: ComparisonRules): Comparison {
-  const result: Comparison = { differences: [], renamings: [] };
-  if (Array.isArray(actual) && Array.isArray(expected)) return compareLists(actual, expected, path, rules);
-  if (isRecord(actual) && isRecord(expected)) {
-    const fieldOf = (record: typeof actual, key: string) =>
-      Object.hasOwn(record, key) ? record[key] : undefined;
-    for (const key of new Set([...Object.keys(actual), ...Object.keys(expected)]))
-      merge(result, compare(fieldOf(actual, key), fieldOf(expected, key), pathTo(path, key), rules));
-    return result;
-  }
-  const renamings = rules.match?.(actual, expected, path) ?? (actual === expected ? [] : null);
-  if (renamings !== null) return { ...result, renamings: renamings.map((one) => ({ ...one, path })) };
-  const kind = actual === undefined || expected === undefined ? 'presence' : 'value';
-  if (!rules.ignores?.({ path, kind })) result.differences.push({ path, kind, actual, expected });
-  return result;
-}
-
-function merge(into: Comparison, { differences, renamings }: Comparison): void {
-  for (const difference of differences) into.differences.push(difference);
-  for (const renaming of renamings) into.renamings.push(renaming);
-}
-
-function compareLists(
-  actual: readonly unknown[],
-  expected: readonly unknown[],
-  path: string,
-  rules: ComparisonRules,
-): Comparison {
-  const isOrdered = rules.isOrdered?.(actual, path) ?? true;
-  if (isOrdered && actual.length === expected.length) {
-    const inOrder: Comparison = { differences: [], renamings: [] };
-    for (const [i, element] of actual.entries())
-      merge(inOrder, compare(element, expected[i], `${path}[]`, rules));
-    if (inOrder.differences.length === 0) return inOrder;
-  }
-  const result = compareMultisets(actual, expected, `${path}[]`, rules);
-  const isReordered = isOrdered && actual.length === expected.length && result.differences.length === 0;
-  if (isReordered && !rules.ignores?.({ path, kind: 'order' }))
-    result.differences.push({ path, kind: 'order', actual, expected });
-  return result;
+function compareLists(actual: readonly unknown[], expected: readonly unknown[], path: string): Difference[] {
+  const isEqual = (element: unknown, i: number) => differencesBetween(element, expected[i]).length === 0;
+  if (actual.length === expected.length && actual.every(isEqual)) return [];
+  const differences = compareMultisets(actual, expected, `${path}[]`);
+  const isReordered = actual.length === expected.length && differences.length === 0;
+  return isReordered ? [{ path, kind: 'order', actual, expected }] : differences;
 }
 
 function compareMultisets(
   allActual: readonly unknown[],
   allExpected: readonly unknown[],
   path: string,
-  rules: ComparisonRules,
-): Comparison {
+): Difference[] {
   const isLong = allActual.length + allExpected.length > 2 * MAX_PAIRED;
   const [actual, expected] = isLong
     ? [without(allActual, allExpected), without(allExpected, allActual)]
     : [allActual, allExpected];
-  const result: Comparison = { differences: [], renamings: [] };
   // In a list that is still long, look for each element's partner only near its own position.
   const candidates = actual.map((element, i) => {
     const from = Math.max(0, i - 2 * MAX_PAIRED);
     return expected
       .slice(from, i + 2 * MAX_PAIRED)
-      .map((other, k) => ({ i, j: from + k, ...compare(element, other, path, rules) }));
+      .map((other, k) => ({ i, j: from + k, differences: differencesBetween(element, other, path) }));
   });
   const equal = candidates.map((pairs) => pairs.filter(({ differences }) => differences.length === 0));
   const partners = maximumMatching(equal.map((pairs) => pairs.map(({ j }) => j)));
   const matched = new Set(partners.values());
-  // An element with several possible partners says nothing about which values stand for each other.
-  if (actual.length === expected.length)
-    for (const pairs of equal) if (pairs.length === 1) merge(result, pairs[0]!);
+  const found: Difference[][] = [];
   const unequal = candidates.flat().filter(({ i, j }) => !matched.has(i) && !partners.has(j));
   for (const pair of unequal.sort((a, b) => a.differences.length - b.differences.length)) {
     if (matched.has(pair.i) || partners.has(pair.j)) continue;
     matched.add(pair.i);
     partners.set(pair.j, pair.i);
-    merge(result, pair);
+    found.push(pair.differences);
   }
   for (const [i, element] of actual.entries())
-    if (!matched.has(i)) merge(result, compare(element, undefined, path, rules));
+    if (!matched.has(i)) found.push(differencesBetween(element, undefined, path));
   for (const [j, element] of expected.entries())
-    if (!partners.has(j)) merge(result, compare(undefined, element, path, rules));
-  return result;
+    if (!partners.has(j)) found.push(differencesBetween(undefined, element, path));
+  return found.flat();
 }
 
 /** Subtracts one multiset of JSON values from another. */
@@ -181,18 +127,4 @@ export function maximumMatching(edges: readonly (readonly number[])[]): Map<numb
   };
   for (const left of edges.keys()) augment(left, new Set());
   return partners;
-}
-
-function conflictsIn(renamings: Comparison['renamings'], rules: ComparisonRules): Difference[] {
-  const partners = new Map<string, string>();
-  const conflicts = (key: string, partner: string) => {
-    if (!partners.has(key)) partners.set(key, partner);
-    return partners.get(key) !== partner;
-  };
-  return renamings.flatMap(({ scope, path, actual, expected }): Difference[] => {
-    if (rules.ignores?.({ path, kind: 'identity' }) || rules.ignores?.({ path, kind: 'value' })) return [];
-    const isConflict =
-      conflicts(`> ${scope} ${actual}`, expected) || conflicts(`< ${scope} ${expected}`, actual);
-    return isConflict ? [{ path, kind: 'identity', actual, expected }] : [];
-  });
 }

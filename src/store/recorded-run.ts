@@ -10,9 +10,9 @@ import { readSpecFile } from '../core/spec/file/read-spec.ts';
 import type { Inevitability } from '../core/spec/inevitability.ts';
 import { anomalyKinds, type Outcome } from '../core/spec/outcome.ts';
 import { functionTestSpec } from '../core/spec/resolve-function-test.ts';
-import { earlierRelease, FIRST_SEMANTICS } from '../core/spec/semantics.ts';
 import type { TestSpec } from '../core/spec/test-spec.ts';
 import type { DataTrail } from '../core/world/data-trail.ts';
+import { earlierRelease, FIRST_SEMANTICS } from '../core/world/semantics.ts';
 import { ensureFile, textIn } from './plain-file.ts';
 import {
   HISTORY_FILE,

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { SEMANTICS } from '../../src/core/world/semantics.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { keepProjects, project } from '../worlds/node/project.ts';
 import { keepThreads } from './keep-threads.ts';

@@ -3,19 +3,8 @@ import { textOf } from './page.ts';
 
 const REFERENCE = textOf('docs/add-a-server.md');
 
-/** Fields that only Momus sets or reads, mostly to replay the runs of earlier releases. */
-const INTERNAL = [
-  'defaultFileLimit',
-  'installedIn',
-  'killsOf',
-  'legacyClients',
-  'legacyOperations',
-  'programs',
-  'skipsCatchUp',
-  'terseClients',
-  'trustsDeadlocks',
-  'trustsRejoins',
-];
+/** Fields that only Momus sets or reads. */
+const INTERNAL = ['installedIn', 'killsOf', 'programs'];
 
 /** Each interface of a server module, its file in `src/core/world`, and the section that lists it; by default any. */
 const INTERFACES: [name: string, file: string, section?: string][] = [

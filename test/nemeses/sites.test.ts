@@ -133,8 +133,8 @@ test('some crashes strike several nodes at the same site, and a correct system p
   expect(sharedCrashes).toBeGreaterThan(0);
 });
 
-test('a run with trials at the sites of simulated nodes passes, with the fingerprint that release 0.4.0 gave it', async () => {
-  const input = { system: 'raft', nemeses, seed: 1, timeLimit: 8e9, semantics: 6 };
+test('a run with trials at the sites of simulated nodes passes with its golden fingerprint', async () => {
+  const input = { system: 'raft', nemeses, seed: 1, timeLimit: 8e9 };
   const { outcome } = await runSpec(resolveSpec(input, registry));
   expect(outcome).toMatchObject({ valid: true, fingerprint: '98cf38b232e5c714' });
 });

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { historyOf } from '../../histories/builder.ts';
 import { fingerprint } from '../../histories/fingerprint.ts';
 import type { History } from '../../histories/history.ts';

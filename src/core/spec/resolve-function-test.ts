@@ -11,6 +11,7 @@ import { DEFAULT_TRIALS } from '../world/interleaving.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { Parameters } from '../world/parameters.ts';
 import type { Branch, Seed } from '../world/random.ts';
+import { SEMANTICS } from '../world/semantics.ts';
 import type { SystemModel } from '../world/system-model.ts';
 import { AUTO, isSimulated } from '../world/world.ts';
 import { mergeAccept } from './accept.ts';
@@ -18,7 +19,6 @@ import { chosenWorld } from './auto-world.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
-import { SEMANTICS } from './semantics.ts';
 import { ALL_SETTINGS, SETTINGS } from './settings/settings.ts';
 import type { SpecErrors } from './spec-errors.ts';
 import { type Choices, choicesOf, type RunSettings, SPEC_DEFAULTS, type TestSpec } from './test-spec.ts';
@@ -83,7 +83,10 @@ export function resolveFunctionTest(
     mistakes.add(['crash'], 'crash: applies only to runs in virtual time');
   // The test's own option does not apply to a spec that describes a single run.
   const isSingleRun = [input.trial, input.crash, input.script, input.branch, input.steering].some(Boolean);
-  const interleave = input.interleave ?? (isSingleRun ? undefined : test?.interleave);
+  // The trials of release 0.5.0 lack the names that locate their operations, so a search replaces them.
+  const trial = input.trial?.names && input.trial;
+  const searches = input.trial !== undefined && trial === undefined;
+  const interleave = input.interleave ?? (isSingleRun ? searches : test?.interleave);
   if ((interleave || input.trial) && !isSimulated(world))
     mistakes.add(['interleave'], `interleaving needs virtual time, which the ${world} world does not have`);
   if (input.timeLimit === 0) mistakes.add(['timeLimit'], 'the time limit must be greater than 0');
@@ -106,7 +109,7 @@ export function resolveFunctionTest(
     triedSites: input.script === undefined ? input.triedSites : undefined,
     crash: input.crash,
     interleave,
-    trial: input.trial,
+    trial,
     world,
     sharedStarts: input.sharedStarts,
     images: input.images,

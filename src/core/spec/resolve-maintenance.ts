@@ -1,5 +1,5 @@
 import type { Deployed } from '../world/deploy.ts';
-import { type MaintenanceRules, upgradeRulesOf } from '../world/maintenance-rules.ts';
+import type { MaintenanceRules } from '../world/maintenance-rules.ts';
 import { MILLISECOND } from '../world/nanos.ts';
 import { COMPARE } from '../world/server-api.ts';
 import type { Topology } from '../world/topology.ts';
@@ -39,7 +39,7 @@ export function resolveMaintenance(
 ): MaintenanceRules {
   const { deployed, world, topology, workload } = test;
   const deployment = deployed?.kind === 'servers' ? deployed.deployment : undefined;
-  const upgrade = upgradeRulesOf(deployment);
+  const upgrade = deployment?.upgrade ?? {};
   const rules: MaintenanceRules = {
     hasPrevious: Boolean(input.upgradeFrom),
     permitsRollback: upgrade.permitsRollback === true,

@@ -10,6 +10,7 @@ import { SECOND } from '../world/nanos.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
 import type { Seed } from '../world/random.ts';
+import { SEMANTICS } from '../world/semantics.ts';
 import { COMPARE, type ServerApi } from '../world/server-api.ts';
 import { installationOf } from '../world/server-parameters.ts';
 import { type Guarantee, type System, worldsOf } from '../world/system.ts';
@@ -30,7 +31,6 @@ import { describeExcessByzantine, type ResolvedNemesis, resolveNemeses } from '.
 import { validateProcedures } from './resolve-procedures.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
-import { SEMANTICS } from './semantics.ts';
 import { SpecErrors } from './spec-errors.ts';
 import {
   choicesOf,

@@ -139,7 +139,6 @@ export type Interleaving = (
   | { readonly trial?: undefined; readonly survey?: undefined }
   | { readonly trial: Trial; readonly survey: TestSurvey }
 ) & {
-  readonly isLegacy?: boolean | undefined;
   /** Set if the whole test runs under another seed. */
   readonly hasOtherSeed?: boolean | undefined;
   /** Set if the run only looks for the source lines of calls, in simulated programs or in traced ones too. */

@@ -1,6 +1,6 @@
 import type { NodeId } from '../faults/fault.ts';
 import { didYouMean } from '../text/did-you-mean.ts';
-import type { ProcessDeployment, UpgradeRules } from './process-deployment.ts';
+import type { UpgradeRules } from './process-deployment.ts';
 
 /** The name of the built-in procedure that replaces a disk. */
 export const WIPE = 'wipe';
@@ -20,13 +20,6 @@ export interface MaintenanceRules {
 /** The error for a module that sets `permitsRollback` outside `upgrade`. */
 export const MISPLACED_ROLLBACK =
   'the field "permitsRollback" has moved to upgrade.permitsRollback; return upgrade: { permitsRollback: true } from deploy';
-
-export function upgradeRulesOf(
-  { upgrade }: Pick<ProcessDeployment, 'upgrade'> = {},
-  _semantics?: unknown,
-): UpgradeRules {
-  return { ...upgrade, permitsRollback: upgrade?.permitsRollback ?? false };
-}
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -366,9 +366,4 @@ export interface ServerClientContext {
   readonly random: RandomStream;
   /** The controller's operation timeout, in ns. The client needs no timeout of its own. */
   readonly timeout: Nanos;
-  readonly legacyClients?: boolean | undefined;
-  readonly legacyOperations?: boolean | undefined;
-  readonly terseClients?: boolean | undefined;
-  readonly trustsDeadlocks?: boolean | undefined;
-  readonly trustsRejoins?: boolean | undefined;
 }

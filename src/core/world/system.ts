@@ -138,10 +138,6 @@ export interface DeployOptions {
   readonly changesMembers?: boolean | undefined;
   /** Set for the native runs of a campaign, whose nodes have loopback addresses on one machine, and get no faults that need a failover. */
   readonly isNative?: boolean | undefined;
-  readonly legacyClients?: boolean | undefined;
-  readonly terseClients?: boolean | undefined;
-  readonly defaultFileLimit?: boolean | undefined;
-  readonly skipsCatchUp?: boolean | undefined;
   /** Container images pinned by an earlier run, by name. */
   readonly images?: Readonly<Record<string, string>> | undefined;
 }

@@ -2,7 +2,6 @@ import type { PendingChange, Stacks } from '../../../histories/stuck-events.ts';
 import type { Fault, FaultKind, NodeId } from '../faults/fault.ts';
 import type { LinkPolicy } from '../faults/link.ts';
 import type { Disks } from '../faults/sabotage/saboteur.ts';
-import type { TraceEvent } from '../runtime/legacy-listeners.ts';
 import type { Client } from './client.ts';
 import type { CrashSites, Step } from './crash-points.ts';
 import type { Nanos } from './nanos.ts';
@@ -24,6 +23,13 @@ export function isSimulated(world: WorldKind): boolean {
 }
 
 export type Cancel = () => void;
+
+/** An event that a node's program traced, or `{ crashed }` with the error that ended it. */
+export interface TraceEvent {
+  readonly time: Nanos;
+  readonly node: NodeId;
+  readonly event: unknown;
+}
 
 /** Results of a run besides the history. */
 export interface Artifacts {

@@ -9,9 +9,7 @@ import type { Monitor } from './monitor.ts';
  * The results of the final checks are not part of the history. `retry` repeats them if a check could not be completed, for example
  * because a replica was still catching up.
  */
-export function integrityOf({
-  checkIntegrity,
-}: World): Required<Pick<Monitor, 'afterFinale' | 'onEvent'>> & {
+export function integrityOf({ checkIntegrity }: World): Required<Pick<Monitor, 'afterFinale' | 'onEvent'>> & {
   retry(): Promise<void>;
   verdicts(): Verdict[];
 } {

@@ -153,7 +153,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
       report,
       random: randomOf('maintenance'),
       keepsWaiting,
-      replaceDirectory: replaceWithShell(),
+      replaceDirectory: replaceWithShell,
       sync: (node) => cluster.run(node, ['sync', '-f', cluster.node(node).location.data]),
     });
     this.supervisor = new Supervisor({

@@ -4,16 +4,14 @@ type Command = readonly [program: string, ...args: string[]];
 export type ReplaceDirectory = (directory: string, source?: string) => Command;
 
 /** `cp -a` also copies extended attributes and hard links. */
-export const replaceWithShell =
-  (_semantics?: unknown): ReplaceDirectory =>
-  (directory, source = '') => [
-    'sh',
-    '-c',
-    'mkdir -p "$1" && find "$1/" -mindepth 1 -delete && { [ -z "$2" ] || cp -a "$2/." "$1"; }',
-    'sh',
-    directory,
-    source,
-  ];
+export const replaceWithShell: ReplaceDirectory = (directory, source = '') => [
+  'sh',
+  '-c',
+  'mkdir -p "$1" && find "$1/" -mindepth 1 -delete && { [ -z "$2" ] || cp -a "$2/." "$1"; }',
+  'sh',
+  directory,
+  source,
+];
 
 /** The simulator runs only Node.js programs. */
 export const replaceWithNode: ReplaceDirectory = (directory, source = '') => [

@@ -16,8 +16,7 @@ import { within } from './within.ts';
 const TIMEOUT_MS = 10_000;
 
 export interface MaintainerOptions extends ProceduresOptions {
-  readonly shutdowns: Shutdowns | undefined;
-  readonly semantics?: unknown;
+  readonly shutdowns: Shutdowns;
   readonly deployment: Pick<ProcessDeployment, 'maintenance' | 'upgrade'> & ProceduresOptions['deployment'];
   readonly random: RandomStream;
 }
@@ -57,7 +56,7 @@ export class Maintainer {
   /** Waits for the work in progress. All faults must have healed. */
   async finish(): Promise<void> {
     const { shutdowns } = this.options;
-    await shutdowns!.enforceBound((node) => this.tasks.has(`${node} restart`));
+    await shutdowns.enforceBound((node) => this.tasks.has(`${node} restart`));
     await Promise.all(this.tasks.values());
     if (this.procedures.isBusy) await this.procedures.finish();
   }
@@ -65,7 +64,7 @@ export class Maintainer {
   /** See `ServerHealth.retestShutdowns`. */
   async retestShutdowns(): Promise<boolean> {
     const { cluster, shutdowns } = this.options;
-    return shutdowns!.retest(async (node) => {
+    return shutdowns.retest(async (node) => {
       this.launch({ kind: 'maintenance/restart', node });
       await this.finish();
       await cluster.recover();
@@ -136,7 +135,7 @@ export class Maintainer {
     const { cluster, shutdowns } = this.options;
     const server = cluster.node(node);
     const kills = cluster.killsOf(node);
-    const hasExited = await shutdowns!.stop(node);
+    const hasExited = await shutdowns.stop(node);
     // If a fault killed the node during the shutdown, leave it down: the nemesis decides when it starts again.
     if (cluster.killsOf(node) !== kills || server.gone) throw new Error('the node was killed meanwhile');
     if (!staysDown) await cluster.start(node);

@@ -7,7 +7,6 @@ interface Recovery {
   readonly cluster: ServerCluster;
   readonly maintainer: Maintainer;
   readonly operator: MemberOperator | undefined;
-  readonly omitsRestarts?: boolean | undefined;
   report(observation: Observation): void;
 }
 

@@ -33,9 +33,6 @@ export interface SupervisorOptions {
   /** Returns what the world knows that may explain an exit on this node. */
   circumstancesOf(node: NodeId): Circumstances;
   report(observation: Observation): void;
-  readonly hasFixedDelay?: boolean | undefined;
-  readonly needsCleanDeparture?: boolean | undefined;
-  readonly missesDepartures?: boolean | undefined;
 }
 
 /** Reports servers that exit on their own, and restarts them. */

@@ -92,11 +92,7 @@ const SIGNAL_REPORT = /Segmentation fault|\bgot signal \d/;
 type End = Pick<UnexpectedExit, 'process' | 'code' | 'signal' | 'frames'>;
 
 /** Determines why a process exited, from its output since its start. */
-export function unexpectedExit(
-  { frames, ...end }: End,
-  output: string,
-  _semantics?: unknown,
-): UnexpectedExit {
+export function unexpectedExit({ frames, ...end }: End, output: string): UnexpectedExit {
   const execFailure = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(output)?.[1];
   if (execFailure !== undefined) return { ...end, error: `cannot execute ${execFailure}`, log: [] };
   const diagnosis = diagnosisIn(output);

@@ -136,7 +136,7 @@ export function diagnosisIn(output: string): string | undefined {
  * Returns the history event for a server or setup command that died of an unsupported feature, if the message of a
  * failed start reports one.
  */
-export function unsupportedStartIn(message: string, _semantics?: unknown): Observation | undefined {
+export function unsupportedStartIn(message: string): Observation | undefined {
   const pattern = `^.*?(?:(?<diagnosis>${DIAGNOSIS.source})|(?<exception>\\w*Error: .+ ${UNSUPPORTED_API};.*))`;
   const found = new RegExp(pattern, 'm').exec(message);
   const [line, { diagnosis, exception } = {}] = [found?.[0] ?? '', found?.groups];

@@ -15,7 +15,6 @@ export interface SimulationOptions {
   readonly ntp?: ClockCorrection;
   /** Whether a message's delay and loss depend only on its link and time, and not on earlier messages (`StatelessRandomSource`). */
   readonly steady?: boolean;
-  readonly semantics?: unknown;
   /** The file system of all disks. By default, actors use ext4 and every other machine picks a file system at random. */
   readonly fileSystem?: FileSystemKind | undefined;
   /** Receives coverage features of actors and of system calls, which guide a search. */

@@ -8,7 +8,6 @@ import { ConnectionError } from '../../core/world/client.ts';
 import { EPOCH, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { DiskError, type Effect, StoppedError } from '../../core/world/node-program.ts';
 import type { RandomStream } from '../../core/world/random.ts';
-import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { ActorRunner } from './actor-runner.ts';
 import { SimClient } from './client.ts';
@@ -75,7 +74,6 @@ export class Simulation {
   readonly machines: Machines = new Machines(this);
   readonly indexOf: ReadonlyMap<NodeId, number>;
   readonly random: RandomStream;
-  readonly semantics: Semantics = NEWEST;
   readonly fileSystem: FileSystemKind | undefined;
   readonly network: Network;
   readonly clientLinks: RandomSource;

@@ -8,7 +8,7 @@ import type { Halt } from '../../core/world/halt.ts';
 import { allOf, CONSOLE_LEVELS, type HappeningListener } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { SimDeployment } from '../../core/world/system.ts';
-import type { Artifacts, Observation, TracedArtifacts, World } from '../../core/world/world.ts';
+import type { Artifacts, Observation, TracedArtifacts, TraceEvent, World } from '../../core/world/world.ts';
 import { leads } from './coverage/sim-coverage.ts';
 import { missedEvents, performAimed, performAtSite } from './faults/aimed-faults.ts';
 import { crashSitesOf } from './faults/crash-sites.ts';
@@ -19,8 +19,6 @@ import { scheduleHalt } from './moments/halt.ts';
 import { runSimulation } from './run.ts';
 import { Simulation } from './simulation.ts';
 import type { SimulationOptions } from './simulation-options.ts';
-
-type TraceEvent = TracedArtifacts['trace'][number];
 
 /** Options of `simWorld`. */
 export interface SimOptions extends Omit<SimulationOptions, 'coverage'> {

@@ -31,7 +31,6 @@ export interface MessagesOptions {
   readonly deployment: MessageDeployment;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
-  readonly semantics?: unknown;
   readonly fileSystem?: FileSystemKind | undefined;
   /** Whether a message's delay and loss depend only on its link and time, and not on earlier messages. */
   readonly steady?: boolean | undefined;

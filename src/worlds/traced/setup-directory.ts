@@ -6,7 +6,7 @@ import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
 import { visibleCpu } from '../../core/runtime/cpu-model.ts';
 import { MINUTE } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
-import { NEWEST_SEMANTICS } from '../../core/world/semantics.ts';
+import { SEMANTICS } from '../../core/world/semantics.ts';
 import { DEFAULT_START_DATE } from '../node/machine/host.ts';
 import { createLan } from '../node/machine/lan-in.ts';
 import { cachedDirectory, FALLBACK_CACHE } from '../servers/cached-directory.ts';
@@ -61,13 +61,12 @@ export interface AloneOptions {
 
 /** The part of a cache key that identifies the behaviour of `isolatedMachine`. All releases share the cache. */
 export function isolatedMachineKey(): readonly unknown[] {
-  return [visibleCpu(), NEWEST_SEMANTICS];
+  return [visibleCpu(), SEMANTICS];
 }
 
 /** Creates a deterministic machine in its own simulation. `folder` is the real directory for its files. */
 export function isolatedMachine(
   folder: string,
-  _semantics?: unknown,
   { root, date = DEFAULT_START_DATE, name = 'alone', neighbours = [name] }: AloneOptions = {},
 ): { readonly machine: VirtualKernel; readonly sim: Simulation; readonly lan: Lan } {
   const sim = new Simulation({ random: randomOf(1) });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { formatSpec } from '../../../src/core/spec/file/format.ts';
 import { readSpecFile } from '../../../src/core/spec/file/read-spec.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
-import { earlierRelease, SEMANTICS } from '../../../src/core/spec/semantics.ts';
+import { earlierRelease, SEMANTICS } from '../../../src/core/world/semantics.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 

@@ -47,7 +47,7 @@ describe.runIf(canRun)('extended attributes', () => {
   });
 
   test('a copy of a data directory has them', () => {
-    const copy = JSON.stringify(replaceWithShell()('/node/copy', '/node/d'));
+    const copy = JSON.stringify(replaceWithShell('/node/copy', '/node/d'));
     const script = `os.rename('f', 'd/f'); os.spawnvp(os.P_WAIT, 'sh', ${copy}); show('copy'); show('copy/f')`;
     expect(outputOf(SYNCED, script)).toBe("[b'1'][b'1']");
   });

@@ -1,5 +1,6 @@
 import { type Budget, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { runCheckers, together } from '../../../../checkers/compose.ts';
+import { SERIAL_CHECKER } from '../../../../checkers/serial/serial.ts';
 import type { History } from '../../../../histories/history.ts';
 import { judgeFunctionTest } from '../../../core/function-test/judging/judge.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
@@ -9,8 +10,11 @@ import { checkersOf, outcomeOf } from '../../../run/judging/judge.ts';
 import { judgeSafely } from '../../../run/judging/judge-in-thread.ts';
 import { isUserError } from '../../../run/perform/describe-error.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
-import { isIntactHistory, openRun, type RecordedRun } from '../../../store/recorded-run.ts';
+import { earlierReleaseOf, isIntactHistory, openRun, type RecordedRun } from '../../../store/recorded-run.ts';
 import type { JudgedFile } from './judge-file.ts';
+
+/** Checkers that rely on how a release waits for a recovery or records a trial, so they cannot judge the runs of an earlier one. */
+const RELIES_ON_RUN: ReadonlySet<string> = new Set(['final-state', 'progress', SERIAL_CHECKER]);
 
 /** The result of checking a stored history again. If its test cannot be loaded, `verdicts` is empty and `obstacle` says why. */
 interface Rechecked {
@@ -32,8 +36,11 @@ export async function judgeStoredRun(folder: string, budget: Budget): Promise<Ju
     : await recheckSystem(spec, history, run, budget);
   // The stored verdicts were computed from the real values, so a check of placeholders must not overrule them.
   const isRedacted = run.record?.redactedFingerprint !== undefined;
+  const comparable = earlierReleaseOf(run)
+    ? fresh.filter(({ checker }) => !RELIES_ON_RUN.has(checker))
+    : fresh;
   const verdicts = isIntact
-    ? mergeVerdicts(isRedacted ? [] : fresh, run.verdicts, isFunctionTest(spec))
+    ? mergeVerdicts(isRedacted ? [] : comparable, run.verdicts, isFunctionTest(spec))
     : [...fresh, ...unverified(run, fresh)];
   const valid = together(verdicts.map((verdict) => verdict.valid));
   const warnings = [

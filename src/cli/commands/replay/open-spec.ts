@@ -3,7 +3,7 @@ import { readSpecFile } from '../../../core/spec/file/read-spec.ts';
 import type { PastFailure } from '../../../core/spec/past-failure.ts';
 import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
 import type { ScriptedFault } from '../../../core/spec/script.ts';
-import { earlierRelease, FIRST_SEMANTICS } from '../../../core/spec/semantics.ts';
+import { earlierRelease, FIRST_SEMANTICS } from '../../../core/world/semantics.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { isFile } from '../../../store/plain-file.ts';

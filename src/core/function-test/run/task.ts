@@ -35,7 +35,6 @@ type Setting =
   | 'switches'
   | 'schedule'
   | 'cores'
-  | 'semantics'
   | 'stretch'
   | 'images'
   | 'variables';

@@ -1,7 +1,7 @@
 import { newerVersionError } from '../../../../histories/stored-version.ts';
 import { UsageError } from '../../errors/usage-error.ts';
+import { unsupportedSemantics } from '../../world/semantics.ts';
 import { type SpecInput, specSchema } from '../schema.ts';
-import { unsupportedSemantics } from '../semantics.ts';
 import { specVersion } from './format.ts';
 import { withLocalPaths } from './project-paths.ts';
 import { readText } from './read-text.ts';

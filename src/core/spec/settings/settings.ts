@@ -1,10 +1,10 @@
 import { DEFAULT_TRIALS } from '../../world/interleaving.ts';
 import { formatDuration, SECOND } from '../../world/nanos.ts';
 import { own } from '../../world/own.ts';
+import { unsupportedSemantics } from '../../world/semantics.ts';
 import { NETWORK_MODELS, NODE_MODELS, TIMING_MODELS } from '../../world/system-model.ts';
 import { AUTO, WORLD_KINDS } from '../../world/world.ts';
 import { parseNemeses, parseNemesis } from '../nemesis-text.ts';
-import { unsupportedSemantics } from '../semantics.ts';
 import type { SchemaParts, Setting } from './setting.ts';
 import { numberIn, parametersIn, reasonsIn, seedIn } from './typed-text.ts';
 

@@ -1,6 +1,6 @@
 import { nodeNames } from '../../../core/spec/resolve.ts';
 import { proceduresOf } from '../../../core/spec/resolve-procedures.ts';
-import { upgradeRulesOf, WIPE } from '../../../core/world/maintenance-rules.ts';
+import { WIPE } from '../../../core/world/maintenance-rules.ts';
 import type { Procedure } from '../../../core/world/process-deployment.ts';
 import { singleGroup, topologyOf } from '../../../core/world/topology.ts';
 import { isCluster } from './cluster.ts';
@@ -17,7 +17,7 @@ import {
 function upgrade(kind: string): NemesisDraw {
   return (setting) => {
     const { nodes, timeLimit, deployment } = setting;
-    const { permitsRollback, needsCleanStop } = upgradeRulesOf(deployment);
+    const { permitsRollback, needsCleanStop } = deployment.upgrade ?? {};
     if ((kind === 'rollback' && !permitsRollback) || (kind === 'crash-upgrade' && needsCleanStop)) return [];
     if ((kind === 'rollback' || kind === 'mixed-versions') && !isCluster(nodes)) return [];
     const steps = kind === 'full-stop-upgrade' ? 1 : nodes;

@@ -21,20 +21,18 @@ export interface Position {
 export function keyOf({ branch, steering, script, crash, interleaving, ...rest }: TestTask): string {
   if (interleaving !== undefined) {
     // The trials of a search fix the settings that its first run has discovered.
-    const { file, test, seed, world, parameters, semantics, fileSystem, switches, cores, timeLimit } = rest;
+    const { file, test, seed, world, parameters, fileSystem, switches, cores, timeLimit } = rest;
     return JSON.stringify([
       file,
       test,
       seed,
       world,
       parameters,
-      semantics,
       fileSystem,
       switches,
       cores,
       timeLimit,
       rest.variables,
-      interleaving.isLegacy === true,
       interleaving.findsCallers === 'all',
     ]);
   }

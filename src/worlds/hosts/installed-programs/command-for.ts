@@ -79,7 +79,7 @@ function loaderFlags(file: string, mode: TypeScriptMode): readonly string[] {
   const isRequired = followsProject(mode) && 'registerHooks' in module && commonJsToolOf(file) !== undefined;
   return [
     '--disable-warning=ExperimentalWarning',
-    ...(mode === 'mixed' ? [] : [`--conditions=${modeCondition(mode)}`]),
+    `--conditions=${modeCondition(mode)}`,
     ...[isRequired ? '--require' : '--import', fileURLToPath(LOADER)],
   ];
 }

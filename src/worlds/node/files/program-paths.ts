@@ -124,7 +124,7 @@ const REAL_PATHS = new ProgramPaths([], null);
 const pathsByRun = new WeakMap<object, ProgramPaths>();
 
 /** Decides where the simulated programs of a run see `folders`. Call it before creating the run's hosts. */
-export function fixPaths(sim: object, folders: readonly HostFolder[], view: PathView | null): ProgramPaths {
+export function fixPaths(sim: object, folders: readonly HostFolder[], view: PathView): ProgramPaths {
   const paths = outside(() => new ProgramPaths(folders, view));
   pathsByRun.set(sim, paths);
   return paths;

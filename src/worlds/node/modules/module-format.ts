@@ -6,15 +6,11 @@ import { compilerOptionsOf, hasTsconfig } from './tsconfig.ts';
  * How a process compiles TypeScript. `interop` compiles each file to the module format of its project, and adds the default imports that
  * the project's runner provides. With `modules`, all files keep their ES module syntax.
  */
-export type TypeScriptMode = 'interop' | 'modules' | 'mixed';
+export type TypeScriptMode = 'interop' | 'modules';
 
 /** Whether a mode compiles the files of a CommonJS project to CommonJS. */
 export function followsProject(mode: TypeScriptMode): boolean {
   return mode === 'interop';
-}
-
-export function typescriptModeOf(_semantics: unknown): TypeScriptMode {
-  return 'interop';
 }
 
 /** The export condition that passes the mode to the hooks of a real process. Child processes and threads inherit it with the other flags. */

@@ -74,7 +74,7 @@ export function compileTypeScript(file: string, text: string, mode: TypeScriptMo
  * The mode of a program with this main file. If the main file of a CommonJS project has a top-level `await` or `import.meta`, all files
  * keep their ES module syntax, so that default imports between them work.
  */
-export function modeOfProgram(main: string, text: string, _mode?: TypeScriptMode): TypeScriptMode {
+export function modeOfProgram(main: string, text: string): TypeScriptMode {
   if (!isTypeScript(main) || !MODULE_ONLY.test(text)) return 'interop';
   const key = `${main}\0${hashOf(text)}`;
   try {

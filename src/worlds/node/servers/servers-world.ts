@@ -67,12 +67,9 @@ export interface ServersOptions
   readonly isOfUser?: boolean;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
-  readonly semantics?: unknown;
   readonly fileSystem?: FileSystemKind | undefined;
   /** Whether all disks are synced once the servers are ready. */
   readonly syncsAtStart?: boolean | undefined;
-  /** Whether to poll the nodes for leaders. Nemeses target leaders, and reports show them. Default: true. */
-  readonly watchesLeaders?: boolean | undefined;
   /** Whether a `LeaderTracker` replaces the polls at fixed intervals. */
   readonly tracksElections?: boolean | undefined;
   /** The versions that the nodes may run, in a test with upgrades. */
@@ -323,7 +320,7 @@ class ServersRun {
     await this.control
       .ask((remote, done) => remote.bootstrap(done))
       .catch((error: Error) => {
-        const unsupported = unsupportedStartIn(error.message, this.sim.semantics);
+        const unsupported = unsupportedStartIn(error.message);
         if (unsupported === undefined) throw new StartError(error.message, { cause: error });
         this.sim.observer(unsupported);
         throw new UnsupportedStartError(error.message, { cause: error });
@@ -343,7 +340,7 @@ class ServersRun {
 
   private get task(): ControlTask {
     const { module, system, workload, bugs, parameters, timeout, random } = this.options;
-    const { watchesLeaders = true, changesMembers = false } = this.options;
+    const { changesMembers = false } = this.options;
     const seed = String(random.fork('clients').uint32());
     const paths = pathsOf(this.sim);
     return {
@@ -354,7 +351,7 @@ class ServersRun {
       bugs,
       parameters: paths.seenIn(parameters),
       versions: this.options.versions?.map((version) => ({ ...paths.seenIn(version), name: version.name })),
-      watchesLeaders: watchesLeaders && !this.options.tracksElections,
+      watchesLeaders: !this.options.tracksElections,
       // Built-in servers keep the delay, because their published seeds and results depend on it.
       pollsAtOnce: this.options.isOfUser === true,
       changesMembers,

@@ -50,7 +50,7 @@ export class ClientPrograms {
   private lastStart = 0;
   private protocolError: Error | undefined;
 
-  constructor(launch: Launch, rules: ResultRules, _semantics?: unknown) {
+  constructor(launch: Launch, rules: ResultRules) {
     this.protocol = new Protocol(rules);
     this.launch = launch;
   }

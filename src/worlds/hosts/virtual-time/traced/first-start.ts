@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EVENTS, THREAD } from '../../../../core/determinism/thread-state.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
-import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { cachedDirectory, FALLBACK_CACHE, touchAndEvict } from '../../../servers/cached-directory.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
@@ -14,13 +13,13 @@ import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machin
 import type { Job } from '../../../traced/kernel/job.ts';
 import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
 import { signalFrom } from '../../../traced/kernel/signals.ts';
-import { setupMachineFor } from '../../../traced/legacy-setup.ts';
 import { ReadinessWatch } from '../../../traced/readiness-watch.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import {
   type AloneOptions,
   copyFolder,
   isolatedMachine,
+  isolatedMachineKey,
   setFutureTimes,
 } from '../../../traced/setup-directory.ts';
 import type { OutputChunk, TracedProgram } from '../../../traced/traced-host.ts';
@@ -87,7 +86,6 @@ export interface KeptStart {
  * exits successfully on its own. If it fails, the directories stay as in the image.
  */
 export function afterFirstStart(first: FirstStart): KeptStart {
-  const machine = setupMachineFor(NEWEST, 'first-start');
   const { root, folders, given, how, date, name, neighbours } = first;
   const versions = [...given, OWN_CODE].map((path) => {
     // Resolve symlinks, whose target may change.
@@ -95,10 +93,10 @@ export function afterFirstStart(first: FirstStart): KeptStart {
     return [tryLstat(real)?.ino, lastChange(real)];
   });
   const key = createHash('sha256')
-    .update(JSON.stringify([folders, how, date, name, neighbours, versions, ...machine.key]))
+    .update(JSON.stringify([folders, how, date, name, neighbours, versions, ...isolatedMachineKey()]))
     .digest('hex');
   const cacheDirectory = cachedDirectory(join(FALLBACK_CACHE, `${PREFIX}${key.slice(0, 16)}`), (into) =>
-    runFirstStart(first, machine.semantics, into),
+    runFirstStart(first, into),
   );
   touchAndEvict(cacheDirectory, PREFIX, MAX_CACHED_STARTS);
   const mounts = new Map(root.mounts.map((mount) => [mount.target, mount]));
@@ -152,9 +150,9 @@ function namesIn(folder: string): string[] {
 }
 
 /** Performs the first start on a separate machine and, if it ends cleanly, stores its directories and output in `into`. */
-function runFirstStart(first: FirstStart, semantics: Semantics, into: string): void {
+function runFirstStart(first: FirstStart, into: string): void {
   const runFolder = newRunFolder();
-  const { machine, sim, lan } = isolatedMachine(runFolder, semantics, first);
+  const { machine, sim, lan } = isolatedMachine(runFolder, first);
   try {
     first.prepare?.(machine, lan);
     const program = first.program(machine);

@@ -77,7 +77,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     sync: simulation.sync,
     keepsWaiting: (change) => simulation.keepsWaiting(JSON.stringify(change)),
     powerOn: simulation.powerOn,
-    replaceDirectory: task.isTraced ? replaceWithShell() : replaceWithNode,
+    replaceDirectory: task.isTraced ? replaceWithShell : replaceWithNode,
   });
   const clients = new Clients(deployment, task, simulation.launchClient);
   let stopPolling = () => {};

@@ -1,1 +1,0 @@
-export { inputsOf as portableInputsOf } from './run-inputs.ts';
