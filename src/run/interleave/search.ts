@@ -1,5 +1,5 @@
 import type { Verdict } from '../../../checkers/checker.ts';
-import { SERIAL_CHECKER, trialReportIn } from '../../../checkers/serial/serial.ts';
+import { SERIAL_CHECKER } from '../../../checkers/serial/serial.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import type { TestResult } from '../../core/function-test/run/task.ts';
@@ -159,18 +159,4 @@ export function rankOf({ valid, verdicts }: Pick<Outcome, 'valid' | 'verdicts'>)
   if (serial.anomalies[0]!.kind === 'unhandled-conflict') return 4;
   if (serial.details?.isVisible !== true) return 3;
   return serial.details.isInState === true ? 0 : 2;
-}
-
-/** Names a finding in one line. With `isSpecific`, it also names the data, which distinguishes the bugs of one route. */
-export function titleOf(
-  { valid, verdicts }: Pick<Outcome, 'valid' | 'verdicts'>,
-  isSpecific = false,
-): string {
-  const { anomalies, reason } = verdicts.find((verdict) => verdict.valid === valid)!;
-  const [first] = anomalies;
-  if (first === undefined) return `unknown: ${reason}`;
-  // The subtype is part of a finding's ID, and calls any two requests of one route "twice".
-  const { title } = trialReportIn(verdicts) ?? {};
-  const subtype = title === undefined ? first.subtype : first.subtype?.replace(/^.* twice/, () => title);
-  return `${isUnconfirmed({ verdicts }) ? 'unconfirmed ' : ''}${first.kind}: ${subtype ?? first.error ?? first.message}${isSpecific && first.conflict ? `, on ${first.conflict}` : ''}`;
 }

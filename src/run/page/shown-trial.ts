@@ -10,7 +10,7 @@ import { commandForRun } from '../../report/record/commands.ts';
 import { openRun } from '../../store/recorded-run.ts';
 import { storeOptionOf } from '../../store/store.ts';
 import { inputsIn } from '../interleave/inputs.ts';
-import { titleOf } from '../interleave/search.ts';
+import { titleOf } from '../interleave/title.ts';
 import { secretsOf } from '../secrets/redacted-run.ts';
 
 type Judged = Pick<Outcome, 'spec' | 'verdicts' | 'fingerprint' | 'servers'>;

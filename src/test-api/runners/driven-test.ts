@@ -6,7 +6,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import { escapeForOutput } from '../../report/escape.ts';
 import { declaredCrashLimit } from '../../run/crash-points/search.ts';
-import { titleOf } from '../../run/interleave/search.ts';
+import { titleOf } from '../../run/interleave/title.ts';
 import { suggestionFor } from '../../run/interleave/suggestions.ts';
 import { RunPool } from '../../run/pool/run-pool.ts';
 import { withFurther } from '../../run/pool/run-task.ts';

@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { worstExitCode } from '../../../src/cli/reports/run-results.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
-import { titleOf } from '../../../src/run/interleave/search.ts';
+import { titleOf } from '../../../src/run/interleave/title.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import type { JudgedRun } from '../../../src/run/pool/run-task.ts';
 import { Driver } from '../../../src/run/search/driver.ts';
