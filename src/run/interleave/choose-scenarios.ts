@@ -4,7 +4,7 @@ import { conflicts, kindOf, writesWhatWasRead } from '../../../checkers/serial/c
 import type { CallAccess } from '../../core/protocols/call.ts';
 import type { TestOperation, TestSurvey, Trial } from '../../core/world/interleaving.ts';
 import { prerequisitesOf } from '../../core/world/prerequisites.ts';
-import { locate, routeIn } from './operation-names.ts';
+import { locate, routeIn } from '../trials/operation-names.ts';
 
 /** One operation to interrupt, or two operations to run at once, in the state just before the first. */
 export interface Scenario extends Pick<Trial, 'operation' | 'with'> {

@@ -8,9 +8,9 @@ import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { interleavedRunsOf } from '../perform/perform-function-test.ts';
 import type { SearchEnd, SearchHost } from '../search/search.ts';
 import { redactError, redactResult, secretsOf } from '../secrets/redacted-run.ts';
-import { withInputs } from './inputs.ts';
+import { withInputs } from '../trials/inputs.ts';
+import { titleOf } from '../trials/title.ts';
 import { searchInterleavings } from './search.ts';
-import { titleOf } from './title.ts';
 
 /**
  * Searches the interleavings of a test on the real data of its runs, and redacts the results. A finding's `inputs` keep their secrets,

@@ -6,7 +6,7 @@ import { nameOf } from '../../../checkers/serial/paths.ts';
 import { triggerIn } from '../../../checkers/serial/trigger.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { symptomsOf } from '../campaign/findings/symptoms.ts';
-import type { Explanation } from './explain.ts';
+import type { Explanation } from '../trials/explain.ts';
 
 /** Each route that fails to catch a library's exception is a bug of its own. A missing listener for `error` events affects all routes. */
 export function symptomKeysOf(outcome: Outcome): string[] {

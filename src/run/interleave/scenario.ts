@@ -19,13 +19,13 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { modeOf, type TestSurvey, type Trial } from '../../core/world/interleaving.ts';
 import { MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
+import { type Explanation, explain, type TrialInputs } from '../trials/explain.ts';
+import { withInputs } from '../trials/inputs.ts';
+import { namesOf } from '../trials/operation-names.ts';
+import { serialTrial, type TrialRun, type TrialRunner } from '../trials/trial-runner.ts';
 import { type Scenario, TURN } from './choose-scenarios.ts';
 import { disturbancesOf, interleavingsOf, type Step, type Steps } from './choose-steps.ts';
-import { type Explanation, explain, type TrialInputs } from './explain.ts';
 import { keysOf, symptomKeysOf } from './finding-keys.ts';
-import { withInputs } from './inputs.ts';
-import { namesOf } from './operation-names.ts';
-import { serialTrial, type TrialRun, type TrialRunner } from './trial-runner.ts';
 
 /** How long a probe watches for the background work of an operation, and for periodic jobs. */
 const PROBE_TIME: Nanos = 2 * MINUTE;

@@ -10,11 +10,11 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import { LookAhead } from '../search/look-ahead.ts';
 import type { SearchHost } from '../search/search.ts';
 import { isUnconfirmed } from '../snapshots/confirm.ts';
+import { type PerformRun, TrialRunner } from '../trials/trial-runner.ts';
 import { Agenda, isMinor } from './agenda.ts';
 import { scenariosLike, scenariosOf } from './choose-scenarios.ts';
 import { Coverage, unsearchable } from './coverage.ts';
 import { type Finding, ScenarioSearch, type Turn } from './scenario.ts';
-import { type PerformRun, TrialRunner } from './trial-runner.ts';
 
 /** The search for the bug of a stored trial may exceed its limit by this factor, since only a complete plan shows a fix. */
 const RECHECK_FACTOR = 10;

@@ -1,11 +1,11 @@
 import { formatSabotage, type Sabotage } from '../../core/faults/sabotage/sabotage.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
+import { type MutantFate, STATUSES } from '../mutants/fate.ts';
+import type { Survey } from '../mutants/survey.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
-import { type MutantFate, STATUSES } from './fate.ts';
 import { type Mutant, planMutants } from './plan.ts';
-import type { Survey } from './survey.ts';
 
 /** A mutant with its result over all seeds. */
 export interface MutantResult extends MutantFate {

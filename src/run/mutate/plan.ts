@@ -6,7 +6,7 @@ import {
   type Sabotage,
 } from '../../core/faults/sabotage/sabotage.ts';
 import type { Seed } from '../../core/world/random.ts';
-import type { OperationKind, Survey } from './survey.ts';
+import type { OperationKind, Survey } from '../mutants/survey.ts';
 
 /** A sabotage to try, with the seeds in which it can take effect. */
 export interface Mutant {

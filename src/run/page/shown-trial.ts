@@ -9,9 +9,9 @@ import type { ShownTrial } from '../../report/html/trial/trial-page.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { openRun } from '../../store/recorded-run.ts';
 import { storeOptionOf } from '../../store/store.ts';
-import { inputsIn } from '../interleave/inputs.ts';
-import { titleOf } from '../interleave/title.ts';
 import { secretsOf } from '../secrets/redacted-run.ts';
+import { inputsIn } from '../trials/inputs.ts';
+import { titleOf } from '../trials/title.ts';
 
 type Judged = Pick<Outcome, 'spec' | 'verdicts' | 'fingerprint' | 'servers'>;
 

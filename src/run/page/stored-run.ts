@@ -13,12 +13,12 @@ import { textIn } from '../../store/plain-file.ts';
 import { earlierReleaseOf, openRun, type RecordedRun } from '../../store/recorded-run.ts';
 import { VERDICT_FILE, writeTrail } from '../../store/run-folder.ts';
 import { recordedHappenings } from '../../worlds/local/record/happenings.ts';
-import { inputsIn } from '../interleave/inputs.ts';
 import { fingerprintOf, type UnjudgedRun } from '../judging/judge.ts';
 import { performTest } from '../perform/perform-test.ts';
 import { compareRuns } from '../stored-runs/compare-runs.ts';
 import { resolveStoredSpec } from '../stored-runs/resolve-stored-spec.ts';
 import { type Following, followLostValue } from '../trail/follow-lost-value.ts';
+import { inputsIn } from '../trials/inputs.ts';
 import { type PackedRun, pageFor } from './packed-run.ts';
 
 /**

@@ -10,14 +10,14 @@ import { isRealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { runInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
 import type { SnapshotUse } from '../../worlds/hosts/worker-process/protocol.ts';
 import type { WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
-import type { TrialInputs } from '../interleave/explain.ts';
-import { prepareTrial, withEvent, withInputs } from '../interleave/inputs.ts';
-import { findSourceLines } from '../interleave/source-lines/find-source-lines.ts';
-import type { PerformRun } from '../interleave/trial-runner.ts';
-import { sabotageOf } from '../mutate/sabotage-of.ts';
+import { sabotageOf } from '../mutants/sabotage-of.ts';
 import { performRedacted, secretsOf } from '../secrets/redacted-run.ts';
 import { runWithSnapshots } from '../snapshots/function-tests/run-function-test.ts';
 import { snapshotUseOf } from '../snapshots/use.ts';
+import type { TrialInputs } from '../trials/explain.ts';
+import { prepareTrial, withEvent, withInputs } from '../trials/inputs.ts';
+import { findSourceLines } from '../trials/source-lines/find-source-lines.ts';
+import type { PerformRun } from '../trials/trial-runner.ts';
 
 export interface FunctionTestListeners extends WorkerListeners {
   readonly snapshots?: SnapshotUse | undefined;

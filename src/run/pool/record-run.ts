@@ -13,7 +13,7 @@ import { countServed, loadDurationOf, restartMilestonesIn } from '../judging/evi
 import { judge, type UnjudgedRun } from '../judging/judge.ts';
 import { judgeInThread } from '../judging/judge-in-thread.ts';
 import { runCoverageOf } from '../judging/run-coverage.ts';
-import { observeMutant } from '../mutate/observe-mutant.ts';
+import { observeMutant } from '../mutants/observe-mutant.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
 import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { confirmedOutcome, seenFromSnapshot } from '../snapshots/confirm.ts';

@@ -11,8 +11,8 @@ import type { SiteVisits } from '../../core/world/sites.ts';
 import type { Judged } from '../../report/record/judged.ts';
 import type { Logs } from '../../store/run-folder.ts';
 import type { RunCoverage } from '../judging/run-coverage.ts';
-import type { MutantFate } from '../mutate/fate.ts';
-import type { Survey } from '../mutate/survey.ts';
+import type { MutantFate } from '../mutants/fate.ts';
+import type { Survey } from '../mutants/survey.ts';
 import type { Blame } from '../perform/describe-error.ts';
 import type { PerformListeners } from '../perform/perform-test.ts';
 

@@ -7,10 +7,10 @@ import type { TestOperation, Trial } from '../../../src/core/world/interleaving.
 import { prerequisitesOf } from '../../../src/core/world/prerequisites.ts';
 import { scenariosLike, scenariosOf } from '../../../src/run/interleave/choose-scenarios.ts';
 import { disturbancesOf, interleavingsOf, type Step } from '../../../src/run/interleave/choose-steps.ts';
-import { explain } from '../../../src/run/interleave/explain.ts';
-import { locate, namesOf } from '../../../src/run/interleave/operation-names.ts';
-import { TrialRunner } from '../../../src/run/interleave/trial-runner.ts';
 import { LookAhead } from '../../../src/run/search/look-ahead.ts';
+import { explain } from '../../../src/run/trials/explain.ts';
+import { locate, namesOf } from '../../../src/run/trials/operation-names.ts';
+import { TrialRunner } from '../../../src/run/trials/trial-runner.ts';
 import { clears, isResetRequest } from '../../../src/worlds/hosts/virtual-time/interleaving/suite/resets.ts';
 
 /** Makes calls from texts such as `read users` and `write users`. */

@@ -7,6 +7,7 @@ import { testArguments } from '../../../core/spec/short-form.ts';
 import { hasNonFlagSettings } from '../../../core/spec/test-spec.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { sanitizeName, wrap } from '../../../report/layout.ts';
+import { requireSabotageSupport } from '../../../run/mutants/sabotage-of.ts';
 import {
   type MutantResult,
   mutantsOf,
@@ -15,7 +16,6 @@ import {
   runMutant,
   withSabotage,
 } from '../../../run/mutate/mutate.ts';
-import { requireSabotageSupport } from '../../../run/mutate/sabotage-of.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';

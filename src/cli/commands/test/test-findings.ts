@@ -11,8 +11,8 @@ import { type Finding, Findings } from '../../../run/campaign/findings/findings.
 import type { KnownFinding } from '../../../run/campaign/findings/known-findings.ts';
 import { causesFromSummary } from '../../../run/campaign/findings/summary-causes.ts';
 import { reportsOf } from '../../../run/campaign/run-report.ts';
-import { titleOf } from '../../../run/interleave/title.ts';
 import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
+import { titleOf } from '../../../run/trials/title.ts';
 import { openRun } from '../../../store/recorded-run.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';

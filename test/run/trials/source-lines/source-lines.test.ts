@@ -8,9 +8,9 @@ import { buildSync } from 'esbuild';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { ObservedCall } from '../../../../checkers/serial/outcome.ts';
 import { codeOf } from '../../../../checkers/serial/report/trial-report.ts';
-import { chooseFrames } from '../../../../src/run/interleave/source-lines/choose-frames.ts';
-import { matchCalls } from '../../../../src/run/interleave/source-lines/find-source-lines.ts';
-import { SourceFiles } from '../../../../src/run/interleave/source-lines/source-files.ts';
+import { chooseFrames } from '../../../../src/run/trials/source-lines/choose-frames.ts';
+import { matchCalls } from '../../../../src/run/trials/source-lines/find-source-lines.ts';
+import { SourceFiles } from '../../../../src/run/trials/source-lines/source-files.ts';
 import {
   CALLER_FIELD,
   withPreloads,
