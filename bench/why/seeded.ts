@@ -1,11 +1,11 @@
 import type { Fault } from '../../src/core/faults/fault.ts';
 import { inSeconds, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
+import { findCause } from '../../src/debug/why/find-cause.ts';
+import { Turns } from '../../src/debug/why/turns.ts';
+import { violationOf } from '../../src/debug/why/violation.ts';
 import { summarizeVerdicts } from '../../src/report/record/judged.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import type { RunPool } from '../../src/run/pool/run-pool.ts';
-import { findCause } from '../../src/run/why/find-cause.ts';
-import { Turns } from '../../src/run/why/turns.ts';
-import { violationOf } from '../../src/run/why/violation.ts';
 import { firstFailing } from '../first-failing.ts';
 import type { Cause } from './causes.ts';
 import type { Measurement } from './measurement.ts';

@@ -7,9 +7,9 @@ import { faultsOf } from '../../checkers/history/fault-spans.ts';
 import { setFull } from '../../checkers/sets/set-full.ts';
 import { historyOf } from '../../histories/builder.ts';
 import type { OpEvent } from '../../histories/op.ts';
+import { violationOf } from '../../src/debug/why/violation.ts';
 import { proofOf } from '../../src/report/proof.ts';
 import { findingOf } from '../../src/report/record/judged.ts';
-import { violationOf } from '../../src/run/why/violation.ts';
 
 const S = 1e9;
 

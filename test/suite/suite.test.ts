@@ -147,7 +147,7 @@ test.each([
   ['src/worlds/servers/comparing-clients.ts', 'test/workloads/compare/own-server.test.ts'],
   ['src/worlds/traced/descriptors/epoll.ts', 'test/worlds/traced/behaviours/behaviours.test.ts'],
   ['src/run/regress/other-runs.ts', 'test/cli/regress.test.ts'],
-  ['test/run/native/kv-project.ts', 'test/run/native/gdb.test.ts'],
+  ['test/debug/gdb/kv-project.ts', 'test/debug/gdb/gdb.test.ts'],
 ])('a change of %s ranks %s among the first', (changed, expected) => {
   expect(pathsOf(relevance.rank([changed])).slice(0, 8)).toContain(expected);
 });

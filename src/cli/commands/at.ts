@@ -1,8 +1,8 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { inSeconds, MILLISECOND } from '../../core/world/nanos.ts';
+import { enterPast } from '../../debug/at/enter-past.ts';
+import { judgedRun, readMoment } from '../../debug/at/moment.ts';
 import { cutToDifference } from '../../report/layout.ts';
-import { enterPast } from '../../run/past/enter-past.ts';
-import { judgedRun, readMoment } from '../../run/past/moment.ts';
 import type { Difference } from '../../run/stored-runs/compare-runs.ts';
 import { Store } from '../../store/store.ts';
 import type { AtFlags } from '../flags/flags.ts';

@@ -1,14 +1,14 @@
 import { dirname, join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { counted } from '../../core/text/counts.ts';
+import { findCause } from '../../debug/why/find-cause.ts';
+import { replay } from '../../debug/why/replay.ts';
 import { inevitableText } from '../../report/inevitable.ts';
 import { commandForRun } from '../../report/record/commands.ts';
 import { trailText } from '../../report/trail/trail-text.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import { RunBudget } from '../../run/pool/run-budget.ts';
 import { expectSearch } from '../../run/snapshots/use.ts';
-import { findCause } from '../../run/why/find-cause.ts';
-import { replay } from '../../run/why/replay.ts';
 import { REPORT_FILE, writeInevitability, writeTrail } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT, exitCode } from '../exit-codes.ts';

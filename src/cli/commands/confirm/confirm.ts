@@ -1,9 +1,9 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { formatDuration, MINUTE, SECOND } from '../../../core/world/nanos.ts';
 import { isSimulated } from '../../../core/world/world.ts';
+import { type StagedRuns, stageRuns } from '../../../debug/confirm/stage-runs.ts';
+import { STAGE, stagedSpec } from '../../../debug/confirm/staged-spec.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
-import { type StagedRuns, stageRuns } from '../../../run/confirm/stage-runs.ts';
-import { STAGE, stagedSpec } from '../../../run/confirm/staged-spec.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { firstFailureOf } from '../../../run/shrink/same-failure.ts';

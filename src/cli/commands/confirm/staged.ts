@@ -3,11 +3,11 @@
 
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
+import type { StagedRuns } from '../../../debug/confirm/stage-runs.ts';
 import { formatRunVerdicts } from '../../../report/judged-run.ts';
 import { wrap } from '../../../report/layout.ts';
 import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../../report/record/record.ts';
-import type { StagedRuns } from '../../../run/confirm/stage-runs.ts';
 import type { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { JudgedRun } from '../../../run/pool/run-task.ts';
 import { historyOf } from '../../../run/shrink/trial-runs.ts';

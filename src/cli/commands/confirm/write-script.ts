@@ -3,15 +3,15 @@ import { basename, dirname } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
 import { grouped } from '../../../core/text/counts.ts';
-import { wrap } from '../../../report/layout.ts';
 import {
   FIRST_LINE,
   plainScript,
   type ScriptedRun,
   scriptableTest,
-} from '../../../run/confirm/script/plain-script.ts';
-import { runScript, type ScriptRuns } from '../../../run/confirm/script/run-script.ts';
-import { throwUnscriptable } from '../../../run/confirm/script/unscriptable.ts';
+} from '../../../debug/confirm/script/plain-script.ts';
+import { runScript, type ScriptRuns } from '../../../debug/confirm/script/run-script.ts';
+import { throwUnscriptable } from '../../../debug/confirm/script/unscriptable.ts';
+import { wrap } from '../../../report/layout.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { firstFailureOf } from '../../../run/shrink/same-failure.ts';

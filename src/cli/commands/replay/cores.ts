@@ -10,8 +10,8 @@ import {
   type CoreTask,
   type ProcessName,
   processText,
-} from '../../../run/native/messages.ts';
-import { requireGdb, stacksOf } from '../../../run/native/stacks.ts';
+} from '../../../debug/gdb/messages.ts';
+import { requireGdb, stacksOf } from '../../../debug/gdb/stacks.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -19,7 +19,7 @@ import { debuggerFlagIn } from './debugger-flags.ts';
 import type { InspectedReplay } from './inspect.ts';
 import { momentOf, nothingSelected, pathArgument, requireTraced } from './traced-run.ts';
 
-const DUMPER_MODULE = new URL('../../../run/native/dump-cores.js', import.meta.url).href;
+const DUMPER_MODULE = new URL('../../../debug/gdb/dump-cores.js', import.meta.url).href;
 
 /** Sets up `--core` and `--stacks`, or returns undefined without them. Throws a `UsageError` if the run has no traced programs. */
 export async function coreDumper(

@@ -2,19 +2,14 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
 import { inSeconds } from '../../../core/world/nanos.ts';
-import {
-  type GdbMessage,
-  type GdbTask,
-  type ProcessName,
-  processText,
-} from '../../../run/native/messages.ts';
+import { type GdbMessage, type GdbTask, type ProcessName, processText } from '../../../debug/gdb/messages.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { InspectedReplay } from './inspect.ts';
 import { momentOf, nothingSelected, pathArgument, requireTraced } from './traced-run.ts';
 
-const SERVER_MODULE = new URL('../../../run/native/serve-gdb.js', import.meta.url).href;
+const SERVER_MODULE = new URL('../../../debug/gdb/serve-gdb.js', import.meta.url).href;
 
 /** The usual port of gdb stubs, such as QEMU's. */
 const DEFAULT_PORT = 1234;

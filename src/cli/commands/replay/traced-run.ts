@@ -3,8 +3,8 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { quoted } from '../../../core/spec/quoted.ts';
 import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { inSeconds, type Nanos } from '../../../core/world/nanos.ts';
-import { type ProcessName, processText, type Selection } from '../../../run/native/messages.ts';
-import { judgedRun, readMoment } from '../../../run/past/moment.ts';
+import { judgedRun, readMoment } from '../../../debug/at/moment.ts';
+import { type ProcessName, processText, type Selection } from '../../../debug/gdb/messages.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { choose } from '../../flags/choose.ts';
 

@@ -1,5 +1,5 @@
 import type { Nanos } from '../../core/world/nanos.ts';
-import type { PerformListeners } from '../perform/perform-test.ts';
+import type { PerformListeners } from '../../run/perform/perform-test.ts';
 import type { Inspection, InspectionStatus } from './messages.ts';
 
 /** Listeners that halt a virtual-time run at time `at` to wait for a debugger. They do not otherwise change the run. */

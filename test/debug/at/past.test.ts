@@ -3,8 +3,8 @@ import { beforeAll, expect, test } from 'vitest';
 import type { History } from '../../../histories/history.ts';
 import { type ResolvedSpec, resolveSpec } from '../../../src/core/spec/resolve.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
-import { enterPast, type PastListener } from '../../../src/run/past/enter-past.ts';
-import type { PastTask } from '../../../src/run/past/messages.ts';
+import { enterPast, type PastListener } from '../../../src/debug/at/enter-past.ts';
+import type { PastTask } from '../../../src/debug/at/messages.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 

@@ -1,15 +1,15 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { historyOf } from '../../histories/builder.ts';
-import { encodeHistory } from '../../histories/encode.ts';
-import { resolveSpec } from '../../src/core/spec/resolve.ts';
-import type { TestSpec } from '../../src/core/spec/test-spec.ts';
-import { SECOND } from '../../src/core/world/nanos.ts';
-import type { RunPool } from '../../src/run/pool/run-pool.ts';
-import { registry } from '../../src/run/registry.ts';
-import { Branches } from '../../src/run/why/branches.ts';
-import { trialSpecOf } from '../../src/run/why/trial-spec.ts';
-import { violationOf } from '../../src/run/why/violation.ts';
+import { historyOf } from '../../../histories/builder.ts';
+import { encodeHistory } from '../../../histories/encode.ts';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
+import { SECOND } from '../../../src/core/world/nanos.ts';
+import { Branches } from '../../../src/debug/why/branches.ts';
+import { trialSpecOf } from '../../../src/debug/why/trial-spec.ts';
+import { violationOf } from '../../../src/debug/why/violation.ts';
+import type { RunPool } from '../../../src/run/pool/run-pool.ts';
+import { registry } from '../../../src/run/registry.ts';
 
 const { spec } = resolveSpec({ system: 'etcd', world: 'virtual', seed: 1, timeLimit: 20 * SECOND }, registry);
 const history = historyOf([

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import type { ScriptedFault } from '../../src/core/spec/script.ts';
-import { type FaultExperiment, FaultRemoval } from '../../src/run/why/removal.ts';
+import type { ScriptedFault } from '../../../src/core/spec/script.ts';
+import { type FaultExperiment, FaultRemoval } from '../../../src/debug/why/removal.ts';
 
 const SCRIPT: ScriptedFault[] = [1, 2, 3, 4, 5].flatMap((at): ScriptedFault[] => [
   { at, kind: 'process/pause', node: 'n1' },

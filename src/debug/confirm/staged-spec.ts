@@ -4,8 +4,8 @@ import type { Moment, ScriptedFault } from '../../core/spec/script.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import { defaultTimeLimit } from '../../core/world/function-tests.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
-import type { UnjudgedRun } from '../judging/judge.ts';
-import { scriptOf } from '../perform/script-of.ts';
+import type { UnjudgedRun } from '../../run/judging/judge.ts';
+import { scriptOf } from '../../run/perform/script-of.ts';
 
 /** The world in which a virtual-time run is repeated in real time: real processes on this Linux machine. */
 export const STAGE = 'linux';

@@ -1,9 +1,9 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { historyOf } from '../../histories/builder.ts';
-import { functionTestSpec } from '../../src/core/spec/resolve-function-test.ts';
-import { MILLISECOND } from '../../src/core/world/nanos.ts';
-import { stagedSpec } from '../../src/run/confirm/staged-spec.ts';
+import { historyOf } from '../../../histories/builder.ts';
+import { functionTestSpec } from '../../../src/core/spec/resolve-function-test.ts';
+import { MILLISECOND } from '../../../src/core/world/nanos.ts';
+import { stagedSpec } from '../../../src/debug/confirm/staged-spec.ts';
 
 const SPEC = functionTestSpec({ system: 'it.test.mjs', workload: 'it', seed: 1, world: 'sim' });
 const at = (ms: number) => ms * MILLISECOND;

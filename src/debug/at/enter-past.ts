@@ -4,9 +4,9 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
+import { performTest } from '../../run/perform/perform-test.ts';
+import { type Difference, differenceBefore } from '../../run/stored-runs/compare-runs.ts';
 import { whyNoVirtualTime } from '../../worlds/traced/support.ts';
-import { performTest } from '../perform/perform-test.ts';
-import { type Difference, differenceBefore } from '../stored-runs/compare-runs.ts';
 import type { FromPast, PastEnd, PastTask } from './messages.ts';
 
 const MODULE = new URL('./at-halt.js', import.meta.url).href;

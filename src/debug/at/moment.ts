@@ -3,8 +3,8 @@ import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { type Nanos, parseDuration } from '../../core/world/nanos.ts';
+import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
-import { runJudgedInThread } from '../judging/judge-in-thread.ts';
 import { violationOf } from '../why/violation.ts';
 
 /** The parts of a finished run that are needed to resolve the moment `violation`. */

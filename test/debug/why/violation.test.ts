@@ -1,8 +1,8 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { historyOf } from '../../histories/builder.ts';
-import { throwIfModuleMissing } from '../../src/run/why/missing-module.ts';
-import { violationOf } from '../../src/run/why/violation.ts';
+import { historyOf } from '../../../histories/builder.ts';
+import { throwIfModuleMissing } from '../../../src/debug/why/missing-module.ts';
+import { violationOf } from '../../../src/debug/why/violation.ts';
 
 test('a contradiction between logs is as old as the decision that it is about', () => {
   const command = { process: 0, f: 'command', node: 'n1' } as const;

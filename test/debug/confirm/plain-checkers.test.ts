@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { historyOf } from '../../histories/builder.ts';
-import { plainChecker } from '../../src/run/confirm/script/plain-checkers.ts';
+import { historyOf } from '../../../histories/builder.ts';
+import { plainChecker } from '../../../src/debug/confirm/script/plain-checkers.ts';
 
 /** What the short form of a checker sees in operations of a script. */
 function seen(checker: string, ops: readonly object[]): string | undefined {
