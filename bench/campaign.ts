@@ -7,10 +7,10 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { grouped } from '../src/core/text/counts.ts';
 import { table } from '../src/report/layout.ts';
-import { onlySystemsIn } from '../src/run/campaign/queue/own-systems.ts';
-import { queueExecutor } from '../src/run/campaign/queue/queue-executor.ts';
-import { serveQueue } from '../src/run/campaign/queue/serve.ts';
 import { RunPool } from '../src/run/pool/run-pool.ts';
+import { onlySystemsIn } from '../src/search/campaign/queue/own-systems.ts';
+import { queueExecutor } from '../src/search/campaign/queue/queue-executor.ts';
+import { serveQueue } from '../src/search/campaign/queue/serve.ts';
 import { cores } from './cores.ts';
 import { measured, SHORT, USUAL, warm, warmUp } from './measured-campaign.ts';
 

@@ -5,7 +5,7 @@ import { table } from '../src/report/layout.ts';
 import { runSpec } from '../src/run/perform/run-spec.ts';
 import { RunPool } from '../src/run/pool/run-pool.ts';
 import { registry } from '../src/run/registry.ts';
-import { shrinkRun } from '../src/run/shrink/shrink-run.ts';
+import { shrinkRun } from '../src/search/shrink/shrink-run.ts';
 import { firstFailing, MAX_SEEDS } from './first-failing.ts';
 import { writeResults } from './result-file.ts';
 

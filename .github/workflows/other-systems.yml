@@ -23,7 +23,7 @@ jobs:
       - name: Install and build
         run: node scripts/setup.mjs
       - name: Programs in virtual time
-        run: npx vitest run test/worlds/traced/ test/run/campaign/golden.test.ts
+        run: npx vitest run test/worlds/traced/ test/search/campaign/golden.test.ts
       - name: Skewed clocks
         run: sudo env "PATH=$PATH" npx vitest run test/worlds/local/clock
 
@@ -51,7 +51,7 @@ jobs:
         run: node scripts/setup.mjs
       - name: The same fingerprints as on Linux, and the rules for paths
         run: >-
-          npx vitest run test/run/campaign/golden.test.ts test/core/generator test/core/controller test/store/other-systems.test.ts
+          npx vitest run test/search/campaign/golden.test.ts test/core/generator test/core/controller test/store/other-systems.test.ts
           test/cli/container/other-systems.test.ts test/cli/container/projects.test.ts
       - name: Unmodified programs
         if: runner.os == 'macOS'

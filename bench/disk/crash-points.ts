@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Verdict } from '../../checkers/checker.ts';
-import { CRASH_POINTS } from '../../src/run/crash-points/verdict.ts';
+import { CRASH_POINTS } from '../../src/search/crash-points/verdict.ts';
 import { ROOT } from '../as-user.ts';
 
 /**

@@ -1,9 +1,9 @@
 import type { ResolvedSpec } from '../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { endlessSeeds } from '../../src/core/world/random.ts';
-import { Trials } from '../../src/run/explore/trials.ts';
 import type { RunPool } from '../../src/run/pool/run-pool.ts';
 import type { JudgedRun } from '../../src/run/pool/run-task.ts';
+import { Trials } from '../../src/search/explore/trials.ts';
 import { cpuTime } from '../measuring.ts';
 
 /** How runs are chosen: one seed after another, or by the search. */

@@ -21,7 +21,7 @@ const { linkMomus } = await load('link.mjs');
 
 const CLASSES = ['bug', 'harmless', 'false', 'unclassified'] as const;
 
-/** Correct services, as tests of `test/run/interleave/project`. Each seed runs all trials of the test. */
+/** Correct services, as tests of `test/search/interleave/project`. Each seed runs all trials of the test. */
 const CONTROLS: Readonly<Record<string, { file: string; test: string; seeds: number }>> = {
   shop: { file: 'shop.test.mjs', test: 'fixed', seeds: 2 },
   'file-counter': { file: 'counter.test.mjs', test: 'conflict', seeds: 35 },
@@ -54,7 +54,7 @@ async function searchApplication(name: string): Promise<Row> {
 async function searchControl(name: string): Promise<Row> {
   const { file, test, seeds } = CONTROLS[name]!;
   const args = [file, '-t', test, '--interleave=1000', '--runs', String(seeds)];
-  const searches = [await search(args, join(ROOT, 'test/run/interleave/project'))];
+  const searches = [await search(args, join(ROOT, 'test/search/interleave/project'))];
   const findings = new Map(findingsOf(searches).map((finding) => [finding, 'unclassified' as const]));
   return { title: `control: ${name}, ${seeds} seeds`, isControl: true, searches, findings, bugs: 0 };
 }

@@ -66,7 +66,7 @@ if (!Number.isInteger(starts) || starts < 1) throw new Error('--starts: expected
 const checkout = resolve(flags.checkout);
 // Release 0.3.0 named the function `build`.
 const { build, buildId = build } = (await import(
-  pathToFileURL(join(checkout, 'dist/src/run/campaign/build.js')).href
+  pathToFileURL(join(checkout, 'dist/src/search/campaign/build.js')).href
 )) as {
   build(): string;
   buildId?(): string;

@@ -14,7 +14,7 @@ const [, NODE_24, NODE_26] = TESTED_NODES.others;
 
 /** Golden fingerprints, and programs that must behave in the simulator as they do on the real Node. */
 const COMPARISONS = [
-  'test/run/campaign/golden.test.ts',
+  'test/search/campaign/golden.test.ts',
   'test/worlds/hosts/functions-on-hosts.test.ts',
   'test/worlds/node/as-real',
 ];

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, wri
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { readAnswer, readChunk } from '../../src/run/campaign/queue/messages.ts';
+import { readAnswer, readChunk } from '../../src/search/campaign/queue/messages.ts';
 import { momus } from '../cli/momus.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 

@@ -1,10 +1,10 @@
 import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
 import { liveView, progressLine } from '../../src/cli/reports/campaign-progress.ts';
-import { CampaignRun } from '../../src/run/campaign/run-campaign.ts';
+import { CampaignRun } from '../../src/search/campaign/run-campaign.ts';
 import { Store } from '../../src/store/store.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
-import { campaignOf, fakeExecutor } from '../run/campaign/fake-executor.ts';
+import { campaignOf, fakeExecutor } from '../search/campaign/fake-executor.ts';
 
 const WORKERS = { where: '2 cores' };
 const temporary = temporaryFolder();

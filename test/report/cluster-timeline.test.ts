@@ -20,10 +20,10 @@ import { summarizeVerdicts } from '../../src/report/record/judged.ts';
 import { timelineText } from '../../src/report/timeline-text.ts';
 import { Observations } from '../../src/report/trail/observations.ts';
 import { trailOf } from '../../src/report/trail/trail.ts';
-import { causesOf, mayExplain } from '../../src/run/campaign/findings/causes.ts';
 import { ClusterRecorder } from '../../src/run/perform/cluster-recorder.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
+import { causesOf, mayExplain } from '../../src/search/findings/causes.ts';
 import { ValuePattern } from '../../src/worlds/sim/trace/value-pattern.ts';
 
 const OPTIONS = { budget: DEFAULT_BUDGET };

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { RunBudget } from '../../src/run/pool/run-budget.ts';
 import type { SeedRuns } from '../../src/run/pool/run-task.ts';
-import { otherRuns, performExtraRunsWithin } from '../../src/run/regress/other-runs.ts';
-import type { Driver } from '../../src/run/search/driver.ts';
+import type { Driver } from '../../src/search/driver.ts';
+import { otherRuns, performExtraRunsWithin } from '../../src/search/regress/other-runs.ts';
 
 /** The seeds that run within a minute on a fake clock, if each run costs so many ms. The pool stops after `stopsAfter` runs. */
 async function seedsWithin(cost: number, stopsAfter = Number.POSITIVE_INFINITY) {

@@ -11,8 +11,8 @@ import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { table } from '../../src/report/layout.ts';
 import { proofOf } from '../../src/report/proof.ts';
 import { proofLines } from '../../src/report/proof-table.ts';
-import { symptomsOf } from '../../src/run/campaign/findings/symptoms.ts';
-import { firstFailureOf } from '../../src/run/shrink/same-failure.ts';
+import { symptomsOf } from '../../src/search/findings/symptoms.ts';
+import { firstFailureOf } from '../../src/search/shrink/same-failure.ts';
 import { prepare, readExamples } from './examples.ts';
 
 const CHECKED = readExamples().map((example) => {
@@ -79,7 +79,7 @@ test('blind spots', async () => {
 test('every kind of anomaly has an example', () => {
   const shown = new Set(CHECKED.flatMap(({ verdict }) => verdict.anomalies.map(({ kind }) => kind)));
   // `corrupt-state` and `internal-error` are in the servers' own words. The other kinds need a whole run; see
-  // test/run/assertions, test/run/interleave, test/worlds/traced/stuck, test/worlds/servers and test/run/final-retries.test.ts.
+  // test/run/assertions, test/search/interleave, test/worlds/traced/stuck, test/worlds/servers and test/run/final-retries.test.ts.
   expect(Object.keys(ANOMALIES).filter((kind) => !shown.has(kind))).toEqual([
     'corrupt-state',
     'disagreement',

@@ -110,7 +110,7 @@ test('every fast-check property takes its number of cases from test/effort.ts', 
 
 test('npm test runs the golden fingerprints, and the gate adds the portable stored runs', () => {
   const pathsIn = (mode: string) => FILES.filter((file) => isInMode(mode, file)).map(({ path }) => path);
-  expect(pathsIn('quick')).toContain('test/run/campaign/golden.test.ts');
+  expect(pathsIn('quick')).toContain('test/search/campaign/golden.test.ts');
   expect(pathsIn('gate')).toEqual(
     expect.arrayContaining([
       ...pathsIn('quick'),
@@ -143,10 +143,10 @@ const relevance = new Relevance(FILES.filter((file) => !isInMode('gate', file)))
 const pathsOf = (files: readonly TestFile[]) => files.map(({ path }) => path);
 
 test.each([
-  ['src/worlds/hosts/virtual-time/interleaving/trial-run.ts', 'test/run/interleave/interleave.test.ts'],
+  ['src/worlds/hosts/virtual-time/interleaving/trial-run.ts', 'test/search/interleave/interleave.test.ts'],
   ['src/worlds/servers/comparing-clients.ts', 'test/workloads/compare/own-server.test.ts'],
   ['src/worlds/traced/descriptors/epoll.ts', 'test/worlds/traced/behaviours/behaviours.test.ts'],
-  ['src/run/regress/other-runs.ts', 'test/cli/regress.test.ts'],
+  ['src/search/regress/other-runs.ts', 'test/cli/regress.test.ts'],
   ['test/debug/gdb/kv-project.ts', 'test/debug/gdb/gdb.test.ts'],
 ])('a change of %s ranks %s among the first', (changed, expected) => {
   expect(pathsOf(relevance.rank([changed])).slice(0, 8)).toContain(expected);

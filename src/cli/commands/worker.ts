@@ -1,8 +1,8 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { counted } from '../../core/text/counts.ts';
-import { onlySystemsIn } from '../../run/campaign/queue/own-systems.ts';
-import { serveQueue } from '../../run/campaign/queue/serve.ts';
+import { onlySystemsIn } from '../../search/campaign/queue/own-systems.ts';
+import { serveQueue } from '../../search/campaign/queue/serve.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { WorkerFlags } from '../flags/flags.ts';
 import { poolForAny } from '../flags/threads.ts';

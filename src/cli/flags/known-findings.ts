@@ -2,12 +2,12 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
-import type { Finding } from '../../run/campaign/findings/findings.ts';
+import type { Finding } from '../../search/findings/findings.ts';
 import {
   type KnownFinding,
   readKnownFindings,
   withKnownFindings,
-} from '../../run/campaign/findings/known-findings.ts';
+} from '../../search/findings/known-findings.ts';
 import { writeAtomically } from '../../store/atomic-write.ts';
 import { findingName, needsOf } from '../reports/finding-list.ts';
 import { withWriteErrors } from '../reports/report-file.ts';

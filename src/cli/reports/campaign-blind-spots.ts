@@ -3,9 +3,9 @@ import { printable } from '../../core/text/in-quotes.ts';
 import { BLIND_SPOTS, blindSpotLine, blindSpotText, remarkLines } from '../../report/blind-spots.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import type { RunSummary } from '../../run/campaign/chunk.ts';
-import { describeGaps } from '../../run/campaign/general/gaps.ts';
-import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
+import type { RunSummary } from '../../search/campaign/chunk.ts';
+import { describeGaps } from '../../search/campaign/general/gaps.ts';
+import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
 import { cellName } from './cell-table.ts';
 
 /** The most blind spots that a summary describes. It only names the rest. */

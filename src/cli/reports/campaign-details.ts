@@ -1,7 +1,7 @@
 // The details of a campaign that `--json` and `momus serve` show, and its summary does not.
 import { counted, grouped } from '../../core/text/counts.ts';
 import { remarkLines } from '../../report/blind-spots.ts';
-import type { Tally } from '../../run/campaign/tally.ts';
+import type { Tally } from '../../search/campaign/tally.ts';
 
 interface Avoided {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { plainSpec } from '../../core/spec/file/format.ts';
 import { blindSpotFields } from '../../report/record/judged.ts';
-import { NATIVE } from '../../run/campaign/general/families.ts';
-import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
+import { NATIVE } from '../../search/campaign/general/families.ts';
+import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { apiCoverageOf, avoidedIn } from './campaign-details.ts';

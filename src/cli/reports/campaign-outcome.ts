@@ -1,8 +1,8 @@
 import { intolerable, type Strictness } from '../../core/spec/blind-spots.ts';
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
-import type { CellCounts } from '../../run/campaign/tally.ts';
+import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
+import type { CellCounts } from '../../search/campaign/tally.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isCertain, isFailing } from './finding-list.ts';
 

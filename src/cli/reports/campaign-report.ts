@@ -4,7 +4,7 @@ import { SECOND } from '../../core/world/nanos.ts';
 import { guaranteeLines } from '../../report/blind-spots.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import type { CampaignRun, Ending } from '../../run/campaign/run-campaign.ts';
+import type { CampaignRun, Ending } from '../../search/campaign/run-campaign.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { type Extension, verdictAndAdvice } from './campaign-advice.ts';
 import { campaignBlindSpots } from './campaign-blind-spots.ts';

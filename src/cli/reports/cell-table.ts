@@ -6,8 +6,8 @@ import { counted, grouped } from '../../core/text/counts.ts';
 import { formatModel } from '../../core/world/system-model.ts';
 import { cut, sanitizeName, table } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
-import type { CellCounts } from '../../run/campaign/tally.ts';
+import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
+import type { CellCounts } from '../../search/campaign/tally.ts';
 import { asExpected, hasFailure } from './campaign-outcome.ts';
 
 /** Maximum number of cells (the campaign's tests) listed in the terminal. */

@@ -5,10 +5,10 @@ import { anomalyKinds } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
-import { runsForConfidence, WANTED_CONFIDENCE } from '../../run/regress/confidence.ts';
-import type { Confidence } from '../../run/regress/find-bug.ts';
-import { CLIENT_STRETCH } from '../../run/regress/load.ts';
-import { MIN_SCRIPTS, planOf } from '../../run/regress/plan.ts';
+import { runsForConfidence, WANTED_CONFIDENCE } from '../../search/regress/confidence.ts';
+import type { Confidence } from '../../search/regress/find-bug.ts';
+import { CLIENT_STRETCH } from '../../search/regress/load.ts';
+import { MIN_SCRIPTS, planOf } from '../../search/regress/plan.ts';
 
 const WANTED = percent(WANTED_CONFIDENCE);
 

@@ -1,10 +1,10 @@
 import { grouped } from '../../core/text/counts.ts';
 import { sanitizeName, widthOf, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import { cardNamed } from '../../run/campaign/general/deck.ts';
-import { FAMILIES } from '../../run/campaign/general/families.ts';
-import type { Tally } from '../../run/campaign/tally.ts';
 import { hitCounter } from '../../run/perform/fault-hits.ts';
+import { cardNamed } from '../../search/campaign/general/deck.ts';
+import { FAMILIES } from '../../search/campaign/general/families.ts';
+import type { Tally } from '../../search/campaign/tally.ts';
 
 /** The names of the faults, the most dangerous first. */
 const FAULTS = [...new Set(FAMILIES.flatMap(({ faults = [] }) => faults))];

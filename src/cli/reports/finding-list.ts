@@ -3,12 +3,12 @@ import { counted } from '../../core/text/counts.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { cut, sanitizeName, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import { isWrongData } from '../../run/campaign/findings/causes.ts';
-import type { Finding } from '../../run/campaign/findings/findings.ts';
-import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts';
-import { evidenceKey } from '../../run/campaign/findings/symptoms.ts';
-import { TRAITS, type Trait } from '../../run/campaign/findings/traits.ts';
-import { REQUESTS_LOG } from '../../run/campaign/native/protocol.ts';
+import { REQUESTS_LOG } from '../../search/campaign/native/protocol.ts';
+import { isWrongData } from '../../search/findings/causes.ts';
+import type { Finding } from '../../search/findings/findings.ts';
+import type { KnownFinding } from '../../search/findings/known-findings.ts';
+import { evidenceKey } from '../../search/findings/symptoms.ts';
+import { TRAITS, type Trait } from '../../search/findings/traits.ts';
 
 /** Maximum number of findings listed per section. */
 export const MAX_FINDINGS = 20;

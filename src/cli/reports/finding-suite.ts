@@ -1,6 +1,6 @@
 import { counted } from '../../core/text/counts.ts';
 import type { CaseState, Suite, SuiteCase } from '../../report/formats/suite-case.ts';
-import type { Finding } from '../../run/campaign/findings/findings.ts';
+import type { Finding } from '../../search/findings/findings.ts';
 import {
   evidenceOf,
   type FindingReport,

@@ -3,7 +3,7 @@ import { ALL_HOSTS, type Sabotage } from '../../core/faults/sabotage/sabotage.ts
 import { counted } from '../../core/text/counts.ts';
 import { cutMiddle, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import type { MutantResult } from '../../run/mutate/mutate.ts';
+import type { MutantResult } from '../../search/mutate/mutate.ts';
 
 /** Maximum displayed length of a reason. `--json` has the full text. */
 const MAX_REASON_LENGTH = 500;

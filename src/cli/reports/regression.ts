@@ -15,10 +15,10 @@ import { blindSpotFields } from '../../report/record/judged.ts';
 import type { RunRecord } from '../../report/record/record.ts';
 import type { Style } from '../../report/style.ts';
 import type { JudgedRun, RunResult } from '../../run/pool/run-task.ts';
-import { WANTED_CONFIDENCE } from '../../run/regress/confidence.ts';
-import type { Attempt, BugSearch } from '../../run/regress/find-bug.ts';
-import { isConclusive, type SavedBug, showsBug } from '../../run/regress/same-bug.ts';
 import { isUnconfirmed } from '../../run/snapshots/confirm.ts';
+import { WANTED_CONFIDENCE } from '../../search/regress/confidence.ts';
+import type { Attempt, BugSearch } from '../../search/regress/find-bug.ts';
+import { isConclusive, type SavedBug, showsBug } from '../../search/regress/same-bug.ts';
 import { confidenceSpots, confidenceText } from './confidence.ts';
 
 /** The expected result of a saved test: it passes, or it still shows its bug. */

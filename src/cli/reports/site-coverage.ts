@@ -3,8 +3,8 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { cut, sanitizeName, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
-import { type SiteCoverage, SiteTables } from '../../run/explore/site-tables.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
+import { type SiteCoverage, SiteTables } from '../../search/explore/site-tables.ts';
 
 /** Maximum number of untried fault sites that the terminal lists. */
 const MAX_UNTRIED = 5;

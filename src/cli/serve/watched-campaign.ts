@@ -1,9 +1,9 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { RunSummary } from '../../run/campaign/chunk.ts';
-import type { Reduction } from '../../run/campaign/findings/findings.ts';
-import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts';
-import { Tally } from '../../run/campaign/tally.ts';
+import type { RunSummary } from '../../search/campaign/chunk.ts';
+import { Tally } from '../../search/campaign/tally.ts';
+import type { Reduction } from '../../search/findings/findings.ts';
+import type { KnownFinding } from '../../search/findings/known-findings.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
 
 /** A snapshot of a campaign, which is a batch of tests that each run with many seeds. */

@@ -1,7 +1,7 @@
 import { clearLine, cursorTo } from 'node:readline';
 import { cut } from '../../report/layout.ts';
 import type { RunProgress } from '../../run/pool/run-progress.ts';
-import type { Driver } from '../../run/search/driver.ts';
+import type { Driver } from '../../search/driver.ts';
 import { describeRun, describeSlowRun } from '../reports/run-progress.ts';
 import type { Terminal } from './terminal.ts';
 import { formatRoughDuration } from './time-left.ts';

@@ -3,8 +3,8 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RunBudget } from '../../run/pool/run-budget.ts';
 import type { RunPool } from '../../run/pool/run-pool.ts';
-import { historyOf } from '../../run/shrink/trial-runs.ts';
-import { withoutSteering } from '../../run/shrink/without-steering.ts';
+import { historyOf } from '../../search/shrink/trial-runs.ts';
+import { withoutSteering } from '../../search/shrink/without-steering.ts';
 import type { TrialSpec } from './trial-spec.ts';
 import { showsSameViolation, type Violation } from './violation.ts';
 

@@ -4,7 +4,7 @@ import type { History } from '../../../histories/history.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { decisiveEvents } from '../../report/decisive-events.ts';
 import { crashesFirst, eventOf, violationTime } from '../../report/violation-time.ts';
-import { anomaliesShowing, type Failure, firstFailureOf } from '../../run/shrink/same-failure.ts';
+import { anomaliesShowing, type Failure, firstFailureOf } from '../../search/shrink/same-failure.ts';
 
 /** The violation whose cause is being searched for. */
 export interface Violation extends Failure {

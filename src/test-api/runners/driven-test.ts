@@ -5,14 +5,14 @@ import { onAbort } from '../../core/runtime/on-abort.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import { escapeForOutput } from '../../report/escape.ts';
-import { declaredCrashLimit } from '../../run/crash-points/search.ts';
-import { suggestionFor } from '../../run/interleave/suggestions.ts';
 import { RunPool } from '../../run/pool/run-pool.ts';
 import { withFurther } from '../../run/pool/run-task.ts';
-import { Driver, isSearch } from '../../run/search/driver.ts';
-import { historyOf } from '../../run/shrink/trial-runs.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
 import { titleOf } from '../../run/trials/title.ts';
+import { declaredCrashLimit } from '../../search/crash-points/search.ts';
+import { Driver, isSearch } from '../../search/driver.ts';
+import { suggestionFor } from '../../search/interleave/suggestions.ts';
+import { historyOf } from '../../search/shrink/trial-runs.ts';
 
 /** The runner may run other test files at the same time. */
 const MAX_WORKERS = 4;

@@ -19,13 +19,13 @@ import { formatFullReport } from '../../report/judged-run.ts';
 import { summarizeVerdicts } from '../../report/record/judged.ts';
 import { recordOf } from '../../report/record/record.ts';
 import { SeedsOfTest } from '../../report/seeds-of-test.ts';
-import { declaredCrashLimit } from '../../run/crash-points/search.ts';
 import { runSpec } from '../../run/perform/run-spec.ts';
 import { ReturnedLogs } from '../../run/pool/returned-logs.ts';
-import { isSearch } from '../../run/search/driver.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
 import { registryWith, withSystem } from '../../run/user-files/registry-with.ts';
 import type { UserSystem } from '../../run/user-files/system-file.ts';
+import { declaredCrashLimit } from '../../search/crash-points/search.ts';
+import { isSearch } from '../../search/driver.ts';
 import { driveTest } from '../runners/driven-test.ts';
 
 /** The settings of a spec file, without the seed. `system` is a built-in name or your own system. */

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Observation, Reference, Response, TrialOutcome } from '../../../checkers/serial/outcome.ts';
 import { judgeTrial, serialVerdict } from '../../../checkers/serial/serial.ts';
 import { HistoryBuilder } from '../../../histories/builder.ts';
-import { suggestionFor } from '../../../src/run/interleave/suggestions.ts';
+import { suggestionFor } from '../../../src/search/interleave/suggestions.ts';
 
 const NOW = Date.UTC(2026, 0, 5, 9);
 const SHIFT = 1_370;

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { problemWithMaintenance } from '../../../src/core/world/maintenance-rules.ts';
-import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
+import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
 import { runStore, STORE } from './run-store.ts';
 
 const wipe = (node: string, at: number) => ({ at, kind: 'maintenance/wipe', node }) as const;

@@ -6,9 +6,9 @@ import { expect, test } from 'vitest';
 import { parseNemeses } from '../../../src/core/spec/nemesis-text.ts';
 import { resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { problemWithMaintenance } from '../../../src/core/world/maintenance-rules.ts';
-import { deployed } from '../../../src/run/campaign/general/cluster.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { versionsOf, whyUnsupported } from '../../../src/run/worlds/upgrades.ts';
+import { deployed } from '../../../src/search/campaign/general/cluster.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { runStore } from './run-store.ts';
 

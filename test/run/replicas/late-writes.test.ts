@@ -1,9 +1,9 @@
 // @module-tag node-internals
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { symptomsOf } from '../../../src/run/campaign/findings/symptoms.ts';
-import { untriaged } from '../../../src/run/campaign/findings/traits.ts';
-import { hasBug } from '../../../src/run/regress/same-bug.ts';
+import { symptomsOf } from '../../../src/search/findings/symptoms.ts';
+import { untriaged } from '../../../src/search/findings/traits.ts';
+import { hasBug } from '../../../src/search/regress/same-bug.ts';
 import { runStore } from '../operations/run-store.ts';
 
 const run = (workload: string, variant: string) =>

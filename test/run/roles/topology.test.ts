@@ -14,10 +14,10 @@ import { randomOf } from '../../../src/core/world/random.ts';
 import { problemWithRoles } from '../../../src/core/world/roles.ts';
 import type { System } from '../../../src/core/world/system.ts';
 import type { World } from '../../../src/core/world/world.ts';
-import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { planFor } from '../../../src/run/perform/test-plan.ts';
-import { exchangesIn } from '../../../src/run/regress/exchange-nodes.ts';
 import { checkedDeploy } from '../../../src/run/user-files/checked-deploy.ts';
+import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
+import { exchangesIn } from '../../../src/search/regress/exchange-nodes.ts';
 import { compatibleServer } from '../../../src/systems/servers/compatible/compatible-server.ts';
 import { layered } from './layered.ts';
 

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { requirementsOf } from '../../../src/core/spec/requirements.ts';
-import { QUEUE_PACKAGES } from '../../../src/run/campaign/queue/redis.ts';
+import { QUEUE_PACKAGES } from '../../../src/search/campaign/queue/redis.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
 import {
   missingFor,

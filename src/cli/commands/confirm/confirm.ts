@@ -6,7 +6,7 @@ import { STAGE, stagedSpec } from '../../../debug/confirm/staged-spec.ts';
 import { commandForRun } from '../../../report/record/commands.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
-import { firstFailureOf } from '../../../run/shrink/same-failure.ts';
+import { firstFailureOf } from '../../../search/shrink/same-failure.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { ConfirmFlags } from '../../flags/flags.ts';

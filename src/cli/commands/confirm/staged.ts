@@ -10,7 +10,7 @@ import { summarizeVerdicts } from '../../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../../report/record/record.ts';
 import type { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { JudgedRun } from '../../../run/pool/run-task.ts';
-import { historyOf } from '../../../run/shrink/trial-runs.ts';
+import { historyOf } from '../../../search/shrink/trial-runs.ts';
 import { Store } from '../../../store/store.ts';
 import type { ConfirmFlags } from '../../flags/flags.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';

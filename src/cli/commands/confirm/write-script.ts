@@ -14,9 +14,9 @@ import { throwUnscriptable } from '../../../debug/confirm/script/unscriptable.ts
 import { wrap } from '../../../report/layout.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
-import { firstFailureOf } from '../../../run/shrink/same-failure.ts';
-import { shrinkFunctionTest } from '../../../run/shrink/shrink-function-test.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
+import { firstFailureOf } from '../../../search/shrink/same-failure.ts';
+import { shrinkFunctionTest } from '../../../search/shrink/shrink-function-test.ts';
 import { isFile } from '../../../store/plain-file.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { ConfirmFlags } from '../../flags/flags.ts';

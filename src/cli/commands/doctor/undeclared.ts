@@ -8,6 +8,7 @@ import type { Registry } from '../../../core/spec/registry.ts';
 import { resolveSpec } from '../../../core/spec/resolve.ts';
 import { worldsOf } from '../../../core/world/system.ts';
 import { hasRoles, type Topology, testedGroupsIn } from '../../../core/world/topology.ts';
+import { registryWith } from '../../../run/user-files/registry-with.ts';
 import {
   deployed,
   isCluster,
@@ -15,8 +16,7 @@ import {
   largestGroupOf,
   type Subject,
   showsLosses,
-} from '../../../run/campaign/general/cluster.ts';
-import { registryWith } from '../../../run/user-files/registry-with.ts';
+} from '../../../search/campaign/general/cluster.ts';
 
 /** A declaration that a server module lacks, and what the general campaign would test with it. */
 export interface Undeclared {

@@ -4,8 +4,8 @@ import type { Outcome } from '../../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
-import type { ShrinkRunOptions } from '../../../run/shrink/shrink-run.ts';
-import { historyOf } from '../../../run/shrink/trial-runs.ts';
+import type { ShrinkRunOptions } from '../../../search/shrink/shrink-run.ts';
+import { historyOf } from '../../../search/shrink/trial-runs.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { isIntactHistory } from '../../../store/recorded-run.ts';
 

@@ -1,8 +1,8 @@
 import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
 import { formatDuration } from '../../../core/world/nanos.ts';
-import type { ScriptedSpec } from '../../../run/shrink/scripted-spec.ts';
-import type { SmallRun } from '../../../run/shrink/shrink-function-test.ts';
+import type { ScriptedSpec } from '../../../search/shrink/scripted-spec.ts';
+import type { SmallRun } from '../../../search/shrink/shrink-function-test.ts';
 
 /** A table row: a step of the search, the size of the smallest test after it, and the runs tried so far. */
 export type Row = readonly string[];

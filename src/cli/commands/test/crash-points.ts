@@ -1,7 +1,7 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { isSimulated } from '../../../core/world/world.ts';
-import { DEFAULT_STATE_LIMIT, declaredCrashLimit } from '../../../run/crash-points/search.ts';
+import { DEFAULT_STATE_LIMIT, declaredCrashLimit } from '../../../search/crash-points/search.ts';
 import { readCount } from '../../flags/read-count.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 

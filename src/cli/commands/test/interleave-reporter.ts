@@ -3,9 +3,9 @@ import { printable } from '../../../../histories/text/printable.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { formatFullReport } from '../../../report/judged-run.ts';
 import { cut, sanitizeName, table, wrap } from '../../../report/layout.ts';
-import { suggestionFor } from '../../../run/interleave/suggestions.ts';
 import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import { titleOf } from '../../../run/trials/title.ts';
+import { suggestionFor } from '../../../search/interleave/suggestions.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { FinishedTest } from './test-suite.ts';
 

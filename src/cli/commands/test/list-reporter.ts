@@ -1,7 +1,7 @@
 import type { Validity, Verdict } from '../../../../checkers/checker.ts';
 import { SERIAL_CHECKER } from '../../../../checkers/serial/serial.ts';
 import { columnAfter, sanitizeName, wrap } from '../../../report/layout.ts';
-import { CRASH_POINTS } from '../../../run/crash-points/verdict.ts';
+import { CRASH_POINTS } from '../../../search/crash-points/verdict.ts';
 import { blindSpotList, formatManyRuns } from '../../reports/many-runs.ts';
 import { showServers } from '../../reports/run-results.ts';
 import { showPrinted } from '../../reports/show-printed.ts';

@@ -15,7 +15,7 @@ import {
   runBaseline,
   runMutant,
   withSabotage,
-} from '../../../run/mutate/mutate.ts';
+} from '../../../search/mutate/mutate.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';

@@ -8,7 +8,7 @@ import { isSimulated } from '../../../core/world/world.ts';
 import { acrossRuns } from '../../../run/judging/across-runs.ts';
 import { type RunResult, withFurther } from '../../../run/pool/run-task.ts';
 import { threadsForShortBatch } from '../../../run/pool/short-batch.ts';
-import { Driver, isSearch, type TestRuns } from '../../../run/search/driver.ts';
+import { Driver, isSearch, type TestRuns } from '../../../search/driver.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readBudget } from '../../flags/budget.ts';

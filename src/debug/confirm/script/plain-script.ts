@@ -5,7 +5,7 @@ import { CAUSED } from '../../../core/errors/thrown.ts';
 import { timeOf } from '../../../core/function-test/tools/time.ts';
 import type { FunctionTest } from '../../../core/spec/resolve-function-test.ts';
 import type { UnjudgedRun } from '../../../run/judging/judge.ts';
-import { type Failure, isError } from '../../../run/shrink/same-failure.ts';
+import { type Failure, isError } from '../../../search/shrink/same-failure.ts';
 import { faultsText } from './faults-text.ts';
 import { importLines, indented, type ModuleText, readModule, usedStatements, uses } from './module-text.ts';
 import { plainChecker } from './plain-checkers.ts';

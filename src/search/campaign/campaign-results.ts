@@ -1,0 +1,342 @@
+import { ONE_REPLICA } from '../../../checkers/replicated/convergence.ts';
+import type { Campaign, Cell, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
+import { cellId, plainCell } from '../../core/spec/campaign/cell-id.ts';
+import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
+import { hasNonFlagSettings } from '../../core/spec/test-spec.ts';
+import { MILLISECOND } from '../../core/world/nanos.ts';
+import { CampaignFolder } from '../../store/campaign-folder.ts';
+import type { Store } from '../../store/store.ts';
+import { StoreError } from '../../store/store-error.ts';
+import { type SiteCoverage, SiteTables } from '../explore/site-tables.ts';
+import { causesOf, subjectOf, systemOf } from '../findings/causes.ts';
+import type { Finding, Reduction } from '../findings/findings.ts';
+import type { KnownFinding } from '../findings/known-findings.ts';
+import { ReductionQueue } from '../findings/reduction-queue.ts';
+import { causesFromSummary } from '../findings/summary-causes.ts';
+import { historyOf } from '../shrink/trial-runs.ts';
+import { buildIdWith } from './build.ts';
+import type { Chunk, RunReport, RunSummary, WholeRun } from './chunk.ts';
+import { UPGRADES } from './general/families.ts';
+import { planOf } from './general/gaps.ts';
+import { withUpgradeAdvice } from './general/upgrade-advice.ts';
+import { withAllKinds } from './run-report.ts';
+import { Scheduler } from './scheduler.ts';
+import { Tally } from './tally.ts';
+
+/** A line of the campaign's index. `at` is when the run ended, in ms since the campaign began. */
+type IndexLine = RunSummary & { readonly at: number };
+
+/**
+ * The results of a campaign so far, in memory and in the store. A run counts only once it is fully on disk, so however this process
+ * ends, the next process can resume with the missing runs.
+ */
+export class CampaignResults {
+  readonly campaign: Campaign;
+  readonly tally: Tally;
+  /** By cell id. */
+  readonly cells: ReadonlyMap<string, Cell>;
+  /** The number of runs taken over from an interrupted process. */
+  readonly resumed: number;
+  /** The build ID of the interrupted process, if it differs from this build. Its runs were then discarded. */
+  readonly otherBuild: string | undefined;
+  /** The entries of the known-findings file; undefined if there is none. */
+  readonly known: readonly KnownFinding[] | undefined;
+  readonly sites: SiteTables;
+  /** The first error of the store, such as a full disk. Later results count only in memory, so a resumed campaign repeats them. */
+  storeError: StoreError | undefined;
+  /** The time limit in ms; infinite if there is none. */
+  readonly limit: number;
+  protected readonly scheduler: Scheduler;
+  protected readonly reductions: ReductionQueue;
+  protected readonly folder: CampaignFolder;
+  private readonly failedTrials: RunSummary[] = [];
+  private readonly build: string;
+  protected readonly store: Store;
+  private readonly began = performance.now();
+  /** The real time that earlier processes spent on the resumed runs, in ms. */
+  private earlierElapsed = 0;
+
+  /** Opens the campaign in the store. Throws a `UsageError` when another process runs it. */
+  constructor(campaign: Campaign, store: Store, fresh: boolean, known?: readonly KnownFinding[]) {
+    this.known = known;
+    this.campaign = campaign;
+    this.store = store;
+    this.cells = new Map(campaign.cells.map((cell) => [cellId(cell), cell]));
+    this.tally = new Tally(
+      new Map([...this.cells].map(([id, cell]) => [id, cell.resolved.spec])),
+      this.isGeneral,
+      known,
+      this.isGeneral ? planOf(campaign.cells) : undefined,
+    );
+    // Only the runs that begin in the previous release have this counter.
+    for (const { focuses, resolved } of campaign.cells)
+      if (focuses?.has(UPGRADES)) this.tally.coverage.add(resolved.spec, { struck: { versionChanges: 0 } });
+    this.limit = (campaign.stop.time ?? Number.POSITIVE_INFINITY) / MILLISECOND;
+    this.reductions = new ReductionQueue(this.tally.findings, store, {
+      limit: this.limit,
+      elapsed: () => this.elapsed,
+      runTime: () => this.scheduler.runTime,
+    });
+    this.sites = new SiteTables(store.folder);
+    // Only open-ended campaigns use the site tables. With a fixed set of runs, each run must depend on its seed alone.
+    this.scheduler = new Scheduler(this.cells, (spec) => (this.isOpenEnded ? this.sites.inform(spec) : spec));
+    this.build = buildIdWith(
+      campaign.cells.flatMap(({ resolved: { spec, kind } }) =>
+        kind === 'system' ? [spec.system, spec.workload] : [spec.system],
+      ),
+    );
+    this.folder = new CampaignFolder(store.folder, campaign.name);
+    this.folder.open();
+    try {
+      this.otherBuild = this.resume(fresh);
+      this.writeRecord(false);
+    } catch (error) {
+      this.folder.close();
+      throw error;
+    }
+    this.resumed = this.tally.total.runs;
+  }
+
+  /** Restores the runs of an interrupted process, or clears them. Returns that process's build ID if it differs from this build. */
+  private resume(fresh: boolean): string | undefined {
+    const last = this.folder.record();
+    const interrupted = last !== undefined && !last.ended && !fresh;
+    if (interrupted && last.build === this.build) {
+      for (const [id, reduction] of Object.entries(last.reductions ?? {}))
+        this.tally.findings.addReduction(id, reduction as Reduction);
+      this.folder.read((line) => this.restoreLine(line as IndexLine));
+      for (const line of (last.failedTrials ?? []) as readonly RunSummary[])
+        if (this.cells.has(line.cell)) this.addFailedTrial(line);
+    } else this.folder.clear();
+    return interrupted && last.build !== this.build ? last.build : undefined;
+  }
+
+  /** The expected total number of runs. Infinite if the seeds are endless or tests may end at a failure, unless runs are limited. */
+  get total(): number {
+    const remaining = this.scheduler.mayEndEarly ? Number.POSITIVE_INFINITY : this.scheduler.left;
+    const all = this.tally.total.runs + remaining;
+    return Math.min(all, this.campaign.stop.runs ?? Number.POSITIVE_INFINITY);
+  }
+
+  get isGeneral(): boolean {
+    return this.campaign.cells.some(({ draw }) => draw !== undefined);
+  }
+
+  /** The systems with their parameters, as findings name them. */
+  get subjects(): string[] {
+    return [
+      ...new Set(
+        this.campaign.cells.flatMap(({ resolved }) => [subjectOf(resolved), systemOf(resolved.spec)]),
+      ),
+    ];
+  }
+
+  get isEndless(): boolean {
+    return this.campaign.cells.some(({ seeds }) => !Number.isFinite(seedCount(seeds)));
+  }
+
+  get isOpenEnded(): boolean {
+    return this.isEndless || this.campaign.stop.time !== undefined;
+  }
+
+  /** An estimate of the runs that the survey still needs. */
+  get runsLeftInSurvey(): number {
+    return this.scheduler.runsLeftInSurvey(this.tally.draws.undealtIn(this.campaign.cells));
+  }
+
+  /** The coverage of sites, by system. */
+  get siteCoverage(): Record<string, SiteCoverage> {
+    return Object.fromEntries(
+      [...this.tally.specs.values()].flatMap((spec) => {
+        const coverage = this.sites.coverageOf(spec);
+        return coverage === undefined ? [] : [[spec.system, coverage]];
+      }),
+    );
+  }
+
+  get testsDone(): number {
+    return this.scheduler.testsDone;
+  }
+
+  /** The campaign's real running time in ms, excluding interruptions. */
+  get elapsed(): number {
+    return this.earlierElapsed + this.elapsedNow;
+  }
+
+  /** Real time of this process alone, ms. */
+  get elapsedNow(): number {
+    return performance.now() - this.began;
+  }
+
+  /** Guides the next draw of a general campaign, beside these active runs. With a fixed set of runs, each run must depend on its seed alone. */
+  protected guidanceBeside(active: readonly RunParts[], avoided?: Guidance['avoided']): Guidance | undefined {
+    if (!this.isGeneral || !this.isOpenEnded) return undefined;
+    const { draws, avoidance } = this.tally;
+    const focused = new Map(draws.focused);
+    for (const { focus } of active) focused.set(focus, (focused.get(focus) ?? 0) + 1);
+    const held = active.flatMap(({ cards = [] }) => cards);
+    const undealt = new Set(draws.undealtIn(this.campaign.cells).filter((card) => !held.includes(card)));
+    return { focused, undealt, avoided: avoided ?? avoidance.draw() };
+  }
+
+  /** Stores and counts failures that are not among the campaign's runs. Returns the new findings. */
+  protected storeExtraFailures(reports: readonly RunReport[], chunk: Chunk): Finding[] {
+    if (reports.length === 0) return [];
+    this.folder.ensureOwn();
+    const findings = reports.flatMap((report) => {
+      const found = {
+        ...this.withCauses(report),
+        isTrial: true,
+        run: this.persist(() => this.keep(report, chunk)),
+      } as const;
+      return this.addFailedTrial({
+        ...found,
+        causes: found.causes ?? causesFromSummary(found, chunk.spec, false),
+      });
+    });
+    this.persist(() => this.writeRecord(false));
+    return findings;
+  }
+
+  protected storeReduction(id: string, reduction: Reduction): void {
+    this.tally.findings.addReduction(id, reduction);
+    this.folder.ensureOwn();
+    this.persist(() => this.writeRecord(false));
+  }
+
+  /** Stores and counts a trial of a reduction that has shown another failure. Returns the new findings. */
+  protected storeFailedTrial(line: RunSummary, whole?: WholeRun): Finding[] {
+    const findings = this.addFailedTrial(line, whole);
+    this.folder.ensureOwn();
+    this.persist(() => this.writeRecord(false));
+    return findings;
+  }
+
+  /** Stores and counts the runs that are new. Failing runs are written before their index lines. Returns the new findings. */
+  protected storeReports(reports: readonly RunReport[], chunk: Chunk, parts?: RunParts): Finding[] {
+    this.folder.ensureOwn();
+    const at = Math.round(this.elapsed);
+    const lines: IndexLine[] = [];
+    const further: Finding[] = [];
+    for (const report of reports) {
+      const summary = parts ? this.withParts(report, parts) : this.withCauses(report);
+      const isSingle = this.isGeneral && chunk.spec.nodes === 1;
+      const line = this.note(isSingle ? withoutReplicaDoubt(summary) : summary, summary.took ?? report.took);
+      if (line === undefined) continue;
+      const run = this.persist(() => this.keep(report, chunk));
+      this.persist(() => report.sites && this.sites.add(chunk.spec, report.sites, at));
+      lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
+      this.offer(lines.at(-1)!, report.whole);
+      further.push(...this.storeExtraFailures(report.further ?? [], chunk));
+    }
+    if (lines.length > 0) this.persist(() => this.folder.append(lines));
+    return [...lines.flatMap((line) => this.count(line)), ...further];
+  }
+
+  /** Writes to the store, unless that has failed before. */
+  protected persist<T>(write: () => T): T | undefined {
+    try {
+      return this.storeError === undefined ? write() : undefined;
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      this.storeError = error;
+      return undefined;
+    }
+  }
+
+  private addFailedTrial(line: RunSummary, whole?: WholeRun): Finding[] {
+    this.failedTrials.push(line);
+    this.offer(line, whole);
+    return this.tally.addFailedTrial(line);
+  }
+
+  private withCauses(report: RunReport): RunSummary {
+    const { whole } = report;
+    const line = this.isGeneral ? withAllKinds(report) : report.line;
+    const cell = this.cells.get(line.cell);
+    if (line.valid !== false || whole === undefined || cell === undefined) return line;
+    const causes = causesOf(cell.resolved, whole.outcome, historyOf(whole));
+    return causes.length === 0 ? line : { ...line, causes };
+  }
+
+  private withParts(report: RunReport, drawn: RunParts): RunSummary {
+    const line = withUpgradeAdvice(this.withCauses(report));
+    const { cpuTime = 0, shrinkTime = 0 } = line.native?.counts ?? {};
+    // A native batch draws its own faults, and may use several cores.
+    const isNative = line.native !== undefined && line.native.unavailable === undefined;
+    return {
+      ...line,
+      parts: isNative
+        ? { ...drawn, families: [], cards: [], ingredients: [], avoided: undefined }
+        : { ...drawn, ...(line.native && { group: 'other' }) },
+      took: Math.round(Math.max(report.took, cpuTime + shrinkTime)),
+      ...(!isNative && this.tally.novelty.newIn(report)),
+      ...(this.tally.findings.haveOldSymptoms(this.tally.causesOf(line)) && { isRepeat: true }),
+    };
+  }
+
+  /** Queues a run for reduction, unless the campaign expects failures (seeded bugs). */
+  private offer(line: RunSummary, whole?: WholeRun): void {
+    if (this.campaign.expect === 'valid') this.reductions.offer(line, this.cells.get(line.cell)!, whole);
+  }
+
+  private note(line: RunSummary, took?: number): RunSummary | undefined {
+    return this.scheduler.record(line, took, this.tally.findings.areRepeated(line.causes ?? []));
+  }
+
+  /** Stores a failing run and returns its ID. Returns undefined if the run's index line is enough to reproduce it. */
+  private keep({ line, whole, logs }: RunReport, { spec }: Chunk): string | undefined {
+    const changed = hasNonFlagSettings(spec);
+    if (whole !== undefined)
+      return this.store.keep(whole.outcome, whole.history, {
+        trial: changed ? line.trial : undefined,
+        logs: whole.logs,
+      });
+    // A drawn run may depend on earlier runs.
+    if (line.isHang || (this.isGeneral && typeof line.valid !== 'boolean'))
+      return this.store.keepSpec({ ...spec, seed: line.seed }, logs);
+    // Store the spec of a crashed steered run, because its seed alone does not reproduce it.
+    return changed && line.valid === 'crashed' ? this.store.keepSpec(spec, logs) : undefined;
+  }
+
+  private count({ seen: _, ...line }: RunSummary): Finding[] {
+    return this.tally.add(line);
+  }
+
+  /** Counts a run of an earlier process. */
+  private restoreLine(line: IndexLine): void {
+    if (this.note(line, line.took) !== undefined) {
+      this.count(line);
+      this.offer(line);
+    }
+    this.earlierElapsed = Math.max(this.earlierElapsed, line.at);
+  }
+
+  protected writeRecord(ended: boolean): void {
+    const cells = [...this.cells].map(([id, cell]) => [id, plainCell(cell)] as const);
+    const sites = this.siteCoverage;
+    this.folder.write({
+      name: this.campaign.name,
+      build: this.build,
+      ended,
+      expect: this.campaign.expect,
+      ...(this.isGeneral && { isGeneral: true, plan: this.tally.plan }),
+      ...(Object.keys(sites).length > 0 && { sites }),
+      ...(Number.isFinite(this.total) ? { runs: this.total } : {}),
+      ...(this.known !== undefined && { known: this.known, subjects: this.subjects }),
+      reductions:
+        this.tally.findings.reductions.size > 0
+          ? Object.fromEntries(this.tally.findings.reductions)
+          : undefined,
+      ...(this.failedTrials.length > 0 && { failedTrials: this.failedTrials }),
+      cells: Object.fromEntries(cells),
+    });
+  }
+}
+
+/** A general campaign tests durability on single nodes on purpose, and compares replicas in its other runs. */
+function withoutReplicaDoubt(line: RunSummary): RunSummary {
+  const { doubts = [], ...rest } = line;
+  const others = doubts.filter((doubt) => doubt !== ONE_REPLICA);
+  return others.length === doubts.length ? line : { ...rest, ...(others.length > 0 && { doubts: others }) };
+}

@@ -1,0 +1,166 @@
+import type { Avoided, Guidance, RunParts } from '../../../core/spec/campaign/campaign.ts';
+import { randomOf } from '../../../core/world/random.ts';
+import { type Cause, isWrongData } from '../../findings/causes.ts';
+import type { Findings } from '../../findings/findings.ts';
+import type { RunSummary } from '../chunk.ts';
+import {
+  type IngredientType,
+  ingredient,
+  ingredientFor,
+  ingredientsBefore,
+  isNarrow,
+  typeOf,
+} from './ingredients.ts';
+import { type Sample, type Suspect, suspectsIn } from './suspects.ts';
+
+/** The number of recent runs that count. */
+const WINDOW = 300;
+
+/** The share of the time that one failure may take without being avoided. */
+const TOLERATED = 0.08;
+
+/** At least this share of the draws may use a suspect, because other bugs may need it too. */
+const MIN_KEPT = { narrow: 1 / 20, broad: 1 / 3 };
+
+/** Narrow suspects cost little to avoid, so a draw may pick this many for one failure. */
+const NARROW_PICKS = 4;
+
+/** The prior odds of each type of ingredient. The less a campaign loses by avoiding a type, the sooner it tries that. */
+const PRIORS: Readonly<Record<IngredientType, number>> = {
+  setting: 1,
+  operation: 1,
+  option: 1 / 4,
+  workload: 1 / 4,
+  fault: 1 / 4,
+  family: 1 / 16,
+};
+
+/** Multiplies the prior odds of an ingredient that a reduction could not remove. */
+const NEEDED_PRIOR = 50;
+
+interface Run extends RunParts {
+  readonly took: number;
+  /** Its crashes and outages, by symptom. */
+  readonly causes: ReadonlyMap<string, Cause>;
+  /** Whether its causes list the faults that preceded them. */
+  readonly listsFaults: boolean;
+}
+
+type TimedSample = Sample & Pick<Run, 'took' | 'avoided'>;
+
+/** A repeated failure. `kept` is the share of the draws that ignore a suspect. */
+interface Nuisance {
+  readonly id: string;
+  readonly suspects: readonly (Suspect & { readonly kept: number })[];
+}
+
+/**
+ * Learns which ingredients the repeated and known crashes and outages need. They waste time, and hide the other bugs of their runs. Wrong
+ * data is never avoided, because many bugs share that symptom. Single nodes and clusters are learned apart.
+ */
+export class Avoidance {
+  private readonly findings: Findings;
+  private readonly runs = { single: [] as Run[], cluster: [] as Run[] };
+  private readonly random = randomOf('avoidance');
+  /** Cached until the next run of that size. */
+  private readonly nuisances = new Map<readonly Run[], Nuisance[]>();
+
+  constructor(findings: Findings) {
+    this.findings = findings;
+  }
+
+  add({ parts, took, valid, causes: listed }: RunSummary, causes: readonly Cause[]): void {
+    // A native batch has no ingredients. It avoids the commands of its earlier failures by itself.
+    if (!parts?.ingredients.length) return;
+    const runs =
+      this.runs[parts.ingredients.includes(ingredient('option', 'nodes=1')) ? 'single' : 'cluster'];
+    const avoidable = causes.filter((cause) => !cause.follows && !(valid === false && isWrongData(cause)));
+    runs.push({
+      ...parts,
+      // A run that has hung reports no time.
+      took: took || Math.max(1, ...runs.map((run) => run.took)),
+      causes: new Map(avoidable.map((cause) => [cause.symptom, cause])),
+      listsFaults: listed !== undefined,
+    });
+    if (runs.length > WINDOW) runs.shift();
+    this.nuisances.delete(runs);
+  }
+
+  /** Draws the ingredients that the next run should leave out. */
+  draw(): Guidance['avoided'] {
+    return { single: this.drawFor(this.runs.single), cluster: this.drawFor(this.runs.cluster) };
+  }
+
+  /** Picks at most one broad suspect for each failure. If a failure needs a combination of faults, a run keeps all of them but one. */
+  private drawFor(runs: readonly Run[]): Avoided {
+    const symptoms = new Set(runs.flatMap(({ causes }) => [...causes.keys()]));
+    const nuisances =
+      this.nuisances.get(runs) ?? [...symptoms].flatMap((one) => this.nuisanceOf(one, runs) ?? []);
+    this.nuisances.set(runs, nuisances);
+    const avoided = new Map<string, string>();
+    // One random number decides for all failures, so that several of them together still keep `MIN_KEPT`.
+    const level = this.random.float();
+    for (const { id, suspects } of nuisances)
+      for (let pick = 0; pick < NARROW_PICKS; pick++) {
+        let left = this.random.float();
+        const suspect = suspects.find(({ probability }) => (left -= probability) < 0);
+        if (suspect && level >= suspect.kept && (pick === 0 || suspect.triggers.every(isNarrow)))
+          for (const name of suspect.triggers) avoided.set(name, id);
+      }
+    return avoided;
+  }
+
+  private nuisanceOf(symptom: string, runs: readonly Run[]): Nuisance | undefined {
+    const ids = new Set(runs.flatMap(({ causes }) => causes.get(symptom)?.id ?? []));
+    const { isKnown, needed } = this.knowledgeOf(ids);
+    const samples = samplesOf(symptom, runs);
+    const failures = samples.filter(({ hasFailed }) => hasFailed);
+    if (failures.length < (isKnown ? 1 : 2)) return undefined;
+    // The search for suspects is too expensive for each of the many rare failures of a long campaign.
+    const wasAvoided = samples.some(({ avoided = {} }) => Object.values(avoided).some((one) => ids.has(one)));
+    if (!wasAvoided && timeOf(failures) <= TOLERATED * timeOf(samples)) return undefined;
+    const suspects = suspectsIn(
+      samples,
+      (name) => PRIORS[typeOf(name)] * (needed.has(name) ? NEEDED_PRIOR : 1),
+    );
+    return {
+      id: [...ids].at(-1)!,
+      suspects: suspects.map((one) => ({ ...one, kept: keptShare(one, samples) })),
+    };
+  }
+
+  /** Collects the results of reductions. `--update-known` writes those of earlier campaigns at the end of an entry's description. */
+  private knowledgeOf(ids: ReadonlySet<string>): { isKnown: boolean; needed: Set<string> } {
+    const findings = [...ids].flatMap((id) => this.findings.of(id) ?? []);
+    const entries = this.findings.known.filter((entry) =>
+      findings.some(({ id, resembles = id }) => resembles === entry.id),
+    );
+    const needs = [
+      ...findings.flatMap((finding) => (finding.isReduced ? finding.needs : [])),
+      ...entries.flatMap(({ finding = '' }) => /; needs ([^;]+)$/.exec(finding)?.[1]?.split(', ') ?? []),
+    ];
+    return { isKnown: entries.length > 0, needed: new Set(needs.map(ingredientFor)) };
+  }
+}
+
+/** A run with another crash or outage may have ended too early to show this symptom, so it is no sample. */
+function samplesOf(symptom: string, runs: readonly Run[]): TimedSample[] {
+  return runs.flatMap(({ ingredients, causes, listsFaults, took, avoided }) => {
+    const cause = causes.get(symptom);
+    if (cause === undefined && causes.size > 0) return [];
+    const names = cause && listsFaults ? ingredientsBefore(ingredients, cause.faults) : ingredients;
+    return { ingredients: new Set(names), hasFailed: cause !== undefined, took, avoided };
+  });
+}
+
+function timeOf(samples: readonly TimedSample[]): number {
+  return samples.reduce((sum, { took }) => sum + took, 0);
+}
+
+/** The share of the draws that may use a suspect, so that its failure takes only the tolerated time. */
+function keptShare({ triggers }: Suspect, samples: readonly TimedSample[]): number {
+  const unguided = samples.filter(({ avoided }) => triggers.every((name) => avoided?.[name] === undefined));
+  const wasted = timeOf(unguided.filter(({ hasFailed }) => hasFailed));
+  const least = MIN_KEPT[triggers.every(isNarrow) ? 'narrow' : 'broad'];
+  return Math.max(least, (TOLERATED * timeOf(unguided)) / wasted || 0);
+}

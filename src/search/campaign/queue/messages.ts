@@ -1,0 +1,246 @@
+import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
+import { newerVersionError, versionOf } from '../../../../histories/stored-version.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { plainSpec } from '../../../core/spec/file/format.ts';
+import { specSchema } from '../../../core/spec/schema.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import type { Seed } from '../../../core/world/random.ts';
+import { MAX_BEHAVIOURS } from '../../../run/judging/behaviours.ts';
+import type { Chunk, RunReport, RunSummary, WholeRun } from '../chunk.ts';
+
+// Any Redis client can write to the queue, so both ends validate messages against a schema and ignore other fields.
+
+/** A chunk as it is sent to a worker, with its spec in spec-file format. */
+export type SentChunk = Omit<Chunk, 'spec'> & { readonly spec: unknown };
+
+/** A worker's response to a chunk. Histories are transferred separately; see `whole-runs.ts`. */
+export type ChunkAnswer =
+  | { readonly reports: readonly ReportLine[] }
+  /** The worker rejected the chunk. The reason is shown to the campaign's user. */
+  | { readonly refused: string };
+
+export type ReportLine = Omit<RunReport, 'whole' | 'further'> & { readonly hasWhole: boolean };
+
+/** Size limits that no legitimate message reaches. */
+const MAX_SEEDS = 1_000;
+const MAX_TEXT_LENGTH = 10_000;
+
+const text = z.string().max(MAX_TEXT_LENGTH);
+const seed = z.union([z.number(), text]);
+const amount = z.number().min(0);
+const validity = z.union([z.boolean(), z.literal('unknown')]);
+
+/** The schema of a spec with its defaults written out. */
+const wholeSpec = specSchema.required({
+  system: true,
+  bugs: true,
+  systemParameters: true,
+  workload: true,
+  workloadParameters: true,
+  nemeses: true,
+  nodes: true,
+  concurrency: true,
+  rate: true,
+  timeLimit: true,
+  recovery: true,
+  settle: true,
+  timeout: true,
+  seed: true,
+  model: true,
+  beyondModel: true,
+  failFast: true,
+  world: true,
+});
+
+/** A function test's spec omits the settings that its code determines. */
+const functionSpec = specSchema.required({
+  system: true,
+  workload: true,
+  seed: true,
+  timeLimit: true,
+  world: true,
+});
+
+const seenFailure = z.object({
+  key: text,
+  commands: z.array(text).readonly(),
+  isPartial: z.boolean().optional(),
+});
+
+const chunkSchema = z.object({
+  cell: text,
+  spec: wholeSpec.or(functionSpec),
+  seeds: z.array(seed).min(1).max(MAX_SEEDS).readonly(),
+  untilInvalid: z.boolean(),
+  skipsSnapshots: z.boolean().optional(),
+  native: z
+    .object({ parameters: wholeSpec.shape.systemParameters, seen: z.array(seenFailure).readonly() })
+    .optional(),
+  crashLimit: z.int().min(1).optional(),
+  maxTime: amount.optional(),
+  trial: z.int().min(1).optional(),
+});
+
+const lineSchema = z.object({
+  cell: text,
+  seed,
+  trial: z.int().min(1).optional(),
+  valid: z.union([validity, z.literal('crashed')]),
+  fingerprint: text.optional(),
+  operations: amount,
+  faults: amount,
+  events: amount,
+  nanos: amount,
+  failover: amount.optional(),
+  kinds: z.array(text).readonly().optional(),
+  doubts: z.array(text).readonly().optional(),
+  gaps: z.record(text, z.boolean()).optional(),
+  reached: z.record(text, z.boolean()).optional(),
+  names: z.record(text, text).optional(),
+  accepted: z
+    .array(z.object({ name: text, text, reason: text }))
+    .readonly()
+    .optional(),
+  limits: z.array(text).readonly().optional(),
+  excused: z.array(text).readonly().optional(),
+  guarantees: z.record(text, z.boolean()).optional(),
+  struck: z.record(text, amount).optional(),
+  trials: amount.optional(),
+  isUnconfirmed: z.literal(true).optional(),
+  /** Marks a further finding of the preceding search. */
+  isTrial: z.literal(true).optional(),
+  isHang: z.literal(true).optional(),
+  isShortened: z.literal(true).optional(),
+  native: z
+    .object({
+      counts: z.object({
+        runs: amount,
+        requests: amount,
+        checks: amount,
+        repeats: amount,
+        cpuTime: amount,
+        shrinkTime: amount,
+      }),
+      unavailable: text.optional(),
+      failure: seenFailure.optional(),
+      notReproduced: text.optional(),
+    })
+    .optional(),
+  seen: z.object({ features: z.base64(), times: z.base64() }).optional(),
+});
+
+const siteVisitSchema = z.object({
+  site: z.object({
+    name: text,
+    id: text,
+    call: text,
+    target: text.optional(),
+    callers: z.array(text).readonly().optional(),
+    origin: z.object({ line: text, isDependency: z.boolean() }).optional(),
+  }),
+  trials: z.array(z.int().min(0)).readonly(),
+});
+
+const answerSchema = z.union([
+  z.object({ refused: text }),
+  z.object({
+    reports: z
+      .array(
+        z.object({
+          line: lineSchema,
+          took: amount,
+          sites: z.array(siteVisitSchema).readonly().optional(),
+          behaviours: z.array(z.int()).max(MAX_BEHAVIOURS).readonly().optional(),
+          logs: z.record(z.string(), z.string()).optional(),
+          hasWhole: z.boolean(),
+        }),
+      )
+      .min(1),
+  }),
+]);
+
+/** Validates the parts of a failing run that the campaign reads later. Other checker data passes through. */
+const wholeSchema = z.object({
+  history: z.string(),
+  logs: z.record(z.string(), z.string()).optional(),
+  outcome: z.looseObject({
+    spec: z.unknown(),
+    valid: validity,
+    verdicts: z.array(
+      z.looseObject({
+        checker: z.string(),
+        valid: validity,
+        anomalies: z.array(
+          z.looseObject({ kind: z.string(), message: z.string(), ops: z.array(z.int().min(0)) }),
+        ),
+      }),
+    ),
+    fingerprint: z.string(),
+    counts: z.record(z.string(), z.number()),
+  }),
+});
+
+/** Converts a chunk for sending. */
+export function sentChunk(chunk: Chunk): SentChunk {
+  return { ...chunk, spec: plainSpec(chunk.spec), ...versionOf('message') };
+}
+
+/** Parses a queue job as a chunk. Throws a `UsageError` if it is invalid or from a newer release. */
+export function readChunk(data: unknown): Chunk {
+  const tooNew = newerVersionError('message', data);
+  if (tooNew !== undefined) throw new UsageError(`invalid job: ${tooNew}`);
+  const parsed = chunkSchema.safeParse(data);
+  if (!parsed.success) throw new UsageError(`invalid job: ${firstIssue(parsed.error)}`);
+  // Only the spec's shape is checked here. The thread that runs the spec resolves its names.
+  return { ...parsed.data, spec: parsed.data.spec as unknown as TestSpec };
+}
+
+/** Parses a worker's response. Throws a `UsageError` if it is invalid or does not match `chunk`. */
+export function readAnswer(data: unknown, chunk: Chunk): ChunkAnswer {
+  const tooNew = newerVersionError('message', data);
+  if (tooNew !== undefined) throw invalidResponse(tooNew);
+  const parsed = answerSchema.safeParse(data);
+  if (!parsed.success) throw invalidResponse(firstIssue(parsed.error));
+  const answer = parsed.data;
+  if ('refused' in answer) return answer;
+  const pendingSeeds = new Set<Seed>(chunk.seeds);
+  for (const [i, { line }] of answer.reports.entries()) {
+    const wasRequested =
+      line.cell === chunk.cell &&
+      line.trial === chunk.trial &&
+      (line.isTrial ? answer.reports[i - 1]?.line.seed === line.seed : pendingSeeds.delete(line.seed));
+    if (!wasRequested) throw invalidResponse(`a run that was not requested, seed ${line.seed}`);
+  }
+  return answer;
+}
+
+/** Parses a failing run that a worker stored in Redis. Throws a `UsageError` unless it has the chunk's spec and the line's seed. */
+export function readWhole(data: unknown, line: RunSummary, chunk: Chunk): WholeRun {
+  const parsed = wholeSchema.safeParse(data);
+  if (!parsed.success) throw invalidResponse(firstIssue(parsed.error));
+  // Use the raw data, because the schema reorders keys and stored files must be byte-identical to those of a local run.
+  const { outcome, history, logs } = data as WholeRun;
+  const requestedSpec = JSON.parse(JSON.stringify({ ...chunk.spec, seed: line.seed }));
+  // Ignore the fields that a run changes: it records what it found on its machine, and drops `schedule` if it traced nothing.
+  const machineFields = { traced: undefined, schedule: undefined, images: undefined, variables: undefined };
+  // The finding of a native run or a search has its own settings, and a run that was cut short has a lower time limit.
+  const identityOf = (spec: TestSpec) =>
+    (chunk.native ?? chunk.crashLimit ?? chunk.spec.interleave) === undefined
+      ? { ...spec, ...machineFields, ...(chunk.maxTime !== undefined && { timeLimit: undefined }) }
+      : [spec.system, spec.workload, spec.world, spec.systemParameters?.version];
+  if (!isDeepStrictEqual(identityOf(outcome.spec ?? {}), identityOf(requestedSpec)))
+    throw invalidResponse('a run of another test');
+  return { outcome, history, logs };
+}
+
+function firstIssue(error: z.ZodError): string {
+  const [issue] = error.issues;
+  return issue === undefined ? error.message : `${issue.path.map(String).join('.')}: ${issue.message}`;
+}
+
+function invalidResponse(detail: string): UsageError {
+  return new UsageError(
+    `--queue: invalid response from a worker (${detail}); is another program writing to this Redis? Run the same command to resume`,
+  );
+}

@@ -1,0 +1,123 @@
+import { versionOf } from '../../../../histories/stored-version.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { InvariantError } from '../../../core/faults/invariant.ts';
+import type { RunPool } from '../../../run/pool/run-pool.ts';
+import { StoreError } from '../../../store/store-error.ts';
+import { Driver } from '../../driver.ts';
+import { buildId } from '../build.ts';
+import type { Chunk } from '../chunk.ts';
+import { performChunk } from '../local-executor.ts';
+import { type ChunkAnswer, readChunk } from './messages.ts';
+import type { Refuse } from './own-systems.ts';
+import { announce, liveProcesses } from './presence.ts';
+import { connectQueue, REQUEUE_PREFIX, shownUrl } from './redis.ts';
+import { storeWhole } from './whole-runs.ts';
+
+/** How long active chunks get to finish when a worker is stopped, in ms. */
+const GRACE = 10_000;
+
+/** Maximum number of distinct rejections to log, so that garbage in the queue cannot flood the log. */
+const MAX_LOGGED = 20;
+
+/** A running queue worker. */
+export interface Serving {
+  /** Number of chunks that it has performed. */
+  readonly chunks: number;
+  /** Resolves if this machine's disk or an internal assertion fails. The worker then takes no more chunks, and should be stopped. */
+  readonly failed: Promise<StoreError | InvariantError>;
+  /** Stops taking chunks, and resolves once the active chunks have finished. */
+  stop(): Promise<void>;
+}
+
+/** Decides which jobs a worker rejects, and reports the rejections. */
+export interface Refusing {
+  readonly refuse: Refuse;
+  /** Called once for each reason. */
+  readonly onRefusal: (reason: string) => void;
+}
+
+/**
+ * Takes chunks from a queue and performs them in a pool, until `stop` is called. Throws a `UsageError` if all campaigns on
+ * the queue run a different build.
+ */
+export async function serveQueue(
+  url: string,
+  pool: RunPool,
+  { refuse, onRefusal }: Refusing,
+): Promise<Serving> {
+  const server = await connectQueue(url);
+  const presence = await announce(server.redis, 'worker', { threads: pool.threads });
+  const campaigns = await liveProcesses(server.redis, 'campaign');
+  if (campaigns.length > 0 && campaigns.every((other) => other.build !== buildId())) {
+    const { build: otherBuild, campaign, id } = campaigns[0]!;
+    // Leave the heartbeat key in place, so that the campaign can report the mismatched worker.
+    await server.close();
+    throw new UsageError(
+      `refused: campaign ${campaign} of ${id} at ${shownUrl(url)} runs momus ${otherBuild}, this is ${buildId()}; ` +
+        'install the same one on both machines',
+    );
+  }
+  const driver = new Driver(pool);
+  let chunks = 0;
+  let fail = (_: StoreError | InvariantError) => {};
+  const failed = new Promise<StoreError | InvariantError>((resolve) => {
+    fail = resolve;
+  });
+  const logged = new Set<string>();
+  const log = (reason: string) => {
+    if (logged.has(reason) || logged.size >= MAX_LOGGED) return;
+    logged.add(reason);
+    onRefusal(reason);
+  };
+  const worker = await server.worker(async (job): Promise<ChunkAnswer> => {
+    const chunk = parseJob(job, log);
+    const refused = refuse(chunk.spec.system);
+    if (refused !== undefined) {
+      log(refused);
+      return { refused: `worker ${presence.id} ${refused}` };
+    }
+    const results = await performChunk(chunk, driver).catch((error) => {
+      if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
+      // Stop taking jobs, because the next chunk would fail too.
+      void worker.pause(true);
+      fail(error);
+      throw error instanceof InvariantError ? error : new Error(`${REQUEUE_PREFIX}${error.problem}`);
+    });
+    const reports = results.flatMap(({ further = [], ...report }) => [
+      report,
+      ...further.map((one) => ({ ...one, line: { ...one.line, isTrial: true as const } })),
+    ]);
+    if (reports.length === 0) throw new Error(`${REQUEUE_PREFIX}this worker was stopped`);
+    for (const { line, whole } of reports)
+      if (whole !== undefined) await storeWhole(server.redis, line, whole);
+    chunks++;
+    return {
+      reports: reports.map(({ whole, ...report }) => ({ ...report, hasWhole: whole !== undefined })),
+      ...versionOf('message'),
+    };
+  }, pool.threads);
+  return {
+    failed,
+    get chunks() {
+      return chunks;
+    },
+    async stop() {
+      const graceTimer = setTimeout(() => void pool.stop(), GRACE);
+      // Wait for the active jobs only if Redis is up, since their results cannot be sent otherwise.
+      if (server.redis.status === 'ready') await worker.close();
+      clearTimeout(graceTimer);
+      await presence.stop();
+      await server.close();
+    },
+  };
+}
+
+/** Parses a job as a chunk. An invalid job is logged and rethrown, so that the queue reports it to its campaign as failed. */
+function parseJob(job: unknown, log: (reason: string) => void): Chunk {
+  try {
+    return readChunk(job);
+  } catch (error) {
+    if (error instanceof UsageError) log(`refuses ${error.message}`);
+    throw error;
+  }
+}

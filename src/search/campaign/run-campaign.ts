@@ -1,0 +1,353 @@
+import type { DrawnTest, Guidance, RunParts } from '../../core/spec/campaign/campaign.ts';
+import { LONG_STALL } from '../../core/watchdog/hang.ts';
+import { nodesToUpgrade } from '../../run/judging/versions.ts';
+import { isPast, type StoppedRun } from '../../run/pool/run-task.ts';
+import { FailoverFile } from '../../store/failover-file.ts';
+import { StoreError } from '../../store/store-error.ts';
+import { Announcer } from '../findings/announcer.ts';
+import type { Finding } from '../findings/findings.ts';
+import { CampaignResults } from './campaign-results.ts';
+import type { Chunk, Executor, RunSummary } from './chunk.ts';
+import { probeKey } from './general/probe-key.ts';
+import { FIRST_RUN_STALL, StoppedRuns } from './stopped-runs.ts';
+
+/** How often the time limit is checked between run completions, in ms. */
+const TIME_CHECK_INTERVAL = 200;
+
+/** A campaign with a known-findings file may exceed its time limit by this share, or by this many ms, to finish its reductions. */
+const GRACE = { share: 0.1, least: 30_000 };
+
+/** The real time for one run of a general campaign: a share of the campaign's time limit, within a range of ms. */
+const RUN_TIME = { share: 0.1, least: 10_000, most: 60_000 };
+
+/** The share of the time limit within which a survey should give every cell a run. */
+const CELLS_SHARE = 0.4;
+
+/** Reductions wait for the end of the survey, but not for longer than this share of the time limit. */
+const SURVEY_SHARE = 0.75;
+
+/** The real time for a run that upgrades all nodes, until one such upgrade is complete. */
+const UPGRADE_TIME = { share: 0.5, most: 300_000 };
+
+/** A general campaign gives up if its servers have started in none of this many runs. */
+const MAX_FAILED_STARTS = 6;
+
+/** Reasons why a campaign is over. */
+export type Ending =
+  | 'seeds'
+  | 'failures'
+  | 'distinct'
+  | 'runs'
+  | 'time'
+  | 'interrupted'
+  | 'store'
+  | 'no start';
+
+/** The phases in which the time limit has passed say why the campaign continues. */
+export type Phase =
+  | 'measuring'
+  | 'survey'
+  | 'searching'
+  | 'reducing'
+  | 'first run overdue'
+  | 'reducing overdue'
+  | 'finishing';
+
+export interface CampaignListener {
+  /** Called once for each finding that is not known. */
+  onFinding?(finding: Finding): void;
+}
+
+/** A running campaign. It dispatches runs and reductions to an executor until a stop rule ends it. */
+export class CampaignRun extends CampaignResults {
+  readonly stopped = new StoppedRuns();
+  private readonly announcer = new Announcer(this.tally.findings);
+  /** Each with its choices, once they are drawn. */
+  private readonly activeChunks = new Map<Chunk, RunParts | undefined>();
+  /** Whether the time limit applies although no run has finished: a run hangs, or a search has made a trial. */
+  private mayStopFirstRun = false;
+  private isStopped = false;
+  /** Whether the latest run was drawn for the survey. */
+  private isSurveying = true;
+  /** The number of runs that wait for a failover probe. */
+  private measuring = 0;
+  private ending: Ending | undefined;
+  /** The error that ended the campaign early. Later results are dropped, since they may be wrong for the same reason. */
+  private failure: { readonly error: unknown } | undefined;
+
+  /**
+   * Performs the remaining runs, and returns why the campaign ended. After an error, it waits for the active work
+   * to end. It then rejects, unless that was a `storeError`. The campaign can be resumed afterwards.
+   */
+  async perform(executor: Executor, listener: CampaignListener = {}): Promise<Ending> {
+    let timer: NodeJS.Timeout | undefined;
+    if (executor.driver) executor.driver.deadline = performance.now() + this.limit - this.elapsed;
+    try {
+      await new Promise<void>((resolve, reject) => {
+        let active = 0;
+        const dispatch = () => {
+          for (
+            let work = this.nextWork(executor, listener);
+            work !== undefined;
+            work = this.nextWork(executor, listener)
+          ) {
+            active++;
+            work
+              .catch((error) => this.fail(error, executor))
+              .then(() => {
+                active--;
+                dispatch();
+              })
+              .catch(reject);
+          }
+          if (active === 0) resolve();
+        };
+        if (this.campaign.stop.time !== undefined)
+          timer = setInterval(() => {
+            this.mayStopFirstRun ||=
+              (executor.driver?.trials.done ?? 0) > 0 || (executor.longestStall?.() ?? 0) >= FIRST_RUN_STALL;
+            if (this.isOverdue) dispatch();
+          }, TIME_CHECK_INTERVAL);
+        dispatch();
+      });
+      if (this.failure?.error instanceof StoreError) this.storeError ??= this.failure.error;
+      else if (this.failure !== undefined) throw this.failure.error;
+      const ending = this.ending ?? 'seeds';
+      this.persist(() => this.sites.save());
+      if (ending !== 'interrupted') this.persist(() => this.writeRecord(true));
+      return this.storeError === undefined ? ending : 'store';
+    } finally {
+      clearInterval(timer);
+      this.ending ??= 'interrupted';
+      this.folder.close();
+    }
+  }
+
+  /** Stops dispatching runs. */
+  interrupt(): void {
+    this.ending = 'interrupted';
+    this.isStopped = true;
+  }
+
+  /** Stops dispatching runs, and stops the active runs. */
+  private async fail(error: unknown, executor: Executor): Promise<void> {
+    if (this.failure !== undefined) return;
+    this.failure = { error };
+    this.interrupt();
+    await executor.stop();
+  }
+
+  get phase(): Phase {
+    if (this.elapsed >= this.limit && !this.isOverdue) return 'first run overdue';
+    if (this.reductions.isBusy)
+      return this.isOverdue && this.isInGracePeriod ? 'reducing overdue' : 'reducing';
+    if (this.isOverdue) return 'finishing';
+    if (this.measuring > 0) return 'measuring';
+    return this.isGeneral && this.isOpenEnded && this.isSurveying ? 'survey' : 'searching';
+  }
+
+  /** Whether the time limit has passed. The first run may exceed it unless it hangs, since a campaign without a run would pass. */
+  private get isOverdue(): boolean {
+    return this.elapsed >= this.limit && (this.tally.total.runs > 0 || this.mayStopFirstRun);
+  }
+
+  /** Whether the campaign may go on after its time limit, because only a reduction can decide whether a failure is known. */
+  private get isInGracePeriod(): boolean {
+    const end = this.limit + Math.max(GRACE.share * this.limit, GRACE.least);
+    return this.known !== undefined && this.reductions.hasProvisionalIds && this.elapsed < end;
+  }
+
+  /** Whether active runs may still make their final reads after the time limit. They have ended their workloads by then. */
+  private get hasRunsToFinish(): boolean {
+    const { maxTime } = this.timeLimits(false);
+    const overtime = this.elapsed - this.limit;
+    return maxTime !== undefined && this.activeChunks.size > 0 && overtime < maxTime / 2;
+  }
+
+  /** Starts the next piece of work, if there is any for now. */
+  private nextWork(executor: Executor, listener: CampaignListener): Promise<void> | undefined {
+    this.ending ??= this.reachedStopRule();
+    if (this.isStopped) return undefined;
+    if (this.storeError !== undefined) return this.fail(this.storeError, executor);
+    if (this.isOverdue && !this.isInGracePeriod) {
+      if (this.hasRunsToFinish) return undefined;
+      // Wait until a run that makes no progress either resumes or turns out to hang.
+      const stall = executor.longestStall?.() ?? 0;
+      if (stall > 0 && stall < LONG_STALL) return undefined;
+      this.isStopped = true;
+      return executor.driver?.finishEarly() ?? executor.stop();
+    }
+    const { runs } = this.tally.total;
+    const guidance = this.guidance();
+    const isSurveying = guidance !== undefined && this.scheduler.isSurveying(guidance.undealt);
+    const waitsForSurvey = isSurveying && this.elapsed < SURVEY_SHARE * this.limit;
+    // With a fixed set of runs, reductions wait until the end, so that they do not depend on the order in which runs finish.
+    if (this.isOpenEnded && !waitsForSurvey && this.reductions.isDue(runs, this.isOverdue))
+      return this.reduce(executor, listener, this.isOverdue);
+    const chunk = this.nextChunk(executor, guidance, isSurveying);
+    if (chunk !== undefined) return this.performChunk(chunk, guidance?.avoided, executor, listener);
+    return this.activeChunks.size === 0 && this.reductions.isDue(runs, true)
+      ? this.reduce(executor, listener, true)
+      : undefined;
+  }
+
+  private guidance(avoided?: Guidance['avoided']): Guidance | undefined {
+    return this.guidanceBeside(
+      [...this.activeChunks.values()].filter((parts) => parts !== undefined),
+      avoided,
+    );
+  }
+
+  private async reduce(executor: Executor, listener: CampaignListener, isFinal: boolean): Promise<void> {
+    const reduced = await this.reductions.perform(executor, {
+      isFinal,
+      isStopped: () => this.isStopped,
+      onOtherFailure: (line, whole) => this.announce(this.storeFailedTrial(line, whole), listener),
+    });
+    if (reduced === undefined) return;
+    this.storeReduction(...reduced);
+    const finding = this.tally.findings.of(reduced[0]);
+    if (finding !== undefined && this.announcer.onReduced(reduced[0], finding)) listener.onFinding?.(finding);
+  }
+
+  private announce(findings: readonly Finding[], { onFinding }: CampaignListener): void {
+    for (const finding of findings) {
+      const pending = finding.fastest.causes?.find(({ id }) => id === finding.id && this.reductions.has(id));
+      if (this.announcer.onSeen(finding, pending)) onFinding?.(finding);
+    }
+  }
+
+  private nextChunk(
+    executor: Executor,
+    guidance: Guidance | undefined,
+    isSurveying: boolean,
+  ): Chunk | undefined {
+    const capacity = executor.capacity();
+    // A run that waited for a local thread would be drawn without the latest results.
+    const usual = this.isGeneral && executor.driver ? Math.ceil(capacity / 2) : capacity;
+    // Use fewer slots during a reduction. Its trials are sequential, and each would otherwise wait behind the queued chunks.
+    const slots = this.reductions.isBusy ? Math.floor(capacity / 2) - 1 : usual;
+    if (this.ending !== undefined || this.activeChunks.size >= slots) return undefined;
+    let maxRuns = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
+    maxRuns -= this.tally.total.runs;
+    for (const { seeds } of this.activeChunks.keys()) maxRuns -= seeds.length;
+    const next = maxRuns > 0 ? this.scheduler.next(maxRuns, capacity, guidance) : undefined;
+    if (next === undefined) return undefined;
+    const chunk = {
+      ...next,
+      ...this.timeLimits(isSurveying),
+      ...(next.native && { native: { ...next.native, seen: this.tally.native.seen } }),
+    };
+    this.activeChunks.set(chunk, undefined);
+    this.isSurveying = isSurveying;
+    return chunk;
+  }
+
+  /** Limits the runs of a general campaign with a time limit. Without that limit, each run must depend on its seed alone. */
+  private timeLimits(isSurveying: boolean): Pick<Chunk, 'maxTime' | 'deadline'> {
+    if (!this.isGeneral || this.campaign.stop.time === undefined) return {};
+    const { limit } = this;
+    const share = Math.min(RUN_TIME.share, isSurveying ? CELLS_SHARE / this.cells.size : 1);
+    const maxTime = Math.min(RUN_TIME.most, Math.max(RUN_TIME.least, share * limit));
+    // The first run may exceed the campaign's limit.
+    return { maxTime, ...(this.tally.total.runs > 0 && { deadline: Date.now() + limit - this.elapsed }) };
+  }
+
+  /** Extends the time of an upgrade. A slow run uses up the share of its focus, so a short campaign may get no second attempt. */
+  private upgradeTimeFor(test: DrawnTest, { maxTime }: Chunk): Pick<Chunk, 'maxTime'> {
+    if (maxTime === undefined || test.spec.upgradeFrom === undefined || this.tally.hasCompleteUpgrade)
+      return {};
+    if (test.kind !== 'system' || nodesToUpgrade(test).length === 0) return {};
+    const { limit } = this;
+    const extended = Math.min(UPGRADE_TIME.most, UPGRADE_TIME.share * limit, limit - this.elapsed);
+    return { maxTime: Math.max(maxTime, extended) };
+  }
+
+  private async performChunk(
+    planned: Chunk,
+    avoided: Guidance['avoided'] | undefined,
+    executor: Executor,
+    listener: CampaignListener,
+  ) {
+    try {
+      const draw = () => this.cells.get(planned.cell)!.draw?.(planned.seeds[0]!, this.guidance(avoided));
+      if (draw()?.spec.failover !== undefined && planned.native === undefined) {
+        this.measuring++;
+        await this.measureFailover(planned, executor, listener).finally(() => this.measuring--);
+      }
+      if (this.isStopped) return;
+      const drawn = draw();
+      this.activeChunks.set(planned, drawn?.parts);
+      const chunk = drawn
+        ? {
+            ...planned,
+            ...this.upgradeTimeFor(drawn, planned),
+            spec: this.isOpenEnded ? this.sites.inform(drawn.spec) : drawn.spec,
+          }
+        : planned;
+      const stopped: StoppedRun[] = [];
+      const finished = await executor.perform(chunk, (run) => stopped.push(run));
+      for (const report of finished) this.stopped.noteFinished(report);
+      const reports = [
+        ...finished.filter(({ line }) => this.counts(line)),
+        ...stopped.flatMap((run) => this.stopped.add(chunk, run, this.isOverdue)),
+      ];
+      if (this.failure !== undefined) return;
+      this.announce(this.storeReports(reports, chunk, drawn?.parts), listener);
+      if (reports.length === 0 && !this.isStopped && !isPast(chunk.deadline))
+        throw new Error(`no results were returned for ${chunk.seeds.length} runs of ${chunk.spec.system}`);
+    } finally {
+      this.activeChunks.delete(planned);
+      this.scheduler.release(planned);
+    }
+  }
+
+  /** A stopped search counts if it has a finding, or is all that its test gets. After an interruption, a resumed campaign can finish it. */
+  private counts({ cell, trials, valid, isUnconfirmed }: RunSummary): boolean {
+    if (!this.isStopped || trials === undefined) return true;
+    if (this.ending === 'interrupted') return valid === false && !isUnconfirmed;
+    return valid === false || this.tally.cells.get(cell)!.runs === 0;
+  }
+
+  /** The runs of the measurement are checked too, but `unknown` is no finding: they have too few operations to decide every check. */
+  private async measureFailover({ cell, maxTime }: Chunk, executor: Executor, listener: CampaignListener) {
+    const { failover, resolved } = this.cells.get(cell)!;
+    await failover?.measure(async (spec) => {
+      // With a fixed set of runs, the results must not depend on earlier campaigns.
+      const file = this.isOpenEnded
+        ? new FailoverFile(this.store.folder, probeKey(resolved, spec))
+        : undefined;
+      const known = file?.read();
+      if (known !== undefined) return known;
+      const chunk = { cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true, maxTime };
+      const [report] = this.isStopped ? [] : await executor.perform(chunk);
+      if (report?.line.valid === false || report?.line.valid === 'crashed')
+        this.announce(
+          this.storeExtraFailures([{ ...report, line: { ...report.line, isProbe: true } }], chunk),
+          listener,
+        );
+      // A probe that has failed runs again in the next campaign, and so does a probe that the time limit has shortened.
+      else if (report && !report.line.isShortened) file?.write({ failover: report.line.failover });
+      return report?.line.valid === 'crashed' ? undefined : report?.line;
+    });
+  }
+
+  /** Whether the servers have failed to start in every run, under every workload and variant. */
+  private get neverStarts(): boolean {
+    const { total, cells } = this.tally;
+    const hasTriedAll = total.runs >= MAX_FAILED_STARTS && [...cells.values()].every(({ runs }) => runs > 0);
+    return hasTriedAll && total.operations + total.valid + total.unknown === 0;
+  }
+
+  /** Returns the stop condition that has been reached, if any. */
+  private reachedStopRule(): Ending | undefined {
+    const { failures, distinct, runs } = this.campaign.stop;
+    if (failures !== undefined && this.tally.failed >= failures) return 'failures';
+    const newFindings = () =>
+      this.tally.findings.all.filter(({ valid, status }) => valid !== 'unknown' && status !== 'known');
+    if (distinct !== undefined && newFindings().length >= distinct) return 'distinct';
+    if (runs !== undefined && this.tally.total.runs >= runs) return 'runs';
+    if (this.isGeneral && this.isOpenEnded && this.neverStarts) return 'no start';
+    return this.isOverdue ? 'time' : undefined;
+  }
+}

@@ -1,0 +1,162 @@
+import { nameIn } from '../../../checkers/blind-spot.ts';
+import { BlindSpots } from '../../core/spec/blind-spots.ts';
+import { closedFaultGaps } from '../../core/spec/gaps.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { COMPLETE_UPGRADE } from '../../run/judging/versions.ts';
+import type { Cause } from '../findings/causes.ts';
+import { type Finding, Findings } from '../findings/findings.ts';
+import type { KnownFinding } from '../findings/known-findings.ts';
+import { causesFromSummary } from '../findings/summary-causes.ts';
+import type { RunSummary } from './chunk.ts';
+import { Avoidance } from './general/avoidance.ts';
+import { DrawTally } from './general/draw-tally.ts';
+import { faultGaps, type Gap, type Plan, workloadGaps } from './general/gaps.ts';
+import { Novelty } from './general/novelty.ts';
+import { NativeTally } from './native/native-tally.ts';
+import { SystemCoverage } from './system-coverage.ts';
+
+/** Numbers of runs, by result. */
+export interface Counts {
+  runs: number;
+  valid: number;
+  invalid: number;
+  unknown: number;
+  crashed: number;
+  /** The failover probes that were invalid or crashed. They do not count as `runs`. */
+  failedProbes: number;
+}
+
+/**
+ * The counts of one cell, with the number of runs for each kind of failure. A cell is one test in the campaign's matrix, which runs
+ * under many seeds.
+ */
+export interface CellCounts extends Counts {
+  readonly kinds: Map<string, number>;
+  readonly blindSpots: BlindSpots<RunSummary>;
+}
+
+/** The results of a campaign so far. Memory grows with the number of cells and failure kinds, but not with the number of runs. */
+export class Tally {
+  readonly total = { ...noCounts(), operations: 0, faults: 0, nanos: 0, shortened: 0 };
+  /** By cell id. */
+  readonly cells = new Map<string, CellCounts>();
+  /**
+   * The blind spots of all runs. A blind spot is a warning that a run checked less than it appears to. Goals and gaps
+   * apply to one test and are therefore kept in `CellCounts`.
+   */
+  readonly blindSpots = new BlindSpots<RunSummary>();
+  readonly findings: Findings;
+  /** For each system that has run the workload `compare`, whether each of its commands has succeeded. */
+  readonly commands = new Map<string, Map<string, boolean>>();
+  readonly coverage = new SystemCoverage(() => this.gaps());
+  readonly avoidance: Avoidance;
+  readonly draws = new DrawTally();
+  readonly novelty = new Novelty();
+  readonly native = new NativeTally();
+  /** Whether a run has upgraded all its nodes. */
+  hasCompleteUpgrade = false;
+  readonly specs: ReadonlyMap<string, TestSpec>;
+  /** Absent for a campaign file, and for the stored campaigns of releases up to 0.8.0. */
+  readonly plan: Plan | undefined;
+  /** Whether the campaign generates a random test for each run. Each anomaly kind then counts as a separate cause. */
+  private readonly isGeneralCampaign: boolean;
+
+  /** `specs` maps each cell ID to its test. */
+  constructor(
+    specs: ReadonlyMap<string, TestSpec>,
+    isGeneralCampaign = false,
+    known?: readonly KnownFinding[],
+    plan?: Plan,
+  ) {
+    this.plan = plan;
+    this.isGeneralCampaign = isGeneralCampaign;
+    this.specs = specs;
+    this.findings = new Findings(known);
+    this.avoidance = new Avoidance(this.findings);
+    for (const id of specs.keys())
+      this.cells.set(id, { ...noCounts(), kinds: new Map(), blindSpots: new BlindSpots() });
+  }
+
+  /** Violations and crashes. */
+  get failed(): number {
+    return this.total.invalid + this.total.crashed;
+  }
+
+  /** Counts a run; returns the findings that it is the first to show. */
+  add(line: RunSummary): Finding[] {
+    const { total } = this;
+    count(total, line);
+    const cell = this.cells.get(line.cell)!;
+    count(cell, line);
+    countKinds(cell, line);
+    this.native.add(line);
+    this.draws.add(line);
+    this.novelty.add(line);
+    if (line.gaps?.[COMPLETE_UPGRADE]) this.hasCompleteUpgrade = true;
+    total.operations += line.operations;
+    total.faults += line.faults;
+    total.nanos += line.nanos;
+    if (line.isShortened) total.shortened++;
+    cell.blindSpots.add(line, line);
+    // All tests of a general campaign draw the same faults for the same system.
+    if (this.isGeneralCampaign)
+      for (const { blindSpots } of this.cells.values())
+        blindSpots.add({ gaps: closedFaultGaps(line.gaps) }, line);
+    const doubts = line.doubts?.filter((text) => line.gaps?.[nameIn(line.names, text) ?? ''] !== false);
+    this.blindSpots.add({ doubts, names: line.names, limits: line.limits, excused: line.excused }, line);
+    const spec = this.specs.get(line.cell)!;
+    this.coverage.add(spec, this.isGeneralCampaign ? line : { guarantees: line.guarantees });
+    for (const [name, isUsed] of Object.entries(line.commands ?? {})) {
+      const commands = this.commands.get(spec.system) ?? new Map<string, boolean>();
+      this.commands.set(spec.system, commands.set(name, isUsed || commands.get(name) === true));
+    }
+    const causes = this.causesOf(line);
+    this.avoidance.add(line, causes);
+    return line.valid === true ? [] : this.findings.add(line, spec, causes);
+  }
+
+  /** Counts a failure outside the campaign's runs. Only a probe can fail although all of those runs pass. Returns the new findings. */
+  addFailedTrial(line: RunSummary): Finding[] {
+    if (line.isProbe) {
+      const cell = this.cells.get(line.cell)!;
+      this.total.failedProbes++;
+      cell.failedProbes++;
+      countKinds(cell, line);
+    }
+    return this.findings.add(line, this.specs.get(line.cell)!, line.causes!);
+  }
+
+  causesOf(line: RunSummary): readonly Cause[] {
+    if (line.valid === true) return [];
+    return line.causes ?? causesFromSummary(line, this.specs.get(line.cell)!, this.isGeneralCampaign);
+  }
+
+  private gaps(): Gap[] {
+    if (this.plan === undefined) return [];
+    const [struck] = this.coverage.struck.values();
+    const specsWith = (hasRun: boolean) =>
+      [...this.specs].filter(([id]) => this.cells.get(id)!.runs > 0 === hasRun).map(([, spec]) => spec);
+    return [
+      ...faultGaps(this.draws.untestedIn(this.plan, struck), this.plan),
+      ...workloadGaps(specsWith(false), specsWith(true)),
+    ];
+  }
+}
+
+function countKinds({ kinds }: CellCounts, line: RunSummary): void {
+  for (const kind of (line.kinds ?? []).map(withoutNumbers)) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
+}
+
+/** Masks the numbers in an error message, which vary from run to run. Anomaly kinds have no spaces, and stay unchanged. */
+function withoutNumbers(kind: string): string {
+  return kind.includes(' ') ? kind.replace(/\d+/g, '#') : kind;
+}
+
+function noCounts(): Counts {
+  return { runs: 0, valid: 0, invalid: 0, unknown: 0, crashed: 0, failedProbes: 0 };
+}
+
+function count(counts: Counts, { valid }: RunSummary): void {
+  counts.runs++;
+  counts[valid === true ? 'valid' : valid === false ? 'invalid' : valid]++;
+}

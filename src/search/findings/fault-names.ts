@@ -1,0 +1,77 @@
+import type { Anomaly } from '../../../checkers/checker.ts';
+import { type FaultSpan, faultsOf } from '../../../checkers/history/fault-spans.ts';
+import type { History } from '../../../histories/history.ts';
+import { FAULT_KINDS, findFaultDeclaration, KINDS } from '../../core/faults/kinds.ts';
+import { lostWriteOf } from '../../report/lost-write.ts';
+import { rowAround } from '../../report/proof-row.ts';
+import { violationTime } from '../../report/violation-time.ts';
+
+export const POWER_LOSS: string = KINDS['disk/lose-unsynced'].finding[1];
+export const KILL: string = KINDS['process/kill'].finding[1];
+export const PAUSE: string = KINDS['process/pause'].finding[1];
+
+/** This suffix is part of the IDs of findings, which users commit. Do not change it. */
+const MAINTENANCE = ' (maintenance)';
+
+/** The name of a fault in a finding; undefined for a repair. */
+export function faultName(kind: string, value: unknown): string | undefined {
+  const finding = findFaultDeclaration(kind)?.finding;
+  if (finding === null) return `${(value as { readonly operation?: string }).operation}${MAINTENANCE}`;
+  return finding?.[1];
+}
+
+/** The maintenance operation that a name from `faultName` stands for, if any. */
+export function operationIn(name: string): string | undefined {
+  return name.endsWith(MAINTENANCE) ? name.slice(0, -MAINTENANCE.length) : undefined;
+}
+
+/** The names of the faults that began before the last of these events, or of all faults if there is no event. */
+export function faultsBefore(
+  events: readonly number[],
+  history: History,
+  counts: (span: FaultSpan, history: History) => boolean = () => true,
+): string[] {
+  const last = lastEventOf(events, history);
+  const spans = faultsOf(history).spans.filter(
+    (span) => (last < 0 || span.from <= last) && counts(span, history),
+  );
+  return [...new Set(spans.flatMap(({ kind, from }) => faultName(kind, history.value(from)) ?? []))].sort();
+}
+
+/** The last of these events and their completions, or -1. An operation may take effect at any time until it completes. */
+export function lastEventOf(events: readonly number[], history: History): number {
+  return events.reduce((latest, i) => Math.max(latest, i, history.pair[i] ?? i), -1);
+}
+
+/**
+ * Whether data went missing while only delays such as a partition were active, in a run that had kills or power losses at other
+ * times. Those crashes are then probably not the cause.
+ */
+export function isApartFromCrashes(anomaly: Anomaly, history: History): boolean {
+  const damage = faultsBefore(anomaly.ops, history).filter(isDamage);
+  if (damage.length === 0 || damage.some((name) => name !== KILL && name !== POWER_LOSS)) return false;
+  const from = Math.min(...anomaly.ops.map((i) => rowAround(history, i).start));
+  const to = lostWriteOf(anomaly, history)?.missed ?? violationTime(anomaly, history);
+  const active = faultsOf(history).spans.filter(({ begin, end }) => begin <= to && end >= from);
+  return (
+    active.length > 0 && active.every(({ kind }) => findFaultDeclaration(kind)?.finding?.[0] === 'delay')
+  );
+}
+
+export function isDamage(name: string): boolean {
+  return FAULT_KINDS.map((kind) => findFaultDeclaration(kind)?.finding).some(
+    (finding) => finding?.[0] === 'damage' && finding[1] === name,
+  );
+}
+
+/**
+ * Reduces fault names to those that distinguish bugs. These are the destructive faults if there are any, and otherwise just
+ * `delay` or `maintenance`. For example, `['kill', 'partition']` gives `['kill']`, and `['partition', 'pause']` gives
+ * `['delay']`.
+ */
+export function identifyingFaults(names: readonly string[]): string[] {
+  // A power loss includes a kill.
+  const damage = names.filter((name) => isDamage(name) && (name !== KILL || !names.includes(POWER_LOSS)));
+  if (damage.length > 0 || names.length === 0) return damage;
+  return names.every((name) => name.endsWith(MAINTENANCE)) ? ['maintenance'] : ['delay'];
+}

@@ -1,0 +1,246 @@
+import { dirname } from 'node:path';
+
+import { withoutLogPrefix } from '../../../checkers/any-run/log-prefix.ts';
+import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
+import { ANOMALIES, type AnomalyName } from '../../../checkers/glossary/anomalies.ts';
+import { type AnomalyKind, REFUTES, refutedBy } from '../../../checkers/transactions/anomalies.ts';
+import type { ConsistencyModel } from '../../../checkers/transactions/models.ts';
+
+import type { Outcome } from '../../core/spec/outcome.ts';
+import { own } from '../../core/world/own.ts';
+import { type SourceReader, sourceReader } from './top-frame.ts';
+
+/** The visible effect of one bug in a run. Anomalies that are different views of the same defect share a symptom. */
+export interface Symptom {
+  /** Identifies the symptom across runs, seeds and releases. It contains no counterexample and no wording of a checker. */
+  readonly key: string;
+  /** Whether the symptom alone identifies a bug, as the message of a crash does. Otherwise the faults that it needs are part of the identity. */
+  readonly isSpecific: boolean;
+  /** The anomalies with this symptom. */
+  readonly anomalies: readonly [Anomaly, ...Anomaly[]];
+  /** The key of another symptom of the run that explains this one. */
+  readonly follows?: string | undefined;
+  /** If this symptom is a node's failed restarts, the key of the crash that preceded them. */
+  readonly restartsAfter?: string | undefined;
+}
+
+/** Keys of the symptoms that span several kinds of anomalies. Which kind a bug produces depends mostly on the workload. */
+const LOSS = 'lost data';
+const STALENESS = 'stale data';
+export const ISOLATION = 'isolation';
+
+/** The prefix of the key of a violated invariant. */
+const INVARIANT = 'invariant ';
+
+const LOSS_KINDS: ReadonlySet<string> = new Set([
+  'lost',
+  'lost-write',
+  'lost-append',
+  'lost-commit',
+  'lost-update',
+  'missing',
+  'invisible-write',
+  'incompatible-order',
+  'divergence',
+  'version-divergence',
+  'unconverged',
+  'revision-conflict',
+  'wrong-version',
+  'revision-gap',
+] satisfies AnomalyName[]);
+
+const STALE_KINDS: ReadonlySet<string> = new Set([
+  'stale',
+  'stale-read',
+  'nonlinearizable',
+  'false-mismatch',
+  'revision-order',
+] satisfies AnomalyName[]);
+
+/** Anomaly kinds that each break one rule of a protocol, so that the kind alone identifies a bug. */
+const SPECIFIC_KINDS =
+  /^(hung-shutdown|watch-.*|early-progress|progress-order|wrong-previous|wrong-compaction|future-revision|lock-without-lease|lease-revived|livelock|forbidden-line|race|half-done|unhandled-conflict|(early|late)-expiry)$/;
+
+const MAX_MESSAGE_LENGTH = 200;
+
+/** The symptoms of an invalid run, each once, in the order of its verdicts. */
+export function symptomsOf({ spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'>): Symptom[] {
+  const found = new Map<string, Identity & { anomalies: [Anomaly, ...Anomaly[]]; isLiveness: boolean }>();
+  const sourceLine = sourceReader(dirname(spec.system));
+  for (const verdict of verdicts)
+    for (const anomaly of violationsOf(verdict)) {
+      const identity = identityOf(anomaly, verdict, sourceLine);
+      const isLiveness = verdict.property === 'liveness';
+      if (found.has(identity.key)) found.get(identity.key)!.anomalies.push(anomaly);
+      else found.set(identity.key, { ...identity, anomalies: [anomaly], isLiveness });
+    }
+  const crashes = [...found.values()].filter(({ anomalies }) => anomalies[0].kind === 'crashed');
+  const timesOf = ({ anomalies }: Pick<Symptom, 'anomalies'>) =>
+    Math.max(...anomalies.map(({ times = 1 }) => times));
+  // The most frequent crash is part of the IDs of its consequences.
+  const [crash] = crashes.toSorted((a, b) => timesOf(b) - timesOf(a));
+  const findOutageCause = () =>
+    [...found.values()].find(({ key, anomalies }) => key === LOSS || anomalies[0].kind === 'corrupt-state');
+  return [...found.values()].map(({ isLiveness, ...symptom }) => {
+    const {
+      key,
+      anomalies: [anomaly],
+    } = symptom;
+    if (crash !== undefined && (isLiveness || anomaly.kind === 'failed'))
+      return { ...symptom, follows: crash.key };
+    const isRestart = symptom.anomalies.every(({ restartAfter }) => restartAfter !== undefined);
+    const origin =
+      isRestart &&
+      crashes.find(({ anomalies }) => anomalies.some(({ ops }) => ops[0] === anomaly.restartAfter));
+    if (origin) return { ...symptom, restartsAfter: origin.key };
+    // Once replicas have lost data or diverged, reads, transactions, watches and integrity checks all show it.
+    const showsLoss = key === STALENESS || key === ISOLATION || /^(watch-|corrupt-state$)/.test(anomaly.kind);
+    // A system that has lost its data may serve nothing any more.
+    const cause =
+      anomaly.kind.startsWith('never-') || anomaly.kind === 'unresponsive' ? findOutageCause() : undefined;
+    if (cause !== undefined) return { ...symptom, follows: cause.key };
+    return showsLoss && found.has(LOSS) ? { ...symptom, follows: LOSS } : symptom;
+  });
+}
+
+/** Returns the key that identifies a symptom. After a fault that destroys state (`hasDamage`), a stale read counts as lost data. */
+export function keyAfter({ key }: Pick<Symptom, 'key'>, hasDamage: boolean): string {
+  return hasDamage && key === STALENESS ? LOSS : key;
+}
+
+/** Returns the anomalies that violate a verdict's property. A transactional verdict also lists anomalies that its model permits. */
+export function violationsOf({ valid, anomalies, details }: Verdict): readonly Anomaly[] {
+  if (valid !== false) return [];
+  const model = modelOf(details);
+  return anomalies.filter(
+    ({ kind }) => model === undefined || !(kind in REFUTES) || refutedBy(kind as AnomalyKind).has(model),
+  );
+}
+
+function modelOf(details: Verdict['details']): ConsistencyModel | undefined {
+  return (details as { readonly model?: ConsistencyModel } | undefined)?.model;
+}
+
+/** The key of an anomaly's symptom. For a failed assertion, it lacks the text of the source line. */
+export function symptomKeyOf(anomaly: Anomaly, verdict: Verdict): string {
+  return identityOf(anomaly, verdict, () => '').key;
+}
+
+/** The other keys that earlier releases gave a crash. */
+export function formerKeysOf({ anomalies }: Pick<Symptom, 'anomalies'>): string[] {
+  const keys = anomalies.flatMap((anomaly, i) => {
+    const { kind, error = '', formerError, at } = anomaly;
+    if (kind !== 'crashed') return [];
+    return [
+      ...(formerError === undefined || i > 0 ? [] : [`crashed ${normalized(formerError)}`]),
+      ...(withoutData(error) === error
+        ? []
+        : [`crashed ${normalized(located(error, at))}${placeOf(anomaly)}`]),
+    ];
+  });
+  return [...new Set(keys)];
+}
+
+/** Whether a symptom may have the finding ID of an anomaly of this kind. That also depends on details of both runs. */
+export function mayShareFinding(key: string, kind: string): boolean {
+  if (key === ISOLATION) return kind in REFUTES;
+  return (
+    isMissingData({ key }) && (LOSS_KINDS.has(kind) || STALE_KINDS.has(kind) || kind.endsWith('-realtime'))
+  );
+}
+
+/** Whether a symptom is lost or stale data. */
+export function isMissingData({ key }: Pick<Symptom, 'key'>): boolean {
+  return key === LOSS || key === STALENESS;
+}
+
+type Identity = Pick<Symptom, 'key' | 'isSpecific'>;
+
+function identityOf(anomaly: Anomaly, verdict: Verdict, sourceLine: SourceReader): Identity {
+  const { kind, subtype, conflict, error = '', at } = anomaly;
+  if (verdict.checker === 'promises') return { key: `${INVARIANT}${kind}`, isSpecific: false };
+  if (kind === 'crashed')
+    return {
+      key: `crashed ${normalized(located(withoutData(error), at))}${placeOf(anomaly)}`,
+      isSpecific: true,
+    };
+  if (kind === 'failed') {
+    // Assertions often share a message, and line numbers change. The text of the failing line distinguishes them.
+    const message = normalized(located(error.replace(/"[^"]*"|'[^']*'/g, '""'), at));
+    return { key: `failed ${message} ${sourceLine(at).replace(/\s+/g, '')}`, isSpecific: false };
+  }
+  const name = subtype === undefined ? kind : `${kind} ${subtype}`;
+  const key = familyOf(anomaly, verdict) ?? (conflict === undefined ? name : `${name} on ${conflict}`);
+  return { key, isSpecific: SPECIFIC_KINDS.test(kind) };
+}
+
+/**
+ * Describes an anomaly of a symptom. It quotes the system or the test if they have said what is wrong. For a counterexample, which differs
+ * in each run, it gives the anomaly's definition.
+ */
+export function summaryOf({ key }: Symptom, anomaly: Anomaly): { summary: string; isQuoted?: true } {
+  const { kind, subtype, message, error, at } = anomaly;
+  if (kind === 'crashed') {
+    const line = firstLine(error ?? '');
+    // An exit has no source location, and its error is the name of the process and a log line.
+    const title = at === undefined ? withoutLogPrefix(line, /^.*?: /.exec(line)?.[0]) : located(line, at);
+    return { summary: title + placeOf(anomaly), isQuoted: true };
+  }
+  if (kind === 'failed' || key.startsWith(INVARIANT)) return { summary: firstLine(message) };
+  if (error !== undefined) return { summary: message, isQuoted: true };
+  const definition = own(ANOMALIES as Readonly<Record<string, string>>, kind) ?? firstLine(message);
+  return { summary: subtype === undefined ? definition : `${definition} (${subtype})` };
+}
+
+/** The frames of a crash without a message. They are not normalized: in a stripped program, only their numbers differ. */
+function placeOf({ frames = [] }: Anomaly): string {
+  return frames.length === 0 ? '' : ` in ${frames.join(' < ')}`;
+}
+
+/** A quotation, which may lack its end because the error was cut to one line. */
+const QUOTATION = /(?<!\w)(["'`])(.*?)(?:\1(?!\w)|$)/g;
+
+/** Masks the quotations that are data, such as a line of a file. Quoted sentences and conditions tell bugs apart, so they remain. */
+function withoutData(error: string): string {
+  const line = firstLine(error);
+  const stripped = line.replace(QUOTATION, (quotation, quote: string, text: string) => {
+    const words = text.trim().split(/\s+/);
+    const numbers = words.filter((word) => /\d/.test(word));
+    const isCode = /[=!<>]=|\s[<>]\s|&&|\|\|/.test(text);
+    return numbers.length >= 3 && 2 * numbers.length >= words.length && !isCode
+      ? `${quote}#${quote}`
+      : quotation;
+  });
+  return stripped === line ? error : stripped;
+}
+
+/** Quoted evidence without the parts that vary between runs. The frames of a crash without a message remain as they are. */
+export function evidenceKey(summary: string): string {
+  return `${normalized(withoutData(summary))} ${/ ended by SIG\w+ in (.*)/.exec(summary)?.[1] ?? ''}`;
+}
+
+function located(text: string, at: string | undefined): string {
+  return at === undefined ? text : `${firstLine(text)} at ${at}`;
+}
+
+function familyOf({ kind, loss }: Anomaly, { details }: Verdict): string | undefined {
+  const isTransactional = kind in REFUTES && modelOf(details) !== undefined;
+  if (isTransactional && kind !== 'incompatible-order')
+    return kind.endsWith('-realtime') ? STALENESS : ISOLATION;
+  if (loss !== undefined || LOSS_KINDS.has(kind)) return LOSS;
+  return STALE_KINDS.has(kind) ? STALENESS : undefined;
+}
+
+function firstLine(text: string): string {
+  return text.trim().split('\n', 1)[0]!;
+}
+
+/** Returns an error's first line without the parts that vary between runs and machines: directories, and words with digits. */
+export function normalized(error: string): string {
+  return firstLine(error)
+    .slice(0, 2 * MAX_MESSAGE_LENGTH)
+    .replace(/[\w.@+:-]*(\/[\w.@+-]*)*\/(?=[\w.@+-])/g, '')
+    .replace(/[\w.+-]+/g, (word) => (/\d/.test(word) && !/^[a-z]\w*\.[a-z]+$/i.test(word) ? '#' : word))
+    .replace(/#[#\s,:]*#/g, '#')
+    .slice(0, MAX_MESSAGE_LENGTH);
+}

@@ -1,0 +1,84 @@
+import type { Campaign, Guidance } from '../../../src/core/spec/campaign/campaign.ts';
+import { readCampaign } from '../../../src/core/spec/campaign/campaign-file.ts';
+import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
+import type { Seed } from '../../../src/core/world/random.ts';
+import { registry } from '../../../src/run/registry.ts';
+import type { Chunk, Executor, RunReport } from '../../../src/search/campaign/chunk.ts';
+
+/** The guidance of a campaign whose survey is over, and which avoids nothing. */
+export const UNGUIDED: Guidance = {
+  undealt: new Set(),
+  focused: new Map(),
+  avoided: { single: new Map(), cluster: new Map() },
+};
+
+/** The counters of a run in which every nemesis has had its effect. */
+export function hitsOf({ nemeses }: TestSpec): Record<string, number> {
+  const FAULTS: Record<string, string[]> = {
+    'lose-unsynced': ['power loss'],
+    eio: ['disk error'],
+    slow: ['slow disk'],
+    'bit-flip': ['corruption'],
+    clock: ['clock skew'],
+    packet: ['slow links'],
+    reconnect: ['connection reset'],
+    membership: ['membership change'],
+    maintenance: ['maintenance', 'background traffic', 'restart', 'procedure', 'replaced disk'],
+  };
+  const counters = nemeses.flatMap(({ name, parameters: { kinds, hosts, restart } }) => {
+    const faults = FAULTS[name === 'disk' ? (kinds as string[])[0]! : name] ?? [name];
+    return (restart === false ? ['permanent kill'] : faults).flatMap((fault) => [
+      `hit:${fault}`,
+      ...(hosts === undefined ? [] : [`hit:${fault}:${hosts}`]),
+    ]);
+  });
+  return Object.fromEntries(counters.map((name) => [name, 1]));
+}
+
+/** A campaign from its file's text. */
+export function campaignOf(text: string): Campaign {
+  return readCampaign(text, 'c.yaml', registry);
+}
+
+/** An executor whose runs fail with the kind that `judge` gives. It performs a chunk when `turn` settles. */
+export function fakeExecutor(
+  judge: (seed: Seed, chunk: Chunk) => string | undefined,
+  turn: () => Promise<void> = async () => {},
+): Executor & { readonly performed: Chunk[] } {
+  const performed: Chunk[] = [];
+  return {
+    performed,
+    where: 'no core',
+    capacity: () => 3,
+    async perform(chunk) {
+      await turn();
+      performed.push(chunk);
+      const reports: RunReport[] = [];
+      for (const seed of chunk.seeds) {
+        const kind = judge(seed, chunk);
+        reports.push(report(chunk, seed, kind));
+        if (kind !== undefined && chunk.untilInvalid) break;
+      }
+      return reports;
+    },
+    stop: async () => {},
+    close: async () => {},
+  };
+}
+
+export function report({ cell, spec, trial }: Chunk, seed: Seed, kind: string | undefined): RunReport {
+  const fingerprint = `${cell}-${seed}`;
+  const events = 1_000 - Number(seed);
+  const counts = { operations: 10, faults: 1, events, nanos: 2e9 };
+  const line = { cell, seed, trial, valid: kind === undefined, fingerprint, ...counts };
+  if (kind === undefined) return { line, took: 1 };
+  const outcome = {
+    spec: { ...spec, seed },
+    valid: false as const,
+    verdicts: [],
+    beyond: [],
+    fingerprint,
+    counts,
+  };
+  return { line: { ...line, kinds: [kind] }, took: 1, whole: { outcome, history: '' } };
+}

@@ -1,0 +1,660 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import type { Anomaly } from '../../../checkers/checker.ts';
+import { HistoryBuilder } from '../../../histories/builder.ts';
+import { findingList } from '../../../src/cli/reports/finding-list.ts';
+import { processTerminal } from '../../../src/cli/terminal/terminal.ts';
+import type { Outcome } from '../../../src/core/spec/outcome.ts';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { registry } from '../../../src/run/registry.ts';
+import type { RunSummary } from '../../../src/search/campaign/chunk.ts';
+import { type Cause, causesOf, findingId } from '../../../src/search/findings/causes.ts';
+import { Findings } from '../../../src/search/findings/findings.ts';
+import {
+  type KnownFinding,
+  readKnownFindings,
+  withKnownFindings,
+} from '../../../src/search/findings/known-findings.ts';
+import { causesFromSummary } from '../../../src/search/findings/summary-causes.ts';
+import { normalized, symptomsOf } from '../../../src/search/findings/symptoms.ts';
+import { topFrame } from '../../../src/search/findings/top-frame.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+
+const temporary = temporaryFolder();
+const testOf = (system: string, systemParameters = {}) =>
+  resolveSpec({ system, systemParameters, seed: 1 }, registry);
+const ETCD = testOf('etcd');
+const [KILL, POWER_LOSS, CUT, PAUSE, EIO] = [
+  'process/kill',
+  'disk/lose-unsynced',
+  'network/cut',
+  'process/pause',
+  'disk/eio',
+];
+
+/** The causes of a run with these faults, followed by these anomalies. */
+function causes(
+  faults: readonly string[],
+  anomalies: readonly (string | Partial<Anomaly>)[],
+  resolved = ETCD,
+  lostFiles: readonly string[] = [],
+): Cause[] {
+  const builder = new HistoryBuilder();
+  const loss = { lost: lostFiles.map((file) => ({ file, ranges: [[0, 8]] })) };
+  for (const [time, f] of faults.entries())
+    for (const type of ['invoke', 'info'] as const)
+      builder.append({
+        time,
+        process: 'nemesis',
+        type,
+        f,
+        value: type === 'info' && f === POWER_LOSS ? loss : { node: 'n1' },
+      });
+  const all = anomalies.map((one) => ({
+    message: 'a message',
+    ops: [],
+    ...(typeof one === 'string' ? { kind: one } : one),
+  }));
+  const verdicts = [{ checker: 'any', valid: false, anomalies: all }];
+  return causesOf(resolved, { spec: resolved.spec, verdicts } as unknown as Outcome, builder.build());
+}
+
+const idOf = (...args: Parameters<typeof causes>) => causes(...args)[0]!.id;
+
+function findingsOf(runs: readonly (readonly Cause[])[], known?: readonly KnownFinding[]): Findings {
+  const findings = new Findings(known);
+  for (const [seed, causes] of runs.entries())
+    findings.add({ cell: 'c', seed, valid: false, events: 100 - seed } as RunSummary, ETCD.spec, causes);
+  return findings;
+}
+
+const statuses = ({ all }: Findings) =>
+  all.map(({ status, kinds, count }) => `${status} ${kinds[0]} ${count}`).sort();
+
+describe('IDs', () => {
+  test('are the same in every release, since users commit them', () => {
+    expect([
+      idOf([POWER_LOSS], ['lost']),
+      idOf([CUT], ['stale-read']),
+      idOf([], [{ kind: 'watch-gap', subtype: 'deletion' }]),
+    ]).toMatchInlineSnapshot(`
+      [
+        "b69e631b",
+        "4a1d678a",
+        "e5956847",
+      ]
+    `);
+  });
+
+  test('of an earlier release stay known if a subtype has become more specific, but only with the same faults', () => {
+    const kind = 'unequal-replicas';
+    const current = causes([KILL], [{ kind, subtype: 'stream count', formerSubtypes: ['stream'] }]);
+    const statusWith = (faults: string[]) =>
+      findingsOf([current], [{ id: idOf(faults, [{ kind, subtype: 'stream' }]), also: [] } as never]).all[0]!
+        .status;
+    expect([statusWith([KILL]), statusWith([])]).toEqual(['known', 'new']);
+  });
+
+  test('ignore the workload, the wording, the version, and which fault delayed messages', () => {
+    const id = idOf([CUT], ['lost']);
+    expect(idOf([PAUSE, CUT], [{ kind: 'stale-read', message: 'other words', loss: 'gone' }])).toBe(id);
+    expect(idOf([CUT], ['lost'], testOf('etcd', { version: '/opt/etcd' }))).toBe(id);
+    expect(idOf([KILL, POWER_LOSS, CUT], ['lost'])).toBe(idOf([POWER_LOSS], ['lost']));
+  });
+
+  test('differ by symptom, subtype, destructive fault and configuration', () => {
+    const ids = [
+      ...[[], [CUT], [KILL], [POWER_LOSS], [POWER_LOSS, EIO]].map((faults) => idOf(faults, ['lost'])),
+      idOf([CUT], ['stale-read']),
+      ...['write', 'deletion'].map((subtype) => idOf([], [{ kind: 'watch-gap', subtype }])),
+      idOf([], ['lost'], testOf('etcd', { settings: 'unsafe-no-fsync=true' })),
+    ];
+    expect(new Set(ids).size).toBe(ids.length);
+  });
+
+  test('differ by the file that lost bytes, but not by its directory or number', () => {
+    const losing = (file: string) => idOf([POWER_LOSS], ['lost'], ETCD, [file]);
+    expect(losing('/a/wal/0000000000000001-00000000000000af.wal')).toBe(losing('b/7.wal'));
+    expect(
+      new Set([losing('7.wal'), losing('7.snap'), losing('db'), idOf([POWER_LOSS], ['lost'])]).size,
+    ).toBe(4);
+  });
+
+  test('of crashes ignore directories, addresses, times and counts', () => {
+    const crash = (directory: string, n: number) =>
+      normalized(
+        `2026-01-05T09:00:0${n}Z panic: page ${n} at 0xc00${n}af is free at ${directory}/db.go:${n}`,
+      );
+    expect(crash('/home/ann/src', 1)).toBe(crash('../ci/build-7', 22));
+    expect(crash('/a', 1)).toBe('# panic: page # at # is free at db.go:#');
+  });
+});
+
+describe('crashes', () => {
+  const crash = (error: string, more = {}) => ({ kind: 'crashed', error, ...more });
+  const idOfCrash = (error: string) => idOf([], [crash(error)]);
+
+  test('that quote different data are one finding, and their earlier IDs stay known', () => {
+    const errors = ['slave 364f 0 17', 'myself,master - 0 0 2'].map(
+      (line) => `db: bad file "1dd8 10.0.0.6:6379 ${line}`,
+    );
+    const runs = errors.map((error) => causes([], [crash(error)]));
+    expect(statuses(findingsOf(runs))).toEqual(['new crashed 2']);
+    const former = findingId('etcd', `crashed ${normalized(errors[1]!)}`);
+    expect(findingsOf(runs, [{ id: former }]).all).toMatchObject([{ id: former, status: 'known' }]);
+  });
+
+  test.each([
+    ['bad file ""', 'bad file "1dd8 0 17"'],
+    ['msg="cannot open segment 3"', 'msg="term 3 is too low"'],
+    ["'a[0] == b[1] + 1' is not true", "'c[0] != b[1] + 1' is not true"],
+  ])('that quote %s and %s are two findings', (one, other) => {
+    expect(idOfCrash(one)).not.toBe(idOfCrash(other));
+  });
+
+  const loop = causes(
+    [KILL],
+    [crash('bad slot', { ops: [0] }), crash('bad config', { restartAfter: 0, times: 4 })],
+  );
+  const [first, restarts] = [idOfCrash('bad slot'), idOfCrash('bad config')];
+
+  test('absorb their failed restarts, unless those also occur alone', () => {
+    expect(findingsOf([loop]).all).toMatchObject([
+      { id: first, summary: 'bad slot', count: 1, failedRestarts: ['bad config'], also: [restarts] },
+    ]);
+    // A fault during a restart may hide the link in one run.
+    const unlinked = causes([], [crash('bad slot'), crash('bad config')]);
+    expect(findingsOf([loop, unlinked]).all).toMatchObject([{ id: first, summary: 'bad slot', count: 2 }]);
+    expect(statuses(findingsOf([loop, causes([], [crash('bad config')])]))).toEqual([
+      'new crashed 1',
+      'new crashed 2',
+    ]);
+  });
+
+  test.each<[KnownFinding[], string[]]>([
+    [[{ id: first }], ['known', 'new']],
+    [[{ id: restarts }], ['known', 'new']],
+    [
+      [{ id: first }, { id: restarts }],
+      ['known', 'known'],
+    ],
+    [[{ id: first, also: [restarts] }], ['known']],
+  ])('with failed restarts and the known findings %j are %j', (known, expected) => {
+    expect(
+      findingsOf([loop], known)
+        .all.map(({ status }) => status)
+        .sort(),
+    ).toEqual(expected);
+  });
+
+  test('give an outage the same ID, whichever of them came first', () => {
+    const [rare, frequent] = [crash('bad slot'), crash('bad config', { times: 4 })];
+    const outageOf = (...crashes: Partial<Anomaly>[]) => {
+      const verdicts = [
+        { checker: 'crashes', valid: false, anomalies: crashes },
+        { checker: 'progress', valid: false, property: 'liveness', anomalies: [{ kind: 'never-recovered' }] },
+      ];
+      return symptomsOf({ spec: ETCD.spec, verdicts } as unknown as Outcome).at(-1)!.follows;
+    };
+    expect([outageOf(rare, frequent), outageOf(frequent, rare)]).toEqual([
+      'crashed bad config',
+      'crashed bad config',
+    ]);
+  });
+});
+
+describe('grouping', () => {
+  test('a reduction merges a cause into the finding whose faults it needs', () => {
+    const [partition, kill] = [causes([CUT], ['stale-read']), causes([CUT, KILL], ['stale-read'])];
+    const findings = findingsOf([partition, kill]);
+    expect(findings.all).toHaveLength(2);
+    findings.addReduction(kill[0]!.id, { cause: partition[0], run: 'small', events: 1 });
+    expect(findings.all).toMatchObject([
+      {
+        id: partition[0]!.id,
+        count: 2,
+        needs: ['partition'],
+        isReduced: true,
+        smallest: 'small',
+        also: [kill[0]!.id],
+      },
+    ]);
+  });
+
+  test('an unreduced cause joins a reduced finding that needs some of its destructive faults', () => {
+    const [narrow, wide] = [causes([POWER_LOSS], ['lost']), causes([POWER_LOSS, EIO], ['lost'])];
+    const findings = findingsOf([narrow, wide]);
+    findings.addReduction(narrow[0]!.id, { cause: narrow[0], events: 1 });
+    expect(statuses(findings)).toEqual(['new lost 2']);
+    findings.addReduction(wide[0]!.id, { cause: wide[0], events: 1 });
+    expect(statuses(findings)).toEqual(['new lost 1', 'new lost 1']);
+  });
+
+  test('consequences belong to their cause, and independent anomalies do not', () => {
+    const findings = findingsOf([causes([KILL], ['watch-gap', 'lost', 'stale-read', 'mutual-exclusion'])]);
+    expect(findings.all.map(({ kinds }) => kinds).sort()).toEqual([
+      ['lost', 'stale-read', 'watch-gap'],
+      ['mutual-exclusion'],
+    ]);
+  });
+});
+
+describe('a known finding hides', () => {
+  const known = [{ id: idOf([KILL], ['lost']), reason: 'tracked' }];
+
+  test('no other anomaly of its run, and no consequence that its entry does not list', () => {
+    const run = causes([KILL], ['lost', 'mutual-exclusion', 'watch-gap']);
+    expect(statuses(findingsOf([run], known))).toEqual([
+      'known lost 1',
+      'new mutual-exclusion 1',
+      'new watch-gap 1',
+    ]);
+    const listed = [{ ...known[0]!, also: [run[2]!.id] }];
+    expect(statuses(findingsOf([run], listed))).toEqual(['known lost 1', 'new mutual-exclusion 1']);
+  });
+
+  test.each([
+    ['fault', causes([POWER_LOSS, EIO], ['lost'], ETCD, ['1.wal'])],
+    ['lost file', causes([POWER_LOSS], ['lost'], ETCD, ['1.wal', 'db'])],
+  ])('no run with a further %s, until a reduction shows that it is not needed', (_, wide) => {
+    const narrow = causes([POWER_LOSS], ['lost'], ETCD, ['1.wal']);
+    const other = causes([POWER_LOSS, 'clock/step'], ['lost'], ETCD, ['1.wal']);
+    const findings = findingsOf([other, wide], [{ id: narrow[0]!.id, reason: 'tracked' }]);
+    findings.addReduction(other[0]!.id, { cause: narrow[0], events: 1 });
+    expect(statuses(findings)).toEqual(['known lost 1', 'new lost 1']);
+    findings.addReduction(wide[0]!.id, { cause: narrow[0], events: 1 });
+    expect(statuses(findings)).toEqual(['known lost 2']);
+  });
+
+  test('no other reason for an unknown verdict', () => {
+    const kinds = ['unknown: no read', 'unknown: key 1 is too hard', 'unknown: key 2 is too hard'];
+    const line = { cell: 'c', seed: 1, valid: 'unknown', events: 1, kinds } as unknown as RunSummary;
+    const run = causesFromSummary(line, ETCD.spec, false);
+    const findings = new Findings([{ id: run[0]!.id, reason: 'tracked' }]);
+    findings.add(line, ETCD.spec, run);
+    expect(statuses(findings)).toEqual([`known ${kinds[0]} 1`, `new ${kinds[1]} 1`]);
+  });
+
+  test('no run with the same anomaly that needs another fault, even if an earlier run with that fault did not', () => {
+    const run = causes([POWER_LOSS], ['lost']);
+    const findings = findingsOf([run], [{ ...known[0]!, also: [run[0]!.id] }]);
+    expect(findings.all).toMatchObject([{ status: 'new', resembles: known[0]!.id }]);
+    expect([findings.needsReduction(run[0]!), findings.unseen(new Set())]).toEqual([true, []]);
+    findings.addReduction(run[0]!.id, { cause: run[0], events: 1 });
+    expect(statuses(findings)).toEqual(['new lost 1']);
+  });
+});
+
+describe('under a known ID', () => {
+  const anomalous = (...kinds: string[]) => {
+    const anomalies = kinds.map((kind) => ({ kind, message: 'a cycle', ops: [] }));
+    const verdicts = [
+      { checker: 'list-append', valid: false, anomalies, details: { model: 'serializable' } },
+    ];
+    return causesOf(ETCD, { spec: ETCD.spec, verdicts } as unknown as Outcome, new HistoryBuilder().build());
+  };
+  const crash = (name: string) =>
+    causes(
+      [],
+      [
+        {
+          kind: 'crashed',
+          error: 'TypeError: x is null',
+          at: 'api.mjs:3:1',
+          stack: [`at ${name} (api.mjs:3:1)`],
+        },
+      ],
+    );
+  const { id } = anomalous('G2-item')[0]!;
+
+  test.each([
+    ['lists its kinds', { kinds: ['G2-item'] }],
+    ['only describes its kind, as in release 0.4.0', { finding: 'G2-item in etcd; write skew' }],
+  ])('a worse anomaly is new if the entry %s', (_, fields) => {
+    const known = [{ id, reason: 'tracked', ...fields }];
+    expect(statuses(findingsOf([anomalous('G2-item')], known))).toEqual(['known G2-item 1']);
+    expect(findingsOf([anomalous('G2-item'), anomalous('G2-item', 'G1a')], known).all).toMatchObject([
+      { id, status: 'new', kinds: ['G1a'], count: 1, fastest: { seed: 1 }, untriaged: { kinds: ['G1a'] } },
+    ]);
+  });
+
+  test('the same error in another function is new', () => {
+    const entry = { id: crash('save')[0]!.id, reason: 'tracked' };
+    const known = [{ ...entry, frames: ['save (api.mjs)'] }];
+    expect(statuses(findingsOf([crash('save')], known))).toEqual(['known crashed 1']);
+    expect(findingsOf([crash('load')], known).all).toMatchObject([
+      { untriaged: { frames: ['load (api.mjs)'] } },
+    ]);
+    // An entry without frames covers just one.
+    expect(statuses(findingsOf([crash('save'), crash('save')], [entry]))).toEqual(['known crashed 2']);
+    expect(statuses(findingsOf([crash('save'), crash('load')], [entry]))).toEqual(['new crashed 2']);
+  });
+
+  test('an entry without tests, as in release 0.4.0, covers every test file', () => {
+    const statusUnder = (fields: Partial<KnownFinding>) => {
+      const findings = new Findings([{ id: crash('save')[0]!.id, reason: 'tracked', ...fields }]);
+      for (const [seed, name] of ['save', 'load'].entries())
+        findings.add(
+          { seed, valid: false, events: 1 } as RunSummary,
+          { system: `./${name}/api.test.mjs`, bugs: [] },
+          crash(name),
+        );
+      return statuses(findings);
+    };
+    expect(statusUnder({})).toEqual(['known crashed 2']);
+    expect(statusUnder({ tests: ['save/api.test.mjs'] })).toEqual(['new crashed 1']);
+  });
+
+  test('another ignored error of a strict test is new', () => {
+    const findingsWith = (errors: string[], known?: KnownFinding[]) => {
+      const doubts = errors.map((error) => `on host "test", an error was ignored: ${error} at a.mjs:1:2`);
+      const names = {
+        reason: 'strict:ignored-error',
+        ...Object.fromEntries(doubts.map((text) => [text, 'ignored-error'])),
+      };
+      const line = {
+        cell: 'c',
+        seed: 1,
+        valid: 'unknown',
+        events: 1,
+        kinds: ['reason'],
+        doubts,
+        names,
+      } as never;
+      const findings = new Findings(known);
+      findings.add(line, ETCD.spec, causesFromSummary(line, ETCD.spec, false));
+      return findings.all;
+    };
+    const [{ id, traits } = undefined as never] = findingsWith(['key 1 is missing']);
+    const known = [{ id, reason: 'tracked', ...traits }];
+    expect(findingsWith(['key 2 is missing'], known)).toMatchObject([{ status: 'known' }]);
+    expect(findingsWith(['key 2 is missing', 'bad checksum'], known)).toMatchObject([
+      { status: 'new', untriaged: { errors: ['bad checksum at a.mjs:#'] } },
+    ]);
+  });
+});
+
+test.each([
+  [['at node:events:1:2', 'at Queue.push (queue.mjs:4:9)'], 'Queue.push (queue.mjs)'],
+  [['at api.mjs:7:1'], 'api.mjs: the line'],
+  [['at Timeout._onTimeout (api.mjs:7:1)'], 'api.mjs: the line'],
+  [
+    ['\tat java.base/java.util.Objects.requireNonNull(Objects.java:1)', '\tat org.zk.Log.read(Log.java:80)'],
+    'org.zk.Log.read (Log.java)',
+  ],
+  [
+    [
+      'panic: oops',
+      'goroutine 7 [running]:',
+      'go.uber.org/zap.(*Logger).Panic(0xc0, {0x1})',
+      'go.etcd.io/raft.(*raftLog).commitTo(0xc0, 0x5)',
+    ],
+    'go.etcd.io/raft.(*raftLog).commitTo',
+  ],
+  [
+    ['  File "/a/kv.py", line 9, in serve', '  File "/a/kv.py", line 3, in save', 'KeyError: 1'],
+    'save (kv.py)',
+  ],
+  [['FATAL: out of memory'], undefined],
+])('the top frame of %j is %s', (stack, frame) => {
+  expect(topFrame(stack, () => 'the line')).toBe(frame);
+});
+
+describe('the list of findings', () => {
+  const listOf = ({ all }: Pick<Findings, 'all'>) =>
+    findingList(
+      { findings: all, unseen: [], hasKnown: false, runs: 9, pointersOf: () => [] },
+      { ...processTerminal(), width: 80 },
+    );
+
+  test('quotes all of the evidence, once for the findings that share it', () => {
+    const error = `the stream does not exist${', and so on'.repeat(60)}, the end`;
+    const lostStream = [{ kind: 'corrupt-state', subtype: 'stream-exists', message: error, error }];
+    const findings = findingsOf([
+      causes([KILL], lostStream, testOf('nats')),
+      causes([POWER_LOSS], lostStream, testOf('nats', { reads: 'confirmed' })),
+    ]);
+    expect(statuses(findings)).toEqual(['new corrupt-state 1', 'new corrupt-state 1']);
+    const text = listOf(findings).replace(/\s+/g, ' ');
+    expect(text.split(error)).toHaveLength(2);
+    expect(text).toContain('the same evidence:');
+  });
+
+  const entriesOf = (findings: Findings) => listOf(findings).match(/of 9 runs/g)!.length;
+
+  test('lists an unreduced outage under another only if it had all of its faults', () => {
+    const outages = [[POWER_LOSS], [POWER_LOSS, EIO], [CUT]].map((faults) =>
+      causes(faults, ['never-recovered']),
+    );
+    const findings = findingsOf(outages);
+    expect(entriesOf(findings)).toBe(2);
+    expect(listOf(findings).match(/the same symptom: /g)).toHaveLength(1);
+    for (const { id } of findings.all) expect(listOf(findings)).toContain(id);
+  });
+
+  test('does not list wrong data under another finding with its symptom', () => {
+    const [disk, partition] = [causes([EIO], ['lost']), causes([CUT], ['lost'])];
+    const findings = findingsOf([disk, partition]);
+    findings.addReduction(disk[0]!.id, { cause: disk[0], run: 'small', events: 1 });
+    expect(entriesOf(findings)).toBe(2);
+    const line = { cell: 'c', seed: 9, valid: false, events: 500, run: 'etcd-9' } as RunSummary;
+    findings.add(line, ETCD.spec, causes([EIO, KILL, CUT], ['lost']));
+    expect(listOf(findings)).toContain('etcd-9 is counted here, but was not reduced');
+  });
+
+  test.each<[string, (name: string) => Partial<Anomaly>]>([
+    ['offsets', (n) => ({ error: 'db was ended by SIGSEGV', frames: [`db+0x11c${n}`] })],
+    ['functions', (n) => ({ error: 'db was ended by SIGSEGV', frames: [`parse_v${n}`] })],
+    ['Go frames', (n) => ({ error: 'db: panic: nil pointer', stack: [`main.put${n}(0x1)`] })],
+  ])('has two entries for crashes with different %s', (_, crash) => {
+    const findings = findingsOf(['1', '2', '2'].map((n) => causes([], [{ kind: 'crashed', ...crash(n) }])));
+    expect(
+      listOf(findings)
+        .match(/\d of 9 runs/g)!
+        .sort(),
+    ).toEqual(['1 of 9 runs', '2 of 9 runs']);
+  });
+
+  test('says that a reduction is unfinished or inconclusive', () => {
+    const run = causes([CUT, PAUSE], ['stale-read']);
+    const textWith = (reduction: object) => {
+      const findings = findingsOf([run]);
+      findings.addReduction(run[0]!.id, { cause: run[0], run: 'small', events: 1, ...reduction });
+      return listOf(findings).replace(/ +/g, ' ');
+    };
+    expect(textWith({})).toContain('needs partition, pause');
+    expect(textWith({ isUnfinished: true })).toContain('after partition, pause (reduction unfinished)');
+    expect(textWith({ isInconclusive: true })).toContain('after partition, pause (too rare to know');
+  });
+
+  test('does not claim a fault that one of the runs has lacked', () => {
+    const many = causes([CUT, PAUSE, 'disk/slow'], ['stale-read']);
+    const findings = findingsOf([causes([CUT], ['stale-read']), many]);
+    findings.addReduction(many[0]!.id, { cause: many[0], run: 'small', events: 1, isInconclusive: true });
+    expect(findings.all).toMatchObject([{ needs: ['partition'], isReduced: true }]);
+  });
+
+  test('omits the faults that had no effect, although they are part of the ID', () => {
+    const builder = new HistoryBuilder();
+    for (const [f, result] of [
+      [CUT, null],
+      [KILL, 'was dead'],
+    ] as const) {
+      builder.append({ time: 0, process: 'nemesis', type: 'invoke', f, value: { node: 'n1' } });
+      builder.append({ time: 0, process: 'nemesis', type: 'info', f, value: result });
+    }
+    const verdicts = [{ checker: 'any', valid: false, anomalies: [{ kind: 'lost', message: '', ops: [] }] }];
+    const run = causesOf(ETCD, { spec: ETCD.spec, verdicts } as unknown as Outcome, builder.build());
+    expect(findingsOf([run]).all).toMatchObject([{ id: idOf([KILL], ['lost']), needs: ['partition'] }]);
+  });
+});
+
+test('a failed integrity check has one ID for each message, whichever faults preceded it', () => {
+  const failed = (error: string) => [{ kind: 'corrupt-state', subtype: 'saved-users', error }];
+  const id = idOf([POWER_LOSS], failed('n1 has lost user1'));
+  expect(idOf([EIO, KILL, POWER_LOSS], failed('n2 has lost user7'))).toBe(id);
+  expect(idOf([POWER_LOSS], failed('n1 has no users'))).not.toBe(id);
+  const former = idOf([POWER_LOSS], [{ kind: 'corrupt-state', subtype: 'saved-users' }]);
+  const findings = findingsOf([causes([POWER_LOSS], failed('n1 has lost user1'))], [{ id: former }]);
+  expect(findings.all).toMatchObject([{ id: former, status: 'known' }]);
+});
+
+const aof = (error: string) => ({
+  kind: 'crashed',
+  message: `${error} appendonly.aof.1.incr.aof: use ./redis-check-aof`,
+});
+const [TORN, GARBLED] = ['Unexpected end of file', 'Bad file format'].map((problem) =>
+  aof(`${problem} reading the append only file`),
+);
+
+const newerSnapshot = (last: string) => ({
+  kind: 'crashed',
+  stack: ["# Can't handle RDB format version 11", last],
+});
+
+/** An installation whose only program prints its version. */
+function installation(program: string, version: string): string {
+  const directory = temporary(`${program}-${version}`);
+  mkdirSync(`${directory}/bin`, { recursive: true });
+  writeFileSync(`${directory}/bin/${program}`, `#!/bin/sh\necho v${version}`, { mode: 0o755 });
+  return directory;
+}
+
+test.each([
+  ['2.10.27', 'documented'],
+  ['2.12.0', 'new'],
+])('a loss after a wipe in NATS %s is %s', (number, status) => {
+  const nats = testOf('nats', { version: installation('nats-server', number) });
+  expect(findingsOf([causes(['maintenance/wipe'], ['lost'], nats)]).all).toMatchObject([{ status }]);
+});
+
+test.each<[string, object, string, (string | Partial<Anomaly>)[], string]>([
+  ['nats', {}, POWER_LOSS, ['lost'], 'documented'],
+  [
+    'nats',
+    {},
+    POWER_LOSS,
+    [{ kind: 'corrupt-state', subtype: 'stream-exists', message: 'stream-exists' }],
+    'new',
+  ],
+  ['nats', { sync: 'always' }, 'disk/enospc', ['Raft encountered write error'], 'documented'],
+  ['redis-sentinel', {}, POWER_LOSS, [TORN!], 'documented'],
+  ['redis-sentinel', {}, POWER_LOSS, [GARBLED!], 'documented'],
+  ['redis-sentinel', {}, KILL, [GARBLED!], 'new'],
+  ['redis-sentinel', {}, 'disk/corrupt', [GARBLED!], 'documented'],
+  [
+    'redis-sentinel',
+    {},
+    'maintenance/upgrade',
+    [newerSnapshot('# Fatal error loading the DB')],
+    'documented',
+  ],
+  ['redis-sentinel', {}, 'maintenance/upgrade', [newerSnapshot('# Assertion failed')], 'new'],
+  ['zookeeper', {}, CUT, ['stale-read'], 'documented'],
+  ['zookeeper', {}, KILL, ['stale-read'], 'new'],
+  ['zookeeper', {}, CUT, [{ kind: 'stale-read', loss: 'gone' }], 'new'],
+  ['zookeeper', {}, CUT, ['stale-read', 'false-mismatch'], 'new'],
+  ['rabbitmq', { queue: 'mirrored' }, KILL, ['lost'], 'documented'],
+  ['rabbitmq', {}, KILL, ['lost'], 'new'],
+])('%s with %j after %s: %j is %s', (system, parameters, fault, anomalies, status) => {
+  expect(findingsOf([causes([fault], anomalies, testOf(system, parameters))]).all).toMatchObject([
+    { status },
+  ]);
+});
+
+test('a loss in Redis is documented after a failover, but not without a fault or on a standalone server', () => {
+  const [replicated, standalone] = [
+    testOf('redis-sentinel'),
+    testOf('redis-sentinel', { standalone: 'true' }),
+  ];
+  const findings = findingsOf([
+    causes([CUT], ['lost'], replicated),
+    causes([KILL], ['nonlinearizable'], replicated),
+    causes([], ['lost'], replicated),
+    causes([POWER_LOSS], ['lost'], standalone),
+  ]);
+  expect(statuses(findings)).toEqual(['documented nonlinearizable 2', 'new lost 1', 'new lost 1']);
+  expect(findings.all.find(({ status }) => status === 'documented')!.reference).toContain('redis.io');
+});
+
+describe('a known-findings file', () => {
+  const fileWith = (text: string | Buffer) => {
+    const file = temporary(`known-${expect.getState().currentTestName!.length}.yaml`);
+    writeFileSync(file, text);
+    return file;
+  };
+
+  test('keeps comments and reasons when it is updated', () => {
+    const file = fileWith('# ours\nfindings:\n  - id: 01234567 # old\n    reason: see the tracker\n');
+    const added = { id: '1234e567', finding: 'a: "b" # c', reason: 'new' };
+    writeFileSync(
+      file,
+      withKnownFindings(file, [{ id: '01234567', reason: 'new', also: ['00000001'] }, added]),
+    );
+    expect(readFileSync(file, 'utf8')).toMatch(/^# ours\n[\s\S]*# old/);
+    expect(readKnownFindings(file)).toEqual([
+      { id: '01234567', reason: 'see the tracker', also: ['00000001'] },
+      added,
+    ]);
+  });
+
+  test('may have a BOM, CRLF line ends and unquoted IDs that look like numbers', () => {
+    const file = fileWith(
+      '\ufefffindings:\r\n- id: 1234e567\r\n  link: https://example.com/1\r\n  also: [00000012, abcdef01]\r\n',
+    );
+    expect(readKnownFindings(file)).toEqual([
+      { id: '1234e567', link: 'https://example.com/1', also: ['00000012', 'abcdef01'] },
+    ]);
+  });
+
+  test.each([
+    ['flow style', 'findings:\n  - { id: 12345678, reason: x }\n'],
+    ['an empty field', 'findings:\n  - id: 12345678\n    reason: x\n    link:\n'],
+    ['many blank lines', `findings:${'\n'.repeat(100_000)}  - { id: 12345678, reason: x }`],
+  ])('may have %s', (_, text) => {
+    expect(readKnownFindings(fileWith(text))).toEqual([{ id: '12345678', reason: 'x' }]);
+  });
+
+  test('keeps a reason that looks like a list of IDs, and gains the traits that were seen', () => {
+    const file = fileWith(
+      'findings:\n  - id: abcdef01\n    finding: G1c in db\n    reason: |\n      commits:\n      - deadbeef\n',
+    );
+    writeFileSync(file, withKnownFindings(file, [{ id: 'abcdef01', reason: 'new', kinds: ['G2-item'] }]));
+    expect(readKnownFindings(file)).toMatchObject([
+      { reason: 'commits:\n- deadbeef\n', kinds: ['G1c', 'G2-item'] },
+    ]);
+  });
+
+  test.each([
+    ['findings:\n  - id: abcdef01\n', ':2:5: findings.0: give it a reason or a link'],
+    ['findings:\n  - { id: lost, reason: x }\n', 'eight hexadecimal digits'],
+    [
+      'findings:\n  - { id: abcdef01, reason: x }\n  - { id: abcdef01, reason: y }\n',
+      'abcdef01 is listed twice',
+    ],
+  ])('%j is rejected', (text, message) => {
+    expect(() => readKnownFindings(fileWith(text))).toThrow(message);
+  });
+});
+
+test('a crash without a message is one finding, and stays known under the ID of any of its last lines', () => {
+  const crash = (frame: string, line: string) =>
+    causes(
+      [],
+      [{ kind: 'crashed', error: 'db was ended by SIGSEGV', frames: [frame], formerError: `db: ${line}` }],
+    );
+  const runs = [crash('db+0x10', 'stored 7'), crash('db+0x10', 'merged 7'), crash('db+0x20', 'sealed 7')];
+  expect(statuses(findingsOf(runs))).toEqual(['new crashed 1', 'new crashed 2']);
+  const known = [{ id: idOf([], [{ kind: 'crashed', error: 'db: stored 1' }]) }];
+  for (const order of [runs, runs.toReversed()])
+    expect(statuses(findingsOf(order, known))).toEqual(['known crashed 2', 'new crashed 1']);
+});
+
+test('crashes below one banner are different findings, and stay known under the ID of the banner', () => {
+  const crash = (error: string) => causes([], [{ kind: 'crashed', error, formerError: 'PANIC' }, 'failed']);
+  const runs = [crash('no snapshot'), crash('a gap')];
+  const [banner, consequence] = causes([], [{ kind: 'crashed', error: 'PANIC' }, 'failed']);
+  expect(statuses(findingsOf(runs))).toEqual(['new crashed 1', 'new crashed 1']);
+  const known = { id: banner!.id, also: [consequence!.id], reason: 'reported' };
+  expect(statuses(findingsOf(runs, [known]))).toEqual(['known crashed 2']);
+});

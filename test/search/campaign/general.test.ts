@@ -1,0 +1,300 @@
+// @module-tag slow
+
+import { expect, test } from 'vitest';
+import { endless, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
+import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
+import { parseDuration } from '../../../src/core/world/nanos.ts';
+import { ownSettings } from '../../../src/core/world/server-parameters.ts';
+import { registry } from '../../../src/run/registry.ts';
+import { worldKeyOf } from '../../../src/run/snapshots/snapshot.ts';
+import { DrawTally } from '../../../src/search/campaign/general/draw-tally.ts';
+import { planOf } from '../../../src/search/campaign/general/gaps.ts';
+import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
+import { nextInSurvey } from '../../../src/search/campaign/general/survey.ts';
+import { noCounts } from '../../../src/search/campaign/native/protocol.ts';
+import { withAllKinds } from '../../../src/search/campaign/run-report.ts';
+import { Scheduler } from '../../../src/search/campaign/scheduler.ts';
+import { subjectOf } from '../../../src/search/findings/causes.ts';
+import { linuxSystems } from '../../../src/systems/servers/registry.ts';
+import { hitsOf, UNGUIDED } from './fake-executor.ts';
+
+function campaignOf(system: string, parameters: Readonly<Record<string, string>> = {}, workloads?: string[]) {
+  return generalCampaign(registry, { system, parameters, workloads, seeds: seedRange(1, 1) });
+}
+
+function drawn(system: string, parameters: Readonly<Record<string, string>>, seeds: number): SystemTest[] {
+  return campaignOf(system, parameters).cells.flatMap(({ draw }) =>
+    Array.from({ length: seeds }, (_, i) => draw!(i + 1) as SystemTest),
+  );
+}
+
+test.each(Object.keys(linuxSystems))(
+  '%s: every workload gets complete specs that stay within the system model',
+  (name) => {
+    const tests = drawn(name, {}, 5);
+    expect(new Set(tests.map(({ spec }) => spec.workload))).toEqual(
+      new Set(Object.keys(linuxSystems[name]!.serves)),
+    );
+    for (const one of tests) {
+      expect(one.spec.world).toBe('virtual');
+      const corrupts = JSON.stringify(one.spec.nemeses).includes('bit-flip');
+      expect(beyondAssumptions(one).length > 0).toBe(corrupts);
+      if (corrupts) expect(one.system.checksummedFiles).toBeDefined();
+      expect(resolveSpec(one.spec, registry).spec).toEqual(one.spec);
+    }
+  },
+);
+
+test('seeds vary the nodes, the load, the tunables and the faults', () => {
+  const specs = drawn('etcd', {}, 40).map(({ spec }) => spec);
+  expect(new Set(specs.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 5]));
+  expect(new Set(specs.map(({ syncAtStart = false }) => syncAtStart)).size).toBe(2);
+  expect(new Set(specs.map(({ rate }) => rate)).size).toBeGreaterThan(10);
+  expect(new Set(specs.map(({ systemParameters }) => systemParameters.settings)).size).toBeGreaterThan(10);
+  expect(specs.flatMap(({ nemeses }) => nemeses.map(({ name }) => name))).toEqual(
+    expect.arrayContaining(['partition', 'kill', 'pause', 'disk', 'maintenance']),
+  );
+});
+
+test('every workload gets every kind of fault, trials at sites and a run without faults', () => {
+  for (const { draw, focusOf } of campaignOf('etcd').cells) {
+    const runs = Array.from({ length: 96 }, (_, i) => JSON.stringify(draw!(96 + i).spec.nemeses));
+    const faults = [
+      'lose-unsynced',
+      '"partition"',
+      '"pause"',
+      '"kill"',
+      '["eio"',
+      '"lag"',
+      '["retry"]',
+      '"sites"',
+    ];
+    for (const fault of faults) expect(runs.join()).toContain(fault);
+    const quiet = Array.from({ length: 500 }, (_, i) => i).filter((seed) => focusOf!(seed) === 'load');
+    expect(quiet.some((seed) => draw!(seed).parts.families.every((name) => name === 'maintenance'))).toBe(
+      true,
+    );
+  }
+});
+
+test("a cell's runs do not depend on which cells are selected", () => {
+  const first = campaignOf('postgres').cells.map(({ draw }) => draw!(1).spec);
+  expect(first).toContainEqual(campaignOf('postgres', {}, ['bank']).cells[1]!.draw!(1).spec);
+});
+
+/** Schedules runs of etcd. A native batch takes four times as long as a run. */
+function scheduled(runs: number, unavailable?: string) {
+  const { cells } = generalCampaign(registry, { system: 'etcd', parameters: {}, seeds: endless(1) });
+  const byWorkload = new Map(cells.map((cell) => [cell.resolved.spec.workload, cell]));
+  const scheduler = new Scheduler(byWorkload);
+  const tally = new DrawTally();
+  const lines = Array.from({ length: runs }, () => {
+    const chunk = scheduler.next(1, 1)!;
+    const [cell, seed] = [chunk.cell, chunk.seeds[0]!];
+    const { parts, spec } = byWorkload.get(cell)!.draw!(seed, { ...UNGUIDED, focused: tally.focused });
+    const native = chunk.native && { counts: noCounts(), unavailable };
+    const line = {
+      cell,
+      seed,
+      valid: true,
+      parts,
+      native,
+      struck: hitsOf(spec),
+      took: native ? 4_000 : 1_000,
+    };
+    scheduler.record(line as never, line.took);
+    scheduler.release(chunk);
+    tally.add(line as never);
+    return line;
+  });
+  return { cells, lines, tally };
+}
+
+test('100 runs try every workload, and most pairs of families', () => {
+  const { cells, lines, tally } = scheduled(100);
+  expect(new Set(lines.map(({ cell }) => cell)).size).toBe(cells.length);
+  const { possible, neverMet } = tally.pairsIn(planOf(cells));
+  expect(possible).toBeGreaterThan(80);
+  expect(neverMet.length).toBeLessThan(possible / 3);
+});
+
+test('replication gets half of even a short campaign, and native runs a tenth of a long campaign', () => {
+  const short = scheduled(12).tally.time;
+  expect(short.replication / short.runs).toBeGreaterThan(1 / 2);
+  const { native, runs } = scheduled(100).tally.time;
+  expect(native / runs).toBeCloseTo(1 / 10, 1);
+  expect(scheduled(100, 'no namespaces').tally.time.native).toBeLessThan(native);
+});
+
+test('an operation that needs peers is drawn only for clusters', () => {
+  const specs = drawn('etcd', {}, 12).map(({ spec }) => spec);
+  const sizes = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('move-leader'));
+  expect(Math.min(...sizes.map(({ nodes }) => nodes))).toBe(3);
+});
+
+test('16 seeds of a slow system can share the snapshot of one boot, although their faults and rates differ', () => {
+  const { draw } = campaignOf('zookeeper', {}, ['register']).cells[0]!;
+  // A run that loses a minority has a longer client timeout.
+  const tests = Array.from({ length: 96 }, (_, i) => draw!(i + 1)).filter(
+    ({ parts }) => !parts.families.includes('lost minority'),
+  ) as SystemTest[];
+  // Only a run with nemeses polls for leaders, so a run without them has another world. So have a single node and changing members.
+  const boots = tests.map(
+    ({ spec }) =>
+      `${Math.floor((Number(spec.seed) - 1) / 16)} ${spec.nodes} ${spec.nemeses.some(({ name }) => name === 'membership')} ${spec.nemeses.length > 0}`,
+  );
+  const firstAlike = (all: string[]) => all.map((one) => all.indexOf(one));
+  expect(firstAlike(tests.map(worldKeyOf))).toEqual(firstAlike(boots));
+  expect(boots.some((boot) => boot.endsWith('false'))).toBe(true);
+  expect(new Set(tests.map(({ spec }) => JSON.stringify(spec.nemeses))).size).toBeGreaterThan(24);
+  expect(new Set(tests.map(({ spec }) => spec.rate)).size).toBeGreaterThan(4);
+});
+
+test('clients keep their usual timeout if a minority stays down during the final reads', () => {
+  const { draw, resolved } = campaignOf('etcd', {}, ['set']).cells[0]!;
+  const losses = Array.from({ length: 200 }, (_, i) => draw!(i)).filter(({ parts }) =>
+    parts.families.includes('lost minority'),
+  );
+  expect(new Set(losses.map(({ spec }) => spec.timeout))).toEqual(new Set([resolved.spec.timeout]));
+});
+
+test('a parameter leaves out the variants that contradict it', () => {
+  const levels = (system: string, parameters: Readonly<Record<string, string>>) =>
+    campaignOf(system, parameters, ['sql']).cells.map(({ resolved }) => {
+      const { isolation, 'judged-as': model } = resolved.spec.systemParameters;
+      return `${isolation} as ${model}`;
+    });
+  expect(levels('postgres', {})).toHaveLength(2);
+  expect(levels('postgres', { 'judged-as': 'serializable' })).toEqual(['serializable as serializable']);
+  expect(levels('postgres', { isolation: 'repeatable-read' })).toEqual([
+    'repeatable-read as repeatable-read',
+  ]);
+  expect(levels('mysql', { 'judged-as': 'serializable' })).toEqual(['serializable as serializable']);
+});
+
+test('servers get their roles where they can, and their findings keep their subjects', () => {
+  const testsOf = (system: string, parameters = {}) =>
+    campaignOf(system, parameters, ['set']).cells.map(({ resolved }) => resolved);
+  const groups = (system: string, parameters = {}) =>
+    testsOf(system, parameters).map(
+      (one) => one.kind === 'system' && one.topology.map(({ name }) => name).join(),
+    );
+  const sharded = 'config,shard1,shard2,router';
+  expect(groups('mongodb')).toEqual(['nodes', sharded, sharded]);
+  expect(groups('postgres')).toEqual(['nodes', 'nodes']);
+  expect(groups('postgres', { replication: 'sync' })).toEqual(['etcd,postgres', 'etcd,postgres']);
+  expect(groups('redis-cluster')).toEqual(['shard1,shard2,shard3']);
+  expect(groups('redis-cluster', { roles: 'false' })).toEqual(['nodes']);
+  expect(testsOf('redis-cluster').map(subjectOf)).toEqual(['redis-cluster']);
+});
+
+test('a workload gets the focuses whose effects it can observe', () => {
+  const hasKind = (kind: string, ...cells: string[]) =>
+    cells.map((cell) => {
+      const [system, workload] = cell.split(' ');
+      return campaignOf(system!, {}, [workload!]).cells[0]!.focuses!.has(kind);
+    });
+  expect(hasKind('lag', 'etcd set', 'sqlite sql')).toEqual([true, false]);
+  expect(hasKind('disk errors', 'etcd set', 'zookeeper set')).toEqual([true, false]);
+  expect(hasKind('corruption', 'nats set', 'nats register', 'etcd set')).toEqual([true, false, false]);
+});
+
+test('restores have their own focus, which does not take the time for replication on a single server', () => {
+  const groupOf = (system: string, workload: string) =>
+    campaignOf(system, {}, [workload]).cells[0]!.focuses!.get('restores')?.group;
+  expect(groupOf('etcd', 'set')).toBe('replication');
+  expect(groupOf('postgres', 'set')).toBe('other');
+  expect(groupOf('etcd', 'append')).toBeUndefined();
+});
+
+test('a run with a lagging node never has the default size of the log, but other runs may', () => {
+  const runs = drawn('etcd', {}, 40).map(({ spec }) => ({
+    lags: spec.nemeses[0]?.name === 'lag' && String(spec.nemeses[0].parameters.interruptions) !== 'none',
+    isDefault: !String(spec.systemParameters.settings).includes('snapshot-count'),
+  }));
+  expect(runs).toContainEqual({ lags: true, isDefault: false });
+  expect(runs).toContainEqual({ lags: false, isDefault: true });
+  expect(runs).not.toContainEqual({ lags: true, isDefault: true });
+});
+
+test('an outage of all nodes comes within the run, and corruption has runs of its own', () => {
+  const specs = drawn('nats', {}, 32).map(({ spec }) => spec);
+  const withOutage = specs.filter(({ nemeses, timeLimit }) =>
+    nemeses.some(
+      ({ name, parameters: { targets, on, interval } }) =>
+        `${name} ${targets} ${on}` === 'disk all response' &&
+        1.5 * parseDuration(`${interval}`, 'interval') < timeLimit,
+    ),
+  );
+  expect(withOutage.length / specs.length).toBeGreaterThan(1 / 32);
+  const corrupting = specs.filter(({ nemeses }) => JSON.stringify(nemeses).includes('bit-flip'));
+  expect(corrupting.length / specs.length).toBeGreaterThan(1 / 64);
+  for (const { nodes, nemeses } of corrupting) {
+    expect(nodes).toBeGreaterThanOrEqual(3);
+    expect(JSON.stringify(nemeses)).not.toMatch(/lose-unsynced|"kill"|"sites"/);
+  }
+});
+
+test("the user's settings replace tunables, and another version gets the same tests", () => {
+  const own = drawn('etcd', { settings: 'snapshot-count=7', version: '/opt/etcd' }, 3);
+  const usual = drawn('etcd', {}, 3);
+  for (const [i, { spec, systemParameters }] of own.entries()) {
+    expect(ownSettings(systemParameters).filter(([name]) => name === 'snapshot-count')).toEqual([
+      ['snapshot-count', '7'],
+    ]);
+    expect({ ...spec, systemParameters: {} }).toEqual({ ...usual[i]!.spec, systemParameters: {} });
+  }
+});
+
+test('an invalid system, parameter or workload is rejected before any run', () => {
+  expect(() => campaignOf('raft')).toThrow(/has no general campaign.*add 'virtual' to its `worlds`/);
+  expect(() => campaignOf('etcd', { settings: 'oops' })).toThrow('settings: expected name=value');
+  expect(() => campaignOf('etcd', { version: 'etcd-3.5' })).toThrow('expected the absolute path');
+  expect(() => campaignOf('etcd', {}, ['watch', 'bank'])).toThrow('does not support workload bank');
+});
+
+test('anomalies that the model permits do not count as failures of a campaign', () => {
+  const verdict = (valid: boolean, ...kinds: string[]) => ({
+    valid,
+    anomalies: kinds.map((kind) => ({ kind })),
+    details: { model: 'read-committed' },
+  });
+  const verdicts = [verdict(true, 'G2-item'), verdict(false, 'G1a', 'lost-update', 'lost-append')];
+  const line = withAllKinds({ line: { valid: false }, whole: { outcome: { verdicts } } } as never);
+  expect(line.kinds).toEqual(['G1a', 'lost-append']);
+});
+
+test('a tunable parameter is drawn with the operations that it enables, unless the user has set it', () => {
+  const long = (parameters: Readonly<Record<string, string>>) =>
+    drawn('sqlite', parameters, 10).map(({ spec }) => ({
+      isEnabled: spec.systemParameters['long-transactions'] === true,
+      runs: JSON.stringify(spec.nemeses).includes('long-transaction'),
+    }));
+  expect(long({})).toContainEqual({ isEnabled: true, runs: true });
+  expect(long({})).toContainEqual({ isEnabled: false, runs: false });
+  expect(long({})).not.toContainEqual({ isEnabled: false, runs: true });
+  expect(long({ 'long-transactions': 'false' }).filter(({ isEnabled }) => isEnabled)).toEqual([]);
+});
+
+test('with a previous release, PostgreSQL has standbys, and every second run of the survey is an upgrade', () => {
+  const cellsWith = (parameters: Readonly<Record<string, string>>) =>
+    generalCampaign(registry, { system: 'postgres', parameters, upgradeFrom: '/opt/old', seeds: endless(1) })
+      .cells;
+  const topologies = (cells: ReturnType<typeof cellsWith>) => [
+    ...new Set(cells.map(({ resolved }) => (resolved as SystemTest).systemParameters.replication)),
+  ];
+  expect(topologies(cellsWith({}))).toEqual(['streaming']);
+  expect(topologies(cellsWith({ replication: 'none' }))).toEqual(['none']);
+  expect(topologies(campaignOf('postgres').cells)).toEqual(['none']);
+
+  const slots = cellsWith({}).flatMap((cell) =>
+    [...cell.focuses!].map(([focus, { weight }]) => ({ cell, focus, weight, runs: 0 })),
+  );
+  const order: string[] = [];
+  for (let next = nextInSurvey(slots, new Set()); next; next = nextInSurvey(slots, new Set())) {
+    next.runs++;
+    order.push(next.focus);
+  }
+  expect(order.length).toBeGreaterThan(24);
+  expect(order.map((focus) => focus === 'upgrades')).toEqual(order.map((_, i) => i % 2 === 0));
+});

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { HistoryBuilder } from '../../../histories/builder.ts';
+import { behavioursOf } from '../../../src/run/judging/behaviours.ts';
+import type { RunReport } from '../../../src/search/campaign/chunk.ts';
+import { Novelty } from '../../../src/search/campaign/general/novelty.ts';
+
+test('log lines that differ only in their dates, numbers and IDs are one behaviour', () => {
+  const log = [
+    'Mon 04 Jan 12:00:01 member ab became leader in term 7',
+    'Tue 05 Feb 09:10:11 member 8e9e05c5 became leader in term 12',
+    'Tue 05 Feb 09:10:12 member 8e9e05c5 became follower in term 13',
+  ].join('\n');
+  expect(behavioursOf(new HistoryBuilder().build(), { 'n1/db.log': log })).toHaveLength(2);
+});
+
+test('a campaign has not levelled off while its search of sites still crashes new sites', () => {
+  const novelty = new Novelty();
+  const add = (focus: string, kills?: number) => {
+    const line = { parts: { focus } };
+    const sites = kills === undefined ? undefined : [{ site: { id: 'a' }, trials: [kills, 0] }];
+    const report = { line, behaviours: [1], sites } as unknown as RunReport;
+    novelty.add({ ...report.line, ...novelty.newIn(report) });
+    for (let i = 0; i < 10; i++) novelty.add({ ...report.line, parts: undefined, newBehaviours: [] });
+    return novelty.growth.hasLevelledOff;
+  };
+  expect([add('churn'), add('sites', 0), add('sites', 1), add('sites', 1)]).toEqual([
+    false,
+    false,
+    false,
+    true,
+  ]);
+});

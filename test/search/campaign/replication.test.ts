@@ -1,0 +1,139 @@
+// @module-tag slow
+
+import { writeFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { STRIKES } from '../../../nemeses/churn/strikes.ts';
+import { readGeneralCampaign } from '../../../src/cli/flags/general-campaign.ts';
+import { endless } from '../../../src/core/spec/campaign/seed-plan.ts';
+import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
+import { FailoverMeter } from '../../../src/run/perform/failover-meter.ts';
+import { runSpec } from '../../../src/run/perform/run-spec.ts';
+import { registry } from '../../../src/run/registry.ts';
+import { generalCampaign } from '../../../src/search/campaign/general/general-campaign.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+import { program, TRACING } from '../../suite/requirements.ts';
+import { UNGUIDED } from './fake-executor.ts';
+
+const temporary = temporaryFolder();
+
+function cellOf(system: string, parameters = {}, workload = 'set') {
+  return generalCampaign(registry, { system, parameters, workloads: [workload], seeds: endless(1) })
+    .cells[0]!;
+}
+
+function seedsOf({ focusOf }: ReturnType<typeof cellOf>, kind: string) {
+  return Array.from({ length: 200 }, (_, i) => i + 1).filter((seed) => focusOf!(seed) === kind);
+}
+
+test.each([{}, { nodes: 'crash-stop' }, { network: 'reliable' }, { timing: 'synchronous' }] as const)(
+  'no mix leaves the model %o, or loses more than one minority of the members',
+  (limits) => {
+    const etcd = registry.systems.etcd!;
+    const assumes = { ...etcd.assumes, ...limits };
+    const systems = { etcd: { ...etcd, assumes, assumesWith: () => assumes } };
+    const options = { system: 'etcd', parameters: {}, workloads: ['set'], seeds: endless(1) };
+    const { draw } = generalCampaign({ ...registry, systems }, options).cells[0]!;
+    const removals = Array.from({ length: 80 }, (_, seed) => {
+      const drawn = draw!(seed, UNGUIDED);
+      expect(beyondAssumptions(drawn as SystemTest)).toEqual([]);
+      return drawn.spec.nemeses.filter(
+        ({ name, parameters }) => name === 'membership' || parameters.restart === false,
+      ).length;
+    });
+    expect(Math.max(...removals)).toBe(1);
+  },
+);
+
+test("a user's workload gets the focuses of the workload that it is like", async () => {
+  const file = temporary('own.mjs');
+  writeFileSync(file, "export const workload = { like: 'set', generator: () => ({}), checkers: () => [] };");
+  const [own, set] = (await readGeneralCampaign('etcd', { workload: [file, 'set'] } as never)).cells;
+  expect(own!.draw!(1).spec.workload).toBe(file);
+  // The checks after a restore know only the built-in workloads.
+  expect([...own!.focuses!.keys()]).toEqual([...set!.focuses!.keys()].filter((name) => name !== 'restores'));
+});
+
+test.each([
+  [true, [9, 2, 3], 3],
+  [true, [2, null, 3], 3],
+  [true, [null, null, 3], undefined],
+  [false, [1, 8, 1], 8],
+  [false, [1, 8, null], undefined],
+])('with leaders %s, the waits %j give the failover time %s', (hasLeaders, waits, expected) => {
+  let leader = 0;
+  const meter = new FailoverMeter(
+    () => (hasLeaders ? [`n${leader}`] : []),
+    (f) => f === 'add',
+  );
+  const send = (f: string, type: string, time: number) =>
+    meter.onEvent({ f, type, time, process: 0 } as never);
+  for (const [i, wait] of waits.entries()) {
+    send('process/pause', 'invoke', 20 * i);
+    send('add', 'invoke', 20 * i + (wait ?? 1));
+    if (wait !== null) leader++;
+    send('add', wait === null ? 'info' : 'ok', 20 * i + (wait ?? 1));
+    send('process/resume', 'invoke', 20 * i + 10);
+  }
+  expect(meter.results().counts?.failover).toBe(expected);
+});
+
+test("a campaign's first churn runs try every way to depose a leader, whatever their seeds", () => {
+  const cell = cellOf('etcd');
+  const [seed] = seedsOf(cell, 'churn');
+  const kinds = [0, 1, 2, 3].flatMap((earlier) => {
+    const guidance = { ...UNGUIDED, focused: new Map([['churn', earlier]]) };
+    return cell.draw!(seed!, guidance).spec.nemeses[0]!.parameters.kinds;
+  });
+  expect(new Set(kinds)).toEqual(new Set(Object.keys(STRIKES)));
+});
+
+test('mixed faults overlap on three and five nodes, although the default is three', () => {
+  const cell = cellOf('nats');
+  const specs = seedsOf(cell, 'mixed').map((seed) => cell.draw!(seed).spec);
+  expect(new Set(specs.map(({ nodes }) => nodes))).toEqual(new Set([3, 5]));
+  expect(specs.map(({ nemeses }) => nemeses.map(({ name }) => name))).toContainEqual(
+    expect.arrayContaining(['partition', 'kill', 'clock', 'disk']),
+  );
+  expect(cell.focuses!.has('membership')).toBe(false);
+});
+
+test("the probe's pauses outlast Patroni's lease", async () => {
+  const durations: unknown[] = [];
+  await cellOf('postgres', { replication: 'sync' }).failover!.measure(async ({ nemeses }) => {
+    durations.push(nemeses[0]!.parameters.duration);
+    return {};
+  });
+  expect(durations).toEqual(['45s']);
+});
+
+test('a longer probe follows if the first sees no failover, and its result scales the runs', async () => {
+  const cell = cellOf('etcd');
+  const [seed] = seedsOf(cell, 'churn');
+  const before = cell.draw!(seed!).spec;
+  const limits: number[] = [];
+  for (let i = 0; i < 2; i++)
+    await cell.failover!.measure(async ({ timeLimit }) =>
+      limits.push(timeLimit) === 1 ? {} : { failover: 9.95e9 },
+    );
+  const after = cell.draw!(seed!).spec;
+  expect(limits).toEqual([8e9, 22e9]);
+  expect(after.failover).toBe(10e9);
+  expect(after.timeLimit).toBeGreaterThan(6 * before.timeLimit);
+});
+
+test.runIf(TRACING.isMet() && program('etcd').isMet())(
+  "the measured failover time follows etcd's election timeout, and a run with churn replays",
+  async () => {
+    const run = async (spec: object) => (await runSpec(resolveSpec(spec as never, registry))).outcome;
+    const [fast, slow] = [200, 700].map((ms) =>
+      cellOf('etcd', { settings: `election-timeout=${ms};heartbeat-interval=40` }),
+    );
+    for (const cell of [fast!, slow!]) await cell.failover!.measure(async (spec) => (await run(spec)).counts);
+    expect(fast!.failover!.measured).toBeLessThan(slow!.failover!.measured!);
+    expect(slow!.failover!.measured).toBeGreaterThanOrEqual(0.6e9);
+    const spec = { ...fast!.draw!(seedsOf(fast!, 'churn')[0]!).spec, nodes: 3, timeLimit: 3e9 };
+    const first = await run(spec);
+    expect(first.valid).toBe(true);
+    expect((await run(spec)).fingerprint).toBe(first.fingerprint);
+  },
+);
