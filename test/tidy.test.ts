@@ -8,7 +8,7 @@ const SOURCES = sourceFiles(...PARTS);
 const ALL = [...SOURCES, ...sourceFiles('bench', 'catalogue', 'test', 'scripts')];
 
 /** The directories of `src`, lowest layer first. A layer imports only the layers before it. */
-const LAYERS = ['core', 'worlds', 'systems', 'store', 'report', 'run', 'test-api', 'cli'];
+const LAYERS = ['core', 'worlds', 'systems', 'store', 'report', 'run', 'search', 'debug', 'test-api', 'cli'];
 
 const BASICS = ['faults', 'world', 'errors', 'text', 'runtime', 'protocols'].map(
   (name) => `src/core/${name}`,
@@ -135,15 +135,6 @@ test('no layer imports a higher layer, including type imports', () => {
       .map(({ target }) => `${path} must not import ${target}`),
   );
   expect(upward).toEqual([]);
-});
-
-test('the pool imports no search', () => {
-  const searches = ['search', 'crash-points', 'interleave', 'explore', 'campaign'].map(
-    (name) => `src/run/${name}`,
-  );
-  const targets = sourceFiles('src/run/pool').flatMap(({ imports }) => imports.map(({ target }) => target));
-  expect(targets).toContain('src/run/perform/perform-test.ts');
-  expect(targets.filter((target) => isIn(target, ...searches))).toEqual([]);
 });
 
 test('every directory of src is a layer', () => {

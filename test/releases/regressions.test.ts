@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { POSTGRES, REDIS, type Requirement, TRACING } from '../suite/requirements.ts';
 import { nightlyUnless } from '../suite/tags.ts';
 import { jsonAt, keepWarm, momusAt } from '../suite/warm-commands.ts';
-import { copyOf, RELEASES, STORES } from './copy-of.ts';
+import { copyOf, fixedCopyOf, RELEASES, STORES } from './copy-of.ts';
 
 keepWarm();
 
@@ -37,7 +37,10 @@ describe.each(Object.entries(SUITES))('the failures in %s', { timeout: 600_000 }
   }
 });
 
-test('a red suite of 0.9.0 stays red', async () => {
-  const { exitCode } = await momusAt(copyOf('0.9.0'), 'regress', 'measured', '--threads', '1');
-  expect(exitCode).toBe(1);
+test.each([
+  ['red', copyOf, 1],
+  ['green', fixedCopyOf, 0],
+])('a %s suite of 0.9.0 keeps its exit code', { timeout: 600_000 }, async (_, projectOf, code) => {
+  const { exitCode, all } = await momusAt(projectOf('0.9.0'), 'regress', 'measured', '--threads', '1');
+  expect(exitCode, all).toBe(code);
 });

@@ -8,7 +8,7 @@ import { type ProcessName, processText, type Selection } from '../../../debug/gd
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { choose } from '../../flags/choose.ts';
 
-/** Throws a `UsageError` unless a native debugger can attach to the run's processes. */
+/** Throws a `UsageError` unless gdb can attach to the run's processes. */
 export function requireTraced(flag: string, resolved: ResolvedSpec, node: string | undefined): void {
   const { world, traced } = resolved.spec;
   if (world === 'sim' && (resolved.kind === 'system' || traced === undefined))
