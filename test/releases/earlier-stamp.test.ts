@@ -6,10 +6,8 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { SEMANTICS } from '../../src/core/world/semantics.ts';
 import { storedRun } from '../../src/run/page/stored-run.ts';
-import { jsonAt, keepWarm, textAt } from '../suite/warm-commands.ts';
+import { jsonAt, textAt } from '../suite/warm-commands.ts';
 import { copyOf, fixedCopyOf } from './copy-of.ts';
-
-keepWarm();
 
 const STORE = ['--store', 'store'];
 const ONE = ['--threads', '1'];

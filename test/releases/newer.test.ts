@@ -93,7 +93,7 @@ test('a saved regression of a newer Momus is refused, and saved ones are recogni
   const name = 'raft-stale-leader-read-3';
   writeFileSync(join(dir, 'newer.yaml'), newerYaml(''));
   cpSync(join(RELEASE, 'saved', `${name}.yaml`), join(dir, `${name}.yaml`));
-  const again = await momus('save', name, dir, '--store', join(RELEASE, 'store'));
+  const again = await momus('save', name, dir, '--runs', '0', '--store', join(RELEASE, 'store'));
   expect(again.out).toContain('already saved');
   const { code, out } = await momus('regress', dir, '--known', '--store', temporary('regress'));
   expect(code).toBe(64);

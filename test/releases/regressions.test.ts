@@ -3,9 +3,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { inShell } from '../cli/in-shell.ts';
 import { POSTGRES, REDIS, type Requirement, TRACING } from '../suite/requirements.ts';
 import { nightlyUnless } from '../suite/tags.ts';
-import { jsonAt, keepWarm, momusAt } from '../suite/warm-commands.ts';
+import { jsonAt, keepWarm } from '../suite/warm-commands.ts';
 import { copyOf, fixedCopyOf, RELEASES, STORES } from './copy-of.ts';
 
 keepWarm();
@@ -41,6 +42,6 @@ test.each([
   ['red', copyOf, 1],
   ['green', fixedCopyOf, 0],
 ])('a %s suite of 0.9.0 keeps its exit code', { timeout: 600_000 }, async (_, projectOf, code) => {
-  const { exitCode, all } = await momusAt(projectOf('0.9.0'), 'regress', 'measured', '--threads', '1');
-  expect(exitCode, all).toBe(code);
+  const result = await inShell(projectOf('0.9.0'), {}, 'regress', 'measured', '--threads', '1');
+  expect(result.code, result.text).toBe(code);
 });
