@@ -75,3 +75,13 @@ test('a run that differs today still has a page, from its recorded events', asyn
   const { packed } = await storedRun(join(project, 'store/runs/abd-1'), 'momus', false);
   expect(packed.length).toBeGreaterThan(0);
 });
+
+test('the commands do not deny the bug of a trial of 0.5.0, which only a search can find', async () => {
+  const [project, run] = [copyOf('0.5.0'), 'wallet.test-files-1-2'];
+  const at = await textAt(project, 'at', run, 'violation', '--host', 'api', '--eval', '1', ...STORE);
+  expect(at).toEqual({ code: 64, text: recordedBy('0.5.0') });
+  for (const command of ['why', 'shrink'])
+    expect((await textAt(project, command, run, ...STORE)).text).toContain('is a trial of --interleave');
+  const saved = await textAt(project, 'save', `trials/files/${run}.yaml`, 'trials/files', ...ONE);
+  expect(saved.text).toContain('searches its test, so save that finding in its place');
+});

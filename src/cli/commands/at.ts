@@ -47,7 +47,15 @@ export async function at(
       onOutput: printOutput,
       onInput: (name, now) => input.next(paintErr.dim(`${name} ${inSeconds(now)} $ `)),
     },
-  ).finally(() => input.close());
+  )
+    .catch((error) => {
+      // The moment, the host or the process may not exist in today's run.
+      if (recordedBy === undefined || !(error instanceof UsageError)) throw error;
+      throw new UsageError(`${error.message}. The run may differ today: ${recordedByText(recordedBy)}`, {
+        cause: error,
+      });
+    })
+    .finally(() => input.close());
   const elapsed = end.took === 0 ? 'no time' : `${(end.took / MILLISECOND).toFixed(1)} ms`;
   err(
     paintErr.dim(

@@ -4,6 +4,7 @@ import { isAimedAtCall } from '../../core/faults/aim.ts';
 import { formatRegression } from '../../core/spec/file/format.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import type { PastFailure } from '../../core/spec/past-failure.ts';
+import { quoted } from '../../core/spec/quoted.ts';
 import { recipeFor } from '../../core/spec/recipe.ts';
 import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
@@ -36,7 +37,7 @@ import { readBudget } from '../flags/budget.ts';
 import type { SaveFlags } from '../flags/flags.ts';
 import { poolOf } from '../flags/threads.ts';
 import { measurementLines } from '../reports/confidence.ts';
-import { vanishedText } from '../reports/earlier-release.ts';
+import { recordedByText, vanishedText } from '../reports/earlier-release.ts';
 import { warnOfNewerRun } from '../reports/newer-run.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
@@ -61,7 +62,7 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   const store = new Store(flags.store);
   const recorded = isFile(run) ? undefined : openRun(store.find(run));
   const shrunk = recorded && shrunkFileOf(recorded);
-  const { resolved, past: pastFromFile } = await openSaved(shrunk ?? recorded?.specFile ?? run);
+  const { resolved, isTrial, past: pastFromFile } = await openSaved(shrunk ?? recorded?.specFile ?? run);
   const known = recorded === undefined || shrunk !== undefined ? pastFromFile : await pastFailureOf(recorded);
   const { spec } = resolved;
   if (isSimulated(spec.world)) warnOfNewerRun(store, run, terminal);
@@ -89,6 +90,7 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   const needsRate =
     (isNew || isOutdated || (flags.runs ?? flags.budget) !== undefined) &&
     saved.past.anomalies.length > 0 &&
+    !isTrial &&
     hasRate(spec);
   const { result: stillFails, interrupted } =
     (needsRate || isOutdated) && runs !== 0 && isSimulated(spec.world)
@@ -105,7 +107,7 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
     terminal.out(`${isNew ? 'saved in' : stillFails ? 'updated' : 'already saved in'} ${file}`);
     const lines = [
       ...(shrunk === undefined ? [] : ['it is the test that momus shrink found for this run']),
-      ...(stillFails === false ? [noBugText(recordedBy, file, terminal)] : []),
+      ...(stillFails === false ? [noBugText(recordedBy, file, isTrial && !spec.trial, terminal)] : []),
       ...(stillFails && (known.errors?.length ?? 0) > 1
         ? [
             `the run has ${known.errors!.length} different errors; only the failure at the top of the file was shrunk and measured`,
@@ -123,7 +125,14 @@ function hasRate(spec: TestSpec): boolean {
   return spec.trial === undefined && !isCrashState(spec);
 }
 
-function noBugText(recordedBy: string | undefined, file: string, { momus }: Terminal): string {
+function noBugText(
+  recordedBy: string | undefined,
+  file: string,
+  isSearch: boolean | undefined,
+  { momus }: Terminal,
+): string {
+  if (isSearch)
+    return `${recordedByText(recordedBy ?? 'Momus 0.5.0')}; ${momus} regress ${quoted(file)} searches its test, so save that finding in its place`;
   const text = 'the run no longer shows its bug';
   if (recordedBy === undefined) return `${text}; measure it on a commit where it does`;
   return `${text}${vanishedText(recordedBy, commandForRun('replay', { momus, run: file }))}`;

@@ -32,8 +32,8 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   const time = readBudget(flags.budget);
   expectSearch();
   const store = new Store(flags.store);
-  const { resolved, recorded, recordedBy } = await openSimulated(run, store);
-  if (resolved.spec.trial !== undefined)
+  const { resolved, recorded, recordedBy, isTrial } = await openSimulated(run, store);
+  if (isTrial)
     throw new UsageError(
       `${run}: is a trial of --interleave, which names the call that causes the failure; its report lists the calls in order`,
     );

@@ -43,6 +43,8 @@ export async function openSimulated(run: string, store: Store): Promise<OpenedRu
 export interface SavedTest {
   readonly resolved: ResolvedSpec;
   readonly past: PastFailure;
+  /** Whether the file has a trial. If 0.5.0 saved it, `resolved` has a search in its place. */
+  readonly isTrial?: boolean;
 }
 
 export async function openSaved(file: string): Promise<SavedTest> {
@@ -55,6 +57,7 @@ export async function openSaved(file: string): Promise<SavedTest> {
     );
   return {
     resolved: resolveSpec({ ...data, system, seed }, await registryWith(data), locate),
+    isTrial: data.trial !== undefined,
     past: {
       semantics: data.semantics ?? (anomalies.length > 0 ? FIRST_SEMANTICS : undefined),
       anomalies,

@@ -52,12 +52,12 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const time = readBudget(flags.budget);
   expectSearch();
   const store = new Store(flags.store);
-  const { resolved, recorded, recordedBy, past: saved } = await openRunOrFile(run, store);
+  const { resolved, recorded, recordedBy, isTrial, past: saved } = await openRunOrFile(run, store);
   if (!isSimulated(resolved.spec.world))
     throw new UsageError(
       `${run}: runs of the ${resolved.spec.world} world can't be shrunk, since they are not deterministic`,
     );
-  if (resolved.spec.trial !== undefined)
+  if (isTrial)
     throw new UsageError(
       `${run}: is a trial of --interleave, which is already minimal; its report lists the calls in order`,
     );
