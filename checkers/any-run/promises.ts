@@ -3,6 +3,7 @@ import { INVOKE, NEMESIS, type Op } from '../../histories/op.ts';
 import { displayLines } from '../../histories/text/display-lines.ts';
 import { type Goal, goalVerdictFields } from '../blind-spot.ts';
 import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
+import { NEVER_CHECKED } from '../glossary/blind-spots.ts';
 import { formatTime } from '../history/describe.ts';
 import { operationsAbout } from '../history/subjects.ts';
 
@@ -11,8 +12,8 @@ export const INVARIANT_EVENT = 'promise';
 
 /** For each kind of invariant, the message to show if no run reaches it. Null if it should never be reached. */
 const UNREACHED_TEXT = {
-  always: 'was never checked',
-  eventually: 'was never checked',
+  always: NEVER_CHECKED,
+  eventually: NEVER_CHECKED,
   sometimes: 'never happened',
   reachable: 'was never reached',
   unreachable: null,

@@ -3,6 +3,7 @@ import { changesStoredData, PROCEDURE_STEP, VERSION_CHANGED } from '../../histor
 import { INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
 import { blindSpot } from '../blind-spot.ts';
 import type { BlindSpot } from '../checker.ts';
+import { NOTHING_READ } from '../glossary/blind-spots.ts';
 import { formatValue, list } from '../history/describe.ts';
 import { type FaultSpan, faultsOf } from '../history/fault-spans.ts';
 import { healingOf } from '../history/final-reads.ts';
@@ -95,7 +96,7 @@ export function unverifiedWrites(history: History, needsReads: boolean): Unverif
       ? `${share} were overwritten before they were read, or not read, ${hidden.size > 0 ? 'after an upgrade, a replaced disk or the last fault' : when}${named}`
       : hasRead
         ? `${share} had no successful read ${when}${named}`
-        : `no read succeeded ${when}, so no acknowledged write was verified${named}`;
+        : `${NOTHING_READ} ${when}, so no acknowledged write was verified${named}`;
   const errors = new CommonErrors();
   const failed = (hasRead ? missing : [...keys]).flatMap(([, { failedReads }]) => failedReads);
   for (const read of new Set(failed)) errors.add(history, read);

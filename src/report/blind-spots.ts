@@ -1,4 +1,5 @@
 import type { AcceptedBlindSpot, BlindSpot } from '../../checkers/checker.ts';
+import { BLIND_SPOT_GROUPS, groupOf } from '../../checkers/glossary/blind-spots.ts';
 import type { ExcusedExit, SharedBlindSpot } from '../core/spec/blind-spots.ts';
 import { counted } from '../core/text/counts.ts';
 import { printable } from '../core/text/in-quotes.ts';
@@ -12,17 +13,14 @@ export function blindSpotText({ name, text }: BlindSpot): string {
   return `${text} [${name}]`;
 }
 
-/** Formats all blind spots of a run record with `blindSpotText`. Records of earlier releases have no names, so only their text is shown. */
-export function blindSpotTexts({
-  blindSpots = [],
-  blindSpotNames: names = [],
-}: {
+interface BlindSpotFields {
   readonly blindSpots?: readonly string[] | undefined;
   readonly blindSpotNames?: readonly string[] | undefined;
-}): string[] {
-  return blindSpots.map((text, i) =>
-    names[i] === undefined ? text : blindSpotText({ name: names[i], text }),
-  );
+}
+
+/** Formats all blind spots of a run record with `blindSpotText`. */
+export function blindSpotTexts(record: BlindSpotFields): string[] {
+  return blindSpotsInRecord(record).map(blindSpotText);
 }
 
 /** Formats a blind spot that the test has accepted, with the test's reason. */
@@ -65,8 +63,29 @@ export function blindSpotLine<Run>(
   return blindSpotText({ name: cutMiddle(name, MAX_SENTENCE_LENGTH), text: line });
 }
 
-/** The heading of a list of blind spots. */
-export const BLIND_SPOTS = 'blind spots:';
+/**
+ * Lists blind spots under the headings of their groups. Outside strict mode, an incomplete search takes one line, and details are left to
+ * the JSON output. `lineOf` formats a blind spot, beginning with `! `.
+ */
+export function blindSpotLines<Spot extends BlindSpot>(
+  spots: readonly Spot[],
+  lineOf: (spot: Spot) => string,
+  isStrict: boolean | undefined,
+): string[] {
+  return [...BLIND_SPOT_GROUPS, ...(isStrict ? [null] : [])].flatMap((group) => {
+    const members = spots.filter((spot) => groupOf(spot) === group);
+    if (members.length === 0) return [];
+    const heading = `${group?.replace('-', ' ') ?? 'other blind spots'}:`;
+    if (isStrict || group !== 'incomplete-search') return [heading, ...members.map(lineOf)];
+    const more = members.length > 1 ? `; --json has ${members.length - 1} more` : '';
+    return [`${heading}${lineOf(members[0]!).slice(1)}${more}`];
+  });
+}
+
+/** The blind spots of a run record. Records of the first releases have no names. */
+export function blindSpotsInRecord({ blindSpots = [], blindSpotNames = [] }: BlindSpotFields): BlindSpot[] {
+  return blindSpots.map((text, i) => ({ name: blindSpotNames[i] ?? 'vacuous-check', text }));
+}
 
 /** Says which declared guarantees were checked. The list is empty if the system declares none. */
 export function guaranteeLines(guarantees: Readonly<Record<string, boolean>> = {}): string[] {

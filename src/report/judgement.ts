@@ -1,9 +1,16 @@
+import type { BlindSpot } from '../../checkers/checker.ts';
 import { formatTime } from '../../checkers/history/describe.ts';
 import { SERIAL_CHECKER } from '../../checkers/serial/serial.ts';
 import { isCauseHint } from '../core/spec/hints.ts';
 import type { LastOutput } from '../core/spec/outcome.ts';
 import { counted } from '../core/text/counts.ts';
-import { BLIND_SPOTS, blindSpotTexts, guaranteeLines, remarkLines } from './blind-spots.ts';
+import {
+  blindSpotLines,
+  blindSpotsInRecord,
+  blindSpotText,
+  guaranteeLines,
+  remarkLines,
+} from './blind-spots.ts';
 import { formatTimeline } from './cluster-timeline/format-timeline.ts';
 import { faultTable } from './fault-table.ts';
 import { cut, cutMiddle, sanitizeName, wrap } from './layout.ts';
@@ -152,7 +159,7 @@ export function lastOutput(output: LastOutput, { width }: Pick<Style, 'width'>, 
 
 /** Formats a line for each checker that judged something, and a line for each blind spot. */
 function summary(judged: Judged, { paint, width }: Style): string {
-  const { checks, blindSpots, acceptedBlindSpots: accepted, limits } = judged;
+  const { checks, acceptedBlindSpots: accepted, limits } = judged;
   const lines: string[] = [];
   for (const { checker, valid, property, found, compared, reason, notes = [] } of checks) {
     if (valid === true && notes.length === 0 && QUIET_CHECKERS.has(checker)) continue;
@@ -175,9 +182,10 @@ function summary(judged: Judged, { paint, width }: Style): string {
   }
   if (judged.valid !== false)
     lines.push(...guaranteeLines(judged.guarantees).map((line) => wrap(line, width, '  ')));
-  if (blindSpots.length > 0) lines.push(`  ${paint.yellow(BLIND_SPOTS)}`);
-  for (const spot of blindSpotTexts(judged))
-    lines.push(wrap(paint.yellow(`! ${sentences(spot)}`), width, '  '));
+  const isStrict = checks.some(({ checker }) => checker === 'strict');
+  const lineOf = (spot: BlindSpot) => `! ${sentences(blindSpotText(spot))}`;
+  for (const line of blindSpotLines(blindSpotsInRecord(judged), lineOf, isStrict))
+    lines.push(wrap(paint.yellow(line), width, '  '));
   for (const line of remarkLines({ accepted, limits })) lines.push(wrap(paint.dim(line), width, '  '));
   return lines.join('\n');
 }

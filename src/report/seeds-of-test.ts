@@ -3,11 +3,12 @@ import {
   evidenceOf,
   rejectingVerdicts,
   type Strictness,
+  unverifiedVerdicts,
   withDeferredGaps,
 } from '../core/spec/blind-spots.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
 import type { Seed } from '../core/world/random.ts';
-import { BLIND_SPOTS, blindSpotLine, remarkLines } from './blind-spots.ts';
+import { blindSpotLine, blindSpotLines, remarkLines } from './blind-spots.ts';
 import { escapeForOutput } from './escape.ts';
 
 /** Aggregates the blind spots of all seeds of a test, and prints them once. It is for test runners, where each seed is a separate test. */
@@ -15,6 +16,7 @@ export class SeedsOfTest {
   private readonly name: string;
   private spots = new BlindSpots<Seed>();
   private remainingSeeds: number;
+  private isStrict = false;
   /** The settings of the test, once a seed has passed only because its gaps were deferred. */
   private deferred: Strictness | undefined;
 
@@ -30,9 +32,11 @@ export class SeedsOfTest {
   add(seed: Seed, judged: Outcome): Outcome {
     const outcome = withDeferredGaps(judged);
     if (outcome !== judged) this.deferred = outcome.spec;
+    this.isStrict = outcome.spec.strict === true;
     this.spots.add(evidenceOf(outcome.verdicts), seed);
     if (--this.remainingSeeds > 0) return outcome;
     const rejections = rejectingVerdicts(this.spots.uncovered, outcome.spec);
+    if (rejections.length === 0) rejections.push(...unverifiedVerdicts(this.spots.lasting, outcome.spec));
     this.print();
     if (outcome.valid !== true || rejections.length === 0) return outcome;
     return {
@@ -52,9 +56,13 @@ export class SeedsOfTest {
 
   /** Prints the blind spots that have not been printed yet. */
   private print(): void {
-    const lines = this.spots.all.map((spot) => blindSpotLine(spot, (seed) => `seed ${seed}`));
+    const lines = blindSpotLines(
+      this.spots.all,
+      (spot) => blindSpotLine(spot, (seed) => `seed ${seed}`),
+      this.isStrict,
+    );
     const remarks = remarkLines(this.spots).map((line) => `${this.name}: ${line}`);
-    const output = [...(lines.length > 0 ? [`${this.name}: ${BLIND_SPOTS}`] : []), ...lines, ...remarks];
+    const output = [...lines.map((line, i) => (i === 0 ? `${this.name}: ${line}` : line)), ...remarks];
     this.spots = new BlindSpots();
     // Bypass `console`, whose output reporters may hide for passing tests.
     if (output.length > 0) process.stderr.write(`${escapeForOutput(output.join('\n'))}\n`);

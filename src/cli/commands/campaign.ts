@@ -36,7 +36,7 @@ import { readCount } from '../flags/read-count.ts';
 import { poolFor } from '../flags/threads.ts';
 import type { Extension } from '../reports/campaign-advice.ts';
 import { printCampaignJson } from '../reports/campaign-json.ts';
-import { exitCodeOf, uncoveredTests, untestedIn } from '../reports/campaign-outcome.ts';
+import { exitCodeOf, hasUndecidedTest, uncoveredTests, untestedIn } from '../reports/campaign-outcome.ts';
 import { liveView, progressLine } from '../reports/campaign-progress.ts';
 import { campaignReport } from '../reports/campaign-report.ts';
 import {
@@ -163,7 +163,7 @@ function writeReportFiles(
   });
   writeReports(suite, flags, terminal);
   if (flags.updateKnown === undefined) return;
-  const added = updateKnownFindings(flags.updateKnown, findings.findings);
+  const added = updateKnownFindings(flags.updateKnown, findings.findings, hasUndecidedTest(run));
   terminal.err(`added ${counted(added, 'finding')} to ${flags.updateKnown}`);
 }
 

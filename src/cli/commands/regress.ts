@@ -4,7 +4,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { withStrictMode } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { BLIND_SPOTS, blindSpotTexts } from '../../report/blind-spots.ts';
+import { blindSpotLines, blindSpotsInRecord, blindSpotText } from '../../report/blind-spots.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from '../../report/formats/suite-case.ts';
 import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
 import { columnAfter, sanitizeName, wrap } from '../../report/layout.ts';
@@ -85,7 +85,12 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
   );
   await pool.close();
   const suite: Suite = { name: dir, cases };
-  if (!flags.json) report(suite, terminal);
+  if (!flags.json)
+    report(
+      suite,
+      specs.some(({ strict }) => strict),
+      terminal,
+    );
   writeReports(suite, flags, terminal);
   return interrupted ? EXIT.interrupted : worstExitCode(suite);
 }
@@ -162,15 +167,20 @@ function recordFrom(
 }
 
 /** Prints the details after the per-test lines: why tests failed, how to replay them, and the totals. */
-function report(suite: Suite, terminal: Terminal): void {
+function report(suite: Suite, isStrict: boolean, terminal: Terminal): void {
   const { paint } = terminal;
   for (const { file, explanation } of casesToExplain(suite.cases))
     terminal.out(`\n${paint.bold(sanitizeName(file))}\n${explanation.replace(/^(?=.)/gm, '  ')}`);
-  const withBlindSpots = suite.cases.filter(({ blindSpots }) => blindSpots !== undefined);
-  if (withBlindSpots.length > 0) terminal.out(`\n${paint.yellow(BLIND_SPOTS)}`);
-  for (const suiteCase of withBlindSpots)
-    for (const spot of blindSpotTexts(suiteCase))
-      terminal.out(wrap(paint.yellow(`! ${sanitizeName(suiteCase.file)}: ${spot}`), terminal.width));
+  const spots = suite.cases.flatMap((one) =>
+    blindSpotsInRecord(one).map((spot) => ({ ...spot, file: one.file })),
+  );
+  const lines = blindSpotLines(
+    spots,
+    (spot) => `! ${sanitizeName(spot.file)}: ${blindSpotText(spot)}`,
+    isStrict,
+  );
+  if (lines.length > 0)
+    terminal.out(`\n${lines.map((line) => wrap(paint.yellow(line), terminal.width)).join('\n')}`);
   for (const { file, remarks = [] } of suite.cases)
     for (const remark of remarks)
       terminal.out(wrap(paint.dim(`${sanitizeName(file)}: ${remark}`), terminal.width));

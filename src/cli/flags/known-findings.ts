@@ -31,10 +31,20 @@ export function knownFindingsOf(
   return [];
 }
 
-/** Adds findings to the file and returns how many were new or had untriaged traits. Crashed runs, unconfirmed findings and documented weaknesses are not added. */
-export function updateKnownFindings(file: string, findings: readonly Finding[]): number {
+/**
+ * Adds findings to the file and returns how many were new or had untriaged traits. Crashed runs, unconfirmed findings and documented
+ * weaknesses are not added. Nor are unknown verdicts with `isUndecided`, when some test has no other verdict.
+ */
+export function updateKnownFindings(
+  file: string,
+  findings: readonly Finding[],
+  isUndecided: boolean,
+): number {
   const listed = findings.filter(
-    ({ status, valid, fastest }) => status !== 'documented' && valid !== 'crashed' && !fastest.isUnconfirmed,
+    ({ status, valid, fastest }) =>
+      status !== 'documented' &&
+      (valid === false || (valid === 'unknown' && !isUndecided)) &&
+      !fastest.isUnconfirmed,
   );
   const entries = listed.map((finding): KnownFinding => {
     const { id, subject, summary, traits, also } = finding;

@@ -9,7 +9,7 @@ import { describeGaps, faultGap } from '../../search/campaign/general/gaps.ts';
 import type { CampaignRun, Ending } from '../../search/campaign/run-campaign.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { hasTestedNothing, uncoveredTests } from './campaign-outcome.ts';
+import { hasTestedNothing, hasUndecidedTest, uncoveredTests } from './campaign-outcome.ts';
 import { countEntries, isFailing } from './finding-list.ts';
 
 /** The budgets that the advice suggests, in minutes. Longer budgets are whole hours. */
@@ -60,7 +60,12 @@ export function verdictAndAdvice(
     ].join(' ');
   }
   if (isStopped) return paint.yellow(`? no ${noun} so far, but the campaign is unfinished.`);
-  const reason = uncoveredTests(run) > 0 ? 'because of the blind spots above' : 'because no run finished';
+  const reason =
+    uncoveredTests(run) > 0
+      ? 'because of the blind spots above'
+      : hasUndecidedTest(run)
+        ? 'because all runs of a test were unknown'
+        : 'because no run finished';
   const verdict = code === EXIT.valid ? paint.green(`✓ no ${noun}`) : paint.yellow(`? no verdict, ${reason}`);
   const [but, and] = code === EXIT.valid ? [', but', ', and'] : ['. The campaign is', '. There was'];
   if (shortfall !== undefined) return `${verdict}${but} too short: ${shortfall}`;

@@ -1,11 +1,13 @@
 import type { BlindSpot } from '../../../checkers/checker.ts';
+import { groupOf } from '../../../checkers/glossary/blind-spots.ts';
 import { printable } from '../../core/text/in-quotes.ts';
-import { BLIND_SPOTS, blindSpotLine, blindSpotText, remarkLines } from '../../report/blind-spots.ts';
+import { blindSpotLine, blindSpotText, remarkLines } from '../../report/blind-spots.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunSummary } from '../../search/campaign/chunk.ts';
 import { describeGaps } from '../../search/campaign/general/gaps.ts';
 import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
+import { unverifiedIn } from './campaign-outcome.ts';
 import { cellName } from './cell-table.ts';
 
 /** The most blind spots that a summary describes. It only names the rest. */
@@ -26,7 +28,12 @@ export function campaignBlindSpots(run: CampaignRun, { paint, width }: Style): s
     ...spot,
     text: printable(`! ${blindSpotText(spot)}`),
   }));
-  const ofRuns = [...uncovered, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)].map((spot) => ({
+  const isStrict = [...tally.specs.values()].some(({ strict }) => strict);
+  const rejected = new Set(unverifiedIn(run).map(({ name }) => name));
+  const shown = [...uncovered, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)]
+    .filter((spot) => isStrict || groupOf(spot) !== null)
+    .sort((a, b) => Number(rejected.has(b.name)) - Number(rejected.has(a.name)));
+  const ofRuns = shown.map((spot) => ({
     name: spot.name,
     text: blindSpotLine(spot, (line) => `${nameOf(line)} seed ${line.seed}`),
   }));
@@ -44,7 +51,7 @@ export function campaignBlindSpots(run: CampaignRun, { paint, width }: Style): s
     limits: tally.blindSpots.limits,
   });
   return [
-    ...(spots.length > 0 ? [BLIND_SPOTS, ...spots] : []).map((line) => wrap(paint.yellow(line), width)),
+    ...(spots.length > 0 ? ['blind spots:', ...spots] : []).map((line) => wrap(paint.yellow(line), width)),
     ...remarks.map((line) => wrap(paint.dim(line), width)),
   ].join('\n');
 }

@@ -1,6 +1,14 @@
-import { intolerable, type Strictness } from '../../core/spec/blind-spots.ts';
+import type { BlindSpot } from '../../../checkers/checker.ts';
+import { groupOf } from '../../../checkers/glossary/blind-spots.ts';
+import {
+  intolerable,
+  type SharedBlindSpot,
+  type Strictness,
+  unverified,
+} from '../../core/spec/blind-spots.ts';
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { RunSummary } from '../../search/campaign/chunk.ts';
 import type { CampaignRun } from '../../search/campaign/run-campaign.ts';
 import type { CellCounts } from '../../search/campaign/tally.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -42,9 +50,41 @@ export function exitCodeOf(run: CampaignRun, isUpdated: boolean): number {
   if (failing.some(isCertain)) return EXIT.invalid;
   const crashes = failing.filter(({ valid }) => valid === 'crashed');
   if (crashes.length > 0) return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
-  return failing.length > 0 || tally.total.runs === 0 || untestedIn(run) > 0 || uncoveredTests(run) > 0
+  return failing.length > 0 ||
+    tally.total.runs === 0 ||
+    hasUndecidedTest(run) ||
+    untestedIn(run) > 0 ||
+    uncoveredTests(run) > 0
     ? EXIT.unknown
     : EXIT.valid;
+}
+
+/** A drawn test must lack something in this many runs before that counts, since one draw may leave little room for its operations. */
+const MIN_DRAWS = 3;
+
+/** The blind spots which show that a test did not verify what it declared. The faults of a drawn test are Momus's choice. */
+export function unverifiedIn({ cells, tally }: CampaignRun): SharedBlindSpot<RunSummary>[] {
+  const tests = [...cells].flatMap(([id, { draw, resolved }]) => {
+    const { runs, blindSpots } = tally.cells.get(id)!;
+    const spots = unverified(blindSpots.lasting, resolved.spec);
+    const isDrawn = draw !== undefined;
+    return runs === 0
+      ? []
+      : { isDrawn, spots: spots.filter((spot) => !isDrawn || groupOf(spot) !== 'no-fault') };
+  });
+  const isEverywhere = ({ name }: BlindSpot) =>
+    tests.every(({ spots }) => spots.some((spot) => spot.name === name));
+  return tests.flatMap(({ isDrawn, spots }) =>
+    spots.filter((spot) => !isDrawn || spot.runs >= MIN_DRAWS || isEverywhere(spot)),
+  );
+}
+
+/** Whether all runs of some test were `unknown`. No known finding excuses that. */
+export function hasUndecidedTest({ cells, tally }: CampaignRun): boolean {
+  return [...cells].some(([id, { draw }]) => {
+    const { runs, unknown } = tally.cells.get(id)!;
+    return runs === unknown && runs >= (draw === undefined ? 1 : MIN_DRAWS);
+  });
 }
 
 /** Whether no run of servers has both performed operations and reached a verdict. */
@@ -64,9 +104,12 @@ export function untestedIn(run: CampaignRun): number {
 }
 
 /** Counts the tests that are `unknown` because no run covered a goal, gap, guarantee or capability. */
-export function uncoveredTests({ cells, tally, isOpenEnded }: CampaignRun): number {
+export function uncoveredTests(run: CampaignRun): number {
+  const { cells, tally, isOpenEnded } = run;
+  const unverifiedCells = new Set(unverifiedIn(run).map(({ first }) => first.cell));
   return [...cells].filter(
     ([id, { resolved }]) =>
+      unverifiedCells.has(id) ||
       intolerable(tally.cells.get(id)!.blindSpots.uncovered, resolved.spec).length > 0 ||
       tally.coverage.failsStrictMode(resolved.spec, isOpenEnded),
   ).length;

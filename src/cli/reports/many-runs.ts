@@ -2,7 +2,7 @@ import { BlindSpots, evidenceOf, mergeGuarantees } from '../../core/spec/blind-s
 import { anomalyKinds } from '../../core/spec/outcome.ts';
 import { counted, stoppedAfter } from '../../core/text/counts.ts';
 import type { Seed } from '../../core/world/random.ts';
-import { BLIND_SPOTS, blindSpotLine, guaranteeLines, remarkLines } from '../../report/blind-spots.ts';
+import { blindSpotLine, blindSpotLines, guaranteeLines, remarkLines } from '../../report/blind-spots.ts';
 import { formatRunVerdicts } from '../../report/judged-run.ts';
 import { cut, table, wrap } from '../../report/layout.ts';
 import type { RunRecord } from '../../report/record/record.ts';
@@ -109,8 +109,9 @@ export function blindSpotList(results: readonly RunResult[], { paint, width }: S
   const spots = new BlindSpots<Seed>();
   for (const result of results)
     if (result.state === 'judged') spots.add(evidenceOf(result.outcome.verdicts), result.seed);
-  const lines = spots.all.map((spot) => blindSpotLine(spot, (seed) => `seed ${seed}`));
-  const warnings = lines.length === 0 ? [] : [BLIND_SPOTS, ...lines].map((line) => paint.yellow(line));
+  const isStrict = results.some((result) => result.state === 'judged' && result.outcome.spec.strict);
+  const lines = blindSpotLines(spots.all, (spot) => blindSpotLine(spot, (seed) => `seed ${seed}`), isStrict);
+  const warnings = lines.map((line) => paint.yellow(line));
   return [...warnings, ...remarkLines(spots).map((line) => paint.dim(line))]
     .map((line) => wrap(line, width))
     .join('\n');

@@ -1,8 +1,8 @@
 import { blindSpot } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot } from '../../../checkers/checker.ts';
 import { printable } from '../../../histories/text/printable.ts';
-import { reasonFor } from '../../core/spec/accept.ts';
-import { BlindSpots, evidenceOf, strictVerdicts } from '../../core/spec/blind-spots.ts';
+import { reasonFor, reasonForGroup } from '../../core/spec/accept.ts';
+import { BlindSpots, evidenceOf, strictVerdicts, unverifiedVerdicts } from '../../core/spec/blind-spots.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { isSimulated } from '../../core/world/world.ts';
@@ -111,9 +111,10 @@ function withoutBug(
   const ofRuns = blindSpotsIn(confidence?.counted ? conclusive : runs);
   const { world, strict, accept = {} } = runs[0]!.outcome.spec;
   const weak = [...renamedBugSpots(attempts, bug), ...confidenceSpots(confidence, isSimulated(world))];
-  const spots = [...ofRuns.all, ...weak.filter(({ name }) => reasonFor(name, accept) === undefined)];
+  const reasonOf = (spot: BlindSpot) => reasonFor(spot.name, accept) ?? reasonForGroup(spot, accept);
+  const spots = [...ofRuns.all, ...weak.filter((spot) => reasonOf(spot) === undefined)];
   const accepted = weak.flatMap((spot) => {
-    const reason = reasonFor(spot.name, accept);
+    const reason = reasonOf(spot);
     return reason === undefined ? [] : { ...spot, reason: printable(reason) };
   });
   const remarks = remarkLines({ accepted: [...ofRuns.accepted, ...accepted] });
@@ -126,6 +127,10 @@ function withoutBug(
   };
   if (strict && spots.length > 0)
     return { ...unknown('unknown: strict', strictVerdicts(spots, accept)[0]!.reason!), ...evidence };
+  const drawn = judgedIn(attempts.filter(({ source }) => source === 'recipe'));
+  const tests = drawn.length > 0 ? drawn : runs;
+  const [rejection] = unverifiedVerdicts(blindSpotsIn(tests).lasting, tests[0]!.outcome.spec);
+  if (rejection) return { ...unknown('unknown: not verified', rejection.reason!), ...evidence };
   const text = runs.length > 1 ? summaryOf(runs, confidence) : undefined;
   if (passes) return { state: 'passed', found: text ?? 'valid', kind: '', explanation: '', ...evidence };
   const found = text === undefined ? 'no longer fails' : `no longer fails: ${text}`;

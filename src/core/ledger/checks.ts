@@ -1,4 +1,4 @@
-import { type CheckScope, scopeOf } from '../../../checkers/any-run/unchecked.ts';
+import { type CheckScope, scopeOf, uncheckedOperations } from '../../../checkers/any-run/unchecked.ts';
 import { blindSpot } from '../../../checkers/blind-spot.ts';
 import { type BlindSpot, type Checker, DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runChecker } from '../../../checkers/compose.ts';
@@ -16,6 +16,7 @@ const QUOTED_LENGTH = 20;
 
 /** The latest result of one checker. */
 interface Check {
+  readonly checker: Checker;
   readonly verdict: Verdict;
   readonly scope: CheckScope;
 }
@@ -27,20 +28,18 @@ interface Check {
 export class Checks {
   private readonly passed = new Map<string, Check>();
   private readonly failed = new Map<string, Check>();
+  /** The violations that only the end of the test has shown. */
+  private readonly late = new Map<string, Check>();
   /** Maps the message of each error that `check(...)` threw to the name of its checker. */
   private readonly messages = new Map<string, string>();
   private readonly replaced = new Set<string>();
 
   /** Runs a checker. Returns null if it passed. */
   run(checker: Checker, history: History): CheckFailure | null {
-    THREAD.signs[CHECKING] = 1;
-    const verdict = runChecker(checker, history, { budget: DEFAULT_BUDGET });
-    THREAD.signs[CHECKING] = 0;
+    const check = checkOf(checker, history);
+    const { verdict } = check;
+    const { events } = check.scope;
     const id = `${checker.name}: ${checker.about}`;
-    // Built-in checkers report what they compared. For user-written checkers that is unknown.
-    const comparesWhole = verdict.compared !== undefined && checker.selectsValues !== true;
-    const events = withoutRequests(history).length;
-    const check = { verdict, scope: { ...scopeOf(checker, events), comparesWhole } };
     const earlier = this.failed.get(id);
     if (verdict.valid === true) {
       this.passed.set(id, check);
@@ -53,6 +52,18 @@ export class Checks {
     const message = `${verdict.checker}: ${verdict.anomalies[0]?.message ?? verdict.reason ?? 'no verdict'}`;
     this.messages.set(message, verdict.checker);
     return { message, isViolation: verdict.valid === false };
+  }
+
+  /** Runs the checkers that have passed on the final history, if it has operations that none of them saw. Returns whether any decided. */
+  runAgain(history: History): boolean {
+    if (this.passed.size === 0 || this.failed.size > 0) return false;
+    const spots = uncheckedOperations(withoutRequests(history), this.scopes);
+    if (!spots.some(({ name }) => name === 'late-operations')) return false;
+    const decided = [...this.passed]
+      .map(([id, { checker }]) => [id, checkOf(checker, history)] as const)
+      .filter(([, { verdict }]) => verdict.valid !== 'unknown');
+    for (const [id, check] of decided) (check.verdict.valid ? this.passed : this.late).set(id, check);
+    return decided.length > 0;
   }
 
   /** Returns the name of the checker that caused an error with this message, if any. */
@@ -90,12 +101,29 @@ export class Checks {
 
   /** Returns one verdict per checker. `thrown` names the checker whose error ended the test. */
   verdicts(thrown: string | undefined): Verdict[] {
-    const passes = [...this.passed].flatMap(([id, { verdict }]) => (this.failed.has(id) ? [] : [verdict]));
+    const passes = [...this.passed].flatMap(([id, { verdict }]) =>
+      this.failed.has(id) || this.late.has(id) ? [] : [verdict],
+    );
     const failures = [...this.failed.values()].map(({ verdict }) =>
       verdict.checker === thrown ? verdict : { ...verdict, notes: [...(verdict.notes ?? []), CAUGHT_NOTE] },
     );
-    return [...passes, ...failures];
+    const late = [...this.late.values()].map(({ verdict }) => ({
+      ...verdict,
+      notes: [...(verdict.notes ?? []), LATE_NOTE],
+    }));
+    return [...passes, ...failures, ...late];
   }
 }
 
+function checkOf(checker: Checker, history: History): Check {
+  THREAD.signs[CHECKING] = 1;
+  const verdict = runChecker(checker, history, { budget: DEFAULT_BUDGET });
+  THREAD.signs[CHECKING] = 0;
+  // Built-in checkers report what they compared. For user-written checkers that is unknown.
+  const comparesWhole = verdict.compared !== undefined && checker.selectsValues !== true;
+  return { checker, verdict, scope: { ...scopeOf(checker, withoutRequests(history).length), comparesWhole } };
+}
+
+const LATE_NOTE =
+  'operations followed the last call to check(...), so the checker ran again at the end of the test';
 const CAUGHT_NOTE = 'the error of check(...) was caught, but this result still counts';

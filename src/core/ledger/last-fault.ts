@@ -4,8 +4,10 @@ import type { Op } from '../../../histories/op.ts';
 export class LastFault {
   /** The earliest fault after which nothing was verified, such as `process/kill on db`. */
   unchecked: string | undefined;
-  /** Whether the test's source has checks that Momus would not see pass. Called only if a fault seems unchecked. */
+  /** Whether the test's source has checks that Momus would not see pass. It reads files, so call it only if needed. */
   mayHaveHiddenChecks: () => boolean = () => false;
+  /** Whether the source of the test function has an assertion. */
+  hasAssertion = false;
   private hasOperation = false;
   private hasHiddenChecks = false;
 

@@ -40,6 +40,8 @@ export interface LedgerEvidence {
   readonly checked: readonly CheckScope[];
   /** The last error of each `always` function that threw, by the name of its invariant. */
   readonly unanswered: Readonly<Record<string, string>>;
+  /** Whether the test called no checker, and has assertions that may verify its operations instead. */
+  readonly onlyAsserts?: boolean | undefined;
   /** The fault after which the test verified nothing, if any. */
   readonly uncheckedFault?: string | undefined;
   /** See `Verdict.possibleGaps`. */
@@ -177,9 +179,11 @@ export class Ledger {
   }
 
   get evidence(): LedgerEvidence {
-    const { unchecked, mayHaveHiddenChecks } = this.lastFault;
+    const { unchecked, hasAssertion, mayHaveHiddenChecks } = this.lastFault;
+    const checked = this.checks.scopes;
     return {
-      checked: this.checks.scopes,
+      checked,
+      onlyAsserts: checked.length === 0 && (hasAssertion || mayHaveHiddenChecks()),
       possibleGaps: nemesisGaps(this.nemeses),
       unanswered: Object.fromEntries(this.unanswered),
       uncheckedFault: unchecked === undefined || mayHaveHiddenChecks() ? undefined : unchecked,

@@ -1,4 +1,10 @@
-import { BLIND_SPOT_KINDS, type BlindSpotKind } from '../../../checkers/glossary/blind-spots.ts';
+import type { BlindSpot } from '../../../checkers/checker.ts';
+import {
+  BLIND_SPOT_GROUPS,
+  BLIND_SPOT_KINDS,
+  type BlindSpotKind,
+  groupOf,
+} from '../../../checkers/glossary/blind-spots.ts';
 import { didYouMean } from '../text/did-you-mean.ts';
 
 /** The blind spots that a test accepts, as a map from name to reason. */
@@ -10,10 +16,10 @@ export const ACCEPT_FORM =
 /** Returns the error message for an entry of `accept`, or undefined if the entry is valid. */
 export function findAcceptError(name: string, reason: unknown): string | undefined {
   const kind = kindOf(name);
-  const kinds = Object.keys(BLIND_SPOT_KINDS);
+  const kinds: readonly string[] = [...BLIND_SPOT_GROUPS, ...Object.keys(BLIND_SPOT_KINDS)];
   if (!kinds.includes(kind))
-    return `unknown blind spot "${kind}"${didYouMean(kind, kinds) || `; choose from ${kinds.join(', ')}`}`;
-  if (name !== kind && (BLIND_SPOT_KINDS[kind as BlindSpotKind].subject === null || name === `${kind}:`))
+    return `unknown blind spot "${kind}"${didYouMean(kind, kinds) || `; use the name in brackets that a report shows, or one of ${BLIND_SPOT_GROUPS.join(', ')}`}`;
+  if (name !== kind && (!BLIND_SPOT_KINDS[kind as BlindSpotKind]?.subject || name === `${kind}:`))
     return `unknown blind spot "${name}" (did you mean "${kind}"?)`;
   if (name === 'difference') return '"difference" needs the path of a field, as in "difference:db.audit_log"';
   if (typeof reason !== 'string' || reason.trim() === '')
@@ -26,6 +32,12 @@ export function reasonFor(name: string, accept: Accept): string | undefined {
   return [name, kindOf(name)]
     .filter((candidate) => Object.hasOwn(accept, candidate))
     .map((candidate) => accept[candidate])[0];
+}
+
+/** Returns the reason for accepting the whole group of a blind spot, if the test does. */
+export function reasonForGroup(spot: BlindSpot, accept: Accept): string | undefined {
+  const group = groupOf(spot);
+  return group === null ? undefined : reasonFor(group, accept);
 }
 
 /** The fields that may differ between a trial and its serial runs, which a test accepts as `difference:PATH`. */

@@ -2,10 +2,12 @@ import { NO_UPDATES } from '../../../checkers/any-run/no-updates.ts';
 import type { UnverifiedKeys } from '../../../checkers/any-run/unverified-writes.ts';
 import { blindSpotsIn, blindSpotVerdictFields, nameIn, unreachedIn } from '../../../checkers/blind-spot.ts';
 import type { AcceptedBlindSpot, BlindSpot, Validity, Verdict } from '../../../checkers/checker.ts';
+import { groupOf } from '../../../checkers/glossary/blind-spots.ts';
 import { printable } from '../../../histories/text/printable.ts';
 import { own } from '../world/own.ts';
-import { type Accept, misspellingOf, reasonFor } from './accept.ts';
+import { type Accept, misspellingOf, reasonFor, reasonForGroup } from './accept.ts';
 import { type Gaps, gapsOf } from './gaps.ts';
+import type { Outcome } from './outcome.ts';
 import type { TestSpec } from './test-spec.ts';
 
 /** Whether a run reached each goal (`sometimes`). The key is the sentence that reports the goal as unreached. */
@@ -108,6 +110,9 @@ export class BlindSpots<Run> {
   private readonly exits = new Map<string, ExcusedExit>();
   private readonly reached = new Set<string>();
   private readonly closed = new Set<string>();
+  /** The number of runs that had each blind spot, by name. */
+  private readonly runsWith = new Map<string, number>();
+  private runs = 0;
 
   add(
     { doubts = [], gaps = {}, reached = {}, names, accepted = [], limits = [], excused = [] }: Evidence,
@@ -115,7 +120,7 @@ export class BlindSpots<Run> {
   ): void {
     // Campaigns of earlier releases stored no names.
     const named = doubts.map((text) => ({ name: nameIn(names, text) ?? 'vacuous-check', text }));
-    for (const [key, spot] of new Map(named.map((spot) => [groupOf(spot), spot]))) {
+    for (const [key, spot] of new Map(named.map((spot) => [keyOf(spot), spot]))) {
       const isGap = gaps[spot.name] === false;
       this.countRun(`${isGap} ${key}`, {
         ...spot,
@@ -125,12 +130,15 @@ export class BlindSpots<Run> {
         ...(isGap && { isGap }),
       });
     }
-    for (const name of Object.keys(gaps)) if (gaps[name]) this.closed.add(name);
+    this.runs++;
+    for (const name of new Set(named.map((spot) => spot.name)))
+      this.runsWith.set(name, (this.runsWith.get(name) ?? 0) + 1);
+    this.close(gaps);
     for (const text of Object.keys(reached)) if (reached[text]) this.reached.add(text);
     for (const spot of unreachedIn({ reached, names }))
       this.countRun(spot.text, { ...spot, runs: 1, first: run, isUnreached: true });
     for (const spot of accepted) {
-      const key = `${groupOf(spot)} ${spot.reason}`;
+      const key = `${keyOf(spot)} ${spot.reason}`;
       if (!this.acceptedSpots.has(key)) this.acceptedSpots.set(key, spot);
     }
     for (const limit of limits) this.limits.add(limit);
@@ -138,6 +146,11 @@ export class BlindSpots<Run> {
       const seen = this.exits.get(key);
       this.exits.set(key, { text: seen?.text ?? text, runs: (seen?.runs ?? 0) + 1 });
     }
+  }
+
+  /** Records the gaps that a run has closed. It may be a run of another test. */
+  close(gaps: Gaps): void {
+    for (const name of Object.keys(gaps)) if (gaps[name]) this.closed.add(name);
   }
 
   /** The excused exits, most frequent first. */
@@ -161,6 +174,13 @@ export class BlindSpots<Run> {
   /** The blind spots of the test as a whole: the goals that no run reached, and the gaps that no run closed. */
   get uncovered(): SharedBlindSpot<Run>[] {
     return this.all.filter(({ isUnreached, isGap }) => isUnreached || isGap);
+  }
+
+  /** The blind spots that no run makes up for: the `uncovered` ones, and those that every run has. */
+  get lasting(): SharedBlindSpot<Run>[] {
+    return this.all.filter(
+      ({ name, isUnreached, isGap }) => isUnreached || isGap || this.runsWith.get(name) === this.runs,
+    );
   }
 
   /** The gaps of some runs that other runs have closed. */
@@ -188,7 +208,7 @@ export class BlindSpots<Run> {
 /** These blind spots are grouped by name alone, because their descriptions list keys and errors that differ from run to run. */
 const GROUPED_BY_NAME: readonly string[] = ['unverified-writes', 'failed-operations'];
 
-function groupOf({ name, text }: BlindSpot): string {
+function keyOf({ name, text }: BlindSpot): string {
   return GROUPED_BY_NAME.includes(name) ? name : `${name} ${maskNumbers(text)}`;
 }
 
@@ -199,17 +219,30 @@ function maskNumbers(text: string): string {
 
 const STRICT = 'strict';
 const UPDATES = 'updates';
+const UNVERIFIED_TEST = 'unverified';
+const POSSIBLE_VIOLATION = 'possible-violation';
 const UNVERIFIED = 'unverified-writes';
 
 /** The settings that determine how a blind spot affects a verdict. */
 export interface Strictness
-  extends Partial<Pick<TestSpec, 'fewSuccesses' | 'script' | 'steering' | 'crash'>> {
+  extends Partial<
+    Pick<TestSpec, 'fewSuccesses' | 'script' | 'steering' | 'crash' | 'branch' | 'trial' | 'interleave'>
+  > {
   readonly strict?: boolean | undefined;
   readonly accept?: Accept | undefined;
 }
 
 /** Returns the `unknown` verdict that strict mode adds to a pass with these blind spots. The list is empty if there are no blind spots. */
 export function strictVerdicts(spots: readonly BlindSpot[], accept: Accept = {}): Verdict[] {
+  return unknownVerdicts(STRICT, 'strict mode allows no blind spot', spots, accept);
+}
+
+function unknownVerdicts(
+  checker: string,
+  problem: string,
+  spots: readonly BlindSpot[],
+  accept: Accept = {},
+): Verdict[] {
   if (spots.length === 0) return [];
   const names = [...new Set(spots.map(({ name }) => name))];
   const hints = names.flatMap((name) => {
@@ -218,14 +251,12 @@ export function strictVerdicts(spots: readonly BlindSpot[], accept: Accept = {})
     const misspelled = misspellingOf(name, accept);
     return misspelled === undefined ? [] : [`; the test accepts "${misspelled}" (did you mean "${name}"?)`];
   });
-  const reason = printable(
-    `strict mode allows no blind spot; fix or accept ${names.join(', ')}${hints.join('')}`,
-  );
+  const reason = printable(`${problem}; fix or accept ${names.join(', ')}${hints.join('')}`);
   const code = names.toSorted().join(' ');
-  return [{ checker: STRICT, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
+  return [{ checker, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code }];
 }
 
-/** Returns the blind spots that make a pass `unknown`: all in strict mode, and otherwise only `no-updates`. */
+/** Returns the blind spots that make a single run `unknown`: all in strict mode, and otherwise possible violations and `no-updates`. */
 export function intolerable<Spot extends BlindSpot>(
   spots: readonly Spot[],
   { strict, fewSuccesses, script, steering, crash }: Strictness,
@@ -233,13 +264,53 @@ export function intolerable<Spot extends BlindSpot>(
   if (strict) return spots;
   // A shrunk run, a steered run or a crash point may leave no room for an update.
   const needsUpdates = !fewSuccesses && (script?.operations ?? steering ?? crash) === undefined;
-  return spots.filter(({ name }) => needsUpdates && name === NO_UPDATES);
+  return spots.filter((spot) => isPossibleViolation(spot) || (needsUpdates && spot.name === NO_UPDATES));
+}
+
+const isPossibleViolation = (spot: BlindSpot): boolean => groupOf(spot) === POSSIBLE_VIOLATION;
+
+/** The blind spots that follow from failed operations, which `fewSuccesses` permits. */
+const OF_FAILURES =
+  /^(no-updates|no-operations|never-succeeded|empty-reads|unverified-writes|vacuous-check)\b/;
+
+/** Returns those of a test's `lasting` blind spots which show that it did not verify what it declared. */
+export function unverified<Spot extends BlindSpot>(lasting: readonly Spot[], strictness: Strictness): Spot[] {
+  const { fewSuccesses, script, steering, crash, branch, trial, interleave } = strictness;
+  // Such a spec describes one run of a search, which need not exercise the whole test.
+  if ((script ?? steering ?? crash ?? branch ?? trial) !== undefined) return [];
+  return lasting.filter((spot) => {
+    if (groupOf(spot) !== 'nothing-checked') return groupOf(spot) === 'no-fault';
+    // A search of interleavings compares the operations with serial runs.
+    return interleave === undefined && !(fewSuccesses && OF_FAILURES.test(spot.name));
+  });
+}
+
+/** Returns the `unknown` verdict of a test whose runs have these `lasting` blind spots. The list is empty if the test tolerates them. */
+export function unverifiedVerdicts(lasting: readonly BlindSpot[], strictness: Strictness): Verdict[] {
+  const problem = 'the test did not verify what it declared';
+  return unknownVerdicts(UNVERIFIED_TEST, problem, unverified(lasting, strictness), strictness.accept);
+}
+
+/** Makes a pass `unknown` if it is the only run of its command, and did not verify what its test declared. */
+export function withUnverified(outcome: Outcome): Outcome {
+  if (outcome.valid !== true) return outcome;
+  const rejections = unverifiedVerdicts(blindSpotsOf(outcome.verdicts), outcome.spec);
+  if (rejections.length === 0) return outcome;
+  return { ...outcome, valid: 'unknown', verdicts: [...outcome.verdicts, ...rejections] };
 }
 
 /** Returns the `unknown` verdict for a pass with these blind spots. The list is empty if the test tolerates them. */
 export function rejectingVerdicts(spots: readonly BlindSpot[], strictness: Strictness): Verdict[] {
   if (strictness.strict) return strictVerdicts(spots, strictness.accept);
   if (intolerable(spots, strictness).length === 0) return [];
+  const suspects = spots.filter(isPossibleViolation);
+  if (suspects.length > 0)
+    return unknownVerdicts(
+      POSSIBLE_VIOLATION,
+      'the run may have hidden a violation',
+      suspects,
+      strictness.accept,
+    );
   const reason = 'no update ever succeeded, so the reads prove nothing';
   return [
     { checker: UPDATES, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason, code: NO_UPDATES },
@@ -282,7 +353,8 @@ function withAccepted(verdict: Verdict, accept: Accept, names: Verdict['names'])
         ? reasonForKeys(verdict, accept)
         : (reasonFor(spot.name, accept) ??
           (spot.name === NO_UPDATES ? reasonForFailures(verdict, accept) : undefined));
-    return reason === undefined ? [] : [{ ...spot, reason: printable(reason) }];
+    const given = reason ?? reasonForGroup(spot, accept);
+    return given === undefined ? [] : [{ ...spot, reason: printable(given) }];
   });
   if (accepted.length === 0) return verdict;
   const isUnaccepted = (text: string) => !accepted.some((spot) => spot.text === text);

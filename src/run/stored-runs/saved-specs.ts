@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { statUserPath } from '../../core/runtime/stat-user-path.ts';
@@ -9,17 +9,33 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 
 const SPEC_NAME = /\.ya?ml$/;
 
-/** The spec files in a directory, sorted by name, or the one file that `dir` names. Throws a `UsageError` if there is none. */
+/** The spec files in a directory and its subdirectories, sorted by name, or the one file that `dir` names. Throws a `UsageError` if there is none. */
 export function savedSpecs(dir: string): string[] {
   const stats = statUserPath(dir);
   if (stats === undefined)
     throw new UsageError(`${dir}: no such directory; momus save RUN ${dir} creates it and puts a spec there`);
   if (stats.isFile() && SPEC_NAME.test(dir)) return [dir];
   if (!stats.isDirectory()) throw new UsageError(`${dir}: is not a directory or a spec file (*.yaml)`);
-  const files = readdirSync(dir).filter((name) => SPEC_NAME.test(name));
+  const files = specsBelow(dir);
   if (files.length === 0)
     throw new UsageError(`${dir}: has no spec files (*.yaml); momus save RUN ${dir} puts one there`);
-  return files.sort().map((name) => join(dir, name));
+  return files.sort();
+}
+
+/** Skips hidden directories, such as a store, and installed packages. Subdirectories may hold other YAML files, such as compose files. */
+function specsBelow(dir: string, visited = new Set<string>()): string[] {
+  if (visited.has(realpathSync(dir))) return [];
+  visited.add(realpathSync(dir));
+  return readdirSync(dir).flatMap((name) => {
+    const path = join(dir, name);
+    if (SPEC_NAME.test(name)) return path;
+    const isSearched = !/^(\.|node_modules$)/.test(name) && statUserPath(path)?.isDirectory();
+    return isSearched ? specsBelow(path, visited).filter(namesSystem) : [];
+  });
+}
+
+function namesSystem(file: string): boolean {
+  return /\bsystem["']?\s*:/.test(readFileSync(file, 'utf8').replaceAll('\0', ''));
 }
 
 /** Identifies a spec in the file of the test to which it was shrunk. */

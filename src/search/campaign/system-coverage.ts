@@ -1,6 +1,6 @@
 import { blindSpot } from '../../../checkers/blind-spot.ts';
 import type { BlindSpot } from '../../../checkers/checker.ts';
-import { reasonFor } from '../../core/spec/accept.ts';
+import { reasonFor, reasonForGroup } from '../../core/spec/accept.ts';
 import { mergeGuarantees } from '../../core/spec/blind-spots.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { COMPLETE_UPGRADE } from '../../run/judging/versions.ts';
@@ -40,7 +40,7 @@ export class SystemCoverage {
     );
     const spots = specs.flatMap(({ system, accept = {} }) =>
       [...untested, ...this.uncheckedGuarantees(system), ...this.unusedCapabilities(system)].filter(
-        ({ name }) => reasonFor(name, accept) === undefined,
+        (spot) => (reasonFor(spot.name, accept) ?? reasonForGroup(spot, accept)) === undefined,
       ),
     );
     return [...new Map(spots.map((spot) => [spot.text, spot])).values()];

@@ -100,8 +100,7 @@ export class Tally {
     cell.blindSpots.add(line, line);
     // All tests of a general campaign draw the same faults for the same system.
     if (this.isGeneralCampaign)
-      for (const { blindSpots } of this.cells.values())
-        blindSpots.add({ gaps: closedFaultGaps(line.gaps) }, line);
+      for (const { blindSpots } of this.cells.values()) blindSpots.close(closedFaultGaps(line.gaps));
     const doubts = line.doubts?.filter((text) => line.gaps?.[nameIn(line.names, text) ?? ''] !== false);
     this.blindSpots.add({ doubts, names: line.names, limits: line.limits, excused: line.excused }, line);
     const spec = this.specs.get(line.cell)!;

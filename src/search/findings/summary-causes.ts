@@ -37,6 +37,6 @@ export function causesFromSummary(line: RunSummary, spec: TestSpec, splitsKinds:
 function errorsOf(reason: string, code: string, { doubts = [], names }: RunSummary): string[] {
   const afterColon = (text: string) => text.slice(text.indexOf(': ') + 2);
   if (ERROR_REASON.test(code)) return [afterColon(reason)];
-  if (!code.startsWith('strict:')) return [];
+  if (!/^(strict|possible-violation):/.test(code)) return [];
   return doubts.filter((text) => ERROR_BLIND_SPOTS.includes(nameIn(names, text))).map(afterColon);
 }

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { together } from '../../../../checkers/compose.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { withUnverified } from '../../../core/spec/blind-spots.ts';
 import { anomalyKinds, type Outcome } from '../../../core/spec/outcome.ts';
 import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { allOf, collectSentMessages, type Sent } from '../../../core/world/happening.ts';
@@ -74,7 +75,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   const meter = new ProgressMeter();
   meter.begin(resolved.spec.timeLimit, 'starting');
   const showsProgress = resolved.kind === 'system' && resolved.servers && !log && !inspected;
-  const { outcome: fresh, history } = await withRunProgress(
+  const { outcome: alone, history } = await withRunProgress(
     () => (showsProgress ? meter.progress : undefined),
     terminal,
     () =>
@@ -90,6 +91,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   });
   log?.end();
   await inspected?.end();
+  const fresh = withUnverified(alone);
   const judged = summarizeVerdicts(fresh.verdicts, history);
   const compared = recorded && (await compareRuns(recorded, history, fresh.fingerprint));
   // An identical replay keeps the fingerprint under which the run was stored.
@@ -101,7 +103,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     writeFileSync(flags.diagram, diagramOf(outcome.spec, judged, observed));
   }
   const hasFailed = (recorded ?? past).anomalies.length > 0;
-  const passesNow = hasFailed && outcome.valid === true && compared?.same !== true;
+  const passesNow = hasFailed && alone.valid === true && compared?.same !== true;
   // A spec file has no history to compare.
   const mayDiffer = compared ? !compared.same : recordedBy !== undefined;
   const isFindingGone = hasFailed && mayDiffer && !hasFinding(anomalyKinds(outcome), recorded ?? past);

@@ -43,7 +43,7 @@ export class CiReports {
       flags.json ? { ...terminal, out() {} } : terminal,
     );
     if (flags.updateKnown !== undefined) {
-      const added = updateKnownFindings(flags.updateKnown, findings.all);
+      const added = updateKnownFindings(flags.updateKnown, findings.all, findings.hasUndecidedTest);
       terminal.err(`added ${counted(added, 'finding')} to ${flags.updateKnown}`);
     }
     if (isInterrupted) return EXIT.interrupted;

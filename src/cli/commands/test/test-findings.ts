@@ -28,6 +28,8 @@ interface Tested {
 /** The findings of some tests, compared with a known-findings file if there is one. */
 export class TestFindings {
   readonly hasKnown: boolean;
+  /** Whether all runs of some test were `unknown`. No known finding excuses that. */
+  hasUndecidedTest = false;
   private readonly findings: Findings;
   private readonly subjects = new Set<string>();
   private readonly causes = new Map<RunResult, readonly Cause[]>();
@@ -54,6 +56,8 @@ export class TestFindings {
     const cell = `${this.subjects.size} ${resolved.spec.workload}`;
     this.subjects.add(subjectOf(resolved)).add(systemOf(resolved.spec));
     this.hasUnstarted ||= resolved.kind === 'system' && results.length > 0 && results.every(failsAtOnce);
+    const verdicts = withFurther(results).flatMap((one) => (one.state === 'judged' ? one.outcome.valid : []));
+    this.hasUndecidedTest ||= verdicts.length > 0 && verdicts.every((valid) => valid === 'unknown');
     for (const [trial, result] of withFurther(results).entries()) {
       if (result.state !== 'judged' || result.outcome.valid === true) continue;
       const { outcome, run } = result;
@@ -91,7 +95,9 @@ export class TestFindings {
     );
     if (failing.some(isCertain)) return EXIT.invalid;
     const others = worstExitCode(results.filter((result) => !this.causes.has(result)));
-    return others === EXIT.valid && (failing.length > 0 || this.hasUnstarted) ? EXIT.unknown : others;
+    return others === EXIT.valid && (failing.length > 0 || this.hasUnstarted || this.hasUndecidedTest)
+      ? EXIT.unknown
+      : others;
   }
 
   nameOf(finding: Finding): string {
@@ -121,6 +127,9 @@ export class TestFindings {
       ),
       ...(this.hasUnstarted
         ? [paint.yellow('? nothing was tested: every run failed before its first operation')]
+        : []),
+      ...(this.hasUndecidedTest
+        ? [paint.yellow('? nothing was verified: every run of a test was unknown')]
         : []),
     ].join('\n');
   }

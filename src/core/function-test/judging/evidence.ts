@@ -17,7 +17,7 @@ import { unreadWrites } from './unread-writes.ts';
 /** Judges whether a function test verified what it declared. Returns only verdicts with a finding or a blind spot. */
 export function evidenceVerdicts(
   history: History,
-  { checked, unanswered, uncheckedFault }: LedgerEvidence,
+  { checked, onlyAsserts, unanswered, uncheckedFault }: LedgerEvidence,
   lenient: boolean,
 ): Verdict[] {
   const evaluated = evaluatedInvariants(history);
@@ -53,7 +53,8 @@ export function evidenceVerdicts(
   // often just a health check.
   const lastOperation = history.process.findLastIndex((process) => process !== NEMESIS);
   const isVerifying = ({ kind, event }: Evaluation) => kind === 'always' || event > lastOperation;
-  const unchecked = [...evaluated.values()].some(isVerifying) ? [] : uncheckedOperations(history, []);
+  const unchecked =
+    onlyAsserts || [...evaluated.values()].some(isVerifying) ? [] : uncheckedOperations(history, []);
   if (evaluated.size > 0 || unansweredSpots.length === 0)
     return blindSpots([...unchecked, ...afterFault, ...unansweredSpots]);
   return [nothingVerified(unansweredSpots.map(({ text }) => text).join('; ')), ...blindSpots(unchecked)];

@@ -134,6 +134,9 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       ledger.lastFault.onCheck();
       return failure;
     },
+    checkAgain() {
+      if (ledger.checks.runAgain(recording.history)) ledger.lastFault.onCheck();
+    },
     // Ignore the errors of a killed process, whose calls all fail.
     raise: (error, source) => caller.isAlive() && ledger.raise(error, source, currentHost()),
     withdraw: (error) => void ledger.withdraw(error),

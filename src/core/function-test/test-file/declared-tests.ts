@@ -263,8 +263,7 @@ export function runTest(
   Promise.resolve()
     .then(() => act({ ...tools, parameters: { ...parameters, ...overrides } }))
     .then((result) => {
-      if (result === false)
-        backend.blindSpot('returned-false', 'the test returned false, which does not fail it');
+      if (result === false) throw new Error('the test returned false');
       if (/Generator\]$/.test(Object.prototype.toString.call(result)))
         throw new MisuseError('the function of a test must not be a generator: its body would never run');
       return allSettled(GRACE_PERIOD);
@@ -274,7 +273,10 @@ export function runTest(
     })
     .then(lastChecks)
     .then(
-      () => done(),
+      () => {
+        backend.checkAgain?.();
+        done();
+      },
       (error) => {
         stopWatching();
         if (error instanceof MisuseError) backend.misuse(error);

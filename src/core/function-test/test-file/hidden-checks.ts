@@ -28,6 +28,11 @@ export interface TestSource {
   readonly reportsAssertions: boolean;
 }
 
+/** Whether the source of a test function has an assertion. */
+export function hasAssertion(text: string): boolean {
+  return ANY_ASSERTION.test(text);
+}
+
 /**
  * Whether a test may verify something without Momus noticing: with its own `throw`, or with an assertion that is
  * not reported when it passes.

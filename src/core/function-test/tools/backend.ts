@@ -155,6 +155,8 @@ export interface Backend {
   note(f: string, value: object, place?: Error): void;
   /** Runs a checker on the history so far; null if it passed. */
   check(checker: Checker): CheckFailure | null;
+  /** Runs the checkers again if operations have followed their last call. */
+  checkAgain?(): void;
   /** Adds an error to the ledger, unless such errors are expected from this source. Returns whether it is a violation. */
   raise(error: unknown, source: ErrorSource): boolean;
   /** Removes an error from the ledger because it is reported in another way, or retried. */

@@ -5,7 +5,7 @@ import * as checkers from '../../../../checkers/index.ts';
 import * as histories from '../../../../histories/index.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import type { LoadedTest, runTest } from '../../../core/function-test/test-file/declared-tests.ts';
-import { mayHaveHiddenChecks } from '../../../core/function-test/test-file/hidden-checks.ts';
+import { hasAssertion, mayHaveHiddenChecks } from '../../../core/function-test/test-file/hidden-checks.ts';
 import { defineVitestGlobals } from '../../../core/function-test/test-file/runner-imports.ts';
 import type { Suites } from '../../../core/function-test/test-file/suites.ts';
 import type { Backend } from '../../../core/function-test/tools/backend.ts';
@@ -81,6 +81,7 @@ export function provideTestModules(
       const testSources = (declared as readonly LoadedTest[]).map(({ text }) => text);
       lastFault.mayHaveHiddenChecks = () =>
         mayHaveHiddenChecks({ file, text: test.text, others: testSources, reportsAssertions: true });
+      lastFault.hasAssertion = hasAssertion(test.text);
       watchAssertions(process, lastFault);
       runTest(test, tools, backend, parameters, done);
     };
