@@ -1,5 +1,6 @@
+import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Store } from '../../store/store.ts';
@@ -10,7 +11,7 @@ import { StorePages } from './store-pages.ts';
 /** The address that the server listens on, which no other machine can reach. */
 const LOOPBACK = '127.0.0.1';
 
-/** The default port. It is fixed so that bookmarks and open tabs keep working. If it is taken, a free port is used. */
+/** The default port. It is fixed so that it can be forwarded in advance. If it is taken, a free port is used. */
 export const DEFAULT_PORT = 4747;
 
 /** Headers that stop other sites from embedding or reading these pages, and disable content-type sniffing. */
@@ -25,6 +26,7 @@ const HEADERS = {
 };
 
 export interface Served {
+  /** The overview's URL, which ends with the token and a slash. */
   readonly url: string;
   close(): Promise<void>;
 }
@@ -32,15 +34,24 @@ export interface Served {
 /**
  * Serves a store to browsers on this machine. `momus` is the command that the user runs Momus with. `port` defaults to
  * 4747, or else any free port. Throws a `UsageError` if an explicit port is taken.
+ *
+ * Every account can connect to a loopback port, so all paths begin with a random token, which relative links keep. A
+ * cookie would leak it: browsers send cookies to every port of a host, including the ports of other accounts.
  */
 export async function serveStore(store: Store, momus: string, port?: number): Promise<Served> {
   const pages = new StorePages(store, momus);
-  const server = createServer(
-    (request, response) => void handleRequest(request, response, pages, store.folder),
-  );
+  const root = `/${randomBytes(16).toString('hex')}/`;
+  const server = createServer((request, response) => {
+    const refuse = (text: string) =>
+      void response.writeHead(403, { ...HEADERS, 'content-type': 'text/plain' }).end(`${text}\n`);
+    if (!isLocalRequest(request.headers)) refuse('only requests from this machine are allowed');
+    else if (!hasPrefix(request.url!, root))
+      refuse('open the full URL that momus serve printed; it changes with each start');
+    else void handleRequest(request.method, request.url!.slice(root.length), response, pages, store.folder);
+  });
   await listen(server, port);
   return {
-    url: `http://${LOOPBACK}:${(server.address() as AddressInfo).port}/`,
+    url: `http://${LOOPBACK}:${(server.address() as AddressInfo).port}${root}`,
     async close() {
       server.closeAllConnections();
       server.close();
@@ -67,8 +78,16 @@ async function listen(server: Server, port: number | undefined): Promise<void> {
   }
 }
 
+/** Compares in constant time, so that response times reveal nothing about `secret`. */
+function hasPrefix(text: string, secret: string): boolean {
+  const start = Buffer.from(text).subarray(0, secret.length);
+  return start.length === secret.length && timingSafeEqual(start, Buffer.from(secret));
+}
+
+/** `path` is the part of the URL after the token. */
 async function handleRequest(
-  { method, url, headers }: IncomingMessage,
+  method: string | undefined,
+  path: string,
   response: ServerResponse,
   pages: StorePages,
   store: string,
@@ -76,18 +95,15 @@ async function handleRequest(
   const respond = (status: number, page: string) => {
     response.writeHead(status, HEADERS).end(method === 'HEAD' ? undefined : page);
   };
-  if (!isLocalRequest(headers))
-    return void response
-      .writeHead(403, { ...HEADERS, 'content-type': 'text/plain' })
-      .end('only requests from this machine are allowed\n');
-  if (method !== 'GET' && method !== 'HEAD')
-    return respond(405, problemPage(store, 'This server is read-only', ''));
+  const root = `./${'../'.repeat(path.split('?')[0]!.split('/').length - 1)}`;
+  const fail = (status: number, title: string, message: string) =>
+    respond(status, problemPage(store, root, title, message));
+  if (method !== 'GET' && method !== 'HEAD') return fail(405, 'This server is read-only', '');
   try {
-    const page = await pages.page(new URL(url!, `http://${LOOPBACK}`));
-    if (page === undefined)
-      respond(404, problemPage(store, 'Not found', 'The store has no run or campaign with that name.'));
+    const page = await pages.page(new URL(`http://${LOOPBACK}/${path}`));
+    if (page === undefined) fail(404, 'Not found', 'The store has no run or campaign with that name.');
     else respond(200, page);
   } catch (error) {
-    respond(500, problemPage(store, "Can't be read", (error as Error).message));
+    fail(500, "Can't be read", (error as Error).message);
   }
 }

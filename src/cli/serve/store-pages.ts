@@ -37,7 +37,8 @@ export class StorePages {
       .map(decodeSegment);
     if (extraSegments.length > 0) return undefined;
     const { folder } = this.store;
-    if (section === '') return this.overview(Math.max(1, Math.trunc(Number(searchParams.get('page'))) || 1));
+    if (pathname === '/')
+      return this.overview(Math.max(1, Math.trunc(Number(searchParams.get('page'))) || 1));
     // Accept only names from the store's own listings, which prevents path traversal.
     if (section === 'campaigns' && subpage === undefined && this.store.campaignNames().includes(name))
       return campaignPage(folder, this.campaignState(name));

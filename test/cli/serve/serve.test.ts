@@ -34,8 +34,8 @@ interface Answer {
 /** Asks as any program may, with headers that no browser lets a page set. */
 function ask(path: string, headers: Readonly<Record<string, string>> = {}, method = 'GET'): Promise<Answer> {
   return new Promise((resolve, reject) => {
-    const { hostname, port } = new URL(served.url);
-    request({ hostname, port, path, headers, method }, (response) => {
+    const { hostname, port, pathname } = new URL(served.url);
+    request({ hostname, port, path: pathname + path.slice(1), headers, method }, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (part) => {
         text += part;
@@ -55,7 +55,7 @@ function copyOfRun(name: string): string {
 }
 
 test('a run has its proof, its report and the commands to go on with', async () => {
-  expect((await ask('/')).text).toContain(`<a href="/runs/${ID}">${ID}</a>`);
+  expect((await ask('/')).text).toContain(`<a href="runs/${ID}">${ID}</a>`);
   const { status, text } = await ask(`/runs/${ID}`);
   expect(status).toBe(200);
   expect(text).toContain('Stale read of x');
@@ -87,6 +87,35 @@ test('what others have written is text, and no script of theirs gets through', a
     expect(text).not.toContain('alert(1)</script>');
   }
   expect(pages[1]!.text).toContain('&lt;img src=x onerror=alert(1)&gt;');
+});
+
+test('a request without the token learns nothing', async () => {
+  const { origin, pathname } = new URL(served.url);
+  const other = await serveStore(new Store(store), 'momus');
+  await other.close();
+  for (const root of ['/', new URL(other.url).pathname, `${pathname.slice(0, -2)}/`])
+    for (const path of ['', `runs/${ID}`, `runs/${ID}/report`, 'campaigns/nightly', 'missing'])
+      for (const method of ['GET', 'POST']) {
+        const response = await fetch(origin + root + path, { method });
+        expect([response.status, await response.text()]).toEqual([
+          403,
+          'open the full URL that momus serve printed; it changes with each start\n',
+        ]);
+      }
+});
+
+test('links keep the token, which is in no page and no cookie', async () => {
+  const token = new URL(served.url).pathname.slice(1, -1);
+  for (const path of ['', `runs/${ID}`, 'runs/missing/report?a/b']) {
+    const response = await fetch(served.url + path);
+    const text = await response.text();
+    expect(text + [...response.headers]).not.toContain(token);
+    const links = [...text.matchAll(/<a [^>]*href="([^"]*)"/g)].map(
+      ([, href]) => new URL(href!, response.url).href,
+    );
+    expect(links[0]).toBe(served.url);
+    expect(links.filter((link) => !link.startsWith(served.url))).toEqual([]);
+  }
 });
 
 test('other hosts, other pages and other methods are refused', async () => {
@@ -147,6 +176,6 @@ test('a port that is taken is named; without one another is found', async () => 
     err: `momus: --port: can't listen on ${port}: the port is in use`,
   });
   const other = await serveStore(new Store(store), 'momus');
-  expect(other.url).not.toBe(served.url);
+  expect(new URL(other.url).port).not.toBe(port);
   await other.close();
 });

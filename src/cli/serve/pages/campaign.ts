@@ -30,7 +30,7 @@ export function campaignLine(state: CampaignState): Markup {
       (finding) => finding.valid !== 'unknown' && isFailing(finding, record.known !== undefined),
     ) && record.expect === 'valid';
   return markup`<tr>
-<td class="name"><a href="/campaigns/${encodeURIComponent(record.name)}">${record.name}</a></td>
+<td class="name"><a href="campaigns/${encodeURIComponent(record.name)}">${record.name}</a></td>
 <td>${bar(state)}</td>
 <td>${progressOf(state)}</td>
 <td class="${failed ? 'accent' : 'soft'}">${failuresText(tally)}</td>
@@ -63,7 +63,7 @@ export function campaignPage(store: string, state: CampaignState): string {
     ),
   ];
   return frame(
-    { title: record.name, store, live: true },
+    { title: record.name, store, root: '../', live: true },
     markup`<p class="kicker">Campaign, ${stateOf(state)}</p>
 <h1>${record.name}</h1>
 <p>${bar(state)} ${progressOf(state)}${rate}, ${formatCoarseDuration(tally.total.nanos)} simulated, ${failuresText(tally)}</p>`,
@@ -89,7 +89,7 @@ function findingLine(finding: Finding): Markup {
     .map((text) => markup`<br><span class="soft">${text!}</span>`);
   return markup`<tr><td>${id}</td><td>${status}</td><td class="number">${grouped(count)}</td>
 <td><span class="${status === 'new' ? 'accent' : 'soft'}">${findingName(finding, MAX_NAME_LENGTH)}</span>${details}</td><td>${needsOf(finding).flat().join(' ')}</td>
-<td>${run === undefined ? `seed ${fastest.seed}` : markup`<a href="/runs/${encodeURIComponent(run)}">${run}</a>`}</td></tr>`;
+<td>${run === undefined ? `seed ${fastest.seed}` : markup`<a href="../runs/${encodeURIComponent(run)}">${run}</a>`}</td></tr>`;
 }
 
 function testLine(spec: TestSpec, counts: CellCounts, record: CampaignState['record']): Markup {

@@ -3,13 +3,19 @@ import { document } from '../../../report/html/document.ts';
 import { type Markup, markup, type Part } from '../../../report/html/markup.ts';
 import { formatCoarseDuration } from '../../reports/campaign-progress.ts';
 
-/** Wraps content in the layout that all pages share. With `live`, the browser polls for updates. */
-export function frame(
-  { title, store, live = false }: { readonly title: string; readonly store: string; readonly live?: boolean },
-  ...content: readonly Part[]
-): string {
+interface Frame {
+  readonly title: string;
+  readonly store: string;
+  /** The relative URL of the overview. All links are relative, so that they keep the server's token. */
+  readonly root: string;
+  /** Whether the browser polls for updates. */
+  readonly live?: boolean;
+}
+
+/** Wraps content in the layout that all pages share. */
+export function frame({ title, store, root, live = false }: Frame, ...content: readonly Part[]): string {
   const body = markup`<header>
-<a class="brand" href="/">Momus</a>
+<a class="brand" href="${root}">Momus</a>
 <span class="title">${store}</span>
 <span class="stretch"></span>
 <span class="soft" id="gone" hidden>momus serve has stopped</span>

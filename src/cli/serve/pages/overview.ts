@@ -49,7 +49,7 @@ export function overviewPage(
   const { runs, total, page } = listed;
   const title = total === 0 ? 'No runs yet' : counted(total, 'run');
   return frame(
-    { title: store, store, live: true },
+    { title: store, store, root: './', live: true },
     campaigns.length > 0 &&
       page === 1 &&
       markup`<section><h2>Campaigns</h2><table><tbody>${campaigns.map((campaign) => ('problem' in campaign ? unreadLine(campaign) : campaignLine(campaign)))}</tbody></table></section>`,
@@ -67,7 +67,7 @@ function unreadLine({ name, problem }: UnreadableCampaign): Markup {
 function runLine({ id, valid, anomalies, hasReport, stored, problem }: ListedRun): Markup {
   const found =
     valid === true ? 'valid' : cut(anomalies.map(headline).join(', '), MAX_FINDINGS_LENGTH) || 'no verdict';
-  const href = `/runs/${encodeURIComponent(id)}`;
+  const href = `runs/${encodeURIComponent(id)}`;
   return markup`<tr>
 <td class="sign">${mark(valid ?? 'unknown')}</td>
 <td class="name"><a href="${href}">${id}</a></td>
@@ -79,6 +79,6 @@ function runLine({ id, valid, anomalies, hasReport, stored, problem }: ListedRun
 
 function pagination(page: number, last: number): Markup {
   const link = (to: number, name: string) =>
-    to >= 1 && to <= last && markup`<a class="plain" href="/?page=${to}">${name}</a>`;
+    to >= 1 && to <= last && markup`<a class="plain" href="?page=${to}">${name}</a>`;
   return markup`<nav aria-label="Pages">${link(page - 1, 'newer')} <span class="soft">${page} of ${last}</span> ${link(page + 1, 'older')}</nav>`;
 }

@@ -16,10 +16,10 @@ export function runPage(store: string, id: string, record: RunRecord): string {
   const { valid, tested, findings, checks, commands, report, reason } = record;
   const verdict = valid === true ? 'valid' : valid === false ? 'invalid' : 'unknown';
   return frame(
-    { title: id, store },
+    { title: id, store, root: '../' },
     markup`<p class="kicker">${mark(valid)} ${verdict}</p><h1>${id}</h1><p>${sentences(tested)}</p>
 ${reason !== undefined && markup`<p class="message">${sentences(reason)}</p>`}
-${report !== undefined && markup`<p><a class="open" href="/runs/${encodeURIComponent(id)}/report">See what happened</a></p>`}`,
+${report !== undefined && markup`<p><a class="open" href="../runs/${encodeURIComponent(id)}/report">See what happened</a></p>`}`,
     findings.map(violation),
     markup`<section><h2>Next steps</h2>
 ${report === undefined && command('See what happened', `${commands.replay} --report`)}
