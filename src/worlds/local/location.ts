@@ -1,4 +1,4 @@
-import { closeSync, fsyncSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
+import { chmodSync, closeSync, fsyncSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
@@ -21,6 +21,11 @@ export function prepareLocation(
 ): void {
   const owner = userOf(deployment.user ?? 'root');
   for (const folder of [location.data, location.home]) makeFolder(folder, owner);
+  // Servers such as MySQL open their Unix sockets to every account. A server that starts as root may still change its user.
+  if (owner.uid !== 0) {
+    chownTo(dirname(location.home), owner);
+    chmodSync(dirname(location.home), 0o700);
+  }
   // Make the ownership durable, so that a power loss cannot revert it.
   sync(location.data);
   for (const [path, content] of Object.entries(deployment.files?.(location, locations) ?? {})) {

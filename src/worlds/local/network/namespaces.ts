@@ -3,6 +3,7 @@ import { execa, execaSync } from 'execa';
 import { scaledByLoad } from '../../../core/watchdog/deadline.ts';
 import { addressOf, clientsAddress, deviceOf, type Lease, marksOf, namespaceOf } from '../lease.ts';
 import type { Libc } from '../libc.ts';
+import { admitOnlyRoot } from './owner-filter.ts';
 
 const TUNSETIFF = 0x400454ca;
 /** IFF_TUN | IFF_NO_PI: raw IP packets without a packet information header. */
@@ -34,6 +35,8 @@ export async function makeNamespaces(lease: Lease, nodes: number, libc: Libc, sp
     ...addressScript(clients, clientsAddress(lease)),
   ];
   try {
+    // The clients' device stays in this process's network namespace, which other accounts may share.
+    admitOnlyRoot(opened.at(-1)!, libc);
     // The mark lets a concurrent `undo` find and kill this script first.
     await execa('sh', ['-e'], {
       input: script.join('\n'),

@@ -1,15 +1,30 @@
 // @module-tag slow
 // @module-tag serial
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createConnection, type Socket } from 'node:net';
+import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { LinkPolicy } from '../../../../src/core/faults/link.ts';
 import { whyNoLinuxWorld } from '../../../../src/worlds/local/support.ts';
+import { isRootOnlyUser } from '../../../../src/worlds/local/users.ts';
 import { temporaryFolder } from '../../../histories/temporary.ts';
 import { makeRig, type Rig } from './rig.ts';
 
 const temporary = temporaryFolder();
 const unsupported = whyNoLinuxWorld();
+
+/** Takes an address, a user and a timeout. Prints the protocols in which the echo server responds to that user. */
+const PROBE = `
+const [address, user, timeout] = process.argv.slice(1);
+const [net, dgram, seen] = [require('net'), require('dgram'), []];
+const end = () => (console.log(seen.sort().join()), process.exit());
+const see = (protocol) => seen.push(protocol) === 2 && end();
+process.setuid(Number(user));
+net.connect(7, address, () => see('tcp')).on('error', () => {});
+dgram.createSocket('udp4').on('message', () => see('udp')).send('a'.repeat(4000), 7, address);
+setTimeout(end, Number(timeout));
+`;
 
 const THERE = [['n1', 'n2']] as const;
 
@@ -22,6 +37,15 @@ describe.skipIf(unsupported !== undefined)(
       rig = await makeRig();
     });
     afterEach(() => rig.network.heal());
+
+    test('only root reaches a node', async ({ skip }) => {
+      skip(isRootOnlyUser(), 'there is no other account');
+      const probe = async (user: string, timeout: string) =>
+        (
+          await promisify(execFile)(process.execPath, ['-e', PROBE, rig.address, user, timeout])
+        ).stdout.trim();
+      expect(await Promise.all([probe('0', '10000'), probe('65534', '1000')])).toEqual(['tcp,udp', '']);
+    });
 
     const shape = (policy: Partial<LinkPolicy>) =>
       rig.inject({ kind: 'network/shape', links: THERE, policy });
