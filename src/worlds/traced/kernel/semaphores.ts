@@ -36,6 +36,14 @@ interface Semaphore {
   readonly adjustments: Map<number, number>;
 }
 
+function alters({ operations }: SemaphoreRequest): boolean {
+  return operations.some(({ change }) => change !== 0);
+}
+
+function indexesOf({ operations }: SemaphoreRequest): number[] {
+  return operations.map(({ index }) => index);
+}
+
 /** A set of System V semaphores (semget(2)). As in Linux, the call that changes a value also performs the requests that can then proceed. */
 export class SemaphoreSet {
   readonly key: number;
@@ -70,7 +78,7 @@ export class SemaphoreSet {
   submit(request: SemaphoreRequest): void {
     request.result = this.attempt(request);
     if (request.result === undefined) this.queue = [...this.waiting, request];
-    else this.serveWaiting();
+    else if (request.result === 0 && alters(request)) this.serveWaiting(indexesOf(request));
   }
 
   /** Sets the values from index `first` on, and clears their adjustments. */
@@ -83,6 +91,7 @@ export class SemaphoreSet {
 
   /** Applies the adjustments of a process that has exited. */
   undo(pid: number): void {
+    const isAdjusted = this.semaphores.some(({ adjustments }) => adjustments.get(pid));
     for (const semaphore of this.semaphores) {
       const adjustment = semaphore.adjustments.get(pid);
       semaphore.adjustments.delete(pid);
@@ -90,7 +99,7 @@ export class SemaphoreSet {
       semaphore.value = Math.max(0, Math.min(SEMVMX, semaphore.value + adjustment));
       semaphore.lastUser = pid;
     }
-    this.serveWaiting();
+    if (isAdjusted) this.serveWaiting();
   }
 
   /** Fails the waiting requests, because the set is being removed. */
@@ -101,13 +110,35 @@ export class SemaphoreSet {
     }
   }
 
-  private serveWaiting(): void {
+  /**
+   * Serves the requests that a change of these semaphores lets proceed, in Linux's order (`do_smart_update` in ipc/sem.c).
+   * After each change, the requests that only wait for zero come first, so that they never miss a brief zero.
+   */
+  private serveWaiting(indexes: Iterable<number> = this.semaphores.keys()): void {
     // Start over after each request, because it may have unblocked an older one.
-    for (;;) {
-      const served = this.waiting.find((request) => (request.result = this.attempt(request)) !== undefined);
+    for (let changed = [...indexes]; ; ) {
+      this.serveZeroWaiters(changed.filter((index) => this.semaphores[index]!.value === 0));
+      const served = this.waiting.find((request) => alters(request) && this.retry(request));
       if (served === undefined) return;
-      served.wake();
+      changed = served.result === 0 ? indexesOf(served) : [];
     }
+  }
+
+  /** Serves the single waits for each of these semaphores, and then the waits of several operations. */
+  private serveZeroWaiters(zeros: readonly number[]): void {
+    if (zeros.length === 0) return;
+    const waiters = this.waiting.filter((request) => !alters(request));
+    for (const index of new Set(zeros))
+      for (const request of waiters)
+        if (request.operations.length === 1 && request.operations[0]!.index === index) this.retry(request);
+    for (const request of waiters) if (request.operations.length > 1) this.retry(request);
+  }
+
+  /** Attempts a waiting request again. Returns whether it has ended. */
+  private retry(request: SemaphoreRequest): boolean {
+    request.result = this.attempt(request);
+    if (request.result !== undefined) request.wake();
+    return request.result !== undefined;
   }
 
   /** Performs all operations of a request, or none. Returns the call's result, or undefined if it must wait. */

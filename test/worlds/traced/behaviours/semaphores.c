@@ -101,6 +101,53 @@ static void brief_zero(void) {
   reap(child);
   destroy(set);
 }
+static int count_waiters(void) {
+  int count = 0;
+  for (int i = 0; i < 2; i++) count += semctl(set, i, GETNCNT) + semctl(set, i, GETZCNT);
+  return count;
+}
+static void zero_waiters_come_first(void) {
+  create(2);
+  op(0, 1, 0);
+  pid_t locker = fork();
+  if (!locker) _exit(semop(set, (struct sembuf[]){{0, 0, 0}, {0, 1, 0}}, 2) ? errno : 0);
+  while (!count_waiters()) ms(5);
+  pid_t child = waiter(0, 0);
+  op(0, -1, 0);
+  value(0);
+  destroy(set);
+  reap(locker), reap(child);
+}
+// Children make pseudorandom calls, one after another. Prints a hash per set, of the step at which each call ended and how.
+static void random_calls(void) {
+  unsigned seed = 1;
+  for (int round = 0; round < 20; round++) {
+    pid_t children[12];
+    unsigned hash = 0;
+    int running = 0, status;
+    create(2);
+    semctl(set, 0, SETALL, (unsigned short[]){1, 1});
+    for (int step = 0; step < 12; step++, running++) {
+      struct sembuf ops[3];
+      int count = 1 + rand_r(&seed) % 3;
+      for (int i = 0; i < count; i++) {
+        ops[i].sem_num = rand_r(&seed) % 2;
+        ops[i].sem_op = rand_r(&seed) % 3 - 1;
+        ops[i].sem_flg = rand_r(&seed) % 8 ? 0 : IPC_NOWAIT;
+      }
+      if (!(children[step] = fork())) _exit(semop(set, ops, count) ? errno : 0);
+      do {
+        ms(1);
+        for (int i = 0; i <= step; i++)
+          if (children[i] && waitpid(children[i], &status, WNOHANG) > 0)
+            children[i] = 0, running--, hash += (i * i + 1) * (step + 1) * (1 + WEXITSTATUS(status));
+      } while (count_waiters() != running + 1);
+    }
+    out("%x ", hash * 16 + semctl(set, 0, GETVAL) * 4 + semctl(set, 1, GETVAL));
+    destroy(set);
+    while (wait(0) > 0) {}
+  }
+}
 static void timeout(void) {
   struct sembuf take = {0, -1, 0};
   create(1);
@@ -154,5 +201,5 @@ static void undo(void) {
 }
 
 static const Behaviour BEHAVIOURS[] = {T(keys), T(values), T(status), T(operations_are_atomic), T(waiters_are_served_in_order),
-                                       T(brief_zero), T(timeout), T(interrupted), T(undo), {0}};
+                                       T(brief_zero), T(zero_waiters_come_first), T(random_calls), T(timeout), T(interrupted), T(undo), {0}};
 int main(int argc, char **argv) { return run_behaviours(BEHAVIOURS, argc, argv); }
