@@ -20,7 +20,7 @@ export type GuaranteeViolation =
   | { readonly contradiction: Contradiction };
 
 /**
- * Checks one session guarantee, and returns the first violation of each session. A cycle of writes (checked
+ * Checks one session guarantee in each session alone, and returns each session's first violation. A cycle of writes (checked
  * only for writes-follow-reads) involves all sessions, so it is returned alone.
  *
  * Each session is scanned in order. The guarantee determines which writes become required, that is, must be
@@ -57,20 +57,20 @@ export function guaranteeViolations(
 }
 
 /** State shared by the scans of all sessions. */
-interface Context {
+export interface Context {
   readonly guarantee: SessionGuarantee;
   readonly sessions: Sessions;
   readonly writes: WritesByKey;
-  readonly visible: VisibleWrites;
+  readonly visible: Pick<VisibleWrites, 'enter' | 'demand' | 'compare'>;
   readonly overwriting: Overwriting;
-  readonly tolerates: ((read: number) => boolean) | undefined;
+  readonly tolerates?: ((read: number) => boolean) | undefined;
 }
 
 /** For each writing session, the end of the prefix of its operations that was already scanned for dependencies. */
 type ScannedPrefixes = Map<number, number>;
 
 /** Scans the operations of session `reader` in order, up to the first violation. */
-function firstViolation(reader: number, context: Context): GuaranteeViolation | undefined {
+export function firstViolation(reader: number, context: Context): GuaranteeViolation | undefined {
   const { guarantee, sessions, visible } = context;
   const { start, session, writer } = sessions;
   const scanned: ScannedPrefixes = new Map();

@@ -96,7 +96,7 @@ export function contradictionText(
 }
 
 /** Returns the last read before `write` in its session that returned a written value of its key, or the value of `source`. */
-function readBefore(
+export function readBefore(
   { start, session, key, writer }: Sessions,
   write: number,
   source?: number,

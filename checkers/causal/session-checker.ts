@@ -16,7 +16,13 @@ export interface SessionModel extends NullRules, Pick<Checker, 'name' | 'about'>
   /** The equivalent models of a grow-only set. */
   readonly forSets: readonly CollectionModel[];
   /** Checks registers. Returns a reason if it could not finish. An attempt of a search needs no minimal counterexample. */
-  check(sessions: Sessions, findings: Findings, budget: Budget, isAttempt: boolean): string | undefined;
+  check(
+    sessions: Sessions,
+    findings: Findings,
+    budget: Budget,
+    isAttempt: boolean,
+    isPreliminary: boolean,
+  ): string | undefined;
 }
 
 /** Creates the checker of a model. It checks registers, or sets if the history has only `add` and `read`. */
@@ -47,7 +53,7 @@ function checkRegisters(
   const unresolved = readSessions(history, initial);
   if ('reason' in unresolved) return unknown(model, unresolved.reason, {});
   const resolved = resolveNullReads(unresolved, model, budget);
-  const verdict = judge(model, resolved.sessions, budget, false);
+  const verdict = judge(model, resolved.sessions, budget, false, isPreliminary);
   if (verdict.valid === false || (isPreliminary && model.mustSee !== 'causal-past')) return verdict;
   const findings = new Findings(history);
   const mismatches = new Mismatches(resolved.sessions, model, budget);
@@ -62,13 +68,19 @@ function unknown({ name }: SessionModel, reason: string, counts: Verdict['counts
   return { checker: name, valid: 'unknown', anomalies: [], counts, vacuous: [], reason };
 }
 
-function judge(model: SessionModel, sessions: Sessions, budget: Budget, isAttempt: boolean): Verdict {
+function judge(
+  model: SessionModel,
+  sessions: Sessions,
+  budget: Budget,
+  isAttempt: boolean,
+  isPreliminary = false,
+): Verdict {
   const findings = new Findings(sessions.history);
   for (const read of sessions.thinAir) reportThinAir(findings, sessions, read);
   const counts = countOps(sessions);
   let reason: string | undefined;
   try {
-    reason = model.check(sessions, findings, budget, isAttempt);
+    reason = model.check(sessions, findings, budget, isAttempt, isPreliminary);
   } catch (error) {
     if (!(error instanceof ViewTooCostly)) throw error;
     reason = 'the budget ran out while the views of the sessions were computed';

@@ -13,6 +13,7 @@ import {
 import { contradictionText, type Narration } from './missed-write.ts';
 import { type SessionModel, sessionChecker } from './session-checker.ts';
 import { INITIAL, type Sessions } from './sessions.ts';
+import { operationsOf, writeOrderCycle, writeOrderText } from './write-order.ts';
 
 export const SESSION_GUARANTEES: readonly SessionGuarantee[] = [
   'read-your-writes',
@@ -37,11 +38,11 @@ const ABOUT: Readonly<Record<SessionGuarantee, string>> = {
  * the session has read, the writer's earlier writes. *writes-follow-reads*: for each write that the session
  * has read, the writes that the writer had read before, and that write itself if both have the same key.
  *
- * A guarantee holds if each session can order the writes to a key so that every read returns the last write
- * it must see or a later one, and returns the initial value only if it must see none. For each key, the order
- * must respect every session's write order, and put a write after the writes that the session read before it
- * (for writes-follow-reads: in every session). PRAM implies the first three, causal convergence and causal
- * memory all four.
+ * The guarantees hold if one order of the writes to each key lets every read return the last write it must see
+ * or a later one, and the initial value only if it must see none. The order must respect every session's write
+ * order, and for writes-follow-reads put a write after the writes that its session had read. A session's own
+ * reads must always allow that for its own writes. Causal convergence implies all four. CC, causal memory and
+ * PRAM imply none, because they let sessions disagree on the order of concurrent writes.
  */
 export function sessionGuarantees(
   guarantees: readonly SessionGuarantee[] = SESSION_GUARANTEES,
@@ -54,18 +55,52 @@ export function sessionGuarantees(
     name,
     about: single
       ? `${ABOUT[only]} (registers)`
-      : 'the four session guarantees of registers, each on its own',
+      : 'the four session guarantees of registers, under one order of the writes',
     mustSee: guarantees,
     ordersInitialReads: false,
     forSets: guarantees,
-    check(sessions, findings) {
-      for (const guarantee of guarantees)
-        for (const violation of guaranteeViolations(guarantee, sessions))
-          report(findings, sessions, guarantee, violation);
-      return undefined;
+    check(sessions, findings, { bytes }, _isAttempt, isPreliminary) {
+      const kept = guarantees.filter((guarantee) => {
+        const violations = guaranteeViolations(guarantee, sessions);
+        for (const violation of violations) report(findings, sessions, guarantee, violation);
+        return violations.length === 0;
+      });
+      return isPreliminary ? undefined : checkWriteOrder(kept, sessions, findings, bytes);
     },
   };
   return sessionChecker(model, initial);
+}
+
+/** Reports the guarantees that no order of the writes satisfies, alone or else together. Returns a reason if it could not finish. */
+function checkWriteOrder(
+  guarantees: readonly SessionGuarantee[],
+  sessions: Sessions,
+  findings: Findings,
+  bytes: number,
+): string | undefined {
+  const joint = writeOrderCycle(guarantees, sessions, bytes);
+  if (joint === undefined) return undefined;
+  if (guarantees.length > 1)
+    for (const guarantee of guarantees) checkWriteOrder([guarantee], sessions, findings, bytes);
+  if (joint === 'too-large')
+    return `the order of the writes needs more than the ${bytes} bytes of the budget`;
+  if (guarantees.length > 1 && findings.any) return undefined;
+  findings.add(
+    joint.find(({ guarantee }) => guarantee !== undefined)!.guarantee!,
+    eventsOf(sessions, operationsOf(joint)).sort((a, b) => a - b),
+    () => writeOrderText(narrationOf(sessions), joint),
+    sessions.history.key(sessions.event[joint[0]!.write]!),
+  );
+  return undefined;
+}
+
+function narrationOf(sessions: Sessions): Narration {
+  return {
+    did: (op) => narrate(sessions, op),
+    name: (op) => writeName(sessions, op),
+    value: (op) => valueText(sessions, op),
+    process: (op) => processOf(sessions, op),
+  };
 }
 
 function reportCycle(
@@ -122,13 +157,8 @@ function report(
   }
   const { read, missed, reason, earlier } = violation.contradiction;
   const write = writer[read]!;
-  const narration: Narration = {
-    did: (op) => narrate(sessions, op),
-    name: (op) => writeName(sessions, op),
-    value: (op) => valueText(sessions, op),
-    process: (op) => processOf(sessions, op),
-  };
-  const explain = () => contradictionText(narration, sessions, guarantee, violation.contradiction);
+  const explain = () =>
+    contradictionText(narrationOf(sessions), sessions, guarantee, violation.contradiction);
   const core = [missed, write, read, ...(earlier === undefined ? [] : [earlier.read])];
   const reasons = [reason, ...(earlier === undefined ? [] : [earlier.reason])];
   const others = reasons.flatMap(({ above, because }) => [above, ...because]);

@@ -29,6 +29,9 @@ const TRANSACTIONS = {
   'monotonic-reads-violation': 'a session did not see a write that it had seen before',
   'monotonic-writes-violation': "a reader saw a session's later write and missed its earlier one",
   'writes-follow-reads-violation': 'a reader saw a write but missed a write that its writer had read',
+  'read-your-writes-cycle': 'no order of the writes lets every session see its own writes',
+  'monotonic-reads-cycle': 'sessions saw writes in orders that contradict each other',
+  'monotonic-writes-cycle': "no order of the writes lets every session see each writer's writes in order",
   'PRAM-violation':
     'no order of all writes that keeps the order of each session explains what one session read',
 } as const satisfies Partial<Record<AnomalyKind, string>>;

@@ -52,6 +52,9 @@ export const GUARANTEES: Readonly<Partial<Record<AnomalyName, string>>> = {
   'monotonic-reads-violation': MONOTONIC_READS,
   'monotonic-writes-violation': MONOTONIC_WRITES,
   'writes-follow-reads-violation': WRITES_FOLLOW_READS,
+  'read-your-writes-cycle': READ_YOUR_WRITES,
+  'monotonic-reads-cycle': MONOTONIC_READS,
+  'monotonic-writes-cycle': MONOTONIC_WRITES,
   'observed-transaction-vanishes-process':
     'Strong session monotonic atomic view is violated: transactions must take effect in process order, and once a reader has seen a transaction, it must not read older values.',
   'fractured-read-process':

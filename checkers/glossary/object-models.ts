@@ -32,26 +32,26 @@ export const OBJECT_MODELS = {
   },
   'causal-convergence': {
     about: 'causal, and all processes agree on one order of the writes',
-    implies: ['causal', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'],
+    implies: ['causal', 'read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'],
     source: 'Bouajjani, Enea, Guerraoui and Hamza 2017 (CCv)',
     checker: 'causal-convergence',
   },
   'causal-memory': {
     about: 'causal, and each process sees the writes in one order, perhaps its own',
-    implies: ['causal', 'PRAM', 'writes-follow-reads'],
+    implies: ['causal', 'PRAM'],
     source: 'Ahamad, Neiger, Burns, Kohli and Hutto 1995 (CM)',
     checker: 'causal-memory',
   },
   causal: {
     about:
       'a client that sees a write also sees every write that causally precedes it, but clients may disagree on the order of concurrent writes',
-    implies: ['read-your-writes'],
+    implies: [],
     source: 'Bouajjani, Enea, Guerraoui and Hamza 2017 (CC)',
     checker: 'causal',
   },
   PRAM: {
     about: "each process sees the writes of every process in that process's order",
-    implies: ['read-your-writes', 'monotonic-reads', 'monotonic-writes'],
+    implies: [],
     source: 'Lipton and Sandberg 1988',
     checker: 'pram',
   },

@@ -41,6 +41,11 @@ export interface Resolved {
   readonly views: (steps: Steps) => ViewSearch;
   /** Finds the sessions that violate a session guarantee. */
   readonly guarantee: (guarantee: SessionGuarantee, sessions: Chains, steps: Steps) => SessionViolation[];
+  /** Finds a cycle of writes in the sessions together, if each alone keeps the guarantee. Only for registers. */
+  readonly writeOrder?: (
+    guarantee: SessionGuarantee,
+    sessions: Chains,
+  ) => SessionViolation | 'too-large' | undefined;
   /** Anomalies already found by looking at single reads, such as aborted reads. */
   readonly findings: Findings;
   readonly vacuous: readonly string[];
@@ -77,7 +82,7 @@ function count(column: Uint8Array, value: number): number {
 
 /**
  * Runs the checks from cheapest to most expensive: dependency cycles, unknown version orders, session guarantees, weak
- * isolation models and PRAM. Skips the later checks once every model is proven or refuted.
+ * isolation models, PRAM and one write order for all sessions. Skips the later checks once every model is proven or refuted.
  */
 class Analysis {
   readonly found: Set<AnomalyKind>;
@@ -108,6 +113,7 @@ class Analysis {
     if (settled) return;
     this.checkWeakModels(this.refuted());
     this.checkPram();
+    this.checkWriteOrder();
   }
 
   /** Returns true if it finds a version order that satisfies the model, and therefore all weaker models. */
@@ -173,12 +179,33 @@ class Analysis {
     const { txns, readsFrom, guarantee: search } = this.resolved;
     const sessions = sessionChains(txns, readsFrom.committed);
     for (const guarantee of SESSION_GUARANTEES) {
-      if (!impliedBy(this.model).has(guarantee) || this.refuted().has(guarantee)) continue;
       const kind = `${guarantee}-violation` as const;
+      // A violation within one session also refutes PRAM, whose own search is limited to small histories.
+      if (!refutedBy(kind).has(this.model) || this.refuted().has(guarantee)) continue;
       const steps = this.steps();
       const violations = search(guarantee, sessions, steps);
       for (const violation of violations) this.add(kind, explainSessionViolation(txns, violation));
       if (violations.length === 0 && steps.exhausted) this.markUndecided([kind], OUT_OF_STEPS);
+    }
+  }
+
+  private checkWriteOrder(): void {
+    const { txns, readsFrom, writeOrder } = this.resolved;
+    if (writeOrder === undefined) return;
+    const sessions = sessionChains(txns, readsFrom.committed);
+    for (const guarantee of SESSION_GUARANTEES) {
+      const refuted = this.refuted();
+      if (!impliedBy(this.model).has(guarantee) || refuted.has(guarantee)) continue;
+      const kind =
+        guarantee === 'writes-follow-reads'
+          ? (`${guarantee}-violation` as const)
+          : (`${guarantee}-cycle` as const);
+      const cycle = writeOrder(guarantee, sessions);
+      if (cycle === undefined) continue;
+      if (cycle === 'too-large') this.markUndecided([kind], OUT_OF_STEPS);
+      // If the model has a counterexample already, the cycle only refutes a further model.
+      else if (refuted.has(this.model)) this.found.add(kind);
+      else this.add(kind, explainSessionViolation(txns, cycle));
     }
   }
 

@@ -11,11 +11,11 @@ export const REFUTES = {
   'duplicate-elements': ['read-uncommitted', 'PRAM'],
   'cyclic-versions': ['read-uncommitted'],
   // Adya's G1 in all its forms, and reads of impossible values (Kingsbury and Alvaro 2020, section 4).
-  'garbage-read': ['read-committed', ...SESSION_GUARANTEES],
+  'garbage-read': ['read-committed', 'PRAM', ...SESSION_GUARANTEES],
   'dirty-update': ['read-committed'],
-  G1a: ['read-committed', ...SESSION_GUARANTEES],
+  G1a: ['read-committed', 'PRAM', ...SESSION_GUARANTEES],
   G1b: ['read-committed', 'PRAM'],
-  'future-read': ['read-committed', ...SESSION_GUARANTEES],
+  'future-read': ['read-committed', 'PRAM', ...SESSION_GUARANTEES],
   'incompatible-order': ['read-committed'],
   G1c: ['read-committed'],
   // Bailis et al. 2014 and Cerone et al. 2015: partially visible transactions.
@@ -34,10 +34,14 @@ export const REFUTES = {
   // Variants that involve session order.
   'G0-process': ['strong-session-read-uncommitted'],
   'G1c-process': ['strong-session-read-committed'],
-  'read-your-writes-violation': ['read-your-writes'],
-  'monotonic-reads-violation': ['monotonic-reads'],
-  'monotonic-writes-violation': ['monotonic-writes'],
+  'read-your-writes-violation': ['read-your-writes', 'PRAM'],
+  'monotonic-reads-violation': ['monotonic-reads', 'PRAM'],
+  'monotonic-writes-violation': ['monotonic-writes', 'PRAM'],
   'writes-follow-reads-violation': ['writes-follow-reads'],
+  // Sessions that disagree on the order of two writes, which PRAM allows.
+  'read-your-writes-cycle': ['read-your-writes'],
+  'monotonic-reads-cycle': ['monotonic-reads'],
+  'monotonic-writes-cycle': ['monotonic-writes'],
   'observed-transaction-vanishes-process': ['strong-session-monotonic-atomic-view'],
   'fractured-read-process': ['strong-session-read-atomic'],
   'PRAM-violation': ['PRAM'],

@@ -51,8 +51,8 @@ const IMPLIES = {
   'strong-session-read-uncommitted': ['read-uncommitted'],
   'read-committed': ['read-uncommitted'],
   'read-uncommitted': [],
-  // These models allow each session its own order, so cycles across sessions do not refute them.
-  PRAM: ['read-your-writes', 'monotonic-reads', 'monotonic-writes'],
+  // PRAM allows each session its own order of the writes, but the session guarantees need one order for all.
+  PRAM: [],
   'read-your-writes': [],
   'monotonic-reads': [],
   'monotonic-writes': [],

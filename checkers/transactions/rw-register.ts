@@ -17,7 +17,7 @@ import { registerLostUpdates, registerReads } from './registers/reads.ts';
 import { registerReasons } from './registers/reasons.ts';
 import { keyReadAsSet } from './registers/set-reads.ts';
 import { type KeyAssumptions, registerOrder } from './registers/versions.ts';
-import { registerGuarantee } from './weak/register-guarantees.ts';
+import { registerGuarantee, registerWriteOrder } from './weak/register-guarantees.ts';
 import { registerViews } from './weak/register-views.ts';
 
 /** Options of `rwRegister`. */
@@ -58,6 +58,8 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
         reasons: registerReasons(txns),
         guarantee: (guarantee: SessionGuarantee, sessions: Chains) =>
           registerGuarantee(guarantee, txns, readsFrom, writes, sessions),
+        writeOrder: (guarantee: SessionGuarantee, sessions: Chains) =>
+          registerWriteOrder(guarantee, txns, readsFrom, writes, sessions, budget.bytes),
         views: (steps: Steps) => registerViews(txns, readsFrom, graph, steps),
         findings,
         vacuous: sawSomething || txns.size === 0 ? [] : ['no read saw a written value'],

@@ -5,6 +5,7 @@ import {
 } from '../../causal/guarantee-violations.ts';
 import { contradictionText, type Narration } from '../../causal/missed-write.ts';
 import { INITIAL as NO_WRITE, type Sessions } from '../../causal/sessions.ts';
+import { operationsOf, writeOrderCycle, writeOrderText } from '../../causal/write-order.ts';
 import type { Chains } from '../graph/chains.ts';
 import { eventOf, READ, type Transactions } from '../input/micro-operations.ts';
 import { INITIAL, NONE, type ReadsFrom } from '../input/reads-from.ts';
@@ -28,6 +29,36 @@ export function registerGuarantee(
   );
 }
 
+/** Checks that one order of the writes satisfies a guarantee in all sessions; see `writeOrderCycle`. */
+export function registerWriteOrder(
+  guarantee: SessionGuarantee,
+  txns: Transactions,
+  readsFrom: ReadsFrom,
+  writes: WriteIndex,
+  chains: Chains,
+  maxBytes: number,
+): SessionViolation | 'too-large' | undefined {
+  const { sessions, micros } = plainOperations(txns, readsFrom, writes, chains);
+  const cycle = writeOrderCycle([guarantee], sessions, maxBytes);
+  if (cycle === undefined || cycle === 'too-large') return cycle;
+  const { read, write } = cycle.find((step) => step.read !== undefined)!;
+  return {
+    read: micros[read!]!,
+    missed: micros[write]!,
+    because: operationsOf(cycle).flatMap((op) => (op === read || op === write ? [] : micros[op]!)),
+    explain: (narration) => writeOrderText(renumbered(narration, micros), cycle),
+  };
+}
+
+function renumbered({ did, name, value, process }: Narration, micros: readonly number[]): Narration {
+  return {
+    did: (op) => did(micros[op]!),
+    name: (op) => name(micros[op]!),
+    value: (op) => value(micros[op]!),
+    process: (op) => process(micros[op]!),
+  };
+}
+
 /** Renumbers a violation from the operations of `Sessions` to micro-operations. */
 function translate(
   guarantee: SessionGuarantee,
@@ -44,15 +75,8 @@ function translate(
   const because = [reason.above, ...reason.because];
   if (earlier !== undefined) because.push(earlier.read, earlier.reason.above, ...earlier.reason.because);
   const evidence = new Set(because.filter((op) => op !== missed && op !== read));
-  const explain = ({ did, name, value, process }: Narration) => {
-    const narration: Narration = {
-      did: (op) => did(micro(op)),
-      name: (op) => name(micro(op)),
-      value: (op) => value(micro(op)),
-      process: (op) => process(micro(op)),
-    };
-    return contradictionText(narration, sessions, guarantee, violation.contradiction);
-  };
+  const explain = (narration: Narration) =>
+    contradictionText(renumbered(narration, micros), sessions, guarantee, violation.contradiction);
   return { read: micro(read), missed: micro(missed), because: [...evidence].map(micro), explain };
 }
 

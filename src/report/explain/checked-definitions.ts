@@ -6,7 +6,7 @@ const SESSION =
 const NO_REPLICATION = 'It does not require updates to reach other nodes; declare eventual for that.';
 
 const WRITE_ORDER =
-  "A read of a register sees a write if it returns that write or a later one. Each session may order the writes to a key in its own way, but that order must keep every writer's order, and put the session's own writes after the values that it had read. Terry et al. (1994) instead assume one write order for all sessions, which only monotonic-writes and writes-follow-reads constrain.";
+  "A read of a register sees a write if it returns that write or a later one. As in Terry et al. (1994), all sessions must agree on one order of the writes to a key. That order must keep every writer's order. A session's reads must also allow its own writes to follow the values that it had read.";
 
 const ELEMENTS =
   'In the workloads set and append, a read sees exactly the elements that it returns, and a replica may insert a concurrent append into the middle of a list. The steps of a transaction count as consecutive operations.';

@@ -225,29 +225,46 @@ function* enumerateCausalities(lengths: readonly number[]): Generator<Causality>
 
 type Guarantee = 'read-your-writes' | 'monotonic-reads' | 'monotonic-writes' | 'writes-follow-reads';
 
-/** For each session the writes to a key can be ordered so that each read returns the last of what it must see, or later. */
-export function keepsGuarantee(small: Small, guarantee: Guarantee): boolean {
-  return some(small, (run) => run.every((session) => sessionKeeps(run, session, guarantee)));
+/**
+ * The writes to a key can be ordered so that each read of `guarantees` returns the last of what it must see, or later. Each
+ * session alone also has such an order in which its writes follow its reads.
+ */
+export function keepsGuarantee(small: Small, ...guarantees: readonly Guarantee[]): boolean {
+  return some(
+    small,
+    (run) =>
+      guarantees.every((guarantee) =>
+        run.every((session) => haveOrder(run, [session], [guarantee], session)),
+      ) && haveOrder(run, run, guarantees, []),
+  );
 }
 
-function sessionKeeps(run: Run, session: readonly Op[], guarantee: Guarantee): boolean {
+function haveOrder(
+  run: Run,
+  readers: Run,
+  guarantees: readonly Guarantee[],
+  overwriter: readonly Op[],
+): boolean {
   const ops = run.flat();
   const source = (read: Op): Op | undefined =>
     ops.find((op) => op.write && op.key === read.key && op.value === read.value);
   const reads = ops.filter((op) => !op.write);
-  if (session.some((op) => !op.write && op.value !== 0 && source(op) === undefined)) return false;
+  if (ops.some((op) => !op.write && op.value !== 0 && source(op) === undefined)) return false;
   const before: [Op, Op][] = [];
   for (const a of ops) {
     for (const b of ops) {
       if (a.key !== b.key || !b.write || !inSession(a, b)) continue;
       if (a.write) before.push([a, b]);
       const read = a.write ? undefined : source(a);
-      if (read !== undefined && (session.includes(a) || guarantee === 'writes-follow-reads'))
+      if (read !== undefined && (overwriter.includes(a) || guarantees.includes('writes-follow-reads')))
         before.push([read, b]);
     }
   }
-  for (const read of session.filter((op) => !op.write)) {
-    for (const must of mustSee(guarantee, read, session, ops, reads, source)) {
+  for (const read of readers.flat().filter((op) => !op.write)) {
+    const session = run[read.session]!;
+    for (const must of guarantees.flatMap((guarantee) =>
+      mustSee(guarantee, read, session, ops, reads, source),
+    )) {
       if (must.key !== read.key) continue;
       const returned = source(read);
       if (returned === undefined) return false;

@@ -217,3 +217,33 @@ test('values that are not unique, and clocks too large for the budget, give unkn
     reason: expect.stringContaining('clocks of 120 sessions'),
   });
 });
+
+test('sessions that disagree on the order of two writes violate a session guarantee, but not CC, CM or PRAM', () => {
+  const writes = [write(0, 'x', 1), write(1, 'x', 2)];
+  const observer = [read(2, 'x', 2), read(2, 'x', 1)];
+  const observers = historyWith(...writes, ...observer, read(3, 'x', 1), read(3, 'x', 2));
+  const writers = historyWith(...writes, read(0, 'x', 2), read(1, 'x', 1));
+  const mixed = historyWith(...writes, ...observer, read(0, 'x', 2));
+  const kinds = (history: History) => check(sessionGuarantees(), history).anomalies.map(({ kind }) => kind);
+  expect([kinds(observers), kinds(writers), kinds(mixed).length]).toEqual([
+    ['monotonic-reads'],
+    ['read-your-writes'],
+    1,
+  ]);
+  for (const history of [observers, writers, mixed])
+    for (const checker of [causal(), causal({ level: 'causal-memory' }), pram()])
+      expect(check(checker, history).valid).toBe(true);
+});
+
+test('only writes-follow-reads makes other sessions order a write after what its session had read', () => {
+  const history = historyWith(
+    write(0, 'x', 1),
+    read(1, 'x', 1),
+    write(1, 'x', 2),
+    read(2, 'x', 2),
+    read(2, 'x', 1),
+  );
+  expect(check(sessionGuarantees(), history).anomalies.map(({ kind }) => kind)).toEqual([
+    'writes-follow-reads',
+  ]);
+});

@@ -68,8 +68,8 @@ const LISTS: readonly Example[] = [
 const REGISTERS: readonly Example[] = [
   ['dirty update', '0 x=1 fail; 1 x:1 x=2; 2 x:2', 'G1a', ...DIRTY],
   ['read of a causally overwritten value', '0 x=1; 0 y=1; 1 y:1; 1 x=2; 2 x:2; 2 x:1', undefined, ['causal'], ['read-committed']],
-  ['sessions that order two writes differently', '0 x=1 | 1 x=2; 0 x:2 | 1 x:1', undefined, ['causal', 'strong-session-read-atomic'], ['PRAM', 'read-committed']],
-  ['observers that order two writes differently', '0 x=1 | 1 x=2; 2 x:1 | 3 x:2; 2 x:2 | 3 x:1', undefined, ['causal'], ['PRAM', 'read-atomic']],
+  ['sessions that order two writes differently', '0 x=1 | 1 x=2; 0 x:2 | 1 x:1', undefined, ['causal', 'strong-session-read-atomic', 'read-your-writes'], ['PRAM', 'read-committed']],
+  ['observers that order two writes differently', '0 x=1 | 1 x=2; 2 x:1 | 3 x:2; 2 x:2 | 3 x:1', undefined, ['causal', 'monotonic-reads'], ['PRAM', 'read-atomic']],
   ['convergence without causal memory', '0 z=1 | 1 x=2; 0 x=1 | 1 z:; 0 y=1; 1 y:1; 1 x:2', undefined, ['PRAM'], ['causal']],
 ];
 

@@ -22,7 +22,7 @@ test('a model that was not decided is undecided, not possible, also where a stro
   );
   expect(verdict.valid).toBe(false);
   expect(verdict.details).toMatchObject({
-    weakestBroken: ['read-your-writes'],
+    weakestBroken: ['PRAM', 'read-your-writes'],
     undecided: ['serializable', 'repeatable-read'],
   });
   expect(verdict.details!.strongestPossible).toContain('snapshot-isolation');
