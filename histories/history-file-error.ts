@@ -10,19 +10,25 @@ export class HistoryFileError extends Error {
   readonly problem: string;
 
   constructor(path: string, line: number | undefined, problem: string, options?: ErrorOptions) {
-    super(printable(line === undefined ? `${path}: ${problem}` : `${path}:${line}: ${problem}`), options);
+    const shown = shortened(problem);
+    super(printable(line === undefined ? `${path}: ${shown}` : `${path}:${line}: ${shown}`), options);
     this.path = path;
     this.line = line;
-    this.problem = problem;
+    this.problem = shown;
   }
+}
+
+/** Cuts the middle out of a message that quotes a long line. The advice is at its end. */
+function shortened(problem: string): string {
+  return problem.length <= 1_000 ? problem : `${problem.slice(0, 300)} ... ${problem.slice(-300)}`;
 }
 
 /** Thrown when a history does not fit in the memory of this process. */
 export class HistoryTooLarge extends HistoryFileError {
-  constructor(path: string, megabytes: number) {
+  constructor(path: string, megabytes: number, line?: number) {
     super(
       path,
-      undefined,
+      line,
       `almost out of memory after reading ${megabytes} MB; raise the heap limit: NODE_OPTIONS=--max-old-space-size=16000`,
     );
   }

@@ -17,6 +17,7 @@ import { SessionsDecoder } from './sessions/decoder.ts';
 import { parsePlume } from './sessions/plume.ts';
 import { normalizeValues } from './shapes/normalize.ts';
 import { readText } from './text/file-text.ts';
+import { SizeLimits } from './text/size-limits.ts';
 
 /** Options of `readHistory`. */
 export interface ReadOptions {
@@ -53,7 +54,7 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
   const calls = options.processes === 'any' ? undefined : new Calls(name);
   let format = options.format;
   let decoder: Decoder | undefined;
-  let characters = 0;
+  const size = new SizeLimits(name);
   /** Why the format was chosen, if the name and the content do not agree on it. It is added to error messages. */
   let guessReason: string | undefined;
   const withFormatHint = <T>(decode: () => T): T => {
@@ -67,9 +68,9 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
   };
   const copied = new CopiedText();
   const take = (chunk: string) => {
-    characters += chunk.length;
-    if (heapIsFull()) throw new HistoryTooLarge(name, Math.round(characters / 1e6));
     const text = copied.take(chunk, format === undefined);
+    size.add(text, format);
+    if (heapIsFull()) throw new HistoryTooLarge(name, Math.round(size.characters / 1e6), size.line);
     if (decoder === undefined) {
       if (text.trim() === '') return;
       if (format === undefined) guessReason = explainGuess(path, text);

@@ -4,6 +4,7 @@ import type { Decoded, Decoder } from '../decoder.ts';
 import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
 import { OmittedFields } from '../json/omitted-fields.ts';
+import { MAX_EVENT_LENGTH, tooLong } from '../text/size-limits.ts';
 import { NemesisPairs } from './nemesis-pairs.ts';
 import { EdnReader, EdnSyntaxError, INCOMPLETE } from './reader.ts';
 
@@ -67,10 +68,12 @@ export class EdnDecoder implements Decoder {
       if (error !== INCOMPLETE) throw this.withLocation(error, text, consumed);
     }
     const rest = text.slice(consumed);
+    if (rest.length > MAX_EVENT_LENGTH)
+      throw new HistoryFileError(this.collector.path, this.line, tooLong('operation'));
     this.chunks.length = 0;
     if (rest !== '') this.chunks.push(rest);
     this.unread = rest.length;
-    this.needed = rest.length * 2;
+    this.needed = Math.min(rest.length * 2, MAX_EVENT_LENGTH + 1);
   }
 
   /** Reads an operation, or a bracket of the list around the operations. */

@@ -86,10 +86,13 @@ function isDigit(code: number): boolean {
   return code >= 48 && code <= 57;
 }
 
+/** The pattern of a string, which may be unterminated. A loop over its escapes would overflow the stack for a long string. */
+export const JSON_STRING = /".*?(?:(?<!\\)(?:\\\\)*"|$)/.source;
+
 /**
  * Matches a whole string, so that digits in it are skipped, or an integer that is not part of a fraction or an exponent.
  */
-const STRING_OR_INTEGER = /"[^"\\]*(?:\\.[^"\\]*)*"?|(?<![\w.+-])-?\d+(?![\w.+-])/g;
+const STRING_OR_INTEGER = new RegExp(String.raw`${JSON_STRING}|(?<![\w.+-])-?\d+(?![\w.+-])`, 'gs');
 
 /** Returns the syntax error that `JSON.parse` reports for the text. */
 export function jsonSyntaxError(text: string): string {

@@ -3,7 +3,7 @@ import { Collector } from '../collector.ts';
 import type { Decoded, Decoder } from '../decoder.ts';
 import { explainInvalidEvent, isEvent, normalizeFields } from '../event.ts';
 import { HistoryFileError } from '../history-file-error.ts';
-import { ExactJson, jsonSyntaxError } from './exact-json.ts';
+import { ExactJson, JSON_STRING, jsonSyntaxError } from './exact-json.ts';
 import { OmittedFields } from './omitted-fields.ts';
 
 /** The text of one array element, and the line on which it begins. */
@@ -14,6 +14,8 @@ interface Element {
 
 /** The beginning of an object whose first field is the list of events. */
 const WRAPPER = /^\s*\{\s*"[^"]*"\s*:\s*(?=\[)/;
+
+const TOKEN = new RegExp(String.raw`${JSON_STRING}|[[\]{},\n]`, 'gs');
 
 /** Parses events in one JSON array, as elle-cli uses, or in a field of an object. A truncated last event is dropped with a warning. */
 export class JsonArrayDecoder implements Decoder {
@@ -83,7 +85,7 @@ function elementsOf(text: string): Elements {
     const element = text.slice(from, to).trim();
     if (element !== '') elements.push({ text: element, line: startLine });
   };
-  for (const { 0: token, index } of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{},\n]/g)) {
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
     if (token === '\n') {
       line++;
       if (text.slice(from, index).trim() === '') startLine = line;

@@ -30,7 +30,7 @@ export class PorcupineDecoder implements Decoder {
   end(): Decoded {
     const text = this.chunks.join('');
     const records = GO_PRINTED.test(text)
-      ? this.withFileErrors(() => readPrinted(text))
+      ? readPrinted(text, this.path)
       : text.trimStart().startsWith('[')
         ? this.parseJson(text, 1)
         : this.parseLines(text);

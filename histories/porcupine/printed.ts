@@ -1,23 +1,31 @@
+import { HistoryFileError } from '../history-file-error.ts';
+
 /** Matches a field name and its colon, after optional whitespace. */
 const FIELD = /\s*([A-Za-z_]\w*):/y;
+
+/** Far deeper than any real operation, but shallow enough not to overflow the stack. */
+const MAX_DEPTH = 500;
 
 /**
  * Parses structs as Go's `%+v` prints them, either in sequence or in brackets:
  * `{ClientId:0 Input:{op:1 key:x value:a} Call:0 Output:{value:} Return:100}`. Strings are unquoted, so each ends at the next
- * field or bracket. Throws an `Error` for invalid input.
+ * field or bracket. Throws a `HistoryFileError` for invalid input.
  */
-export function readPrinted(text: string): unknown[] {
-  const reader = new Reader(text.trim());
+export function readPrinted(text: string, path: string): unknown[] {
+  const reader = new Reader(text.trimEnd(), path);
   const all = reader.all();
   return all.length === 1 && Array.isArray(all[0]) ? all[0] : all;
 }
 
 class Reader {
   private at = 0;
+  private depth = 0;
   private readonly text: string;
+  private readonly path: string;
 
-  constructor(text: string) {
+  constructor(text: string, path: string) {
     this.text = text;
+    this.path = path;
   }
 
   /** Reads values until the end of the text or a closing bracket. */
@@ -36,7 +44,7 @@ class Reader {
     if (this.text[this.at] === '&') this.at++;
     if (this.text[this.at] === '{') return this.struct();
     if (this.text[this.at] === '[') {
-      this.at++;
+      this.open();
       const values = this.all();
       this.close(']');
       return values;
@@ -49,7 +57,7 @@ class Reader {
   }
 
   private struct(): Record<string, unknown> {
-    this.at++;
+    this.open();
     const fields: Record<string, unknown> = {};
     for (;;) {
       FIELD.lastIndex = this.at;
@@ -63,9 +71,19 @@ class Reader {
     return fields;
   }
 
+  private open(): void {
+    if (++this.depth > MAX_DEPTH) throw this.error(`values are nested more than ${MAX_DEPTH} deep`);
+    this.at++;
+  }
+
+  private error(problem: string): HistoryFileError {
+    return new HistoryFileError(this.path, this.text.slice(0, this.at).split('\n').length, problem);
+  }
+
   private close(bracket: string): void {
     if (this.text[this.at] !== bracket)
-      throw new Error(`"${bracket}" is missing before "${this.text.slice(this.at, this.at + 20)}"`);
+      throw this.error(`"${bracket}" is missing before "${this.text.slice(this.at, this.at + 20)}"`);
+    this.depth--;
     this.at++;
   }
 }
