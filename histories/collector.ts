@@ -2,7 +2,7 @@ import { HistoryBuilder } from './builder.ts';
 import type { Calls } from './calls.ts';
 import type { Decoded, ReadWarning } from './decoder.ts';
 import { withEarlierCalls } from './earlier-calls.ts';
-import type { EventLine } from './event.ts';
+import { type EventLine, isCount } from './event.ts';
 import { HistoryFileError } from './history-file-error.ts';
 import { OtherNumbering } from './numbering.ts';
 import { type Marks, type MessageCode, NEMESIS, type OpEvent, TYPE_CODE } from './op.ts';
@@ -33,6 +33,12 @@ export class Collector {
   }
 
   add(event: EventLine, line: number): void {
+    if (event.process !== 'nemesis' && !isCount(event.process))
+      throw new HistoryFileError(
+        this.path,
+        line,
+        `the process number ${event.process} is too large; use numbers below 2^31`,
+      );
     const index = this.numberOf(event, line);
     if (event.time === undefined) this.untimed++;
     if (event.formatVersion !== undefined) this.byMomus = true;

@@ -63,8 +63,13 @@ export function normalizeFields(fields: unknown): unknown {
 }
 
 /** Parses an integer that a spreadsheet or a script has written as a string. */
-function integerOf(number: unknown): unknown {
-  return typeof number === 'string' && /^\d{1,9}$/.test(number) ? Number(number) : number;
+export function integerOf(number: unknown): unknown {
+  return typeof number === 'string' && /^\d{1,15}$/.test(number) ? Number(number) : number;
+}
+
+/** Parses digits. An integer that a number would round stays a string, so that distinct values stay distinct. */
+export function exactInteger(digits: string): number | string {
+  return Number.isSafeInteger(Number(digits)) ? Number(digits) : digits.replace(/^0+/, '');
 }
 
 /** Strips the colon from a keyword that was converted to JSON: `:ok` becomes `ok`. */
@@ -105,11 +110,13 @@ export function explainInvalidEvent(value: unknown): string {
   return `"node" must be a string, not ${shown(node)}`;
 }
 
-function isCount(value: unknown): value is number {
+/** Whether a value fits the columns of processes and indices. */
+export function isCount(value: unknown): value is number {
   return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= MAX_INT32;
 }
 
-function shown(value: unknown): string {
+/** Quotes a value in an error message. */
+export function shown(value: unknown): string {
   const text = jsonOf(value);
   return text.length <= 60 ? text : `${text.slice(0, 57)}...`;
 }

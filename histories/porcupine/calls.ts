@@ -1,3 +1,4 @@
+import { shown } from '../event.ts';
 import type { Key } from '../op.ts';
 import { type Moment, type Recorded, withNormalizedFieldNames } from './moments.ts';
 
@@ -51,13 +52,17 @@ function processesOf(moments: readonly Moment[]): Map<Recorded, number> {
   const processes = new Map<Recorded, number>();
   const busy = new Set<number>();
   let next = 1;
-  for (const { call } of moments) next = Math.max(next, call.client + 1);
+  const named = new Map<string, number>();
+  for (const { call } of moments) if (typeof call.client === 'number') next = Math.max(next, call.client + 1);
   for (const { call, isCall } of moments) {
     if (!isCall) {
       busy.delete(processes.get(call)!);
       continue;
     }
-    const process = busy.has(call.client) ? next++ : call.client;
+    const { client } = call;
+    if (typeof client === 'string' && !named.has(client)) named.set(client, next++);
+    const own = typeof client === 'string' ? named.get(client)! : client;
+    const process = busy.has(own) ? next++ : own;
     busy.add(process);
     processes.set(call, process);
   }
@@ -71,19 +76,28 @@ function callOf({ input, output, from, to }: Recorded, process: number, isSet: b
   const { key, arg1, arg2, value = arg1 } = inputFields;
   const argument =
     f === 'cas' ? casOf(inputFields, [arg1, arg2]) : f === 'get' || f === 'read' ? null : value;
-  const isCasMismatch = f === 'cas' && outputFields.ok === false;
-  const isOpen = output === undefined || outputFields.unknown === true;
+  if (key !== undefined && key !== null && typeof key !== 'string' && typeof key !== 'number')
+    throw new Error(`"Key" must be a string or a number, not ${shown(key)}`);
+  const isCasMismatch = f === 'cas' && flagOf(outputFields, 'ok') === false;
+  const isOpen = output === undefined || flagOf(outputFields, 'unknown') === true;
   return {
     process,
     f,
     argument,
     from,
     to,
-    key: typeof key === 'string' || typeof key === 'number' ? key : undefined,
-    result: argument === null ? (outputFields.exists === false ? null : outputFields.value) : argument,
+    key: key ?? undefined,
+    result:
+      argument === null ? (flagOf(outputFields, 'exists') === false ? null : outputFields.value) : argument,
     outcome: isOpen ? 'info' : isCasMismatch ? 'fail' : 'ok',
     error: isCasMismatch ? 'mismatch' : undefined,
   };
+}
+
+function flagOf(fields: Readonly<Record<string, unknown>>, name: string): boolean | undefined {
+  const flag = fields[name] ?? undefined;
+  if (flag === undefined || typeof flag === 'boolean') return flag;
+  throw new Error(`"${name}" of an output must be true or false, not ${shown(flag)}`);
 }
 
 /** Returns the fields of an output. A primitive output becomes the field `value`. */

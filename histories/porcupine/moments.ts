@@ -1,6 +1,9 @@
+import { integerOf, isCount, shown } from '../event.ts';
+
 /** An operation as Porcupine records it. */
 export interface Recorded {
-  readonly client: number;
+  /** A string if the ID cannot be a process number. */
+  readonly client: number | string;
   readonly input: unknown;
   /** Undefined if no response was recorded. */
   readonly output: unknown;
@@ -37,12 +40,12 @@ export function withNormalizedFieldNames(record: unknown): Fields {
  */
 function momentsOfOperations(records: readonly Fields[]): Moment[] {
   const moments = records.flatMap((record, i) => {
-    const [from, to] = [parseTime(record.call), parseTime(record.return)];
+    const [from, to] = [parseTime(record.call, 'Call', i), parseTime(record.return, 'Return', i)];
     if (from === undefined) throw new Error(`operation ${i} has no "Call", the time of its invocation`);
     const hasReturned = to !== undefined && to >= from;
     const output = hasReturned ? record.output : undefined;
     const call = {
-      client: clientOf(record),
+      client: clientOf(record, i),
       input: record.input,
       output,
       from: Number(from),
@@ -55,31 +58,42 @@ function momentsOfOperations(records: readonly Fields[]): Moment[] {
 }
 
 function momentsOfEvents(records: readonly Fields[]): Moment[] {
-  const open = new Map<unknown, { output: unknown } & Recorded>();
+  const open = new Map<string, { output: unknown } & Recorded>();
   return records.map((record, i) => {
-    const isCall = record.kind === false || record.kind === 0 || /^call/i.test(String(record.kind));
+    const [kind, id] = [String(record.kind), JSON.stringify(integerOf(record.id))];
+    const isCall = /^(false$|0$|call)/i.test(kind);
+    if (!isCall && !/^(true$|1$|ret)/i.test(kind))
+      throw new Error(
+        `"Kind" of event ${i} must be false for a call or true for a return, not ${shown(record.kind)}`,
+      );
     if (isCall) {
+      if (open.has(id)) throw new Error(`event ${i} has the "Id" of a call that has not returned: ${id}`);
       const untimed = { from: undefined, to: undefined };
-      const call = { client: clientOf(record), input: record.value, output: undefined, ...untimed };
-      open.set(record.id, call);
+      const call = { client: clientOf(record, i), input: record.value, output: undefined, ...untimed };
+      open.set(id, call);
       return { call, isCall };
     }
-    const call = open.get(record.id);
+    const call = open.get(id);
     if (call === undefined) throw new Error(`event ${i} returns from call ${record.id}, which never began`);
-    open.delete(record.id);
+    open.delete(id);
     call.output = record.value ?? null;
     return { call, isCall };
   });
 }
 
-function clientOf({ clientid }: Fields): number {
-  return typeof clientid === 'number' && Number.isInteger(clientid) && clientid >= 0 ? clientid : 0;
+function clientOf({ clientid }: Fields, i: number): Recorded['client'] {
+  const id = integerOf(clientid ?? 0);
+  if (isCount(id)) return id;
+  if (typeof id === 'string' || Number.isInteger(id)) return String(id);
+  throw new Error(`"ClientId" of operation ${i} must be an integer or a string, not ${shown(clientid)}`);
 }
 
-/** Parses a time. Unix nanoseconds become a bigint, since rounding them could change the order. */
-function parseTime(time: unknown): bigint | number | undefined {
-  if (typeof time === 'number') return time;
-  return typeof time === 'string' && /^-?\d+$/.test(time) ? BigInt(time) : undefined;
+/** Parses a field of operation `i`. Unix nanoseconds become a bigint, since rounding them could change the order. */
+function parseTime(time: unknown, field: string, i: number): bigint | number | undefined {
+  if (time === undefined || time === null) return undefined;
+  if (typeof time === 'number' && Number.isFinite(time)) return time;
+  if (typeof time === 'string' && /^-?\d+$/.test(time)) return BigInt(time);
+  throw new Error(`"${field}" of operation ${i} must be a number, not ${shown(time)}`);
 }
 
 function compare(a: bigint | number, b: bigint | number): number {

@@ -1,3 +1,4 @@
+import { exactInteger } from '../event.ts';
 import { type Micro, type RecordedTransaction, SessionsError } from './decoder.ts';
 
 const LINE = /^([rw])\s+(\d+)\s+(\d+)$/;
@@ -19,7 +20,7 @@ export function parseAwdit(text: string): RecordedTransaction[] {
         micros = [];
         transactions.push({ session, committed: true, micros, line: i + 1 });
       }
-      micros.push([match[1] as 'r' | 'w', Number(match[2]), Number(match[3])]);
+      micros.push([match[1] as 'r' | 'w', exactInteger(match[2]!), exactInteger(match[3]!)]);
     }
   });
   return transactions;

@@ -1,3 +1,4 @@
+import { exactInteger } from '../event.ts';
 import { type Micro, type RecordedTransaction, SessionsError } from './decoder.ts';
 
 const TRANSACTION = /\[([^\]]*)\](!?)/g;
@@ -38,5 +39,5 @@ function parseMicroOperation(event: string, lineNumber: number): Micro {
       `"${event}" is neither a write like x:=1 nor a read like x==1 or x==?`,
     );
   const [, key, operator, version] = match;
-  return [operator === ':=' ? 'w' : 'r', key!, version === '?' ? null : Number(version)];
+  return [operator === ':=' ? 'w' : 'r', key!, version === '?' ? null : exactInteger(version!)];
 }

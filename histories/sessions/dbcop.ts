@@ -1,3 +1,4 @@
+import { integerOf } from '../event.ts';
 import { ExactJson, jsonSyntaxError } from '../json/exact-json.ts';
 import { type Micro, type RecordedTransaction, SessionsError } from './decoder.ts';
 
@@ -42,14 +43,14 @@ function microOf(event: unknown, transactionName: string): Micro | undefined {
   }
   const write = fieldOf(event, 'write');
   if (write === false && fieldOf(event, 'success') === false) return undefined;
-  const f = write === undefined ? undefined : write === true ? 'w' : 'r';
+  const f = write === true ? 'w' : write === false ? 'r' : undefined;
   return micro(f, fieldOf(event, 'variable'), fieldOf(event, 'value'), invalidEvent);
 }
 
 function micro(f: unknown, key: unknown, value: unknown, invalidEvent: () => Error): Micro {
   const isKey = typeof key === 'string' || typeof key === 'number';
   if ((f !== 'r' && f !== 'w') || !isKey || (f === 'w' && value == null)) throw invalidEvent();
-  return [f, key, value ?? null];
+  return [f, integerOf(key) as typeof key, integerOf(value) ?? null];
 }
 
 function listOf(value: unknown, what: string): readonly unknown[] {

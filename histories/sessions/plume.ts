@@ -1,3 +1,4 @@
+import { exactInteger } from '../event.ts';
 import { type Micro, type RecordedTransaction, SessionsError } from './decoder.ts';
 
 const LINE = /^([rw])\(\s*(\d+)\s*,\s*(\d+)\s*,\s*(\d+)\s*,\s*(-?\d+)\s*\)$/;
@@ -14,12 +15,13 @@ export function parsePlume(text: string): RecordedTransaction[] {
     const match = LINE.exec(row.trim());
     if (match === null)
       throw new SessionsError(line, `expected r(key,value,session,transaction) or w(...): ${row.trim()}`);
-    const [key, value, session, transaction] = match.slice(2).map(Number) as [number, number, number, number];
+    const [key, value, , transaction] = match.slice(2).map(exactInteger);
+    const session = Number(match[4]);
     const committed = transaction !== ABORTED;
     const name = committed ? `${session}:${transaction}` : `aborted:${line}`;
     let found = transactions.get(name);
     if (found === undefined) transactions.set(name, (found = { session, committed, micros: [], line }));
-    found.micros.push([match[1] as 'r' | 'w', key, value]);
+    found.micros.push([match[1] as 'r' | 'w', key!, value]);
   });
   return [...transactions.values()];
 }
