@@ -57,6 +57,14 @@ export interface Unrecovered {
   readonly lines: readonly string[];
 }
 
+/** The event that precedes the operations of the recovery check, if they show a violation. Its value is a `Continued`. */
+export const CONTINUED = 'workload/continued';
+
+export interface Continued {
+  /** Whether these operations end with a further, successful round of final reads. */
+  readonly hasFinalReads: boolean;
+}
+
 /** The `step` of a node that never passed `caughtUp` at the end of a run. */
 export const CATCH_UP = 'catch up';
 

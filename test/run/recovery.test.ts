@@ -3,8 +3,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { CONTINUED } from '../../histories/stuck-events.ts';
 import { evidenceOf } from '../../src/core/spec/blind-spots.ts';
 import type { SpecInput } from '../../src/core/spec/schema.ts';
+import { resolveSpec, runSpec } from '../../src/index.ts';
+import { judge } from '../../src/run/judging/judge.ts';
+import { registryWith } from '../../src/run/user-files/registry-with.ts';
 import { keepProjects } from '../worlds/node/project.ts';
 import { keyValueSystem } from '../worlds/node/servers/key-value.ts';
 import { runServers } from '../worlds/node/servers/run-servers.ts';
@@ -311,4 +315,43 @@ test.each([
 
 test('a busy recovery whose log shows progress is no livelock', async () => {
   expect((await run('time > 1.5 && time < 7', { server: busy(7, 'rounds') })).valid).toBe(true);
+});
+
+test('a store that ignores the writes of the recovery check is not linearizable', async () => {
+  const system = keyValueSystem({
+    more: `newClient: () => ({
+    async open() {},
+    async invoke({ f, key, value }) {
+      if (f !== 'read' && Date.now() - (state.began ??= Date.now()) < 2500) state[key] = value;
+      return { type: 'ok', value: f === 'read' ? (state[key] ?? null) : value };
+    },
+    async close() {},
+  }),`,
+  });
+  writeFileSync(system, `const state = {}; ${readFileSync(system, 'utf8')}`);
+  const input = { system, seed: 1, rate: 20, timeLimit: 2e9, recovery: 0, settle: 1e9 };
+  const test = resolveSpec(input, await registryWith(input));
+  const { outcome, history } = await runSpec(test);
+  const [anomaly] = outcome.verdicts.flatMap(({ anomalies }) => anomalies);
+  expect(outcome.valid).toBe(false);
+  expect(Math.max(...anomaly!.ops)).toBeGreaterThan(history.f.indexOf(history.fCode(CONTINUED)));
+  expect(judge(test, { history, counts: {} }).valid).toBe(false);
+});
+
+test('an update that the recovery check repeats is no duplicate', async () => {
+  const system = keyValueSystem({
+    more: `newClient: () => ({
+    async open() {},
+    async invoke({ f, value }) {
+      if (f === 'dequeue') return list.length > 0 ? { type: 'ok', value: list.shift() } : { type: 'fail', error: 'empty' };
+      list.push(value);
+      return Date.now() - (list.began ??= Date.now()) > 2500 && (list.lost = (list.lost ?? 0) + 1) < 4 ? { type: 'info' } : { type: 'ok' };
+    },
+    async close() {},
+  }),`,
+  });
+  const serves = "serves: { queue: ['enqueue', 'dequeue'] },";
+  writeFileSync(system, `const list = []; ${readFileSync(system, 'utf8').replace(/serves: .*/, serves)}`);
+  const input = { workload: 'queue', rate: 20, timeLimit: 2e9, recovery: 0, settle: 1e9 };
+  expect((await runServers(system, '', input)).outcome.valid).toBe(true);
 });

@@ -37,6 +37,7 @@ import { platformOf } from '../../worlds/traced/platform.ts';
 import { isPath } from '../user-files/user-module.ts';
 import { withCheckedGuarantees } from './checked-guarantees.ts';
 import { omittedResult, withClientProblems } from './client-problems.ts';
+import { withContinuation } from './continuation.ts';
 import { withDependenciesNamed } from './dependencies.ts';
 import { evidence, finalOperations } from './evidence.ts';
 import { withoutLateReplicas } from './late-replicas.ts';
@@ -119,15 +120,16 @@ export function checkersOf(resolved: SystemTest): Checker[] {
   const declared = [...own, ...resolved.checkers];
   const lenient = spec.fewSuccesses === true;
   const finalReads = (history: History) => finalOperations(history, spec);
+  const whole = (checker: Checker) => withContinuation(checker, resolved);
+  const untilFinalReads = (checker: Checker) => withContinuation(checker);
   return [
-    ...declared,
-    ...progressChecker(resolved),
-    ...availabilityChecker(resolved),
+    ...declared.map(whole),
+    ...[...progressChecker(resolved), ...availabilityChecker(resolved)].map(untilFinalReads),
     crashes({ stop: resolved.servers ? undefined : 'context.stop(reason)' }),
     ...(resolved.servers ? [serverErrors({ hasErrorCodes: true })] : []),
     ...(spec.world === 'virtual' ? [repetition()] : []),
-    successes({ least: minSuccessRate(resolved), lenient, finalReads }),
-    finalState({ finalReads, lenient, isHealed: !lenient || resolved.mustRecover }),
+    untilFinalReads(successes({ least: minSuccessRate(resolved), lenient, finalReads })),
+    untilFinalReads(finalState({ finalReads, lenient, isHealed: !lenient || resolved.mustRecover })),
     evidence(resolved, declared),
     vacuity(),
   ];

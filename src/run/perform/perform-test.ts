@@ -33,6 +33,7 @@ import { mayLosePower } from './fault-kinds.ts';
 import { groupRecorder } from './group-recorder.ts';
 import { integrityOf } from './integrity.ts';
 import { LateWrites } from './late-writes.ts';
+import { withEvents } from './liveness/continued-history.ts';
 import { livenessOf } from './liveness/monitors.ts';
 import { withAnswers } from './liveness/repetitions.ts';
 import { windsDown } from './liveness/wind-down.ts';
@@ -165,23 +166,27 @@ async function performHere(
   });
   const cutoff =
     listeners.maxTime === undefined ? undefined : new EarlyCutoff(spec.timeLimit, listeners.maxTime);
-  const { history, artifacts } = await runTest({
+  const { history: recorded, artifacts } = await runTest({
     ...(attached ?? plan),
     timeLimitAfter: cutoff?.timeLimitAfter,
     onConnectionError: clients.onConnectionError,
     onEvent: (event) => notify(monitors, event) ?? failFast.onEvent(event),
     async afterFinale(disconnect) {
       if (state.crashLoops.size > 0) return;
-      for (const monitor of monitors) if (monitor.afterFinale) await monitor.afterFinale(disconnect);
+      for (const monitor of monitors)
+        if (monitor.afterFinale && state.continuation.length === 0) await monitor.afterFinale(disconnect);
     },
   });
+  const history = withEvents(recorded, state.continuation);
+  for (let i = recorded.length; i < history.length; i++) listeners.onEvent?.(history.op(i));
 
   const { blindSpots = [], hints, sites } = world.findings?.() ?? {};
   for (const spot of blindSpots) ledger.addBlindSpot('ineffective-fault:event', spot);
   const counts = { ...countOperationsAndFaults(history), ...artifacts.counts };
-  const run = withResults({ history, counts, hints, sites }, monitors);
+  const run = withResults({ history: recorded, counts, hints, sites }, monitors);
   return {
     ...run,
+    history,
     endedBy: failFast.end ?? run.endedBy,
     moments: coverage?.moments,
     images: artifacts.images,

@@ -115,7 +115,7 @@ export class Arrival {
   }
 
   /** Makes the final reads of the data that the check has used. While `mayHaveMore` holds, a few empty polls do not end them. */
-  private async readAgain(mayHaveMore = (): boolean => false): Promise<Attempt[]> {
+  async readAgain(mayHaveMore = (): boolean => false): Promise<Attempt[]> {
     const { state } = this.liveness;
     const { clients } = this.check;
     const { workload, workloadOptions } = state.test;

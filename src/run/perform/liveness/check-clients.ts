@@ -16,6 +16,8 @@ export interface Attempt {
   readonly node: NodeId;
   readonly time: Nanos;
   readonly completion: Completion;
+  /** Its invocation and its completion. */
+  readonly events: readonly [Op, Op];
   /** Undefined if the node has served it. */
   readonly error: string | undefined;
   /** Whether the system has no room for it, which counts as served. */
@@ -96,7 +98,15 @@ export class CheckClients {
     this.refusals.set(id, isServed ? Number.NEGATIVE_INFINITY : (this.refusals.get(id) ?? 0) + 1);
     // A client may have kept a broken connection.
     if (!isServed) this.disconnect([op.thread]);
-    const attempt = { op, kind, node, time: invocation.time, completion, isFull };
+    const attempt = {
+      op,
+      kind,
+      node,
+      time: invocation.time,
+      completion,
+      isFull,
+      events: [invocation, event] as const,
+    };
     this.attempts.push({ ...attempt, error: isServed ? undefined : errorOf(completion) });
     return this.attempts.at(-1)!;
   }

@@ -1,10 +1,15 @@
 import { isAnswer } from '../../../../checkers/any-run/final-state.ts';
+import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
+import { historyOf } from '../../../../histories/builder.ts';
 import type { Op } from '../../../../histories/op.ts';
 import { UNRECOVERED, type Unrecovered } from '../../../../histories/stuck-events.ts';
 import { COMPARE } from '../../../core/world/server-api.ts';
+import { finalOperations } from '../../judging/evidence.ts';
 import type { Monitor } from '../monitor.ts';
-import { Arrival, needsArrival } from './arrival.ts';
+import { Arrival } from './arrival.ts';
 import { errorOf } from './baseline.ts';
+import { isSuccess } from './check-clients.ts';
+import { violatingEvents } from './continued-history.ts';
 import type { Liveness } from './liveness.ts';
 import type { Failures } from './outages.ts';
 import { WorkloadCheck } from './workload-check.ts';
@@ -14,20 +19,22 @@ const SAMPLE = { min: 60, max: 200, share: 0.1 };
 
 /**
  * Checks that a run's workload works again after its final reads, and ends a run whose servers are in a livelock.
- * A failure is recorded in the history. A run that recovers by itself has the same history as without this check.
+ * A failure is recorded in the history, and so are operations that violate safety. A run that passes has the same history as without
+ * this check.
  */
 export class RecoveryCheck implements Monitor {
   private readonly liveness: Liveness;
   private readonly check: WorkloadCheck;
-  /** The run's events, if its updates must arrive somewhere. */
-  private readonly events: Op[] | undefined;
+  private readonly events: Op[] = [];
+  /** The number of attempts before the check began to repeat operations of the run. */
+  private freshAttempts = Number.POSITIVE_INFINITY;
+  private hasFinalReads = false;
   private hasServedSinceHealing = false;
   /** The failures in the history since healing, until the first response. */
   private outage: Failures | undefined;
 
   constructor(liveness: Liveness) {
     this.liveness = liveness;
-    this.events = needsArrival(liveness.state.test) ? [] : undefined;
     this.check = new WorkloadCheck(liveness, {
       onBlindSpot: (text) => liveness.doubts.addBlindSpot(text),
       onViolation: (evidence) => this.fail(evidence),
@@ -37,7 +44,7 @@ export class RecoveryCheck implements Monitor {
   onEvent(event: Op): 'stop' | undefined {
     const { process, type, f, node = '', error } = event;
     const { state, bound } = this.liveness;
-    this.events?.push(event);
+    this.events.push(event);
     if (process === 'nemesis') return f === UNRECOVERED ? 'stop' : undefined;
     if (state.phase !== 'healed') return undefined;
     this.hasServedSinceHealing ||= isAnswer(type, error);
@@ -58,21 +65,39 @@ export class RecoveryCheck implements Monitor {
     if (!state.baseline.hasSuccesses)
       return this.skip('no operation succeeded that a new client could repeat');
     await this.continueWorkload();
-    this.check.clients.disconnect();
+    const { clients } = this.check;
+    clients.disconnect();
+    if (state.isStuck) return;
+    const { events, freshAttempts, hasFinalReads } = this;
+    state.continuation = violatingEvents(state, events, clients.attempts, { freshAttempts, hasFinalReads });
   }
 
   private async continueWorkload(): Promise<void> {
     const { check, liveness } = this;
     const { doubts } = liveness;
-    const earlier = [...(this.events ?? [])];
+    const arrival = new Arrival(liveness, check, [...this.events]);
     await check.clients.freeLocks();
     const operations = await this.requireSample();
     if (operations === undefined) return;
     // Arrival comes first, because a repeated update could confuse its checkers.
-    if (!(await new Arrival(liveness, check, earlier).await()) || !(await check.repeatFailures())) return;
+    if (!(await arrival.await())) return;
+    await this.repeatFinalReads(arrival);
+    this.freshAttempts = check.clients.attempts.length;
+    if (!(await check.repeatFailures())) return;
     if (operations === 0) return this.skip('the workload generates no further operations');
     await check.reportDoubts();
     [doubts.isChecked, doubts.operations] = [true, operations];
+  }
+
+  /** A user's checker may take the last reads for final reads. A finale that changes data cannot be repeated. */
+  private async repeatFinalReads(arrival: Arrival): Promise<void> {
+    const { state } = this.liveness;
+    const { spec, checkers } = state.test;
+    if (!state.baseline.kinds.isUserWorkload && checkers.length === 0) return;
+    const history = historyOf(this.events);
+    if (!finalOperations(history, spec).every((i) => isReadOnly(history.op(i)))) return;
+    await state.sleep(spec.settle);
+    this.hasFinalReads = (await arrival.readAgain()).every(isSuccess);
   }
 
   /** Returns the number of operations, or undefined if the check has ended. */

@@ -69,6 +69,8 @@ export class RunState implements Monitor {
   isStuck = false;
   /** Whether the final reads have failed for the whole bound. */
   isDown = false;
+  /** The events of the recovery check, if they show a violation. They are appended to the history, and no further check runs. */
+  continuation: readonly Op[] = [];
   /** Adds an event to the history. */
   report: (observation: Observation) => void = () => {};
   /** Receives the operations of the recovery check, which stay out of the history. */
