@@ -225,11 +225,12 @@ function runRestarted(
   return runServers(system, '', { rate: 20, timeLimit: 1.5e9, script: { faults: [...faults, kill] } });
 }
 
-test('a store that is full only after a fault is a blind spot', async () => {
-  const { outcome } = await runRestarted('wasRestarted', 'full', []);
-  expect(outcome.valid).toBe(true);
-  expect(evidenceOf(outcome.verdicts).doubts).toContainEqual(expect.stringContaining('the system is full'));
-});
+test.each(['full', 'quota exceeded'])(
+  'a store that says "%s" only after a fault never recovered',
+  async (error) => {
+    expect((await runRestarted('wasRestarted', error, [])).found).toEqual(['never-recovered']);
+  },
+);
 
 test('a disk error does not waive a declared bound that is also missed without it', async () => {
   const { outcome } = await runRestarted(

@@ -15,6 +15,8 @@ export interface Refusal {
 export type OpenQuestion =
   /** Is the system also stuck without the faults that explain this symptom? */
   | { readonly excuse: Symptom }
+  /** Can the workload fill the system, which rejects updates with the error `full` after it has accepted at most `stored` of them? */
+  | { readonly full: string; readonly stored: number; readonly operations: number }
   /** Does the system also refuse these operations without any fault? If so, `ifNormal` replaces the verdict on recovery. */
   | { readonly refusals: readonly Refusal[]; readonly ifNormal: readonly Verdict[] };
 
@@ -29,6 +31,8 @@ export interface Variation {
   readonly without?: readonly Symptom[];
   /** The recovery check demands these operations, whatever the run has shown before its first fault. */
   readonly duties?: Duties;
+  /** The workload cannot fill the system, so that is no excuse for an outage. */
+  readonly hasRoom?: true;
   /** The run only shows how the system behaves without faults, so it has no recovery check. */
   readonly isControl?: true;
 }

@@ -1,4 +1,5 @@
-import { isUnmetCondition } from '../../../../checkers/any-run/progress.ts';
+import { isUnmetCondition, mayMeanFull } from '../../../../checkers/any-run/progress.ts';
+import { isReadOnly } from '../../../../checkers/any-run/reads.ts';
 import type { Key, Op } from '../../../../histories/op.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Duties, Duty } from '../../../core/spec/variation.ts';
@@ -45,6 +46,10 @@ export class Baseline {
   /** The result of a run without faults, if there was one. */
   readonly duties: Duties | undefined;
   invocations = 0;
+  /** The number of operations of the recovery check that have not failed. */
+  checked = 0;
+  /** The number of updates that may have taken effect, including those of the recovery check. */
+  stored = 0;
   /** The highest process number that a client has had. */
   maxProcess = 0;
 
@@ -63,6 +68,7 @@ export class Baseline {
     const { kinds } = this;
     const { key, node = '' } = invocation;
     const { type, index } = completion;
+    this.noteUpdate(invocation, completion);
     const error = kinds.isServed(invocation.f, completion) ? undefined : errorOf(completion);
     // A mismatch does not show whether the node could have written, and neither does a lock that is held.
     const isRejected = kinds.needsSession(invocation.f) && error === undefined && type !== 'ok';
@@ -79,6 +85,11 @@ export class Baseline {
     if (failures.size > MAX_FAILURES) failures.delete(failures.keys().next().value!);
     if (phase === 'before' && lastSuccess.size > 0)
       sample(service, node, this.isRepeatable(invocation) ? key : undefined, error);
+  }
+
+  noteUpdate(invocation: Op, { type, error = '' }: Op): void {
+    const isUpdate = !this.kinds.isReadOnly(this.kinds.kindOf(invocation)) && !isReadOnly(invocation);
+    if (isUpdate && (type === 'ok' || (type === 'info' && !mayMeanFull(error)))) this.stored++;
   }
 
   get hasSuccesses(): boolean {

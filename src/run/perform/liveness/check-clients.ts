@@ -90,6 +90,8 @@ export class CheckClients {
     const event = this.record({ ...origin, type, value, error, node: server });
     state.holds.note(invocation, event);
     state.onAttempt?.(invocation, event);
+    state.baseline.noteUpdate(invocation, event);
+    if (type !== 'fail') state.baseline.checked++;
     const isFull = this.isFull(op, completion);
     const isServed = isFull || kinds.isServed(op.f, completion);
     const kind = kinds.kindOf(op);
@@ -142,7 +144,7 @@ export class CheckClients {
   private isFull(op: Planned, { type, error = '' }: Completion): boolean {
     const { state, doubts } = this.liveness;
     const { kinds } = state.baseline;
-    if (type === 'ok' || kinds.isReadOnly(kinds.kindOf(op))) return false;
+    if (type === 'ok' || !doubts.mayBeFull || kinds.isReadOnly(kinds.kindOf(op))) return false;
     return doubts.isFull ? mayMeanFull(error) : error === FULL && !state.excuses.hadDiskErrors;
   }
 

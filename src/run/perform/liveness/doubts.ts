@@ -7,6 +7,7 @@ import type { Op } from '../../../../histories/op.ts';
 import { HEAL } from '../../../core/controller/interpreter.ts';
 import type { OpenQuestion, Refusal } from '../../../core/spec/variation.ts';
 import { printable } from '../../../core/text/in-quotes.ts';
+import { isSimulated } from '../../../core/world/world.ts';
 import { progressChecker, type UnjudgedRun } from '../../judging/judge.ts';
 import { mayConvergeLater } from '../../judging/late-replicas.ts';
 import type { Monitor } from '../monitor.ts';
@@ -24,6 +25,8 @@ export class Doubts implements Monitor {
   operations = 0;
   /** Whether it has found the system full. */
   isFull = false;
+  /** The error of the first update that was excused because the system may be full. */
+  fullError: string | undefined;
   /** The failures that are right only if the system has the same failures without faults. */
   readonly refusals: Refusal[] = [];
   private readonly state: RunState;
@@ -41,6 +44,12 @@ export class Doubts implements Monitor {
   /** Whether the run has ended with an outage that may be a violation. */
   get isUndecided(): boolean {
     return this.reason !== undefined;
+  }
+
+  /** Whether the system may be full. In real time, no further run can test that, so overwrites that fail after a fault have no excuse. */
+  get mayBeFull(): boolean {
+    const { variation, test, world, hadFaults } = this.state;
+    return !variation.hasRoom && (isSimulated(world.kind) || !hadFaults || test.workload.name !== 'register');
   }
 
   /** Records why a pass does not show that the system recovers. */
@@ -85,6 +94,10 @@ export class Doubts implements Monitor {
       | ProgressExcuse
       | undefined;
     const questions: OpenQuestion[] = [];
+    if (this.fullError !== undefined) {
+      const { stored, invocations, checked } = this.state.baseline;
+      questions.push({ full: this.fullError, stored, operations: invocations + checked });
+    }
     if (this.refusals.length > 0)
       questions.push({ refusals: this.refusals, ifNormal: this.verdictWith([...this.blindSpots]) });
     if (this.dependsOnClocks || excuse === 'late-timers' || mayConvergeLater(test.spec, history))

@@ -83,8 +83,10 @@ export class Outages {
         if (status === 'undecided') doubts.addClockExcuse(describe(shortfall));
         else doubts.addUndecided(explanation);
         return false;
-      } else if (load === undefined && this.becomesFull(shortfall, outage)) doubts.isFull = true;
-      else {
+      } else if (load === undefined && this.becomesFull(shortfall, outage)) {
+        doubts.isFull = true;
+        doubts.fullError ??= outage.failures.find(({ error }) => mayMeanFull(error))!.error;
+      } else {
         const waited = state.world.now() - began.time;
         const confirmed = confirm && load === undefined ? await confirm(began.time) : shortfall;
         if (confirmed?.doubt) this.listener.onBlindSpot(`${describe(confirmed)}, but ${confirmed.doubt}`);
@@ -156,7 +158,7 @@ export class Outages {
     const isFull = (kind: string): boolean =>
       !state.baseline.kinds.isReadOnly(kind) &&
       failures.some((failure) => failure.kind === kind && mayMeanFull(failure.error));
-    return !doubts.isFull && !lag && kinds.every(isFull);
+    return doubts.mayBeFull && !doubts.isFull && !lag && kinds.every(isFull);
   }
 }
 

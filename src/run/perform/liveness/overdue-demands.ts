@@ -5,6 +5,8 @@ import type { Baseline } from './baseline.ts';
 import { type Attempt, isRejection, isSuccess } from './check-clients.ts';
 import type { Demand, Demands } from './demands.ts';
 
+export const FILLED = 'this check may have filled the store';
+
 /** Returns why a demand that was not met within the bound still proves no violation, if there is a reason. */
 export function doubtAbout(
   demand: Demand,
@@ -32,5 +34,5 @@ export function doubtAbout(
   const [last] = [...groupBy(creations, (attempt) => attempt.op.key ?? attempt).values()].at(-1) ?? [];
   const isFilled =
     last !== undefined && ofKind.indexOf(last) < ofKind.findIndex((attempt) => attempt.op === op);
-  return isFilled ? 'this check may have filled the store' : undefined;
+  return isFilled ? FILLED : undefined;
 }

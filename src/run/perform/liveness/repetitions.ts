@@ -1,4 +1,5 @@
 import { crashes } from '../../../../checkers/any-run/crashes.ts';
+import { mayMeanFull } from '../../../../checkers/any-run/progress.ts';
 import { type Anomaly, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { LEFT_OUT } from '../../../../histories/fault-events.ts';
 import { INVOKE, NEMESIS } from '../../../../histories/op.ts';
@@ -8,7 +9,7 @@ import type { Duties, Duty, Refusal, Variation } from '../../../core/spec/variat
 import { SECOND } from '../../../core/world/nanos.ts';
 import { judge, type UnjudgedRun } from '../../judging/judge.ts';
 import type { Monitor } from '../monitor.ts';
-import { Baseline } from './baseline.ts';
+import { Baseline, patternOf } from './baseline.ts';
 import { RECOVERY } from './doubts.ts';
 import { OperationKinds } from './operation-kinds.ts';
 
@@ -52,6 +53,11 @@ export async function withAnswers(
         verdicts,
         `This happened when Momus repeated the run without its ${faults}.`,
       );
+    } else if ('full' in question) {
+      const control = await repeat(withoutFaults(test, 2 * question.operations), { isControl: true });
+      if (!hasRoom(test, control, question)) continue;
+      const origin = 'It is not full, because it accepted more updates in a run without faults.';
+      ledger = withFindings(ledger, await vary({ hasRoom: true }), origin);
     } else {
       const control = await repeat(withoutFaults(test), { isControl: true });
       const crashed = crashes().check(control.history, { budget: DEFAULT_BUDGET });
@@ -105,10 +111,28 @@ function withFindings(
   return [...ledger, { ...undecided, checker: RECOVERY, reason: `${undecided.reason}. ${origin}` }];
 }
 
-/** A test of the same system and workload without faults. */
-function withoutFaults(test: SystemTest): SystemTest {
+/** A test of the same system and workload without faults, with about `operations` more operations than usual. */
+function withoutFaults(test: SystemTest, operations = 0): SystemTest {
   const { script, steering, branch, crash, burst, triedSites, ...spec } = test.spec;
-  return { ...test, nemeses: [], spec: { ...spec, ...CONTROL, nemeses: [] } };
+  const timeLimit = CONTROL.timeLimit + Math.ceil(operations / CONTROL.rate) * SECOND;
+  return { ...test, nemeses: [], spec: { ...spec, ...CONTROL, timeLimit, nemeses: [] } };
+}
+
+/** Whether a control run has accepted more than `stored` updates, and has rejected none as a full system would. */
+function hasRoom(
+  test: SystemTest,
+  { history }: UnjudgedRun,
+  { full, stored }: { readonly full: string; readonly stored: number },
+): boolean {
+  const baseline = new Baseline(new OperationKinds(test));
+  for (const event of history) {
+    const { process, type, error, index } = event;
+    if (process === 'nemesis' || type === 'invoke') continue;
+    if (type === 'ok') baseline.noteUpdate(history.op(history.pair[index]!), event);
+    else if (error !== undefined && (mayMeanFull(error) || patternOf(error) === patternOf(full)))
+      return false;
+  }
+  return baseline.stored > stored;
 }
 
 /** Returns the duties that the refusals violate. Returns undefined if the control run has shown too little. */

@@ -46,6 +46,7 @@ export class RunState implements Monitor {
   /** Resuming a snapshot replaces the test with another one of the same system and workload. */
   test: SystemTest;
   phase: Phase = 'before';
+  hadFaults = false;
   /** The number of faults, repairs and exits so far. */
   disruptions = 0;
   readonly excuses = new OutageExcuses();
@@ -164,7 +165,7 @@ export class RunState implements Monitor {
     if (process === 'nemesis') {
       this.excuses.observe(event);
       if (f === HEAL) this.phase = type === 'invoke' ? 'healing' : 'healed';
-      else if (type === 'invoke') this.phase = 'faults';
+      else if (type === 'invoke') [this.phase, this.hadFaults] = ['faults', true];
       if (f === HEAL && type !== 'invoke')
         this.finalReadsFrom = event.time + this.test.spec.recovery + this.test.spec.settle;
       if (DISRUPTIONS.has(f)) this.disrupt(node);

@@ -6,7 +6,7 @@ import { BATCH, ContinuedWorkload, type Load } from './continued-workload.ts';
 import { type Demand, Demands } from './demands.ts';
 import type { Liveness } from './liveness.ts';
 import { describe, type OutageListener, Outages, type Shortfall } from './outages.ts';
-import { doubtAbout } from './overdue-demands.ts';
+import { doubtAbout, FILLED } from './overdue-demands.ts';
 
 /** The operations that follow each failed retry, if another operation may meet the demand or prepare it. */
 const FURTHER_OPERATIONS = 20;
@@ -110,6 +110,7 @@ export class WorkloadCheck {
       if (full === undefined || group.some(isSuccess)) continue;
       this.listener.onBlindSpot(`${describe({ kinds: [full.kind] })}, but the system is full`);
       doubts.isFull = true;
+      doubts.fullError ??= full.completion.error;
     }
     if (baseline.duties !== undefined) return;
     for (const group of groupBy(attempts, ({ kind, node }) => `${kind} ${node}`).values()) {
@@ -197,6 +198,10 @@ export class WorkloadCheck {
     for (const other of demands.open) if (world.now() < now + BATCH.time) await this.repeat(other);
     if (demands.isMet(demand)) return undefined;
     const shortfall = demands.shortfallOf(demand, now);
-    return { ...shortfall, doubt: doubtAbout(demand, demands, baseline, { began, now }) };
+    const { doubts } = this.liveness;
+    const doubt = doubtAbout(demand, demands, baseline, { began, now });
+    if (doubt === FILLED && !doubts.mayBeFull) return shortfall;
+    if (doubt === FILLED) doubts.fullError ??= demands.attemptsFor(demand).at(-1)!.error;
+    return { ...shortfall, doubt };
   }
 }
