@@ -71,7 +71,7 @@ function stuckChange(history: History, index: number): Anomaly {
   const { procedure, step, response, waited, load, lines } = history.value(index) as StuckChange;
   if (procedure === undefined && step === CATCH_UP) {
     const failure = response === 'false' ? 'returned false' : `failed with "${response}"`;
-    const message = `${history.node(index)} never caught up: ${formatTime(waited)} after the last operation, and without any fault, caughtUp still ${failure}.`;
+    const message = `${history.node(index)} never caught up: after ${formatTime(waited)} without any operation or fault, caughtUp still ${failure}.`;
     return { kind: 'never-caught-up', message, ops: [index], stack: lines };
   }
   const result = (procedure && PROCEDURE_RESULTS.get(response)) || `Its last response was "${response}".`;

@@ -12,6 +12,11 @@ test('a replica that never catches up is a violation, although it serves', async
   expect(anomalies).toMatchObject([{ kind: 'never-caught-up', message: expect.stringMatching(/^n2 /) }]);
 });
 
+test('a replica that only a further write cures never caught up', async () => {
+  const input = { system: join(import.meta.dirname, 'store.mjs'), settle: 6e9 };
+  expect((await runStore('', input, 'idle')).anomalies).toMatchObject([{ kind: 'never-caught-up' }]);
+});
+
 test('a slow replica passes, and the integrity check that it had delayed is repeated', async () => {
   const { outcome, blindSpots } = await run('slow');
   expect(outcome.valid).toBe(true);

@@ -8,7 +8,10 @@ export const system = {
   worlds: ['sim'],
   parameters: { variant: { type: 'text', default: '', about: 'the defect' } },
   deploy({ workload, parameters: { variant } }) {
-    const isLagging = ({ number }) => number === 2 && (variant !== 'slow' || performance.now() < 30_000);
+    const isLagging = ({ number }) =>
+      number === 2 && (variant === 'idle' ? !isCured : variant !== 'slow' || performance.now() < 30_000);
+    // The variant `idle` catches up only when a write follows a pause.
+    let isCured = false;
     const catchUp = {
       caughtUp: async (node) => (variant === 'mistyped' ? node.status.lag === 0 : !isLagging(node)),
       integrity: {
@@ -29,13 +32,13 @@ export const system = {
       defaults: { rate: 10, concurrency: 1, timeLimit: 1e9, settle: 0 },
       processes: () => [{ name: 'idle', command: ['node', '-e', 'setInterval(() => {}, 1e9)'] }],
       ready: async () => true,
-      ...(['stuck', 'slow', 'mistyped'].includes(variant) && catchUp),
+      ...(['stuck', 'idle', 'slow', 'mistyped'].includes(variant) && catchUp),
       newClient: () => ({
         async open() {},
         async invoke({ f, key, value }) {
           if (f !== 'read') {
             if (variant !== 'lossy' || log.length < 1) log.push({ key, value });
-            if (performance.now() - lastWriteAt > 5000) isDormant = false;
+            if (performance.now() - lastWriteAt > 5000) [isDormant, isCured] = [false, true];
             lastWriteAt = performance.now();
             return { type: 'ok' };
           }

@@ -27,14 +27,17 @@ export function livenessOf(
   const liveness = { state, bound, doubts: new Doubts(state, bound) };
   const health = isSimulated(world.kind) || test.mustRecover ? world.health : undefined;
   const stuckWatch = health && new StuckWatch(liveness, health);
+  const catchUp =
+    health?.laggards && !variation.isControl
+      ? catchUpWatch(liveness, health.laggards, onCaughtUp)
+      : undefined;
   const monitors = [
     bound,
     health && new MemberWatch(liveness, health),
     stuckWatch,
+    catchUp?.before,
     test.mustRecover && !variation.isControl ? new RecoveryCheck(liveness) : undefined,
-    health?.laggards && !variation.isControl
-      ? catchUpWatch(liveness, health.laggards, onCaughtUp)
-      : undefined,
+    catchUp?.after,
     health && new ShutdownWatch(liveness, health, stuckWatch),
     health && ProcedureWatch.isNeeded(test) ? new ProcedureWatch(liveness, health) : undefined,
     windsDown(test) ? new WindDown(state) : undefined,
