@@ -2,6 +2,7 @@ import { crashSignalOf, type Excuse } from '../../../histories/excuses.ts';
 import { lastLineText } from '../../../histories/recorded-texts.ts';
 import { type Nanos, SECOND } from '../world/nanos.ts';
 import type { PermittedEnd } from '../world/process-deployment.ts';
+import { STOP_SIGNALS } from '../world/stop-rules.ts';
 import { type Causation, concernsDisk } from './disk-checks.ts';
 import type { DiskExposure } from './disk-fault-log.ts';
 import { namesDiskError, namesMemoryError, namesProgrammingError } from './error-patterns.ts';
@@ -62,9 +63,11 @@ export function judgeExit(exit: Exit, circumstances: Circumstances): Excuse | un
   return { kind: 'disk-error', text: disk.error!.text, isDoubtful: true };
 }
 
-/** Whether an exit shows a crash even if the process was asked to shut down, in which case its exit code means little. */
-export function isCrashInShutdown(exit: Exit): boolean {
-  return exit.code !== 0 && (crashSignalOf(exit) !== undefined || namesMemoryError(exit.error));
+/** Whether a process that was asked to shut down has failed. It may exit with 0, by a stop signal or with its code, or be killed. */
+export function isCrashInShutdown({ code, signal, error }: Exit): boolean {
+  const signals = Object.entries({ ...STOP_SIGNALS, SIGKILL: 9 });
+  const isSignalled = signals.some(([name, number]) => signal === name || code === 128 + number);
+  return code !== 0 && (!isSignalled || namesMemoryError(error));
 }
 
 /** Whether an exit shows no sign of a crash: no fatal signal, uncaught exception, panic or failed assertion. */

@@ -71,12 +71,7 @@ export class Supervisor {
       id,
       exit,
       this.circumstancesOf(id, [
-        this.followsRemoval(id, exit) && { kind: 'left-cluster', text: 'it was taken out of the cluster' },
-        exit.followsKill &&
-          isDeliberate(exit) && {
-            kind: 'sibling-exited',
-            text: 'a fault had killed another process of its node',
-          },
+        ...this.excusesFor(id, exit),
         // The processes of a node depend on each other, so an exit is expected once a sibling has exited.
         earlierExit !== null &&
           maySiblingExplain && {
@@ -109,10 +104,21 @@ export class Supervisor {
     this.options.cluster.versions.noteRequestedExit(node, exit);
     if (this.ended || !isCrashInShutdown(exit)) return;
     this.options.report(
-      exitEvent(node, exit, this.circumstancesOf(node), {
+      exitEvent(node, exit, this.circumstancesOf(node, this.excusesFor(node, exit)), {
         how: `it ${exitText(exit)} during a graceful shutdown`,
       }),
     );
+  }
+
+  private excusesFor(node: NodeId, exit: UnexpectedExit): NonNullable<Circumstances['others']> {
+    return [
+      this.followsRemoval(node, exit) && { kind: 'left-cluster', text: 'it was taken out of the cluster' },
+      exit.followsKill &&
+        isDeliberate(exit) && {
+          kind: 'sibling-exited',
+          text: 'a fault had killed another process of its node',
+        },
+    ];
   }
 
   /** Whether a server has stopped because it learned that it is no longer a member. */

@@ -74,8 +74,8 @@ test('a restart policy excuses an ordinary failure, but only mayEnd excuses a se
     expect(judgeExit(segfault, { permitted })).toEqual({ kind: 'permitted', text: 'by design' });
 });
 
-test('during a shutdown, only a crash signal or a memory error counts', () => {
+test('during a shutdown, only the exit code 0 and a stop signal are expected', () => {
   const exits = [0, 1, 143, 134, 139].map((code) => ({ code, error: '' }));
   const panic = { code: 2, error: 'panic: close of closed channel' };
-  expect([...exits, panic].map(isCrashInShutdown)).toEqual([false, false, false, true, true, true]);
+  expect([...exits, panic].map(isCrashInShutdown)).toEqual([false, true, false, true, true, true]);
 });
