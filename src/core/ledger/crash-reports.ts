@@ -4,12 +4,17 @@ export interface CrashReport {
   readonly error: string;
   /** Whether the report proves that a process crashed or an assertion failed. If not, it may describe an error that the program expects. */
   readonly isCertain: boolean;
+  /** Set if the error has ended a thread, which only a fault may explain. */
+  readonly endsThread?: true;
 }
 
 /** Number of characters before and after a signature that are searched for the error line. */
 const CONTEXT = 10_000;
 
 const ERROR_LINE = /^[\w.]*(Error|Exception)\b.*/gm;
+
+/** The error that follows the frames of a Python traceback. */
+const LAST_OF_TRACEBACK = /^(?!Traceback )(\w.*)/m;
 
 /** Patterns for the crash reports of language runtimes, each with a function that extracts the report from the surrounding text. */
 const SIGNATURES: readonly (readonly [
@@ -32,9 +37,14 @@ const SIGNATURES: readonly (readonly [
   [
     /^(Exception in thread .*|Process \S+:(?=\nTraceback))/m,
     (line, _, after) => {
-      const error = line.endsWith(':') ? (after.match(ERROR_LINE)?.[0] ?? line) : line;
-      return { error, isCertain: /\bAssertionError\b/.test(error) };
+      const error = line.endsWith(':') ? (LAST_OF_TRACEBACK.exec(after)?.[1] ?? line) : line;
+      return { error, isCertain: /\bAssertionError\b/.test(error), endsThread: true };
     },
+  ],
+  // Threads of Rust and Ruby.
+  [
+    /^thread '.*panicked at .*|^#<Thread:.*> terminated with exception .*/m,
+    (error, _, after) => ({ error, isCertain: /^\n?assertion /.test(after), endsThread: true }),
   ],
   // A Python traceback that begins at the top level of a program. A logged traceback begins in the function that caught the error.
   [
@@ -51,9 +61,9 @@ const SIGNATURES: readonly (readonly [
     /^(?:PHP )?Fatal error: +Uncaught .*|^Unhandled exception\. \S+Exception\b.*|^terminate called after throwing .*|^\S+:\d+:in [`'].*': .* \([A-Z][\w:]*\)$|^(?:fatal error|panic): .*(?=\n(?:\[signal .*)?\n+goroutine \d+ )/m,
     (error) => ({ error, isCertain: false }),
   ],
-  // A Python traceback that may have been logged, `console.assert`, a panic in a Rust thread, and a parent that names a fatal signal.
+  // A Python traceback that may have been logged, `console.assert`, and a parent that names a fatal signal.
   [
-    /^AssertionError(: .*)?$|^Assertion failed(: .*)?$|^thread '.*panicked at .*|^Segmentation fault.*|\bterminated by signal (6|11)\b.*/m,
+    /^AssertionError(: .*)?$|^Assertion failed(: .*)?$|^Segmentation fault.*|\bterminated by signal (6|11)\b.*/m,
     (error) => ({ error, isCertain: false }),
   ],
 ];
@@ -81,5 +91,7 @@ export function crashReportIn(
     }
     return [];
   });
-  return reports.find(({ isCertain }) => isCertain) ?? reports[0];
+  return (
+    reports.find(({ isCertain }) => isCertain) ?? reports.find(({ endsThread }) => endsThread) ?? reports[0]
+  );
 }

@@ -54,9 +54,9 @@ export class RaisedErrors {
     return entry;
   }
 
-  /** Whether there is an entry for this host. */
-  has(host: string): boolean {
-    return [...this.violations.values(), ...this.suspects.values()].some((entry) => entry.host === host);
+  /** Whether there is an entry for this host, other than `except`. */
+  has(host: string, except: unknown): boolean {
+    return [...this.violations, ...this.suspects].some(([id, entry]) => id !== except && entry.host === host);
   }
 
   /** Returns the violations, without duplicates. */

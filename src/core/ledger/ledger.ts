@@ -34,6 +34,8 @@ import { LastFault } from './last-fault.ts';
 /** Maximum length of an error taken from a program's output. */
 const MAX_ERROR_LENGTH = 300;
 
+const DISCONNECTION = /broken ?pipe|connection|socket|\bEOF|\bE(?:PIPE|CONN)|timed? ?out/i;
+
 /** The evidence that the verdict needs besides the history and the verdicts of the ledger. Plain data. */
 export interface LedgerEvidence {
   /** The operations that `check(...)` examined. */
@@ -69,6 +71,8 @@ export class Ledger {
   /** Hosts on which a traced program was denied an unsupported system call. */
   private readonly hadUnsupportedCalls = new Set<string>();
   private hadFaults = false;
+  /** Like `hadFaults`, but healing does not count. */
+  private hadInjections = false;
   private readonly nemeses: DeclaredNemesis[] = [];
   private readonly blindSpots = new Map<string, BlindSpot>();
   private readonly notes = new Set<string>();
@@ -88,6 +92,7 @@ export class Ledger {
     if (f === 'process/refused') this.hadUnsupportedCalls.add(event.node ?? '');
     if (process !== 'nemesis' || type !== 'invoke') return;
     this.hadFaults = true;
+    this.hadInjections ||= f !== 'heal';
     const { node = '' } = (value ?? {}) as { readonly node?: string };
     if (f === 'heal') this.diskFaults.healAll();
     else if (f === 'process/start') this.diskFaults.start(node);
@@ -123,17 +128,21 @@ export class Ledger {
   /**
    * Searches a host's output for the crash of a child process or thread. For real programs that do not import
    * `momus/test`, the output is the only evidence.
+   * In a server, any error that ends a thread before the first fault is a crash, unless a client's disconnection may have caused it.
    */
-  addOutput(host: string, output: string): void {
+  addOutput(host: string, output: string, isServer = false): void {
+    const id = `output of ${host}`;
     const isExcused = (text: string) =>
       (this.hadDiskErrors.has(host) && reportConcernsDisk(text)) || this.permits(host, text);
     const report = crashReportIn(output, isExcused);
-    if (report === undefined || this.errors.has(host) || this.hadDamage.has(host)) return;
+    if (report === undefined || this.errors.has(host, id) || this.hadDamage.has(host)) return;
     const { error } = report;
     // After an unsupported system call, a crash may be Momus's fault.
-    const isCertain = report.isCertain && host !== TESTER && !this.hadUnsupportedCalls.has(host);
+    const isUnexplained = isServer && report.endsThread && !this.hadInjections && !DISCONNECTION.test(error);
+    const isCertain =
+      (report.isCertain || isUnexplained) && host !== TESTER && !this.hadUnsupportedCalls.has(host);
     const how = isCertain ? 'a child process or thread crashed' : 'the output shows an uncaught error';
-    this.errors.add(report, {
+    this.errors.add(id, {
       kind: isCertain ? 'crashed' : 'blind-spot',
       how,
       error: error.slice(0, MAX_ERROR_LENGTH),

@@ -30,6 +30,9 @@ import { replacedLeaderVerdicts } from './replaced-leaders.ts';
 /** Polling interval for the files that real processes write, in ms. */
 const POLL_INTERVAL = 100;
 
+/** The length of the output that is searched again, since it may end within a crash report. */
+const OVERLAP = 8_000;
+
 /**
  * The ledger of a spec test: the invariants and uncaught errors that its programs report. They are stored apart from
  * the history, so reporting them does not change it.
@@ -46,6 +49,8 @@ export class ProgramLedger implements Monitor {
   private readonly clientErrors = new ClientErrors();
   private readonly writers = new Map<NodeId, object>();
   private readonly inboxes = new Map<NodeId, LineInbox>();
+  /** The latest output of each node. A program may print one crash report with many writes. */
+  private readonly outputs = new Map<NodeId, string>();
   private matcher: LogMatcher | undefined;
   private timer: NodeJS.Timeout | undefined;
   /** The index of the first event after an assertion was violated. A run from a snapshot checks its earlier events again. */
@@ -94,7 +99,7 @@ export class ProgramLedger implements Monitor {
         if (step?.replacesData) this.ledger.assertions.noteNewDisk(node);
         if (step?.losesWrites) this.ledger.assertions.noteRestore();
         if (f === PROGRAM_LINE) this.addLine(node, value as string);
-        else if (f === PROGRAM_OUTPUT) this.ledger.addOutput(node, value as string);
+        else if (f === PROGRAM_OUTPUT) this.addOutput(node, value as string);
         else if (f === CLIENT_ERROR) this.clientErrors.add(value as Thrown, this.now());
         else listener(observation);
       });
@@ -112,6 +117,8 @@ export class ProgramLedger implements Monitor {
     this.hasClock = true;
     this.cluster.onEvent(event);
     if (this.ledger.assertions.hasViolation) this.violatedAt ??= event.index;
+    // A fault excuses no earlier output.
+    if (event.process === 'nemesis' && event.type === 'invoke') this.searchOutputs();
     if (event.process === 'nemesis') this.ledger.observe(event);
     // The replacement of a killed child process has lost its volatile state.
     if (event.f === 'process/kill-one' && event.type === 'invoke')
@@ -140,6 +147,24 @@ export class ProgramLedger implements Monitor {
     this.ledger.addBlindSpot(name, description);
   }
 
+  private addOutput(node: NodeId, text: string): void {
+    const output = (this.outputs.get(node) ?? '') + text;
+    this.outputs.set(node, output);
+    if (output.length > 8 * OVERLAP) this.searchOutputs([node]);
+  }
+
+  private searchOutputs(nodes: readonly NodeId[] = [...this.outputs.keys()]): void {
+    for (const node of nodes) {
+      const output = this.outputs.get(node)!;
+      this.ledger.addOutput(node, output, true);
+      if (output.length > OVERLAP)
+        this.outputs.set(
+          node,
+          output.slice(output.indexOf('\n', output.length - OVERLAP) + 1).slice(-OVERLAP),
+        );
+    }
+  }
+
   private addLine(node: NodeId, line: string): void {
     this.hasLongLine ||= line.length > MAX_LINE;
     if (!this.writers.has(node)) this.writers.set(node, {});
@@ -153,6 +178,7 @@ export class ProgramLedger implements Monitor {
   /** The verdicts on everything that the programs reported. Empty if they reported nothing. */
   verdicts(history: History): Verdict[] {
     this.readInboxes();
+    this.searchOutputs();
     this.matcher?.end();
     const reported = this.recording.history;
     const others = [

@@ -31,7 +31,7 @@ test.each([
     false,
   ],
 ])('the report in %j is found', (output, error, isCertain) => {
-  expect(crashReportIn(`started\n${output}still running\n`)).toEqual({ error, isCertain });
+  expect(crashReportIn(`started\n${output}still running\n`)).toMatchObject({ error, isCertain });
 });
 
 const traceback = (outermost: string): string =>

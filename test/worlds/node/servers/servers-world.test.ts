@@ -170,6 +170,16 @@ test('a server that fails an assertion while it boots has crashed', async () => 
   expect((await runServers(keyValueSystem({ more }), '')).found).toEqual(['crashed']);
 });
 
+test.each([
+  ['AssertionError: lost', ['crashed']],
+  ['shop.OutOfStock: 7', ['crashed']],
+  ['BrokenPipeError: [Errno 32] Broken pipe', []],
+])('a thread that dies of "%s" in a run without faults has the anomalies %j', async (error, anomalies) => {
+  const lines = ['Exception in thread scrub:', 'Traceback (most recent call last):', '  File "a.py"', error];
+  const onWrite = `if (!globalThis.hasDied) for (const line of ${JSON.stringify(lines)}) console.error(line); globalThis.hasDied = true;`;
+  expect((await runServers(keyValueSystem({ onWrite }), '', { timeLimit: SECOND })).found).toEqual(anomalies);
+});
+
 test('the trace names a leader only until polling ends', async () => {
   const roles: unknown[] = [];
   const onHappening = (happening: Happening) => {
