@@ -88,10 +88,9 @@ export function backgroundTraffic({ api, newClient }: TrafficSource): Maintenanc
       };
       // The history records one error, and the other clients may wait until the operation times out.
       const unlessInternal = (error: unknown): Error => {
-        const internal = internalErrorIn(error);
-        if (internal === undefined) return error as Error;
+        if (internalErrorIn(error) === undefined) return error as Error;
         remaining = 0;
-        throw new Error(internal);
+        throw error;
       };
       const clients = Array.from({ length: CLIENTS }, (_, i) => work(i).catch(unlessInternal));
       const failure = (await Promise.all(clients)).find((result) => result !== undefined);

@@ -1,4 +1,5 @@
 import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../../../histories/maintenance-events.ts';
+import { internalErrorIn } from '../../core/errors/error-table.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import type { MaintenanceFault, NodeId } from '../../core/faults/fault.ts';
 import { WIPE } from '../../core/world/maintenance-rules.ts';
@@ -123,7 +124,7 @@ export class Maintainer {
       (error) =>
         end(MAINTENANCE_FAILED, {
           operation,
-          reason: thrownBy(error).error.split('\n')[0],
+          reason: (internalErrorIn(error) ?? thrownBy(error).error).split('\n')[0],
           ...(error?.isPartial === true && { isPartial: true }),
         }),
     );

@@ -92,6 +92,17 @@ test.each([
   expect(found).toEqual(['internal-error']);
 });
 
+test('any maintenance operation fails the run with the code of an internal error', async () => {
+  const more = `maintenance: {
+    verify: { about: 'verifies', run: () => Promise.reject(Object.assign(new Error('bad order'), { code: 'XX002' })) },
+  },`;
+  const { found } = await runServers(keyValueSystem({ more }), 'maintenance:kinds=operation,interval=200ms', {
+    timeLimit: 1e9,
+    rate: 5,
+  });
+  expect(found).toEqual(['internal-error']);
+});
+
 test('some episodes repeat one request', async () => {
   const leaking = system(
     'if (value[0] === "x" && (values[value] = (values[value] ?? 0) + 1) > 500) throw new Error("leak")',
@@ -127,7 +138,12 @@ test.for([
     skip(!TRACING.isMet() || !server.isMet());
     const load = { world: 'virtual', nodes: 1, seed: 1, rate: 10, timeLimit: 4e9, settle: 0 } as const;
     const nemeses = parseNemeses('maintenance:kinds=traffic,interval=1s');
-    const spec = resolveSpec({ system, workload, systemParameters, nemeses, ...load }, registry);
+    // Some releases of etcd send a requested progress notification before the events that it covers.
+    const workloadParameters = workload === 'watch' ? { progress: 0 } : {};
+    const spec = resolveSpec(
+      { system, workload, systemParameters, workloadParameters, nemeses, ...load },
+      registry,
+    );
     const { outcome, history } = await runSpec(spec);
     expect(outcome.valid).toBe(true);
     expect([...new Set(finished([...history]).map((value) => value.operation))].sort()).toEqual(operations);

@@ -1,7 +1,6 @@
 import { withLongTransactions } from '../shared/sql/long-transactions.ts';
 import { type DeployOptions, ownSettings, type ProcessDeployment, UsageError } from '../toolkit.ts';
 import { forComparison } from './comparison.ts';
-import { withErrorCodes } from './maintenance.ts';
 import type { ClusterOptions } from './options.ts';
 import type { Settings } from './parameters.ts';
 import { patroniDeployment, patroniPrimary, patroniWithRoles } from './patroni.ts';
@@ -65,6 +64,6 @@ export function postgresDeployment(deployOptions: DeployOptions): ProcessDeploym
   });
   return {
     ...complete,
-    maintenance: withErrorCodes({ ...complete.maintenance, ...postgresTraffic(primary) }),
+    maintenance: { ...complete.maintenance, ...postgresTraffic(primary) },
   };
 }

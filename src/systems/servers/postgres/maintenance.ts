@@ -1,5 +1,5 @@
 import { column, runAll, type SqlSession, withSession } from '../shared/sql/session.ts';
-import { internalErrorIn, type MaintenanceOperation } from '../toolkit.ts';
+import type { MaintenanceOperation } from '../toolkit.ts';
 import { findCorruption } from './amcheck.ts';
 import type { PrimaryOf } from './options.ts';
 import { tablesUsedBy } from './server.ts';
@@ -74,20 +74,4 @@ async function copyIndex(table: string, session: SqlSession): Promise<string[]> 
     `DROP INDEX CONCURRENTLY IF EXISTS ${table}_copy`,
     definition.replace(/^CREATE (UNIQUE )?INDEX \S+/, `CREATE INDEX CONCURRENTLY ${table}_copy`),
   ];
-}
-
-/** Puts the SQLSTATE of an internal error into its message, because the history records only the message of a failed operation. */
-export function withErrorCodes(
-  operations: Readonly<Record<string, MaintenanceOperation>> = {},
-): Record<string, MaintenanceOperation> {
-  const rethrow = (error: unknown): never => {
-    const internal = internalErrorIn(error);
-    throw internal === undefined ? error : new Error(internal);
-  };
-  return Object.fromEntries(
-    Object.entries(operations).map(([name, operation]): [string, MaintenanceOperation] => [
-      name,
-      { ...operation, run: (node, step) => operation.run(node, step).catch(rethrow) },
-    ]),
-  );
 }
