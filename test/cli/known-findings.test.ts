@@ -198,7 +198,7 @@ createServer((_, response) => response.end(String(Date.now() - started))).listen
 });
 
 test('a test whose server always crashes while it boots is unknown, even if the crash is known', async () => {
-  const more = `processes: () => [{ name: 'server', command: ['node', '-e', 'require("node:assert")(1 > 2)'] }],`;
+  const more = `processes: () => [{ name: 'server', command: ['node', '-e', 'console.error("panic: runtime error: invalid memory address or nil pointer dereference"); process.exit(2)'] }],`;
   const module = keyValueSystem({ more });
   const [known, store] = [join(dirname(module), 'known.yaml'), join(dirname(module), '.momus')];
   const flags = ['--world', 'sim', '--nemesis', 'none', '--seed', '1', '--store', store];

@@ -18,8 +18,9 @@ interface Exit extends ExcuseFields {
 /**
  * Whether a start has failed because a server crashed: it failed an assertion or a check of its runtime, or died of a signal such as
  * SIGSEGV. A signal without a message does not count if `startError` lists a refused system call that may have caused it.
+ * Without `countsChecks`, only invalid memory accesses count, because a failed check may also reject a configuration.
  */
-export function hasBootCrash(history: History, startError: string): boolean {
+export function hasBootCrash(history: History, startError: string, { countsChecks = true } = {}): boolean {
   const refused = startError.split(REFUSED_CALLS)[1]?.split(/[;\n]/)[0]?.split(', ') ?? [];
   const mayNeedCall = refused.some((call) => !ROUTINE_PROBES.includes(call));
   for (let i = 0; i < history.length; i++) {
@@ -27,7 +28,7 @@ export function hasBootCrash(history: History, startError: string): boolean {
     const [exit, error = ''] = [(history.value(i) ?? {}) as Exit, history.error(i)];
     if (exit.expected !== undefined || parseDiagnosis(error) !== undefined) continue;
     const [headline = ''] = failedCheckIn(error, exit.log ?? [])?.report.split('\n') ?? [];
-    if (BUG.test(headline)) return true;
+    if (countsChecks ? BUG.test(headline) : /nil pointer dereference/.test(headline)) return true;
     if (CRASH_SIGNALS.includes(crashSignalOf(exit)) && !mayNeedCall) return true;
   }
   return false;

@@ -72,6 +72,8 @@ export interface TestPlan {
 interface TestRun {
   readonly history: History;
   readonly artifacts: TracedArtifacts;
+  /** Why the servers did not start, if the history records that as a crash. */
+  readonly startError?: string | undefined;
 }
 
 /**
@@ -82,10 +84,13 @@ interface TestRun {
 export async function runTest(plan: TestPlan): Promise<TestRun> {
   const { world } = plan;
   const interpreter = new Interpreter(plan);
+  let startError: string | undefined;
   try {
     await world.run(async () => {
-      if (await tryStart(world, interpreter)) await playAll(plan, interpreter);
-      else interpreter.close();
+      const failure = await tryStart(world, interpreter);
+      if (failure === undefined) return playAll(plan, interpreter);
+      if (!(failure instanceof UnsupportedStartError)) startError = failure.message;
+      interpreter.close();
     });
   } catch (error) {
     if (error instanceof LivelockError) interpreter.abort(error.event);
@@ -96,18 +101,18 @@ export async function runTest(plan: TestPlan): Promise<TestRun> {
     }
   }
   const { trace = [], ...artifacts } = await world.stop();
-  return { history: interpreter.history(), artifacts: { ...artifacts, trace } };
+  return { history: interpreter.history(), artifacts: { ...artifacts, trace }, startError };
 }
 
-/** Starts the world. Returns false if a server has crashed or needs an unsupported feature, which the history then records. */
-async function tryStart(world: World, interpreter: Interpreter): Promise<boolean> {
+/** Starts the world. Returns the error if a server has crashed or needs an unsupported feature, which the history then records. */
+async function tryStart(world: World, interpreter: Interpreter): Promise<StartError | undefined> {
   try {
     await world.start();
-    return true;
+    return undefined;
   } catch (error) {
-    if (error instanceof UnsupportedStartError) return false;
+    if (error instanceof UnsupportedStartError) return error;
     const mayBeCrash = error instanceof StartError && !(error instanceof LivelockError);
-    if (mayBeCrash && hasBootCrash(interpreter.history(), error.message)) return false;
+    if (mayBeCrash && hasBootCrash(interpreter.history(), error.message)) return error;
     throw error;
   }
 }

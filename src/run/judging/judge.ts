@@ -54,6 +54,8 @@ export interface UnjudgedRun {
   readonly counts: Readonly<Record<string, number>>;
   /** The violation that ended the run early, if any. */
   readonly endedBy?: EarlyEnd | undefined;
+  /** Why the servers did not start, if they crashed during their boot. */
+  readonly startError?: string | undefined;
   /** Whether the run continued from a snapshot. */
   readonly isFromSnapshot?: boolean | undefined;
   /** When the servers of the virtual world were ready. The time limit counts from then. */

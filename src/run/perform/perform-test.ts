@@ -1,16 +1,19 @@
 import { watchCrashLoops } from '../../../checkers/any-run/crashes.ts';
 import { FailFast } from '../../../checkers/fail-fast.ts';
 import { countOperationsAndFaults } from '../../core/controller/activity.ts';
+import { hasBootCrash } from '../../core/controller/boot-crash.ts';
 import type { EventListener } from '../../core/controller/interpreter.ts';
 import { runTest } from '../../core/controller/run-test.ts';
 import { type Coverage, coverageOf } from '../../core/coverage/coverage.ts';
 import { wrapAsHostCode } from '../../core/determinism/thread-state.ts';
+import { StartError } from '../../core/errors/start-error.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { checked } from '../../core/faults/invariant.ts';
 import { limitOptimizerForTracing } from '../../core/runtime/optimizer.ts';
 import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Variation } from '../../core/spec/variation.ts';
+import { SECOND } from '../../core/world/nanos.ts';
 import { type RandomStream, randomOf } from '../../core/world/random.ts';
 import { NO_STEERING } from '../../core/world/steering.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
@@ -80,12 +83,28 @@ function asserting(resolved: ResolvedSpec, perform: () => Promise<UnjudgedRun>):
 async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListeners): Promise<UnjudgedRun> {
   if (resolved.kind === 'function') return performFunctionTest(resolved, listeners);
   const run = await performOnce(resolved, listeners, {});
+  if (await isRejected(resolved, run, listeners)) throw new StartError(run.startError);
   if (run.questions === undefined || !isSimulated(resolved.spec.world) || listeners.halt) return run;
   const { signal, onStall, onRepetition } = listeners;
   const spec = { ...resolved.spec, timeLimit: run.timeLimit ?? resolved.spec.timeLimit };
   return withAnswers({ ...resolved, spec }, run, (test, variation) =>
     performOnce(test, { signal, onStall, onEvent: onRepetition }, variation),
   );
+}
+
+/** Whether a failed check has ended the boot under other seeds too, as it does if a server rejects its configuration. */
+async function isRejected(
+  test: SystemTest,
+  { history, startError }: UnjudgedRun,
+  { signal, onStall }: PerformListeners,
+): Promise<boolean> {
+  if (startError === undefined || hasBootCrash(history, startError, { countsChecks: false })) return false;
+  for (const seed of isSimulated(test.spec.world) ? ['boot-a', 'boot-b'] : []) {
+    const spec = { ...test.spec, seed, timeLimit: SECOND, recovery: 0, settle: 0 };
+    const other = await performOnce({ ...test, spec }, { signal, onStall }, { isControl: true });
+    if (other.startError === undefined) return false;
+  }
+  return true;
 }
 
 function performOnce(
@@ -166,7 +185,11 @@ async function performHere(
   });
   const cutoff =
     listeners.maxTime === undefined ? undefined : new EarlyCutoff(spec.timeLimit, listeners.maxTime);
-  const { history: recorded, artifacts } = await runTest({
+  const {
+    history: recorded,
+    artifacts,
+    startError,
+  } = await runTest({
     ...(attached ?? plan),
     timeLimitAfter: cutoff?.timeLimitAfter,
     onConnectionError: clients.onConnectionError,
@@ -187,6 +210,7 @@ async function performHere(
   return {
     ...run,
     history,
+    startError,
     endedBy: failFast.end ?? run.endedBy,
     moments: coverage?.moments,
     images: artifacts.images,

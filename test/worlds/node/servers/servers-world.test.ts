@@ -1,6 +1,8 @@
 // @module-tag slow
 // @module-tag randomized
 // @module-tag node-internals
+import { appendFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { evidenceOf } from '../../../../src/core/spec/blind-spots.ts';
 import type { Happening } from '../../../../src/core/world/happening.ts';
@@ -165,9 +167,19 @@ describe('antietcd in virtual time', () => {
   });
 });
 
-test('a server that fails an assertion while it boots has crashed', async () => {
+test('a server that fails an assertion in every boot did not come up', async () => {
   const more = `processes: () => [{ name: 'server', command: ['node', '-e', 'require("node:assert")(1 > 2)'] }],`;
-  expect((await runServers(keyValueSystem({ more }), '')).found).toEqual(['crashed']);
+  await expect(runServers(keyValueSystem({ more }), '')).rejects.toMatchObject({ name: 'StartError' });
+});
+
+test('a server that fails an assertion in only some boots has crashed', async () => {
+  const system = keyValueSystem({});
+  appendFileSync(join(dirname(system), 'server.cjs'), '\nrequire("node:assert")(Math.random() > 0.3);');
+  const found = new Set<string>();
+  for (let seed = 1; seed < 20 && found.size === 0; seed++)
+    for (const kind of (await runServers(system, '', { seed, nodes: 1, timeLimit: SECOND })).found)
+      found.add(kind);
+  expect([...found]).toEqual(['crashed']);
 });
 
 test.each([
