@@ -123,9 +123,20 @@ test('after a restore, every node that served before must serve again', async ()
   expect(anomalies).toMatchObject([{ message: expect.stringMatching(/every add failed on n\d/) }]);
 });
 
-test('a restore that leaves no data is a blind spot', async () => {
-  const { blindSpots } = await runStore('procedure,procedures=restore', SINGLE, 'forgetful');
-  expect(blindSpots).toContain('no data survived');
+const restoreAt = (at: number, variant: string) => {
+  const faults = [{ at, kind: 'maintenance/procedure', operation: 'restore', node: 'n1' } as const];
+  return runStore('', { ...SINGLE, script: { faults } }, variant);
+};
+
+test('a restore that brings back no earlier write does not pass', async () => {
+  const { outcome } = await restoreAt(1.5e9, 'unrestored');
+  expect(outcome.valid).toBe('unknown');
+  expect(JSON.stringify(outcome.verdicts)).toContain('no data survived');
+});
+
+test('the restore of a backup that precedes all writes is a blind spot', async () => {
+  const { outcome, blindSpots } = await restoreAt(0, '');
+  expect([outcome.valid, blindSpots]).toEqual([true, expect.stringContaining('no data survived')]);
 });
 
 test('the general campaign draws exactly what the module permits', async () => {

@@ -26,6 +26,9 @@ export class ProcedureWatch implements Monitor {
   private readonly health: ServerHealth;
   private readonly invocations = new Map<Op['process'], Op>();
   private readonly written = new WrittenValues();
+  /** The keys that held data when the latest procedure began, and that no deletion may have reset before it was deferred. */
+  private backedUp = new Set<unknown>();
+  private readonly filled = new Set<unknown>();
   private check: AfterRestore | undefined;
   private integrity: readonly IntegrityResult[] = [];
   private unfinished: string | undefined;
@@ -57,8 +60,10 @@ export class ProcedureWatch implements Monitor {
     if (process !== 'nemesis') {
       if (type === 'invoke') this.invocations.set(process, event);
       else this.written.note(this.invocations.get(process)!, event);
+      if (this.deferred === undefined) this.noteData(event);
     } else if (f === PROCEDURE_STEP || f === PROCEDURE_DEFERRED || f === MAINTENANCE_DONE) {
       const { operation } = value as { readonly operation: string };
+      if (this.unfinished === undefined && this.deferred === undefined) this.backedUp = new Set(this.filled);
       if (f === PROCEDURE_DEFERRED) this.deferred = operation;
       if (f !== MAINTENANCE_DONE) [this.unfinished, this.lastEvent] = [operation, index];
       else if (operation === this.unfinished) this.unfinished = undefined;
@@ -72,6 +77,11 @@ export class ProcedureWatch implements Monitor {
       return 'stop';
     }
     return undefined;
+  }
+
+  private noteData({ f, type, key }: Op): void {
+    if (f === 'delete') for (const keys of [this.filled, this.backedUp]) keys.delete(key);
+    else if (f !== 'read' && type === 'ok') this.filled.add(key);
   }
 
   async afterFinale(): Promise<void> {
@@ -115,11 +125,15 @@ export class ProcedureWatch implements Monitor {
     const spots = texts.map((text) => blindSpot('vacuous-check:procedure', text));
     // An early backup is empty, so another run of this procedure can close the gap.
     const gap = `ineffective-fault:maintenance/procedure/${deferred}` as const;
-    if (hasData === false) spots.push(blindSpot(gap, `no data survived the procedure ${deferred}`));
+    const loss = `no data survived the procedure ${deferred}`;
+    const isUndecided = hasData === false && this.backedUp.size > 0 && anomalies.length === 0;
+    if (hasData === false && !isUndecided) spots.push(blindSpot(gap, loss));
+    const reason = `${loss}, although writes had been acknowledged before it began. Check that it restores its backup`;
     return [
       {
         checker: 'procedure',
-        valid: anomalies.length === 0,
+        valid: isUndecided ? 'unknown' : anomalies.length === 0,
+        ...(isUndecided && { reason }),
         anomalies,
         counts: {},
         ...blindSpotVerdictFields(spots),

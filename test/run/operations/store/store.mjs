@@ -31,7 +31,7 @@ const proceduresOf = (variant, operator) => ({
     },
     async run(node, { nodes, stop, erase, restore, start }) {
       for (const other of nodes) await stop(other).then(() => erase(other));
-      if (variant !== 'forgetful') await restore(node);
+      if (variant !== 'unrestored') await restore(node);
       for (const other of nodes) await start(other, { mode: (other === node && variant) || 'empty' });
     },
   },
