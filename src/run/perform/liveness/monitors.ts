@@ -13,6 +13,7 @@ import { omittingFaults } from './repetitions.ts';
 import { RunState } from './run-state.ts';
 import { ShutdownWatch } from './shutdown-watch.ts';
 import { StuckWatch } from './stuck-watch.ts';
+import { unusedShards } from './unused-shards.ts';
 import { WindDown, windsDown } from './wind-down.ts';
 
 /** Creates the state of a run, and the monitors that decide whether its system is stuck. They must follow the state in the list. */
@@ -40,6 +41,7 @@ export function livenessOf(
     catchUp?.after,
     health && new ShutdownWatch(liveness, health, stuckWatch),
     health && ProcedureWatch.isNeeded(test) ? new ProcedureWatch(liveness, health) : undefined,
+    health && isSimulated(world.kind) ? unusedShards(liveness) : undefined,
     windsDown(test) ? new WindDown(state) : undefined,
     variation.without && omittingFaults(variation.without),
     liveness.doubts,
